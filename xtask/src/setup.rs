@@ -268,6 +268,9 @@ fn npm_packages() -> Result<(), String> {
     fs::write(&stamp, wanted).map_err(|error| format!("{} cannot be written: {error}", stamp.display()))
 }
 
+/// Chromium without its windows, as Debian calls it. Tests take half as long in it.
+const HEADLESS: &str = "chromium-headless-shell";
+
 /// The Chromium to drive, installed where possible. Found once per run.
 pub fn chromium() -> Result<PathBuf, String> {
     static FOUND: OnceLock<Result<PathBuf, String>> = OnceLock::new();
@@ -283,21 +286,22 @@ fn find_or_install_chromium() -> Result<PathBuf, String> {
             };
         }
     }
-    if let Some(path) = installed_chromium() {
+    if let Some(path) = on_path(&[HEADLESS]) {
         return Ok(path);
     }
     if Path::new("/etc/debian_version").is_file() && is_root() {
-        println!("setup: installing Chromium with apt-get");
-        let mut update = Command::new("apt-get");
-        update.arg("update");
-        let mut install = Command::new("apt-get");
-        install.args(["install", "-y", "--no-install-recommends", "chromium"]).env("DEBIAN_FRONTEND", "noninteractive");
-        let done = proc::show(update, "apt-get update").and_then(|()| proc::show(install, "installing Chromium"));
-        if let Err(message) = done {
-            println!("setup: {message}; trying Playwright's own Chromium");
+        println!("setup: installing Chromium's headless shell with apt-get");
+        let apt = |args: &[&str]| {
+            let mut apt = Command::new("apt-get");
+            apt.args(args).env("DEBIAN_FRONTEND", "noninteractive");
+            proc::show(apt, "apt-get")
+        };
+        let install = || apt(&["install", "-y", "--no-install-recommends", HEADLESS]);
+        if let Err(message) = install().or_else(|_| apt(&["update"]).and_then(|()| install())) {
+            println!("setup: {message}; taking another Chromium");
         }
     }
-    if let Some(path) = installed_chromium() {
+    if let Some(path) = on_path(&[HEADLESS]).or_else(installed_chromium) {
         return Ok(path);
     }
     println!("setup: installing Playwright's Chromium");
@@ -309,18 +313,23 @@ fn find_or_install_chromium() -> Result<PathBuf, String> {
     )
 }
 
-fn installed_chromium() -> Option<PathBuf> {
-    let names = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+/// The first of these programs that is there.
+fn on_path(names: &[&str]) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let on_path = std::env::split_paths(&path).flat_map(|dir| names.map(|name| dir.join(name)));
+    let all = names.iter().flat_map(|name| std::env::split_paths(&path).map(move |dir| dir.join(name)));
+    all.into_iter().find(|path| path.is_file())
+}
+
+fn installed_chromium() -> Option<PathBuf> {
     let usual = [
         "/Applications/Chromium.app/Contents/MacOS/Chromium",
         "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
         r"C:\Program Files\Google\Chrome\Application\chrome.exe",
         r"C:\Program Files (x86)\Google\Chrome\Application\chrome.exe",
     ];
-    let found = on_path.chain(usual.iter().map(PathBuf::from)).find(|path| path.is_file());
-    found.or_else(playwrights_chromium)
+    on_path(&["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"])
+        .or_else(|| usual.iter().map(PathBuf::from).find(|path| path.is_file()))
+        .or_else(playwrights_chromium)
 }
 
 fn playwrights_chromium() -> Option<PathBuf> {
