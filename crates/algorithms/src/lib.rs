@@ -1,9 +1,10 @@
-//! What needs no cluster: clocks, placements, estimates, traffic and collections as plain types with laws. Systems host
-//! them.
+//! What needs no cluster: clocks, placements, estimates, traffic, replicated data types and collections as plain types with
+//! laws. Systems host them.
 
 pub mod bounded;
 pub mod client;
 pub mod clocks;
+pub mod crdt;
 pub mod hashing;
 pub mod physical_clocks;
 pub mod traffic;

@@ -6,17 +6,22 @@
 //! ([`sweep`]); [`shrink()`] takes away whatever the violation does not need.
 //!
 //! Clients' [`operations`] form a history, which [`clients`] follows; [`linearizability`] says whether some order
-//! explains it, by one of the [`models`]. Transactions are judged by their [`dependencies`].
+//! explains it, by one of the [`models`]. Weaker promises: [`memory`] judges sequential and causal consistency, [`sessions`] what a
+//! single client may rely on, and [`convergence`] replicas that agree without asking. Transactions are judged by their
+//! [`dependencies`].
 #![deny(missing_docs)]
 
 pub mod board;
 pub mod clients;
+pub mod convergence;
 pub mod dependencies;
 pub mod fault_plan;
 pub mod linearizability;
+pub mod memory;
 pub mod models;
 pub mod names;
 pub mod operations;
+pub mod sessions;
 pub mod shrink;
 pub mod sweep;
 pub mod testing;

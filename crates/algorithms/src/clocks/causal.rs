@@ -67,6 +67,12 @@ impl<T> CausalBuffer<T> {
         Ok(out)
     }
 
+    /// How many broadcasts of each process were delivered.
+    #[must_use]
+    pub const fn delivered(&self) -> &VectorClock {
+        &self.delivered
+    }
+
     /// How many wait.
     #[must_use]
     pub fn waiting(&self) -> usize {

@@ -3,6 +3,7 @@
 //! Colin Fidge, "Timestamps in Message-Passing Systems That Preserve the Partial Ordering", 1988; Friedemann Mattern,
 //! "Virtual Time and Global States of Distributed Systems", 1989.
 
+use check::convergence::Received;
 use sim::{Map, NodeId};
 
 use super::Order;
@@ -87,5 +88,15 @@ impl VectorClock {
             let entry = self.0.entry(node).or_default();
             *entry = count.max(*entry);
         }
+    }
+}
+
+impl Received for VectorClock {
+    fn at_most(&self, other: &Self) -> bool {
+        self.at_most(other)
+    }
+
+    fn merge(&mut self, other: &Self) {
+        self.merge(other);
     }
 }

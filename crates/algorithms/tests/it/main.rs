@@ -3,6 +3,7 @@
 extern crate netsplit_algorithms as algorithms;
 
 mod clocks;
+mod crdt;
 mod hashing;
 mod queueing;
 mod traffic;

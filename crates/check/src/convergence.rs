@@ -1,0 +1,170 @@
+//! Strong eventual consistency: replicas that take updates without asking each other, and are equal all the same.
+//!
+//! Every update reaches all replicas, and those that have received the same updates are equal, at every moment and without a
+//! round of agreement (Shapiro, Preguiça, Baquero, Zawirski, "Conflict-free Replicated Data Types", SSS 2011, definition 2.3).
+//!
+//! That alone is easy: replicas that drop the same updates are equal too. What must not be lost, a lab checks for itself.
+
+use sim::NodeId;
+
+use crate::board::Board;
+use crate::verdict::{At, Property};
+
+/// See [`compare`].
+pub const STRONG_CONVERGENCE: Property = Property::always(
+    "strong-convergence",
+    "Strong Convergence",
+    "Replicas that have received the same updates have equal state",
+);
+
+/// See [`Deliveries`].
+pub const EVENTUAL_DELIVERY: Property = Property::eventually(
+    "eventual-delivery",
+    "Eventual Delivery",
+    "Once machines and links work, what one replica has received reaches all",
+);
+
+/// Which updates a replica has received.
+pub trait Received: Clone {
+    /// Whether the other one has received all of these.
+    fn at_most(&self, other: &Self) -> bool;
+    /// Adds what the other one has received.
+    fn merge(&mut self, other: &Self);
+}
+
+impl<R: Received, const N: usize> Received for [R; N] {
+    fn at_most(&self, other: &Self) -> bool {
+        self.iter().zip(other).all(|(mine, others)| mine.at_most(others))
+    }
+
+    fn merge(&mut self, other: &Self) {
+        self.iter_mut().zip(other).for_each(|(mine, others)| mine.merge(others));
+    }
+}
+
+/// Two replicas that have received the same updates show these values.
+pub fn compare(board: &mut Board, at: At, (one, value): (NodeId, &str), (other, others): (NodeId, &str)) {
+    if value != others {
+        board.violate(&STRONG_CONVERGENCE, at, |names| {
+            let (one, other) = (names.of(one), names.of(other));
+            format!("{one} and {other} have received the same updates, but {one} has “{value}” and {other} “{others}”")
+        });
+    }
+}
+
+/// Minds that everybody receives everything, while all machines and links work.
+#[derive(Clone, Debug)]
+pub struct Deliveries<R> {
+    works: bool,
+    /// What everybody should receive, and since when, in µs.
+    due: Option<(R, u64)>,
+    longest_us: u64,
+}
+
+impl<R> Default for Deliveries<R> {
+    fn default() -> Self {
+        Self { works: false, due: None, longest_us: 0 }
+    }
+}
+
+impl<R: Received> Deliveries<R> {
+    /// How long it took at most until something had reached all replicas, in µs.
+    #[must_use]
+    pub const fn longest_us(&self) -> u64 {
+        self.longest_us
+    }
+
+    /// Machines or links have changed; whether all of them work now.
+    pub fn turn(&mut self, board: &mut Board, works: bool) {
+        (self.works, self.due) = (works, None);
+        if works {
+            board.meet(&EVENTUAL_DELIVERY);
+        } else {
+            board.excuse(&EVENTUAL_DELIVERY, "not everything works");
+        }
+    }
+
+    /// What each replica has received by now. Whatever is due may have arrived everywhere.
+    pub fn arrive(&mut self, board: &mut Board, at: At, received: &[R]) {
+        if let Some((_, since_us)) = self.due.take_if(|(due, _)| received.iter().all(|received| due.at_most(received)))
+        {
+            self.longest_us = self.longest_us.max(at.time_us - since_us);
+            board.meet(&EVENTUAL_DELIVERY);
+        }
+    }
+
+    /// The same; if nothing is due any more, whatever any replica has now has to reach all of them within `bound_us`.
+    pub fn look(&mut self, board: &mut Board, at: At, bound_us: u64, received: &[R]) {
+        self.arrive(board, at, received);
+        let [first, others @ ..] = received else { return };
+        if !self.works || self.due.is_some() || others.iter().all(|other| first.at_most(other) && other.at_most(first))
+        {
+            return;
+        }
+        let mut due = first.clone();
+        others.iter().for_each(|other| due.merge(other));
+        self.due = Some((due, at.time_us));
+        let premise = "machines and links have worked";
+        board.wait(&EVENTUAL_DELIVERY, at, bound_us, premise, "an update has not reached all replicas");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::names::Names;
+    use crate::testing::at;
+    use crate::verdict::Status;
+
+    /// How many updates there were, at a single place.
+    impl Received for u64 {
+        fn at_most(&self, other: &Self) -> bool {
+            self <= other
+        }
+
+        fn merge(&mut self, other: &Self) {
+            *self = (*self).max(*other);
+        }
+    }
+
+    fn board() -> Board {
+        Board::new(&[STRONG_CONVERGENCE, EVENTUAL_DELIVERY], Names::servers(2))
+    }
+
+    #[test]
+    fn replicas_that_differ_after_the_same_updates_are_rejected() {
+        let mut board = board();
+        let (one, other) = (NodeId(0), NodeId(1));
+        compare(&mut board, at(1_000), (one, "tea"), (other, "tea"));
+        assert!(!board.violated());
+        compare(&mut board, at(2_000), (one, "tea"), (other, ""));
+        let wanted = "n1 and n2 have received the same updates, but n1 has “tea” and n2 “”";
+        assert_eq!(board.evidence(&STRONG_CONVERGENCE).unwrap().reason, wanted);
+    }
+
+    #[test]
+    fn an_update_that_reaches_nobody_is_rejected_and_one_that_is_late_but_in_time_is_not() {
+        let status = |board: &Board, now_us| board.verdicts(now_us, |_| String::new())[1].status;
+        for (second, wanted) in [(3, Status::Pending), (2, Status::Violated)] {
+            let (mut board, mut deliveries) = (board(), Deliveries::default());
+            deliveries.look(&mut board, at(1_000), 10_000, &[3, 1]);
+            assert_eq!(status(&board, 90_000), Status::Met, "nothing is promised yet");
+            deliveries.turn(&mut board, true);
+            deliveries.look(&mut board, at(100_000), 10_000, &[3, 1]);
+            // What is new meanwhile has its own time.
+            deliveries.look(&mut board, at(109_000), 10_000, &[4, second]);
+            assert_eq!(status(&board, 112_000), wanted);
+        }
+    }
+
+    #[test]
+    fn nothing_is_due_while_something_is_broken() {
+        let (mut board, mut deliveries) = (board(), Deliveries::default());
+        deliveries.turn(&mut board, true);
+        deliveries.look(&mut board, at(1_000), 10_000, &[3_u64, 1]);
+        deliveries.turn(&mut board, false);
+        deliveries.look(&mut board, at(2_000), 10_000, &[3, 1]);
+        board.observe(at(90_000));
+        assert_eq!(board.verdicts(90_000, |_| String::new())[1].status, Status::Pending);
+    }
+}

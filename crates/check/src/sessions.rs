@@ -1,0 +1,286 @@
+//! The four session guarantees, over versions of keys that clients read and write (Terry, Demers, Petersen, Spreitzer,
+//! Theimer, Welch, "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994).
+//!
+//! An oracle says which version a client's write got, and which versions a client has read. Versions of a key are ordered, and
+//! each belongs to one write. A read may be of several keys, as one replica had them at one moment: only then does it show that
+//! a write is there and another one, which it builds on, is not.
+//!
+//! ```
+//! use check::sessions::{GUARANTEES, MONOTONIC_READS, Sessions};
+//! use check::{At, Board, Names};
+//! use sim::NodeId;
+//! # extern crate netsplit_check as check;
+//!
+//! let (at, c1) = (At { step: 1, time_us: 10 }, NodeId(3));
+//! let mut board = Board::new(&GUARANTEES, Names::servers_and_clients(3, 1));
+//! let mut sessions = Sessions::<&str, u64>::default();
+//! assert!(sessions.read(at, c1, &[("x", 7)]).is_empty());
+//! for broken in sessions.read(at, c1, &[("x", 6)]) {
+//!     board.violate(&broken.guarantee, at, |names| broken.words(names, |key, version| format!("{key}{version}")));
+//! }
+//! assert_eq!(board.evidence(&MONOTONIC_READS).unwrap().reason, "c1 reads x6, but has read x7 at 0 ms");
+//! ```
+//!
+//! Memory is bounded: of each session the [`KEYS`] keys that it used last are known, and the [`WRITES`] latest writes with what
+//! came before them. What is older is not compared any more, so nothing is ever rejected that is right.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use sim::{Command, Event, Map, NodeId, Protocol, Record};
+
+use crate::names::Names;
+use crate::verdict::{At, Property};
+
+/// A read sees the writes that its session has made before (§3.1).
+pub const READ_YOUR_WRITES: Property =
+    Property::always("read-your-writes", "Read Your Writes", "A client sees whatever it has written itself");
+
+/// A read sees whatever earlier reads of its session have seen (§3.2).
+pub const MONOTONIC_READS: Property = Property::always(
+    "monotonic-reads",
+    "Monotonic Reads",
+    "What a client has seen once it sees in later reads as well",
+);
+
+/// Where a write is, the writes are that its session had read before, and in this order (§3.3).
+pub const WRITES_FOLLOW_READS: Property = Property::always(
+    "writes-follow-reads",
+    "Writes Follow Reads",
+    "Whoever sees a write also sees what its client had read before it",
+);
+
+/// Where a write is, the earlier writes of its session are, and in this order (§3.4).
+pub const MONOTONIC_WRITES: Property = Property::always(
+    "monotonic-writes",
+    "Monotonic Writes",
+    "Whoever sees a write also sees what its client had written before it",
+);
+
+/// All four, in the order of the paper.
+pub const GUARANTEES: [Property; 4] = [READ_YOUR_WRITES, MONOTONIC_READS, WRITES_FOLLOW_READS, MONOTONIC_WRITES];
+
+/// So many keys of a session are known.
+pub const KEYS: usize = 32;
+/// Of so many writes it is known what their clients had done before.
+pub const WRITES: usize = 32;
+
+/// A version that was read or written, and when, in µs.
+type Past<V> = (V, u64);
+
+/// The newest versions that a client has written and read, by key.
+#[derive(Clone, Debug)]
+struct Session<K, V> {
+    written: Map<K, Past<V>>,
+    read: Map<K, Past<V>>,
+}
+
+/// A write, and what its client had done before.
+#[derive(Clone, Debug)]
+struct Write<K, V> {
+    client: NodeId,
+    key: K,
+    version: V,
+    before: Rc<Session<K, V>>,
+}
+
+/// What clients have seen and done. See the [module](self).
+#[derive(Clone, Debug)]
+pub struct Sessions<K, V> {
+    open: Map<NodeId, Rc<Session<K, V>>>,
+    writes: VecDeque<Write<K, V>>,
+}
+
+/// A guarantee that does not hold, and what shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Broken<K, V> {
+    /// Which one.
+    pub guarantee: Property,
+    client: NodeId,
+    writes: bool,
+    key: K,
+    version: V,
+    known: Past<V>,
+    /// The write that is seen without what came before it, and whose it is.
+    without: Option<(NodeId, K, V)>,
+}
+
+impl<K, V> Default for Sessions<K, V> {
+    fn default() -> Self {
+        Self { open: Map::new(), writes: VecDeque::new() }
+    }
+}
+
+impl<K: Ord + Clone, V: Ord + Copy> Sessions<K, V> {
+    /// A client's write is done, and got this version of a key. Returns what that breaks.
+    pub fn write(&mut self, at: At, client: NodeId, key: K, version: V) -> Vec<Broken<K, V>> {
+        let before = Rc::clone(self.session(client));
+        let mut broken = Vec::new();
+        for (guarantee, past) in [(MONOTONIC_WRITES, &before.written), (WRITES_FOLLOW_READS, &before.read)] {
+            if let Some(&known) = past.get(&key).filter(|known| version <= known.0) {
+                let key = key.clone();
+                broken.push(Broken { guarantee, client, writes: true, key, version, known, without: None });
+            }
+        }
+        self.writes.push_back(Write { client, key: key.clone(), version, before });
+        remember(&mut Rc::make_mut(self.session(client)).written, key, (version, at.time_us));
+        self.writes.drain(..self.writes.len().saturating_sub(WRITES));
+        broken
+    }
+
+    /// A client has read these keys, as they were at one replica at one moment. A key that had nothing is left out, or has a
+    /// version below all others. Returns what that breaks.
+    pub fn read(&mut self, at: At, client: NodeId, seen: &[(K, V)]) -> Vec<Broken<K, V>> {
+        let mut broken = Vec::new();
+        let mut compare = |guarantee, past: &Map<K, Past<V>>, without: Option<&Write<K, V>>| {
+            for (key, version) in seen {
+                if let Some(&known) = past.get(key).filter(|known| *version < known.0) {
+                    let without = without.map(|write| (write.client, write.key.clone(), write.version));
+                    let (key, version) = (key.clone(), *version);
+                    broken.push(Broken { guarantee, client, writes: false, key, version, known, without });
+                }
+            }
+        };
+        for write in self.writes.iter().filter(|write| seen.iter().any(|it| it.0 == write.key && it.1 == write.version))
+        {
+            compare(WRITES_FOLLOW_READS, &write.before.read, Some(write));
+            compare(MONOTONIC_WRITES, &write.before.written, Some(write));
+        }
+        let session = self.session(client);
+        compare(READ_YOUR_WRITES, &session.written, None);
+        compare(MONOTONIC_READS, &session.read, None);
+        let read = &mut Rc::make_mut(session).read;
+        for (key, version) in seen {
+            if read.get(key).is_none_or(|known| known.0 <= *version) {
+                remember(read, key.clone(), (*version, at.time_us));
+            }
+        }
+        broken
+    }
+
+    /// The session of a client that crashes or is taken away is over: what it does later is compared with nothing before.
+    pub fn observe<P: Protocol>(&mut self, record: &Record<P>) {
+        if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
+            self.open.remove(&node);
+        }
+    }
+
+    fn session(&mut self, client: NodeId) -> &mut Rc<Session<K, V>> {
+        self.open.entry(client).or_insert_with(|| Rc::new(Session { written: Map::new(), read: Map::new() }))
+    }
+}
+
+/// Keeps what was done last with a key, and drops the key that was not used for longest if there are too many.
+fn remember<K: Ord + Clone, V: Copy>(past: &mut Map<K, Past<V>>, key: K, done: Past<V>) {
+    past.insert(key, done);
+    if past.len() > KEYS {
+        let oldest = past.iter().min_by_key(|(_, done)| done.1).map(|(key, _)| key.clone());
+        if let Some(key) = oldest {
+            past.remove(&key);
+        }
+    }
+}
+
+impl<K, V: Copy> Broken<K, V> {
+    /// What shows it, as a sentence. `name` says what a version of a key is called: "version 3 of x".
+    #[must_use]
+    pub fn words(&self, names: &Names, name: impl Fn(&K, V) -> String) -> String {
+        let does = if self.writes { "writes" } else { "reads" };
+        let of_reads = [MONOTONIC_READS, WRITES_FOLLOW_READS].contains(&self.guarantee);
+        let did = if of_reads { "read" } else { "written" };
+        let (who, got, known) = (names.of(self.client), name(&self.key, self.version), name(&self.key, self.known.0));
+        match &self.without {
+            None => format!("{who} {does} {got}, but has {did} {known} at {} ms", self.known.1 / 1_000),
+            Some((writer, key, version)) => {
+                let (writer, write) = (names.of(*writer), name(key, *version));
+                format!("{who} reads {write} and {got}, but {writer} had {did} {known} before it wrote {write}")
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::at;
+
+    const C1: NodeId = NodeId(0);
+    const C2: NodeId = NodeId(1);
+    const C3: NodeId = NodeId(2);
+
+    /// An operation of a client: it writes a version of a key, or reads several.
+    #[derive(Clone, Copy)]
+    enum Op<'a> {
+        Write(NodeId, &'a str, u64),
+        Read(NodeId, &'a [(&'a str, u64)]),
+    }
+    use Op::{Read, Write};
+
+    /// What each operation breaks, in words; there is one a millisecond.
+    fn told(ops: &[Op<'_>]) -> Vec<(&'static str, String)> {
+        let (mut sessions, names) = (Sessions::default(), Names::servers_and_clients(0, 3));
+        let broken = (1..).zip(ops).flat_map(|(ms, op)| match *op {
+            Write(client, key, version) => sessions.write(at(1_000 * ms), client, key, version),
+            Read(client, seen) => sessions.read(at(1_000 * ms), client, seen),
+        });
+        let words = |broken: Broken<&str, u64>| broken.words(&names, |key, version| format!("{key}{version}"));
+        broken.map(|broken| (broken.guarantee.id, words(broken))).collect()
+    }
+
+    #[test]
+    fn who_does_not_see_its_own_write_is_told_so() {
+        let broken = told(&[Write(C1, "x", 2), Read(C1, &[("x", 1)])]);
+        assert_eq!(broken, [("read-your-writes", "c1 reads x1, but has written x2 at 1 ms".to_owned())]);
+        // Somebody else may, and a newer version is as good.
+        assert!(
+            told(&[Write(C1, "x", 2), Read(C2, &[("x", 1)]), Read(C1, &[("x", 3)]), Read(C1, &[("y", 0)])]).is_empty()
+        );
+    }
+
+    #[test]
+    fn reads_do_not_go_back() {
+        let broken = told(&[Read(C1, &[("x", 2)]), Read(C1, &[("x", 1)]), Read(C1, &[("x", 2)])]);
+        assert_eq!(broken, [("monotonic-reads", "c1 reads x1, but has read x2 at 1 ms".to_owned())]);
+        assert!(told(&[Read(C1, &[("x", 2)]), Read(C2, &[("x", 1)]), Read(C1, &[("x", 2)])]).is_empty());
+    }
+
+    #[test]
+    fn a_reply_does_not_come_without_what_it_answers() {
+        let talk = [Write(C1, "post", 1), Read(C2, &[("post", 1)]), Write(C2, "reply", 1)];
+        let read = |seen| told(&talk.iter().copied().chain([Read(C3, seen)]).collect::<Vec<_>>());
+        let reason = "c3 reads reply1 and post0, but c2 had read post1 before it wrote reply1";
+        assert_eq!(read(&[("post", 0), ("reply", 1)]), [("writes-follow-reads", reason.to_owned())]);
+        for fine in [&[("post", 1), ("reply", 1)][..], &[("post", 0), ("reply", 0)], &[("reply", 1)]] {
+            assert!(read(fine).is_empty(), "{fine:?}");
+        }
+        // Nor does a write come before what its client had read.
+        let broken = told(&[Read(C1, &[("x", 5)]), Write(C1, "x", 4)]);
+        assert_eq!(broken, [("writes-follow-reads", "c1 writes x4, but has read x5 at 1 ms".to_owned())]);
+    }
+
+    #[test]
+    fn writes_of_a_client_stay_in_order() {
+        let broken = told(&[Write(C1, "x", 5), Write(C1, "x", 5)]);
+        assert_eq!(broken, [("monotonic-writes", "c1 writes x5, but has written x5 at 1 ms".to_owned())]);
+        let broken = told(&[Write(C1, "x", 5), Write(C1, "y", 1), Read(C2, &[("x", 4), ("y", 1)])]);
+        let reason = "c2 reads y1 and x4, but c1 had written x5 before it wrote y1";
+        assert_eq!(broken, [("monotonic-writes", reason.to_owned())]);
+        assert!(
+            told(&[Write(C1, "x", 5), Write(C2, "x", 4), Write(C2, "y", 1), Read(C3, &[("x", 4), ("y", 1)])])
+                .is_empty()
+        );
+    }
+
+    #[test]
+    fn memory_is_bounded_and_what_is_forgotten_is_not_rejected() {
+        let mut sessions = Sessions::default();
+        for key in 0..1_000u64 {
+            assert!(sessions.write(at(1_000 * key), C1, key, 2).is_empty());
+            assert!(sessions.read(at(1_000 * key), C1, &[(key, 2)]).is_empty());
+        }
+        let session = &sessions.open[&C1];
+        assert_eq!((session.written.len(), session.read.len(), sessions.writes.len()), (KEYS, KEYS, WRITES));
+        assert!(sessions.read(at(2_000_000), C1, &[(0, 1)]).is_empty());
+        assert_eq!(sessions.read(at(2_000_000), C1, &[(999, 1)]).len(), 2);
+    }
+}
