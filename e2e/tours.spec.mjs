@@ -23,9 +23,12 @@ const uses = (id) => {
   return new Set([...text.matchAll(/^([\w-]+) *=|\bdo *= *"([\w-]+)"/gm)].map(([, key, command]) => key ?? command));
 };
 
+/** `NETSPLIT_TOURS=one,other` takes these to their ends, in all ways. */
+const wanted = process.env.NETSPLIT_TOURS?.split(",");
+
 /** Tours that together use all that tours can. That each tour on the shelf comes true is tested without a page, and that each
  * leaves the cluster free with the page's layout. */
-const TOURS = (() => {
+const TOURS = wanted ?? (() => {
   const ids = tours.map(idOf);
   const missing = new Set(ids.flatMap((id) => [...uses(id)]));
   const chosen = [];
@@ -148,29 +151,32 @@ for (const id of TOURS) {
   });
 }
 
-test("a tour to its end by touch", async ({ browser, baseURL }) => {
-  const context = await browser.newContext({ baseURL, viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true });
-  const page = await context.newPage();
-  await open(page, "?tour=cut-the-leader-off");
-  for (let step = 1; step <= 8; step += 1) {
-    await expect(card(page)).toContainText(`Step ${step} of 8`);
-    await through(page, (asked) => asked.tap());
-    // The sheet covers no node, and every target has the size of a thumb.
-    const top = (await card(page).boundingBox()).y;
-    for (const node of await page.locator("g.picture").all()) {
-      const box = await node.boundingBox();
-      expect(box.y + box.height, `step ${step}`).toBeLessThanOrEqual(top + 1);
+for (const id of wanted ?? ["cut-the-leader-off"]) {
+  test(`${id} to its end by touch`, async ({ browser, baseURL }) => {
+    const context = await browser.newContext({ baseURL, viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true });
+    const page = await context.newPage();
+    await open(page, `?tour=${id}`);
+    const count = stepsOf(id);
+    for (let step = 1; step <= count; step += 1) {
+      await expect(card(page)).toContainText(`Step ${step} of ${count}`);
+      await through(page, (asked) => asked.tap());
+      // The sheet covers no node, and every target has the size of a thumb.
+      const top = (await card(page).boundingBox()).y;
+      for (const node of await page.locator("g.picture").all()) {
+        const box = await node.boundingBox();
+        expect(box.y + box.height, `step ${step}`).toBeLessThanOrEqual(top + 1);
+      }
+      for (const target of await card(page).getByRole("button").all()) {
+        const box = await target.boundingBox();
+        expect(Math.min(box.width, box.height)).toBeGreaterThanOrEqual(44);
+      }
+      if (step === 4) await expectAccessible(page);
+      await card(page).locator("#tour-next").tap();
     }
-    for (const target of await card(page).getByRole("button").all()) {
-      const box = await target.boundingBox();
-      expect(Math.min(box.width, box.height)).toBeGreaterThanOrEqual(44);
-    }
-    if (step === 4) await expectAccessible(page);
-    await card(page).locator("#tour-next").tap();
-  }
-  await expect(card(page)).toHaveCount(0);
-  await context.close();
-});
+    await expect(card(page)).toHaveCount(0);
+    await context.close();
+  });
+}
 
 test("a tour asks before it tells: what was predicted stands beside what happened", async ({ page }) => {
   await open(page, "?tour=cut-the-leader-off");

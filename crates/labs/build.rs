@@ -38,7 +38,7 @@ fn main() {
             let _ = writeln!(code, "static {place}: Family = Family {{ id: {family:?}, question: {question:?} }};");
         }
         for system in systems {
-            code.push_str(&code_of(family, &system));
+            code.push_str(&code_of(&chunk_of(family, &system, &source), family, &system));
             let entry = format!("{family}::{system}::ENTRY");
             // The card alone: what a lab's parameters and operations say comes with its code.
             let _ = writeln!(
@@ -73,8 +73,19 @@ fn main() {
     fs::write(&out, text).unwrap_or_else(|error| panic!("{}: {error}", out.display()));
 }
 
-/// Where the code of a system is. What several systems of a family need is a chunk that theirs build on.
-fn code_of(family: &str, system: &str) -> String {
+/// What a system's chunk is called, with those that it builds on: what several systems of a family need is the family's, and what
+/// a lab takes over from another one is that one's.
+fn chunk_of(family: &str, system: &str, source: &Path) -> String {
+    let lab = read(&source.join(system).join("lab.rs"));
+    let taken = |other: &String| other != system && lab.contains(&format!("use crate::{other}::lab::"));
+    match systems(source).into_iter().find(taken) {
+        Some(other) => format!("{system}_on_{other}_on_{family}"),
+        None => format!("{system}_on_{family}"),
+    }
+}
+
+/// Where the code of a system is.
+fn code_of(chunk: &str, family: &str, system: &str) -> String {
     let (place, path) = (system.to_uppercase(), format!("{family}::{system}"));
     format!(
         "#[cfg(not(split))]
@@ -85,12 +96,12 @@ static {place}: Code = Code::Apart(
     Late::new(|| Box::pin(async {{ panes_of_{system}().await.map_err(not_loaded) }})),
 );
 #[cfg(split)]
-#[wasm_split_helpers::wasm_split({system}_on_{family}, fallible)]
+#[wasm_split_helpers::wasm_split({chunk}, fallible)]
 fn code_of_{system}() -> Result<&'static Entry, wasm_split_helpers::SplitLoaderError> {{
     Ok(&{path}::ENTRY)
 }}
 #[cfg(split)]
-#[wasm_split_helpers::wasm_split({system}_panes_on_{system}_on_{family}, fallible)]
+#[wasm_split_helpers::wasm_split({system}_panes_on_{chunk}, fallible)]
 fn panes_of_{system}() -> Result<&'static Panes, wasm_split_helpers::SplitLoaderError> {{
     Ok(&{path}::PANES)
 }}

@@ -15,19 +15,24 @@ pub struct Path {
 }
 
 /// What people have in mind when they come.
-pub const PATHS: [Path; 5] = [
+pub const PATHS: [Path; 7] = [
     Path { title: "New to consensus", labs: &["raft-election", "raft-log", "two-phase-commit", "three-phase-commit"] },
     Path {
         title: "On call tonight",
         labs: &["timeouts-and-fallbacks", "retry-backoff", "circuit-breaker", "bulkhead", "failover"],
     },
     Path { title: "From client to server", labs: &["rpc", "service-discovery", "load-balancing", "gateway", "cache"] },
-    Path { title: "Data on many machines", labs: &["hash-ring", "vector-clocks", "raft-log"] },
+    Path { title: "Data on many machines", labs: &["hash-ring", "quorum", "gossip", "vector-clocks"] },
+    Path {
+        title: "Copies that one can rely on",
+        labs: &["single-leader", "primary-log-replication", "chain", "quorum", "raft-log"],
+    },
+    Path { title: "What a reader may see", labs: &["consistency-models", "cap", "multi-leader", "crdt", "mvcc"] },
     Path { title: "Which clock to trust", labs: &["physical-clocks", "clocks", "vector-clocks"] },
 ];
 
 /// Products, and services, by names that labs have among their topics.
-const PRODUCTS: [&str; 20] = [
+const PRODUCTS: [&str; 28] = [
     "etcd",
     "Consul",
     "Cassandra",
@@ -36,6 +41,14 @@ const PRODUCTS: [&str; 20] = [
     "Spanner",
     "CockroachDB",
     "Redis",
+    "PostgreSQL",
+    "MySQL",
+    "MongoDB",
+    "CouchDB",
+    "Kafka",
+    "ZooKeeper",
+    "Yjs",
+    "Automerge",
     "CDN",
     "gRPC",
     "GraphQL",

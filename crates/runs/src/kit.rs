@@ -93,3 +93,48 @@ pub fn quiet_clients(stage: &mut Stage) {
     }
     stage.links.retain(|link| !(small[link.a] && small[link.b]));
 }
+
+/// A value in at most nine letters, as a node has room for.
+#[must_use]
+pub fn shortened(value: &str) -> String {
+    let value = value.trim_end();
+    match value.char_indices().nth(8) {
+        _ if value.is_empty() => "empty".to_owned(),
+        Some((end, last)) if end + last.len_utf8() < value.len() => format!("{}…", &value[..end]),
+        _ => value.to_owned(),
+    }
+}
+
+/// Equal values have equal hues, and others have others. A value keeps its hue, unless another one has it already.
+#[must_use]
+pub fn hues(values: &[Option<String>]) -> Vec<Option<u32>> {
+    let mut taken: Vec<(&str, u32)> = Vec::new();
+    for value in values.iter().flatten().filter(|value| !value.is_empty()) {
+        let number = value.bytes().fold(0_u32, |number, byte| number.wrapping_mul(31).wrapping_add(byte.into()));
+        let mut all = (0..shapes::HUES).map(|more| (number % shapes::HUES + more) % shapes::HUES);
+        let free = all.find(|hue| taken.iter().all(|(_, other)| other != hue)).unwrap_or(number % shapes::HUES);
+        if taken.iter().all(|(known, _)| known != value) {
+            taken.push((value, free));
+        }
+    }
+    let hue = |value: &Option<String>| taken.iter().find(|(known, _)| Some(*known) == value.as_deref());
+    values.iter().map(|value| hue(value).map(|(_, hue)| *hue)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_are_shown_in_nine_letters() {
+        assert_eq!(["", "tea ", "nineteens", "ten is one"].map(shortened), ["empty", "tea", "nineteens", "ten is o…"]);
+    }
+
+    #[test]
+    fn equal_values_have_equal_hues_and_others_have_others() {
+        let of = |values: &[&str]| hues(&values.iter().map(|value| Some((*value).to_owned())).collect::<Vec<_>>());
+        let all = of(&["tea", "rice", "tea", "", "salt"]);
+        assert!(all[0] == all[2] && all[3].is_none() && all[0] != all[1] && all[1] != all[4] && all[0] != all[4]);
+        assert_eq!(of(&["rice", "tea"])[1], all[0], "a value keeps its hue");
+    }
+}

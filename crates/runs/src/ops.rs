@@ -45,6 +45,8 @@ pub struct ArgInfo {
     pub name: &'static str,
     /// What it may be.
     pub kind: ArgKind,
+    /// Whether a text is taken letter by letter, with spaces around it.
+    pub typed: bool,
 }
 
 /// What an argument may be, with an example.
@@ -58,7 +60,8 @@ pub enum ArgKind {
     Number(i64, (i64, i64)),
     /// A key of 1 to so many bytes.
     Key(&'static str, usize),
-    /// A text of 1 to so many characters, none of them a control character.
+    /// A text of 1 to so many characters, none of them a control character. Spaces around it go, unless it is
+    /// [`typed`].
     Text(&'static str, usize),
 }
 
@@ -71,31 +74,37 @@ pub const fn op(id: &'static str, title: &'static str, summary: &'static str) ->
 /// An argument that is a node.
 #[must_use]
 pub const fn node(name: &'static str, example: &'static str) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Node(example) }
+    ArgInfo { name, kind: ArgKind::Node(example), typed: false }
 }
 
 /// An argument that is a list of nodes, at most so many.
 #[must_use]
 pub const fn nodes(name: &'static str, example: &'static [&'static str], most: usize) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Nodes(example, most) }
+    ArgInfo { name, kind: ArgKind::Nodes(example, most), typed: false }
 }
 
 /// An argument that is a key.
 #[must_use]
 pub const fn key(example: &'static str, bytes_max: usize) -> ArgInfo {
-    ArgInfo { name: "Key", kind: ArgKind::Key(example, bytes_max) }
+    ArgInfo { name: "Key", kind: ArgKind::Key(example, bytes_max), typed: false }
 }
 
 /// An argument that is a whole number.
 #[must_use]
 pub const fn number(name: &'static str, example: i64, limits: (i64, i64)) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Number(example, limits) }
+    ArgInfo { name, kind: ArgKind::Number(example, limits), typed: false }
 }
 
 /// An argument that is a text.
 #[must_use]
 pub const fn text(name: &'static str, example: &'static str, chars_max: usize) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Text(example, chars_max) }
+    ArgInfo { name, kind: ArgKind::Text(example, chars_max), typed: false }
+}
+
+/// An argument that is a text as somebody types it: a space alone is one, too.
+#[must_use]
+pub const fn typed(name: &'static str, example: &'static str, chars_max: usize) -> ArgInfo {
+    ArgInfo { typed: true, ..text(name, example, chars_max) }
 }
 
 impl OpInfo {
@@ -185,8 +194,9 @@ impl ArgInfo {
                 Some(Arg::Text(key.clone()))
             }
             (ArgKind::Text(_, most), Value::String(text)) => {
-                let fits = (1..=most).contains(&text.trim().chars().count()) && !text.chars().any(char::is_control);
-                fits.then(|| Arg::Text(text.trim().to_owned()))
+                let taken = if self.typed { text } else { text.trim() };
+                let fits = (1..=most).contains(&taken.chars().count()) && !text.chars().any(char::is_control);
+                fits.then(|| Arg::Text(taken.to_owned()))
             }
             _ => None,
         })

@@ -55,8 +55,8 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
             // Others may have written meanwhile.
             let at = Edit::between(&before, &now).map_or(at, |others| others.moves(at));
             let ask = |op| json!({"do": "request", "node": node, "op": op});
-            let delete = (deleted > 0).then(|| ask(json!({"delete": {"at": at, "count": deleted}})));
-            let insert = (!inserted.is_empty()).then(|| ask(json!({"insert": {"at": at, "text": inserted}})));
+            let delete = (deleted > 0).then(|| ask(json!({"delete": [at, deleted]})));
+            let insert = (!inserted.is_empty()).then(|| ask(json!({"insert": [at, inserted]})));
             playground.command_all(&delete.into_iter().chain(insert).collect::<Vec<_>>());
         }
         show(&newest(&node).unwrap_or_default());

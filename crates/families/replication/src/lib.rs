@@ -3,8 +3,14 @@
 //! Each line below is a system of the catalogue, in the order in which the systems are shown; a blank line between them keeps that
 //! order. What several systems share is a private module.
 
+pub mod single_leader;
+
+pub mod multi_leader;
+
 pub mod quorum;
+
+pub mod chain;
 
 pub mod gossip;
 
-pub mod chain;
+pub mod primary_log_replication;

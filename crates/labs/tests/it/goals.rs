@@ -42,6 +42,11 @@ fn way(lab: &str) -> Vec<Try> {
         "chain" => vec![Press(0), Watch, Press(0), Press(0)],
         "mvcc" => vec![Press(0), Press(0), Watch],
         "quorum" => vec![Press(0), Press(0), Press(0)],
+        "crdt" => vec![Press(0), Press(0), Press(0)],
+        "primary-log-replication" | "multi-leader" => vec![Press(0), Press(0), Press(0)],
+        "cap" => vec![Press(0), Press(0), Do(heal_some_time_later)],
+        "consistency-models" => vec![Press(0), Press(0), Press(0)],
+        "single-leader" => vec![Press(0), Do(crash_some_time_later)],
         other => panic!("{other} has beats, and nobody says here how to get through them"),
     }
 }
@@ -68,6 +73,19 @@ fn crash_between_vote_and_outcome(session: &mut Session) {
         session.step();
     }
     press(session, 1);
+}
+
+/// Presses both buttons, the second a while after the first.
+fn crash_some_time_later(session: &mut Session) {
+    press(session, 0);
+    session.advance(session.time_us() + 1_500_000, u32::MAX);
+    press(session, 1);
+}
+
+/// Presses the button once everything is sold.
+fn heal_some_time_later(session: &mut Session) {
+    session.advance(session.time_us() + 8_000_000, u32::MAX);
+    press(session, 0);
 }
 
 /// Plays until the goal has so many beats behind it; the moment before the last of them came true, and that one.

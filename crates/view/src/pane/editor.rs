@@ -4,8 +4,8 @@ use serde::Serialize;
 
 use super::{Fact, Facts, Group, Item};
 
-/// A line of text at a node. Whoever types in it gives that node requests: `insert` with `at` and `text`, and `delete` with
-/// `at` and `count`, both in characters of what the node shows.
+/// A line of text at a node. Whoever types in it gives that node requests: `insert` with a place and a text, and
+/// `delete` with a place and a number, both in characters of what the node shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Editor {
     /// The node, by name.

@@ -45,7 +45,8 @@ pub(super) fn spread(look: Look<'_, GossipLab>) -> Pane {
         from: spread.since_us.saturating_sub(config.round_us()),
         until: now_us.max(due_us.unwrap_or(0) + config.round_us()).max(spread.since_us + 10 * config.round_us()),
         now: Some(now_us),
-        reach: (0, oracle.up.into()),
+        // Room for the words above the line of all.
+        reach: (0, (oracle.up + oracle.up / 8 + 1).into()),
         series: vec![Series { item: Item::new("have it"), line, band: Vec::new() }],
         limits: vec![Limit { item: Item::new("all"), value: oracle.up.into() }],
         points: theory

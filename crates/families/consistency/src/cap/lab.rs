@@ -1,0 +1,201 @@
+//! The CAP theorem, as a lab.
+
+use runs::prelude::*;
+
+use super::oracle::{METRICS, ShopOracle};
+use super::{Branch, Bugs, Config, Msg, Note, Ret, Store, Timer, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<ShopLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<ShopLab>(&INFO);
+
+const NODES: ParamInfo = params::number("nodes", "Branches", 3, (3, 7), "");
+
+/// The lab.
+static INFO: LabInfo = LabInfo {
+    id: "cap",
+    title: "The CAP theorem",
+    aliases: &["cap-theorem", "pacelc"],
+    family: "Consistency",
+    summary: "One shop on two stores: when the branches cannot reach each other, one refuses customers, and the other sells twice.",
+    topics: &[
+        "consistency or availability",
+        "partition tolerance",
+        "PACELC",
+        "pick two",
+        "Brewer",
+        "overselling",
+        "reconciliation",
+        "majority quorum",
+        "Paxos",
+        "Spanner",
+        "Cassandra",
+        "DynamoDB",
+        "inventory",
+    ],
+    invitation: (
+        "Cut a branch off.",
+        "Three branches sell the same tickets, and agree on each one. See what n1 tells its customers.",
+    ),
+    offers: &[act("Cut n1 off", r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}]"#)],
+    beats: &[
+        beat(
+            Cue::Note("refused"),
+            "{who} refuses a customer.",
+            "There are tickets. But it cannot ask most branches if they are sold.",
+        )
+        .offers(&[act("Sell anyway", r#"[{"do": "set", "key": "store", "value": "ap"}]"#)]),
+        beat(
+            Cue::Given("store"),
+            "Now everybody sells.",
+            "Each branch counts for itself. Wait until nothing is left, and heal the links.",
+        )
+        .offers(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
+        beat(
+            Cue::Note("apologises"),
+            "Here is the bill.",
+            "Both sides have sold the same tickets, and some customers get none.",
+        )
+        .leads_to("healing-sends-the-bill"),
+    ],
+    variants: &[
+        correct("A branch sells a ticket once most branches agree, so that two majorities never sell the same one."),
+        bug(Bugs::REFUSES_ON_MAJORITY_SIDE),
+        bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK).with(&[("store", Setting::number(Store::Ap as u64))]),
+    ],
+    params: &[
+        live(choice("store", "Store", &[("cp", "consistent (CP)"), ("ap", "available (AP)")])),
+        NODES,
+        live(params::number("stock", "Tickets", 30, (1, 500), "")),
+        live(params::number("customer-every-ms", "Interval of customers (0 = off)", 500, (0, 60_000), "ms")),
+        live(params::number("patience-ms", "A customer waits", 500, (400, 10_000), "ms")),
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[op("buy", "Buy a ticket", "A customer of this branch wants a ticket.")],
+    metrics: &METRICS,
+    speed: 0.2,
+    showcase: Showcase {
+        commands: r#"[{"at_us": 1000000, "do": "partition", "groups": [["n1"], ["n2", "n3"]]}]"#,
+        from_us: 900_000,
+        until_us: 2_900_000,
+        still_us: 2_250_000,
+        speed: 0.2,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::BOOKS)],
+    opening_lenses: &[LensKind::Pane(&panes::BOOKS), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+/// How long sweeps make faults, in µs, and how long they wait after that.
+const CHAOS_US: u64 = 5_000_000;
+const CALM_US: u64 = 3_000_000;
+
+pub(super) struct ShopLab;
+
+impl Lab for ShopLab {
+    type Protocol = Branch;
+    type Oracle = ShopOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let nodes = chosen.count(&NODES);
+        let names = check::Names::servers(nodes);
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let oracle = ShopOracle::new(names.clone());
+        Setup {
+            fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
+            ..Setup::new(names, config, oracle, layout::circle(nodes as usize))
+        }
+    }
+
+    fn dress(world: &World<Branch>, _: &Names, stage: &mut Stage) {
+        let config = world.config();
+        let lefts: Vec<_> = world.node_ids().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
+        for ((id, node), hue) in world.node_ids().zip(&mut stage.nodes).zip(hues(&lefts)) {
+            let Some(branch) = world.node(id).filter(|_| id.0 < config.nodes) else { continue };
+            node.role = "branch".into();
+            (node.label, node.hue) = (format!("{} left", branch.left(config)), hue);
+            node.remark = match branch.last {
+                Some(Ret::Refused) => Some("refuses".into()),
+                Some(Ret::SoldOut) => Some("sold out".into()),
+                _ => None,
+            };
+        }
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match msg {
+            Msg::Ask { .. } => (MessageShape::Triangle, None),
+            Msg::Promise { .. } | Msg::Accepted { .. } => (MessageShape::Ring, None),
+            Msg::Accept { ticket, .. } => (MessageShape::Circle, hue(*ticket)),
+            Msg::Outbid { .. } => (MessageShape::Square, None),
+            Msg::Books(_) => (MessageShape::Diamond, None),
+        }
+    }
+
+    /// How many tickets are `left` as far as the branch knows, how many of its own it has `handed_out` on a CP store, and what the
+    /// `last` customer was told.
+    fn detail(node: &Branch, names: &Names) -> Value {
+        let by = node.books.sold.entries().map(|(node, count)| (names.of(node).to_owned(), count.into()));
+        json!({
+            "tickets_known": node.books.owners.len(),
+            "sold": Value::Object(by.collect()),
+            "handed_out": node.handed_out,
+            "apologies": node.books.apologies,
+            "last": node.last.map(|ret| ret.name()),
+        })
+    }
+
+    fn tell(record: &Record<Branch>, names: &Names) -> Telling {
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} opens"),
+            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
+            Event::Timer { timer: Timer::Books, .. } => format!("{me} tells the others what it knows to be sold"),
+            Event::Timer { timer: Timer::Again, .. } => format!("{me} asks for a ticket again"),
+            _ => format!("A customer comes to {me}"),
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(note, me));
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+    }
+
+    fn metrics(oracle: &ShopOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    fn opening_us(world: &World<Branch>) -> u64 {
+        before_first(world, 20_000, |_, timer| timer == Timer::Customer)
+    }
+
+    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        panes::books(look)
+    }
+}
+
+fn heard(msg: &Msg, me: &str, from: &str) -> String {
+    match msg {
+        Msg::Ask { ticket, .. } => format!("{from} asks {me} for ticket {ticket}"),
+        Msg::Promise { ticket, .. } => format!("{from} lets {me} have ticket {ticket}"),
+        Msg::Accept { ticket, .. } => format!("{me} hears from {from} whose ticket {ticket} is"),
+        Msg::Accepted { ticket, .. } => format!("{from} has written down whose ticket {ticket} is"),
+        Msg::Outbid { ticket, .. } => format!("{me} hears from {from} that somebody else wants ticket {ticket}"),
+        Msg::Books(_) => format!("{me} compares its books with those of {from}"),
+    }
+}
+
+fn tell_note(note: &Note, me: &str) -> (String, Weight) {
+    match note {
+        Note::Answered { ret: Ret::Sold, .. } => (format!("{me} sells a ticket"), Weight::Event),
+        Note::Answered { ret: Ret::Refused, .. } => {
+            (format!("{me} refuses a customer: it does not reach enough branches"), Weight::Milestone)
+        }
+        Note::Answered { ret: Ret::SoldOut, .. } => (format!("{me} has nothing left"), Weight::Routine),
+        Note::Apologises(1) => (format!("{me} apologises to a customer who has paid"), Weight::Milestone),
+        Note::Apologises(count) => (format!("{me} apologises to {count} customers who have paid"), Weight::Milestone),
+    }
+}
+
+#[cfg(test)]
+mod tests;

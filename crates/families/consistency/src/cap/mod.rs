@@ -1,0 +1,354 @@
+//! One shop, several branches, and a cut between them: what the CAP theorem is about.
+//!
+//! All branches sell the same tickets. On a *CP* store, which prefers consistency, a branch has to agree with most others on each
+//! ticket before it sells that, and refuses customers while it cannot. The agreement is Paxos, once for each ticket, on which
+//! branch may sell it (Lamport, "Paxos Made Simple", 2001). On an *AP* store, which prefers availability, a branch sells whatever
+//! is left as far as it knows, and tells the others. After a cut there may be customers without a ticket; n1 keeps the books, and
+//! apologises.
+//!
+//! Gilbert and Lynch, "Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services", 2002;
+//! and that a CP store is slower even while all links work is the rest of PACELC (Abadi, "Consistency Tradeoffs in Modern
+//! Distributed Database System Design", IEEE Computer 45(2), 2012).
+//!
+//! What it survives: any fault of machines, disks, clocks and links. Left out: branches that open later sell nothing.
+
+mod agreement;
+mod lab;
+mod oracle;
+mod panes;
+
+use algorithms::client::{Client, Origin, Workload, session};
+use algorithms::clocks::VectorClock;
+use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId};
+
+use agreement::{Ballot, Deal, Vote};
+
+pub use lab::{ENTRY, PANES};
+
+/// What draws are for.
+mod draw {
+    pub const SESSION: u32 = 0;
+    pub const CUSTOMER: u32 = 1;
+    pub const RETRY: u32 = 2;
+}
+
+/// From one look at each other's books to the next, in µs.
+const BOOKS_US: u64 = 250_000;
+/// Who is outbid waits for up to so long, in µs.
+const RETRY_US: u64 = 60_000;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
+struct Config {
+    #[param]
+    nodes: u32,
+    #[param]
+    store: Store,
+    /// So many tickets there are.
+    #[param]
+    stock: u64,
+    /// From one customer of a branch to its next, in µs; 0 for none.
+    #[param("customer-every-ms")]
+    customer_us: u64,
+    /// So long a customer waits for an answer, in µs.
+    #[param("patience-ms")]
+    patience_us: u64,
+    bugs: Bugs,
+}
+
+impl Config {
+    fn branches(&self) -> impl Iterator<Item = NodeId> + Clone + use<> {
+        (0..self.nodes).map(NodeId)
+    }
+
+    /// How many branches have to agree.
+    const fn quorum(&self) -> usize {
+        let all = self.nodes as usize;
+        if self.bugs.refuses_on_majority_side { all } else { all / 2 + 1 }
+    }
+}
+
+/// What the store prefers when branches cannot reach each other.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
+enum Store {
+    /// Consistency: it refuses.
+    #[default]
+    Cp,
+    /// Availability: it sells.
+    Ap,
+}
+
+/// Known mistakes. All off is as published.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
+struct Bugs {
+    /// A branch asks all others, not most of them. As soon as one cannot be reached, nobody sells anything.
+    #[title("refuses on the majority side")]
+    refuses_on_majority_side: bool,
+    /// The books have a single number that counts changes, and it is called a vector clock. After two sales at the same time both
+    /// branches are at the same number, and each takes the other’s books for its own.
+    #[title("a counter called vector clock")]
+    counter_called_vector_clock: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Msg {
+    /// May I have this ticket? A ballot with a higher number counts.
+    Ask { ticket: u64, ballot: Ballot },
+    /// You may, unless somebody has it already: who was to get it when.
+    Promise { ticket: u64, ballot: Ballot, accepted: Option<(Ballot, NodeId)> },
+    /// This branch gets the ticket.
+    Accept { ticket: u64, ballot: Ballot, owner: NodeId },
+    /// It is on disk.
+    Accepted { ticket: u64, ballot: Ballot },
+    /// Somebody else has a higher ballot.
+    Outbid { ticket: u64, ballot: Ballot },
+    /// What the sender knows to be sold.
+    Books(Books),
+}
+
+/// What is sold.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Books {
+    /// On a CP store: whose each ticket is.
+    owners: Map<u64, NodeId>,
+    /// On an AP store: how many each branch has sold.
+    sold: VectorClock,
+    /// How many customers were told that they get no ticket after all. Only n1 tells them.
+    apologies: u64,
+    /// In place of `sold`, where that is a mistake: how often this was changed, and how many were sold.
+    single: (u64, u64),
+}
+
+impl Books {
+    fn merge(&mut self, other: &Self) {
+        self.owners.extend(other.owners.iter().map(|(ticket, owner)| (*ticket, *owner)));
+        self.sold.merge(&other.sold);
+        self.apologies = self.apologies.max(other.apologies);
+        self.single = if other.single.0 > self.single.0 { other.single } else { self.single };
+    }
+
+    /// How many were sold without asking, as far as its books say.
+    fn count(&self, config: &Config) -> u64 {
+        if config.bugs.counter_called_vector_clock { self.single.1 } else { self.total() }
+    }
+
+    /// How many all branches have sold on an AP store.
+    fn total(&self) -> u64 {
+        self.sold.entries().map(|(_, count)| count).sum()
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
+enum Timer {
+    /// A customer comes.
+    Customer,
+    /// A customer has waited for long enough.
+    Patience,
+    /// It is time to ask for a ticket again.
+    Again,
+    /// It is time to compare books.
+    Books,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
+enum Op {
+    /// Somebody wants a ticket.
+    Buy,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
+enum Ret {
+    Sold,
+    /// There may be tickets, but nobody can tell.
+    Refused,
+    SoldOut,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Cell {
+    Votes(Map<u64, Vote>),
+    /// The books, and how many of its own tickets a branch has handed out.
+    Books(Books, u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
+enum Note {
+    /// A customer has an answer, so many µs after he came.
+    #[named(ret.name())]
+    Answered { ret: Ret, took_us: u64 },
+    /// So many customers have paid and get no ticket after all.
+    Apologises(u64),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Branch {
+    customers: Client<Op>,
+    since_us: u64,
+    votes: Map<u64, Vote>,
+    books: Books,
+    handed_out: u64,
+    /// The ticket that it asks for.
+    deal: Option<Deal>,
+    /// The highest ballot that it knows of.
+    round: u64,
+    /// What the last customer was told.
+    last: Option<Ret>,
+}
+
+impl Branch {
+    fn save(&self, fx: &mut Fx<'_, Self>) {
+        fx.save(Cell::Books(self.books.clone(), self.handed_out));
+    }
+
+    /// How many tickets are left, as far as is known here; less than 0 if too many are sold.
+    fn left(&self, config: &Config) -> i64 {
+        let sold = self.books.owners.len() as u64 + self.books.count(config);
+        config.stock as i64 + self.books.apologies as i64 - sold as i64
+    }
+
+    /// How many tickets it has sold, as `me`.
+    fn sales(&self, me: NodeId) -> u64 {
+        self.handed_out + self.books.sold.get(me)
+    }
+
+    /// Serves whoever is next.
+    fn serve(&mut self, fx: &mut Fx<'_, Self>) {
+        while self.customers.start().is_some() {
+            self.since_us = fx.monotonic_us();
+            fx.set_timer(Timer::Patience, fx.config().patience_us);
+            self.sell(fx);
+        }
+    }
+
+    /// Sells a ticket to whoever waits, or begins to ask for one.
+    fn sell(&mut self, fx: &mut Fx<'_, Self>) {
+        let (config, me) = (fx.config(), fx.me());
+        if self.customers.current.is_none() {
+            return;
+        }
+        let own = self.books.owners.values().filter(|owner| **owner == me).count() as u64;
+        if config.store == Store::Cp && own > self.handed_out {
+            self.handed_out += 1;
+            self.save(fx);
+            self.answer(Ret::Sold, fx);
+        } else if self.left(config) <= 0 {
+            self.answer(Ret::SoldOut, fx);
+        } else if config.store == Store::Cp {
+            self.bid(fx);
+        } else {
+            self.books.sold.tick(me);
+            self.books.single = (self.books.single.0 + 1, self.books.single.1 + 1);
+            self.save(fx);
+            self.tell_all(fx);
+            self.answer(Ret::Sold, fx);
+        }
+    }
+
+    fn answer(&mut self, ret: Ret, fx: &mut Fx<'_, Self>) {
+        let origin: Origin = self.customers.origin();
+        if let Some(job) = self.customers.finish(origin) {
+            fx.cancel_timer(Timer::Patience);
+            fx.note(Note::Answered { ret, took_us: fx.monotonic_us() - self.since_us });
+            job.request.into_iter().for_each(|id| fx.reply_durable(id, ret));
+            self.last = Some(ret);
+        }
+    }
+
+    fn tell_all(&self, fx: &mut Fx<'_, Self>) {
+        let me = fx.me();
+        for other in fx.config().branches().filter(|&other| other != me) {
+            fx.send_durable(other, Msg::Books(self.books.clone()));
+        }
+    }
+
+    /// Takes in what others know to be sold.
+    fn learn(&mut self, books: &Books, fx: &mut Fx<'_, Self>) {
+        let before = self.books.clone();
+        self.books.merge(books);
+        let (config, me) = (fx.config(), fx.me());
+        let over = -self.left(config);
+        if config.store == Store::Ap && me.0 == 0 && over > 0 {
+            self.books.apologies += over as u64;
+            fx.note(Note::Apologises(over as u64));
+        }
+        if self.books != before {
+            self.save(fx);
+        }
+        if self.deal.as_ref().is_some_and(|deal| self.books.owners.contains_key(&deal.ticket)) {
+            self.deal = None;
+            self.sell(fx);
+        }
+    }
+}
+
+impl Protocol for Branch {
+    type Config = Config;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+    type Cell = Cell;
+    type Entry = ();
+    type Note = Note;
+
+    fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
+        let votes = if let Some(Cell::Votes(votes)) = disk.cell("votes") { votes.clone() } else { Map::new() };
+        let (books, handed_out) = match disk.cell("books") {
+            Some(Cell::Books(books, handed_out)) => (books.clone(), *handed_out),
+            _ => (Books::default(), 0),
+        };
+        let round = votes.values().map(|vote| vote.promised.round).max().unwrap_or(0);
+        if fx.me().0 < fx.config().nodes {
+            workload(fx.config()).arm(Timer::Customer, draw::CUSTOMER, fx);
+            fx.set_timer(Timer::Books, BOOKS_US);
+        }
+        let customers = Client::new(fx.me(), session(draw::SESSION, fx));
+        Self { customers, since_us: 0, votes, books, handed_out, deal: None, round, last: None }
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
+        match msg {
+            Msg::Books(books) => self.learn(&books, fx),
+            Msg::Ask { ticket, ballot } => {
+                let answer = self.promise(ticket, ballot, fx);
+                fx.send_durable(from, answer);
+            }
+            Msg::Accept { ticket, ballot, owner } => {
+                let answer = self.accept(ticket, ballot, owner, fx);
+                fx.send_durable(from, answer);
+            }
+            answer => self.count(from, answer, fx),
+        }
+        self.serve(fx);
+    }
+
+    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
+        match timer {
+            Timer::Customer => {
+                workload(fx.config()).arm(Timer::Customer, draw::CUSTOMER, fx);
+                // Whoever finds a long line leaves.
+                let _ = self.customers.submit(None, Op::Buy);
+            }
+            Timer::Patience => self.answer(Ret::Refused, fx),
+            Timer::Again => {
+                self.deal = None;
+                self.sell(fx);
+            }
+            Timer::Books => {
+                self.tell_all(fx);
+                fx.set_timer(Timer::Books, BOOKS_US);
+            }
+        }
+        self.serve(fx);
+    }
+
+    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Self>) {
+        if fx.me().0 >= fx.config().nodes || !self.customers.submit(Some(id), op) {
+            return fx.reply(id, Ret::Refused);
+        }
+        self.serve(fx);
+    }
+}
+
+const fn workload(config: &Config) -> Workload {
+    Workload::Open { every_us: config.customer_us }
+}

@@ -1,0 +1,238 @@
+//! Consistency models, as a lab.
+
+use runs::prelude::*;
+
+use super::client::authors;
+use super::oracle::{METRICS, TalkOracle};
+use super::{Bugs, Config, Msg, Node, Note, Op, PEOPLE, Store, Timer, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<TalkLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<TalkLab>(&INFO);
+
+const STORES: [(&str, &str); 4] =
+    [("strong", "strong"), ("sequential", "sequential"), ("causal", "causal"), ("eventual", "eventual")];
+
+/// The lab.
+static INFO: LabInfo = LabInfo {
+    id: "consistency-models",
+    title: "Consistency models",
+    aliases: &["consistency-levels", "strong-consistency"],
+    family: "Consistency",
+    summary: "The same talk on four stores. On one an answer shows up before its question, and each store says what it promises.",
+    topics: &[
+        "linearizability",
+        "sequential consistency",
+        "causal consistency",
+        "eventual consistency",
+        "session guarantees",
+        "read your writes",
+        "monotonic reads",
+        "stale read",
+        "Jepsen",
+        "MongoDB",
+        "Cosmos DB",
+        "ZooKeeper",
+        "etcd",
+    ],
+    invitation: (
+        "Use the eventual store.",
+        "c1 asks, c2 and c3 answer. So far there is one copy that counts, and everybody waits for n1.",
+    ),
+    offers: &[act("Use the eventual store", r#"[{"do": "set", "key": "store", "value": "eventual"}]"#)],
+    beats: &[
+        beat(
+            Cue::Given("store"),
+            "Now nobody waits.",
+            "Each replica shows what it has heard of. Make a link slow, and look at the threads.",
+        )
+        .offers(&[act(
+            "Slow messages from n1 to n3",
+            r#"[{"do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 400000}]"#,
+        )]),
+        beat(
+            Cue::Note("misses-comment"),
+            "{who} sees an answer to nothing.",
+            "The answer has overtaken the question. A causal store holds it back.",
+        )
+        .offers(&[act("Use the causal store", r#"[{"do": "set", "key": "store", "value": "causal"}]"#)]),
+        beat(
+            Cue::Note("waits"),
+            "{who} holds an answer back.",
+            "It shows the answer once the question is there, and still asks nobody.",
+        )
+        .leads_to("the-answer-before-the-question"),
+    ],
+    variants: &[
+        correct("The store in use keeps what it promises; the strong one promises everything."),
+        bug(Bugs::REPLY_BEFORE_COMMENT).with(&[("store", Setting::number(Store::Causal as u64))]),
+        bug(Bugs::ONE_BY_ONE_IS_STRONG),
+    ],
+    params: &[
+        live(choice("store", "Store", &STORES)),
+        live(params::number("copy-after-ms", "Copied after", 10, (0, 10_000), "ms")),
+        live(params::number("thread-every-ms", "Interval of threads (0 = off)", 1_200, (0, 60_000), "ms")),
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[
+        op("write", "Write", "A client writes into the thread that it follows; c1 begins another one.").of_anybody(),
+        op("edit", "Correct", "A client corrects what it has written there.").of_anybody(),
+        op("look", "Look", "A client looks at the thread that it follows.").of_anybody(),
+    ],
+    metrics: &METRICS,
+    speed: 0.1,
+    showcase: Showcase {
+        commands: r#"[{"at_us": 0, "do": "set", "key": "store", "value": "eventual"}, {"at_us": 0, "do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 400000}]"#,
+        from_us: 600_000,
+        until_us: 2_400_000,
+        still_us: 1_300_000,
+        speed: 0.15,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::GUARANTEES), LensKind::Pane(&panes::THREADS)],
+    opening_lenses: &[LensKind::Pane(&panes::THREADS), LensKind::Pane(&panes::GUARANTEES), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+/// How long sweeps make faults, in µs, and how long they wait after that.
+const CHAOS_US: u64 = 5_000_000;
+const CALM_US: u64 = 4_000_000;
+
+/// Replicas in a triangle, and outside of each its client.
+const PLACES: [(i32, i32); 6] = [(320, 190), (455, 400), (185, 400), (150, 110), (580, 490), (60, 490)];
+
+pub(super) struct TalkLab;
+
+impl Lab for TalkLab {
+    type Protocol = Node;
+    type Oracle = TalkOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let names = check::Names::servers_and_clients(PEOPLE, PEOPLE);
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let oracle = TalkOracle::new(names.clone());
+        let places = PLACES.iter().map(|&(x, y)| layout::Point { x, y }).collect();
+        Setup {
+            fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
+            ..Setup::new(names, config, oracle, places)
+        }
+    }
+
+    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+        let newest = world.node_ids().filter_map(|id| Some(world.node(id)?.server()?.newest())).max().unwrap_or(0);
+        let has: Vec<_> = world.node_ids().map(|id| Some(authors(&world.node(id)?.server()?.thread(newest)))).collect();
+        for ((id, node), (has, hue)) in world.node_ids().zip(&mut stage.nodes).zip(has.iter().zip(hues(&has))) {
+            node.small = id.0 >= PEOPLE;
+            if let Some(has) = has {
+                (node.role, node.label, node.hue) = ("replica".into(), has.clone(), hue);
+            }
+            if let Some(Node::Client(client)) = world.node(id) {
+                (node.role, node.label) = ("client".into(), format!("sees {}", authors(&client.seen)));
+                let answer = client.seen[0].is_none() && client.seen.iter().any(Option::is_some);
+                node.remark = answer.then(|| "an answer to nothing".into());
+            }
+        }
+        quiet_clients(stage);
+        // A client's other links are out of sight until it needs them.
+        let busy = |a: usize, b: usize| {
+            stage.messages.iter().any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)))
+        };
+        stage.links.retain(|link| {
+            !link.quiet || !link.up() || link.a % PEOPLE as usize == link.b % PEOPLE as usize || busy(link.a, link.b)
+        });
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match msg {
+            Msg::Write { key, .. } => (MessageShape::Circle, hue(key % u64::from(PEOPLE) + 1)),
+            Msg::Copy(writes) => {
+                let first = writes.first().map(|write| write.body.key % u64::from(PEOPLE) + 1);
+                (MessageShape::Circle, first.and_then(hue))
+            }
+            Msg::Written { .. } | Msg::Has(_) => (MessageShape::Ring, None),
+            Msg::Look { .. } => (MessageShape::Triangle, None),
+            Msg::Seen { .. } => (MessageShape::Diamond, None),
+        }
+    }
+
+    fn carries(msg: &Msg) -> Option<u32> {
+        match msg {
+            Msg::Copy(writes) if writes.len() > 1 => Some(writes.len() as u32),
+            _ => None,
+        }
+    }
+
+    /// Of a replica the `newest` thread of which it has a message, and whose messages of that it shows (`has`); of a client the
+    /// `thread` that it follows, and whose messages it sees there (`sees`).
+    fn detail(node: &Node, _: &Names) -> Value {
+        match node {
+            Node::Server(server) => {
+                json!({"newest": server.newest(), "has": authors(&server.thread(server.newest()))})
+            }
+            Node::Client(client) => json!({"thread": client.thread, "sees": authors(&client.seen)}),
+        }
+    }
+
+    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+        let from = match &record.event {
+            Event::Deliver { id, .. } => names.of(id.from),
+            _ => "",
+        };
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { msg, .. } => heard(msg, me, from),
+            Event::Timer { timer: Timer::Copy, .. } => format!("{me} copies what it has to the others"),
+            Event::Timer { timer: Timer::Again, .. } => format!("{me} has no answer, and asks again"),
+            Event::Command(Command::Request { op: Op::Write | Op::Edit, .. }) => format!("{me} will write something"),
+            _ => format!("{me} waits for an answer"),
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(note, me));
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+    }
+
+    fn metrics(oracle: &TalkOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    fn opening_us(world: &World<Node>) -> u64 {
+        before_first(world, 20_000, |_, timer| timer == Timer::Thread)
+    }
+
+    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::THREADS.id { panes::threads(look) } else { panes::guarantees(look) }
+    }
+}
+
+fn heard(msg: &Msg, me: &str, from: &str) -> String {
+    match msg {
+        Msg::Write { .. } => format!("{me} gets a message of {from}"),
+        Msg::Written { .. } | Msg::Seen { .. } => format!("{me} gets another answer from {from}"),
+        Msg::Look { .. } => format!("{from} looks at a thread at {me}"),
+        Msg::Copy(_) => format!("{me} gets messages from {from}"),
+        Msg::Has(_) => format!("{me} hears what {from} has"),
+    }
+}
+
+fn tell_note(note: &Note, me: &str) -> (String, Weight) {
+    let (thread, author) = match note {
+        Note::Writes { key, .. } => (key / u64::from(PEOPLE), key % u64::from(PEOPLE)),
+        _ => (0, 0),
+    };
+    match note {
+        Note::Writes { .. } if author == 0 => (format!("{me} begins thread {thread}"), Weight::Event),
+        Note::Writes { .. } => (format!("{me} answers in thread {thread}"), Weight::Event),
+        Note::Wrote { .. } => (format!("{me} hears that its message is written"), Weight::Routine),
+        Note::Looks { thread, .. } => (format!("{me} looks at thread {thread}"), Weight::Routine),
+        Note::Saw { thread, seen, .. } if seen[0].is_none() && seen.iter().any(Option::is_some) => {
+            (format!("{me} sees an answer in thread {thread}, and no question"), Weight::Milestone)
+        }
+        Note::Saw { thread, seen, .. } => (format!("{me} sees {} in thread {thread}", authors(seen)), Weight::Routine),
+        Note::Waits => (format!("{me} holds a message back: it builds on one that has not arrived"), Weight::Event),
+    }
+}
+
+#[cfg(test)]
+mod tests;

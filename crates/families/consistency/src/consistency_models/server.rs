@@ -1,0 +1,210 @@
+//! A replica.
+
+use std::rc::Rc;
+
+use algorithms::bounded::keep_last;
+use algorithms::client::Origin;
+use algorithms::clocks::{Broadcast, CausalBuffer, VectorClock};
+use algorithms::crdt::Stamp;
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+
+use super::{Cell, Msg, Node, Note, Op, PEOPLE, Store, Stored, Thread, Timer, Write, key};
+
+/// So many messages are kept.
+const KEYS_MAX: usize = 48;
+/// While so many writes have not reached everybody, a replica takes no new ones.
+const LOG_MAX: usize = 256;
+/// So many writes can wait for others.
+const WAITING_MAX: u32 = 64;
+/// Who has not said that it has a write gets it again after so long, in µs.
+const AGAIN_US: u64 = 150_000;
+
+/// What a replica has on disk.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct State {
+    pub table: Map<u64, Stored>,
+    /// The newest write of each client that was applied, and what came of it.
+    done: Map<NodeId, (Origin, Stored)>,
+    buffer: CausalBuffer<Write>,
+    /// Its own writes that another replica may lack.
+    log: Vec<Rc<Broadcast<Write>>>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Server {
+    pub state: Box<State>,
+    /// Which writes the others have.
+    has: Map<NodeId, VectorClock>,
+    copies: bool,
+    /// Writes whose clients wait until all replicas have them.
+    unanswered: Vec<Write>,
+}
+
+impl Server {
+    /// Which writes it has taken, in order.
+    pub const fn applied(&self) -> &VectorClock {
+        self.state.buffer.delivered()
+    }
+
+    /// The newest thread of which it has a message.
+    pub fn newest(&self) -> u64 {
+        self.state.table.last_key_value().map_or(0, |(key, _)| key / u64::from(PEOPLE))
+    }
+
+    pub fn thread(&self, thread: u64) -> Thread {
+        [0, 1, 2].map(|author| self.state.table.get(&key(thread, author)).copied())
+    }
+
+    fn save(&self, fx: &mut Fx<'_, Node>) {
+        fx.save(Cell::State(self.state.clone()));
+    }
+
+    fn write(&mut self, origin: Origin, key: u64, value: i64, fx: &mut Fx<'_, Node>) {
+        let (store, bugs, me) = (fx.config().store, fx.config().bugs, fx.me());
+        if let Some(&(_, stored)) = self.state.done.get(&origin.client).filter(|(done, _)| *done >= origin) {
+            // The answer was lost, unless it is for another replica to give it, or for all to have it.
+            let waits = self.unanswered.iter().any(|write| write.origin == origin);
+            if !waits && (store != Store::Sequential || near(origin.client) == me) {
+                fx.send_durable(origin.client, Msg::Written { origin, stored });
+            }
+            return;
+        }
+        if self.state.log.len() >= LOG_MAX || store.has_order() && me != NodeId(0) {
+            return;
+        }
+        let latest = self.state.table.values().map(|stored| stored.stamp.time_us).max().unwrap_or(0);
+        let write = Write { key, stored: Stored { stamp: Stamp { time_us: latest + 1, node: me }, value }, origin };
+        let sent = self.state.buffer.broadcast(me, write);
+        self.state.log.push(Rc::new(sent));
+        self.apply(&write, fx);
+        self.save(fx);
+        if bugs.one_by_one_is_strong {
+            self.unanswered.push(write);
+        } else if store != Store::Sequential {
+            fx.send_durable(origin.client, Msg::Written { origin, stored: write.stored });
+        }
+        self.plan_copy(fx.config().copy_us, fx);
+    }
+
+    /// Shows a write, unless there is a later one.
+    fn apply(&mut self, write: &Write, fx: &mut Fx<'_, Node>) {
+        let Write { key, stored, origin } = *write;
+        let known = self.state.table.entry(key).or_insert(stored);
+        *known = stored.max(*known);
+        keep_last(&mut self.state.table, KEYS_MAX);
+        let done = self.state.done.entry(origin.client).or_insert((origin, stored));
+        *done = (*done).max((origin, stored));
+        if fx.config().store == Store::Sequential && near(origin.client) == fx.me() {
+            fx.send_durable(origin.client, Msg::Written { origin, stored });
+        }
+    }
+
+    /// What another replica lacks, as far as it has said.
+    fn missing(&self, other: NodeId) -> Vec<Rc<Broadcast<Write>>> {
+        let has = |from| self.has.get(&other).map_or(0, |has| has.get(from));
+        self.state.log.iter().filter(|write| write.number() > has(write.from)).cloned().collect()
+    }
+
+    fn others(fx: &Fx<'_, Node>) -> Vec<NodeId> {
+        (0..PEOPLE).map(NodeId).filter(|&other| other != fx.me()).collect()
+    }
+
+    fn plan_copy(&mut self, after_us: u64, fx: &mut Fx<'_, Node>) {
+        if !self.copies && !self.state.log.is_empty() {
+            fx.set_timer(Timer::Copy, after_us);
+            self.copies = true;
+        }
+    }
+
+    fn copy(&mut self, fx: &mut Fx<'_, Node>) {
+        self.copies = false;
+        for other in Self::others(fx) {
+            let missing = self.missing(other);
+            if !missing.is_empty() {
+                fx.send_durable(other, Msg::Copy(missing));
+                if fx.config().bugs.one_by_one_is_strong {
+                    break;
+                }
+            }
+        }
+        self.plan_copy(AGAIN_US, fx);
+    }
+
+    fn receive(&mut self, writes: &[Rc<Broadcast<Write>>], fx: &mut Fx<'_, Node>) {
+        let config = fx.config();
+        // Where order counts, a write waits for those before it.
+        let at_once = config.store == Store::Eventual || config.bugs.reply_before_comment;
+        let (before, waited) = (self.applied().clone(), self.state.buffer.waiting());
+        for write in writes.iter().filter(|write| write.number() > before.get(write.from)) {
+            if at_once {
+                self.apply(&write.body, fx);
+            }
+            for ready in self.state.buffer.receive(Broadcast::clone(write)).unwrap_or_default() {
+                self.apply(&ready.body, fx);
+            }
+        }
+        if !at_once && self.state.buffer.waiting() > waited {
+            fx.note(Note::Waits);
+        }
+        if *self.applied() != before || self.state.buffer.waiting() != waited {
+            self.save(fx);
+        }
+    }
+
+    /// Another replica has these writes: what everybody has is not kept, and may be acknowledged.
+    fn heard(&mut self, from: NodeId, has: VectorClock, fx: &mut Fx<'_, Node>) {
+        self.has.insert(from, has);
+        let others = Self::others(fx);
+        let everywhere = |write: &Rc<Broadcast<Write>>| {
+            others.iter().all(|other| self.has.get(other).is_some_and(|has| write.number() <= has.get(write.from)))
+        };
+        let stays: Vec<_> = self.state.log.iter().filter(|write| !everywhere(write)).cloned().collect();
+        self.state.log = stays;
+        let log = &self.state.log;
+        for write in self.unanswered.extract_if(.., |write| !log.iter().any(|it| it.body.origin == write.origin)) {
+            fx.send_durable(write.origin.client, Msg::Written { origin: write.origin, stored: write.stored });
+        }
+        if fx.config().bugs.one_by_one_is_strong && !self.state.log.is_empty() {
+            self.copy(fx);
+        }
+    }
+}
+
+/// The replica near a client.
+pub(super) const fn near(client: NodeId) -> NodeId {
+    NodeId(client.0 % PEOPLE)
+}
+
+impl Actor<Node> for Server {
+    fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
+        let state = disk.cell("state").map(|Cell::State(state)| state.clone()).unwrap_or_else(|| {
+            let buffer = CausalBuffer::new(WAITING_MAX);
+            Box::new(State { table: Map::new(), done: Map::new(), buffer, log: Vec::new() })
+        });
+        let mut server = Self { state, has: Map::new(), copies: false, unanswered: Vec::new() };
+        server.plan_copy(AGAIN_US, fx);
+        server
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        match msg {
+            Msg::Write { origin, key, value } => self.write(origin, key, value, fx),
+            // What is read is on disk, so that no crash takes it back.
+            Msg::Look { origin, thread } => {
+                fx.send_durable(from, Msg::Seen { origin, seen: self.thread(thread), newest: self.newest() });
+            }
+            Msg::Copy(writes) => {
+                self.receive(&writes, fx);
+                fx.send_durable(from, Msg::Has(self.applied().clone()));
+            }
+            Msg::Has(has) => self.heard(from, has, fx),
+            Msg::Written { .. } | Msg::Seen { .. } => {}
+        }
+    }
+
+    fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Node>) {
+        self.copy(fx);
+    }
+
+    fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
+}

@@ -1,0 +1,260 @@
+//! Replicated data types as a lab.
+
+use runs::prelude::*;
+
+use super::oracle::{CrdtOracle, METRICS};
+use super::text::LETTERS_MAX;
+use super::{Bugs, Config, Msg, Note, Op, Replica, Timer, Type, WORDS, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<CrdtLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<CrdtLab>(&INFO);
+
+const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Replicas", heading: "What each replica has" };
+
+const NODES: ParamInfo = params::number("nodes", "Replicas", 3, (2, 9), "");
+const GOSSIP: ParamInfo = params::number("gossip-every-ms", "Gossip interval", 200, (20, 10_000), "ms");
+
+/// As [`Type`] has them.
+const TYPES: [(&str, &str); 4] = [
+    ("text", "Text (RGA)"),
+    ("counter", "Counter (PN)"),
+    ("set", "Set (OR)"),
+    ("register", "Register (last write wins)"),
+];
+
+const POSITION: ArgInfo = ops::number("Position", 0, (0, LETTERS_MAX as i64));
+const ITEM: ArgInfo = text("Item", "milk", 20);
+
+/// The lab.
+static INFO: LabInfo = LabInfo {
+    id: "crdt",
+    title: "Replicated data types",
+    aliases: &["crdts", "conflict-free-replicated-data-types"],
+    family: "Consistency",
+    summary: "Everybody writes without asking, even while links are cut, and later all replicas are equal.",
+    topics: &[
+        "CRDT",
+        "strong eventual consistency",
+        "collaborative editing",
+        "offline first",
+        "local first",
+        "merge conflicts",
+        "last write wins",
+        "lost update",
+        "RGA",
+        "OR-set",
+        "PN-counter",
+        "G-counter",
+        "LWW-register",
+        "Yjs",
+        "Automerge",
+        "Riak",
+        "Redis Enterprise",
+    ],
+    invitation: (
+        "Type on both sides of a cut.",
+        "n1 cannot reach the others. Everybody goes on writing, and nobody waits.",
+    ),
+    offers: &[act(
+        "Cut, and type",
+        r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}, {"do": "request", "node": "n1", "op": {"insert": [0, "milk "]}}, {"do": "request", "node": "n2", "op": {"insert": [0, "eggs "]}}]"#,
+    )],
+    beats: &[
+        beat(Cue::Given("partition"), "Two texts.", "Each side has only what it has heard of. Let them hear each other.")
+            .offers(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
+        beat(
+            Cue::Note("merged"),
+            "{who} has both.",
+            "No vote, no leader: each letter names the one it follows. Now try a register.",
+        )
+        .offers(&[act(
+            "Write a register twice",
+            r#"[{"do": "set", "key": "type", "value": "register"}, {"do": "request", "node": "n1", "op": {"write": "red"}}, {"do": "request", "node": "n2", "op": {"write": "blue"}}]"#,
+        )]),
+        beat(
+            Cue::Given("write"),
+            "One of two is lost.",
+            "All will agree on the later write. Nobody is told of the other one.",
+        )
+        .leads_to("equal-without-asking"),
+    ],
+    variants: &[
+        correct("States merge whatever comes in which order, and edits of the text wait for those that they depend on."),
+        bug(Bugs::COUNTER_BY_LAST_WRITE).with(&[("type", Setting::number(Type::Counter as u64))]),
+        bug(Bugs::SET_WITHOUT_TAGS).with(&[("type", Setting::number(Type::Set as u64))]),
+        bug(Bugs::RGA_WITHOUT_CAUSALITY),
+    ],
+    params: &[
+        live(choice("type", "Type", &TYPES)),
+        NODES,
+        live(params::number("update-every-ms", "Interval of updates (0 = off)", 800, (0, 60_000), "ms")),
+        GOSSIP,
+        LATENCY.by_default_range(20, 60),
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[
+        op("insert", "Type", "Types something into the replica’s text.").with(&[POSITION, ops::typed("Text", "milk ", 200)]),
+        op("delete", "Delete", "Deletes letters from the replica’s text.")
+            .with(&[POSITION, ops::number("Letters", 1, (1, LETTERS_MAX as i64))]),
+        op("add", "Add to counter", "Adds to the counter; a negative number is subtracted.")
+            .with(&[ops::number("Amount", 5, (-1_000, 1_000))]),
+        op("add-item", "Add to set", "Adds an item to the set.").with(&[ITEM]),
+        op("remove-item", "Remove from set", "Removes an item from the set.").with(&[ITEM]),
+        op("write", "Write register", "Replaces the value of the register.").with(&[text("Value", "red", 20)]),
+    ],
+    metrics: &METRICS,
+    speed: 0.1,
+    showcase: Showcase {
+        commands: r#"[{"at_us": 0, "do": "set", "key": "update-every-ms", "value": 0}, {"at_us": 100000, "do": "request", "node": "n1", "op": {"insert": [0, "tea "]}}, {"at_us": 400000, "do": "partition", "groups": [["n1"], ["n2", "n3"]]}, {"at_us": 500000, "do": "request", "node": "n1", "op": {"insert": [0, "milk "]}}, {"at_us": 600000, "do": "request", "node": "n2", "op": {"insert": [4, "eggs "]}}, {"at_us": 1000000, "do": "heal-all"}]"#,
+        from_us: 400_000,
+        until_us: 1_800_000,
+        still_us: 800_000,
+        speed: 0.2,
+    },
+    lenses: runs::lenses![LensKind::Pane(&REPLICAS)],
+    opening_lenses: &[LensKind::Pane(&REPLICAS), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+/// How long sweeps make faults, in µs.
+const CHAOS_US: u64 = 4_000_000;
+
+/// People use all types at once.
+const UPDATES: PlannedOps<Op> = PlannedOps {
+    interval_us: 80_000,
+    until_us: CHAOS_US,
+    swarm: true,
+    next: |stream: &mut Stream, nodes| {
+        let node = NodeId(stream.range(0, u64::from(nodes.max(1)) - 1) as u32);
+        let (at, word) = (stream.range(0, 20), WORDS[stream.range(0, 2) as usize].to_owned());
+        let op = match stream.range(0, 8) {
+            0..=2 => Op::Insert(at, word),
+            3 => Op::Delete(at, 3),
+            4 => Op::Add(at as i64 - 5),
+            5 | 6 => Op::AddItem(word),
+            7 => Op::RemoveItem(word),
+            _ => Op::Write(word),
+        };
+        Some(Command::Request { node, op })
+    },
+};
+
+pub(super) struct CrdtLab;
+
+impl Lab for CrdtLab {
+    type Protocol = Replica;
+    type Oracle = CrdtOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let nodes = chosen.count(&NODES);
+        let names = check::Names::servers(nodes);
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        // Long enough for everybody to send their state to everybody three times.
+        let calm_us = 3 * u64::from(nodes) * chosen.us(&GOSSIP) + 3_000_000;
+        let oracle = CrdtOracle::new(names.clone());
+        Setup {
+            fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
+            planned_ops: vec![UPDATES],
+            ..Setup::new(names, config, oracle, layout::circle(nodes as usize))
+        }
+    }
+
+    fn dress(world: &World<Replica>, _: &Names, stage: &mut Stage) {
+        let shown = world.config().shown;
+        let values: Vec<_> = world.node_ids().map(|id| world.node(id).map(|replica| replica.value(shown))).collect();
+        for ((id, node), (value, hue)) in world.node_ids().zip(&mut stage.nodes).zip(values.iter().zip(hues(&values))) {
+            let (Some(replica), Some(value)) = (world.node(id), value) else { continue };
+            node.role = "replica".into();
+            node.label = shortened(value);
+            node.hue = hue;
+            let waiting = replica.text.as_ref().map_or(0, |text| text.waiting());
+            if waiting > 0 && shown == Type::Text {
+                node.remark = Some(format!("{waiting} waiting"));
+            }
+        }
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match msg {
+            Msg::State { .. } => (MessageShape::Circle, None),
+            Msg::Edits(_) | Msg::Text(_) => (MessageShape::Diamond, None),
+        }
+    }
+
+    fn carries(msg: &Msg) -> Option<u32> {
+        match msg {
+            Msg::Edits(edits) if edits.len() > 1 => Some(edits.len() as u32),
+            _ => None,
+        }
+    }
+
+    /// What it shows: `text`, `counter`, `set` and `register`; how many edits of the text are `waiting`; how many updates of
+    /// each replica it has `received`, those of the text not counted, and how many `edits` of the text.
+    fn detail(node: &Replica, names: &Names) -> Value {
+        let vector = |of: Type| -> Value {
+            let entries = node.received(of).entries();
+            Value::Object(entries.map(|(node, count)| (names.of(node).to_owned(), count.into())).collect())
+        };
+        json!({
+            "text": node.value(Type::Text),
+            "counter": node.state.count(),
+            "set": node.state.items().collect::<Vec<_>>(),
+            "register": node.value(Type::Register),
+            "waiting": node.text.as_ref().map_or(0, |text| text.waiting()),
+            "received": vector(Type::Counter),
+            "edits": vector(Type::Text),
+        })
+    }
+
+    fn tell(record: &Record<Replica>, names: &Names) -> Telling {
+        let from = match &record.event {
+            Event::Deliver { id, .. } => names.of(id.from),
+            _ => "",
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(note, me, from));
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { .. } => format!("{me} hears nothing new from {from}"),
+            Event::Timer { timer: Timer::Gossip, .. } => format!("{me} sends its state to another replica"),
+            _ => format!("{me} changes nothing"),
+        };
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("gossip message", "gossip messages"))
+    }
+
+    fn metrics(oracle: &CrdtOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    fn opening_us(world: &World<Replica>) -> u64 {
+        before_first(world, 20_000, |_, timer| timer == Timer::Update)
+    }
+
+    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        panes::replicas(look)
+    }
+}
+
+fn tell_note(note: &Note, me: &str, from: &str) -> (String, Weight) {
+    let text = match note {
+        Note::Did(Op::Insert(_, text)) => format!("{me} types “{}”", text.trim()),
+        Note::Did(Op::Delete(at, count)) => format!("{me} deletes {count} letters from position {at} on"),
+        Note::Did(Op::Add(amount)) => format!("{me} adds {amount} to the counter"),
+        Note::Did(Op::AddItem(item)) => format!("{me} adds “{item}” to the set"),
+        Note::Did(Op::RemoveItem(item)) => format!("{me} removes “{item}” from the set"),
+        Note::Did(Op::Write(value)) => format!("{me} writes “{value}” to the register"),
+        Note::Refused => format!("{me} changes nothing: there is nothing to delete, or no room"),
+        Note::Heard { concurrent: true } => format!("{me} merges what {from} sends with what it has"),
+        Note::Heard { .. } => return (format!("{me} hears of updates from {from}"), Weight::Routine),
+        Note::Waits => format!("{me} holds an edit back: it depends on one that has not arrived"),
+        Note::Replaced { .. } => format!("{me} replaces its value by a later one from {from}"),
+    };
+    (text, Weight::Event)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,200 @@
+//! Multi-leader replication, as a lab.
+
+use runs::prelude::*;
+
+use super::oracle::{LeadersOracle, METRICS};
+use super::{Bugs, Config, Conflicts, Leader, Msg, Note, Timer, Topology, neighbours, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<LeadersLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<LeadersLab>(&INFO);
+
+const NODES: ParamInfo = servers(3, (2, 7));
+const COPY: ParamInfo = live(params::number("copy-after-ms", "Copied after", 100, (10, 10_000), "ms"));
+
+/// The lab.
+static INFO: LabInfo = LabInfo {
+    id: "multi-leader",
+    title: "Multi-leader replication",
+    aliases: &["multi-master", "active-active", "master-master"],
+    family: "Replication",
+    summary: "Every server takes writes and copies them later. Two of them may change the same thing, and the later write can lose.",
+    topics: &[
+        "conflict resolution",
+        "last write wins",
+        "siblings",
+        "version vector",
+        "clock skew",
+        "lost update",
+        "circular replication",
+        "ring topology",
+        "star topology",
+        "multi-region",
+        "offline clients",
+        "CouchDB",
+        "Cassandra",
+        "MySQL",
+        "PostgreSQL BDR",
+        "DynamoDB global tables",
+    ],
+    invitation: (
+        "Change the title at two servers.",
+        "Each server takes changes at once, and tells the others later.",
+    ),
+    offers: &[act(
+        "Change it at n1 and n2",
+        r#"[{"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
+    )],
+    beats: &[
+        beat(Cue::Note("conflict"), "A conflict.", "Nobody made a mistake, so both titles stay until somebody decides.")
+            .offers(&[act("Decide at n3", r#"[{"do": "request", "node": "n3", "op": {"write": "Welcome"}}]"#)]),
+        beat(Cue::Given("write"), "{who} decides.", "It has seen both titles, and replaces them. Many databases ask nobody.")
+            .offers(&[act(
+                "Let the last write win",
+                r#"[{"do": "set", "key": "conflicts", "value": "last-write-wins"}, {"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
+            )]),
+        beat(Cue::Note("dropped"), "One of them is gone.", "Its author was told that it is saved. Nobody hears that it is lost.")
+            .leads_to("the-later-write-loses"),
+    ],
+    variants: &[
+        correct("Changes carry version vectors, so that servers notice when two did not know of each other."),
+        bug(Bugs::LWW_WITH_SKEW).with(&[("conflicts", Setting::number(Conflicts::LastWriteWins as u64))]),
+        bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK),
+    ],
+    params: &[
+        NODES,
+        live(choice("topology", "Topology",
+            &[("all", "all to all"), ("ring", "ring"), ("star", "star around n1")])),
+        live(choice(
+            "conflicts",
+            "Conflicts",
+            &[("keep", "keep both"), ("merge", "merge"), ("last-write-wins", "last write wins")],
+        )),
+        COPY,
+        live(params::number("write-every-ms", "Interval of changes (0 = off)", 4_000, (0, 60_000), "ms")),
+        LATENCY.by_default_range(20, 60),
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[op("write", "Change title", "Changes the title at this server.").with(&[text("Title", "Welcome", 20)])],
+    metrics: &METRICS,
+    speed: 0.1,
+    showcase: Showcase {
+        commands: r#"[{"at_us": 0, "do": "set", "key": "write-every-ms", "value": 0}, {"at_us": 100000, "do": "request", "node": "n1", "op": {"write": "Home"}}, {"at_us": 500000, "do": "request", "node": "n2", "op": {"write": "Start"}}, {"at_us": 510000, "do": "request", "node": "n3", "op": {"write": "Shop"}}]"#,
+        from_us: 450_000,
+        until_us: 1_400_000,
+        still_us: 640_000,
+        speed: 0.1,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES)],
+    opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+/// How long sweeps make faults, in µs.
+const CHAOS_US: u64 = 5_000_000;
+
+pub(super) struct LeadersLab;
+
+impl Lab for LeadersLab {
+    type Protocol = Leader;
+    type Oracle = LeadersOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let nodes = chosen.count(&NODES);
+        let names = check::Names::servers(nodes);
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let calm_us = 2_000_000 + u64::from(nodes) * (2 * chosen.us(&COPY) + 200_000);
+        let oracle = LeadersOracle::new(names.clone());
+        Setup {
+            fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
+            ..Setup::new(names, config, oracle, layout::circle(nodes as usize))
+        }
+    }
+
+    fn dress(world: &World<Leader>, _: &Names, stage: &mut Stage) {
+        let config = world.config();
+        let titles: Vec<_> =
+            world.node_ids().map(|id| world.node(id).map(|leader| leader.title(config.conflicts))).collect();
+        for ((id, node), (title, hue)) in world.node_ids().zip(&mut stage.nodes).zip(titles.iter().zip(hues(&titles))) {
+            let (Some(leader), Some(title)) = (world.node(id), title) else { continue };
+            node.role = "leader".into();
+            (node.label, node.hue) = (shortened(title), hue);
+            let conflict = leader.state.versions.len() > 1 && config.conflicts == Conflicts::Keep;
+            node.remark = conflict.then(|| "conflict".into());
+        }
+        // Who sends nothing to whom is in the way, unless somebody has cut the link.
+        let count = stage.nodes.len() as u32;
+        let sends = |from: usize, to: usize| {
+            neighbours(config.topology, NodeId(from as u32), count).any(|other| other.index() == to)
+        };
+        if config.topology != Topology::All {
+            stage.links.retain(|link| !link.up() || sends(link.a, link.b) || sends(link.b, link.a));
+        }
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match msg {
+            Msg::Copy { .. } => (MessageShape::Circle, None),
+            Msg::Has(_) => (MessageShape::Ring, None),
+        }
+    }
+
+    /// The `title`, as readers see it; its `versions`, of which there are several in a conflict; how many changes of each server
+    /// it has `heard` of.
+    fn detail(node: &Leader, names: &Names) -> Value {
+        let heard = node.state.heard.entries().map(|(node, count)| (names.of(node).to_owned(), count.into()));
+        json!({
+            "title": node.title(Conflicts::Keep),
+            "versions": node.state.versions.iter().map(|version| &version.text).collect::<Vec<_>>(),
+            "heard": Value::Object(heard.collect()),
+        })
+    }
+
+    fn tell(record: &Record<Leader>, names: &Names) -> Telling {
+        let from = match &record.event {
+            Event::Deliver { id, .. } => names.of(id.from),
+            _ => "",
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(note, me, from, names));
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { msg: Msg::Has(_), .. } => format!("{me} hears that {from} has everything"),
+            Event::Deliver { .. } => format!("{me} hears nothing new from {from}"),
+            Event::Timer { timer: Timer::Copy, .. } => format!("{me} sends what is new"),
+            _ => format!("{me} changes nothing"),
+        };
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+    }
+
+    fn metrics(oracle: &LeadersOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    fn opening_us(world: &World<Leader>) -> u64 {
+        before_first(world, 20_000, |_, timer| timer == Timer::Write)
+    }
+
+    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::WRITES.id { panes::writes(look) } else { panes::replicas(look) }
+    }
+}
+
+fn tell_note(note: &Note, me: &str, from: &str, names: &Names) -> (String, Weight) {
+    match note {
+        Note::Wrote(version) => (format!("{me} takes the title “{}”", version.text), Weight::Event),
+        Note::CaughtUp => (format!("{me} hears of changes from {from}"), Weight::Routine),
+        Note::Conflict(first, second) => {
+            (format!("{me} finds a conflict: “{}” and “{}”", first.text, second.text), Weight::Milestone)
+        }
+        Note::Dropped { lost, kept } => {
+            let (author, text) = (names.of(lost.clock.dot.node), &lost.text);
+            (format!("{me} drops “{text}” of {author}, and keeps “{}”", kept.text), Weight::Milestone)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

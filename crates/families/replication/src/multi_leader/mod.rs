@@ -1,0 +1,303 @@
+//! Multi-leader replication: every server takes writes at once, and copies them to the others later.
+//!
+//! The servers have the title of a page, which anybody may change at any of them. A change is acknowledged when that server has
+//! it on disk. Each one sends what is new along the *topology*: to all others, to the next one in a ring, or by way of n1, the
+//! middle of a star. It sends again until the other has it.
+//!
+//! Two changes that did not know of each other are a *conflict*. Each carries a version vector, by which servers tell that from
+//! one change after the other (here a dotted one, see [`algorithms::clocks::sync`]). Then they keep both, which the next change
+//! replaces; or show both as one title; or keep the one with the later time, and drop the other. For that there is a clock which
+//! never falls behind what it has seen (as in [`algorithms::crdt::LwwRegister`]).
+//!
+//! What it survives: any fault of machines, disks, clocks and links. Left out: deleted titles; servers that leave for good,
+//! which the others go on writing to. The topologies are those of Kleppmann, "Designing Data-Intensive Applications", 2017,
+//! chapter 5.
+
+mod lab;
+mod oracle;
+mod panes;
+mod versions;
+
+use algorithms::clocks::{VectorClock, update};
+use algorithms::crdt::Stamp;
+use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId};
+
+use versions::{Version, lost, merge};
+
+pub use lab::{ENTRY, PANES};
+
+/// What draws are for.
+const DRAW_WRITE: u32 = 1;
+const DRAW_WORD: u32 = 2;
+
+/// What servers write by themselves.
+const WORDS: [&str; 8] = ["Home", "Start", "Welcome", "News", "About", "Shop", "Index", "Hello"];
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
+struct Config {
+    #[param]
+    nodes: u32,
+    #[param]
+    topology: Topology,
+    #[param]
+    conflicts: Conflicts,
+    /// From a change to when it is sent, in µs. What comes in between goes with it.
+    #[param("copy-after-ms")]
+    copy_us: u64,
+    /// From one change of a server's own to its next, in µs; 0 for none.
+    #[param("write-every-ms")]
+    write_us: u64,
+    bugs: Bugs,
+}
+
+/// Whom each server sends what is new.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
+enum Topology {
+    /// All others.
+    #[default]
+    All,
+    /// The next one.
+    Ring,
+    /// n1, which sends it to the others.
+    Star,
+}
+
+/// What becomes of two changes that did not know of each other.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
+enum Conflicts {
+    /// Both stay, as siblings, until somebody decides.
+    #[default]
+    Keep,
+    /// Readers see them as one.
+    Merge,
+    /// The later one stays.
+    LastWriteWins,
+}
+
+/// Known mistakes. All off is as published.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
+struct Bugs {
+    /// The later time wins, and each server goes by its own wall clock. A change may lose to the one that it replaced, because
+    /// that was made where the clock is fast.
+    #[title("last write wins, by skewed clocks")]
+    lww_with_skew: bool,
+    /// Titles carry a single number that counts changes, and it is called a vector clock. Two servers both get to 2, and neither
+    /// sees that there is a conflict.
+    #[title("a counter called vector clock")]
+    counter_called_vector_clock: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Msg {
+    /// All that the sender has, and how often that has changed.
+    Copy { state: State, revision: u64 },
+    /// Everything up to this revision is on disk.
+    Has(u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
+enum Timer {
+    /// It is time for a change of one's own.
+    Write,
+    /// It is time to send what is new.
+    Copy,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Operation)]
+enum Op {
+    /// To change the title.
+    Write(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Cell {
+    State(State),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Note {
+    /// Somebody has changed the title here.
+    Wrote(Version),
+    /// It has heard of changes.
+    CaughtUp,
+    /// Two changes did not know of each other.
+    Conflict(Version, Version),
+    /// A change is gone, although whoever made the one that is kept had not seen it.
+    Dropped { lost: Version, kept: Version },
+}
+
+/// What a server has.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct State {
+    /// The title; several where there is a conflict.
+    versions: Vec<Version>,
+    /// How many changes of each server it has heard of.
+    heard: VectorClock,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Leader {
+    state: State,
+    /// Counts how often that has changed; a machine that restarts begins with a higher number.
+    revision: u64,
+    /// Which of these the others have.
+    has: Map<NodeId, u64>,
+    /// These timers run.
+    copies: bool,
+    writes: bool,
+}
+
+/// To whom a server sends what is new.
+fn neighbours(topology: Topology, me: NodeId, nodes: u32) -> impl Iterator<Item = NodeId> {
+    (0..nodes).map(NodeId).filter(move |&other| {
+        other != me
+            && match topology {
+                Topology::All => true,
+                Topology::Ring => other.0 == (me.0 + 1) % nodes,
+                Topology::Star => me.0 == 0 || other.0 == 0,
+            }
+    })
+}
+
+impl Leader {
+    /// What a reader sees.
+    fn title(&self, conflicts: Conflicts) -> String {
+        let mut texts: Vec<&str> = self.state.versions.iter().map(|version| version.text.as_str()).collect();
+        texts.sort_unstable();
+        texts.dedup();
+        texts.join(if conflicts == Conflicts::Merge { " " } else { " | " })
+    }
+
+    fn lacking(&self, fx: &Fx<'_, Self>) -> Vec<NodeId> {
+        let lacks = |other: &NodeId| self.has.get(other) != Some(&self.revision);
+        neighbours(fx.config().topology, fx.me(), fx.nodes()).filter(lacks).collect()
+    }
+
+    /// Saves what has changed, and sees to it that the others get it.
+    fn changed(&mut self, fx: &mut Fx<'_, Self>) {
+        self.revision += 1;
+        fx.save(Cell::State(self.state.clone()));
+        self.plan_copy(fx);
+    }
+
+    fn plan_copy(&mut self, fx: &mut Fx<'_, Self>) {
+        if !self.copies && !self.lacking(fx).is_empty() {
+            fx.set_timer(Timer::Copy, fx.config().copy_us);
+            self.copies = true;
+        }
+    }
+
+    fn plan_write(&mut self, fx: &mut Fx<'_, Self>) {
+        let write_us = fx.config().write_us;
+        if write_us > 0 && !self.writes {
+            let after_us = fx.draw(DRAW_WRITE, write_us / 2, write_us + write_us / 2);
+            fx.set_timer(Timer::Write, after_us);
+            self.writes = true;
+        }
+    }
+
+    fn write(&mut self, text: String, fx: &mut Fx<'_, Self>) {
+        let (me, bugs) = (fx.me(), fx.config().bugs);
+        let mut seen = VectorClock::EMPTY;
+        self.state.versions.iter().for_each(|version| seen.merge(&version.clock.ceiling()));
+        // Numbers go on where a change was dropped.
+        let mut context = seen.clone();
+        context.raise(me, self.state.heard.get(me));
+        let clock = algorithms::clocks::Dotted { past: seen, ..update(&context, &[], me) };
+        let newest_us = self.state.versions.iter().map(|version| version.stamp.time_us).max().unwrap_or(0);
+        let time_us = match bugs {
+            Bugs { lww_with_skew: true, .. } => fx.wall_us(),
+            Bugs { counter_called_vector_clock: true, .. } => newest_us + 1,
+            _ => fx.wall_us().max(newest_us + 1),
+        };
+        self.state.heard.raise(me, clock.dot.number);
+        let version = Version { clock, stamp: Stamp { time_us, node: me }, text };
+        fx.note(Note::Wrote(version.clone()));
+        self.take(vec![version], fx);
+        self.changed(fx);
+    }
+
+    /// Puts versions together with those that are here.
+    fn take(&mut self, versions: Vec<Version>, fx: &mut Fx<'_, Self>) {
+        let merged = merge(&self.state.versions, &versions, fx.config());
+        for (lost, kept) in lost(&self.state.versions, &versions, &merged) {
+            fx.note(Note::Dropped { lost, kept });
+        }
+        if let [first, second, ..] = &merged[..]
+            && merged != self.state.versions
+            && merged != versions
+        {
+            fx.note(Note::Conflict(first.clone(), second.clone()));
+        }
+        self.state.versions = merged;
+    }
+}
+
+impl Protocol for Leader {
+    type Config = Config;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = ();
+    type Cell = Cell;
+    type Entry = ();
+    type Note = Note;
+
+    fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
+        let state = disk.cell("state").map(|Cell::State(state)| state.clone()).unwrap_or_default();
+        let revision = u64::from(fx.incarnation()) << 32;
+        let mut leader = Self { state, revision, has: Map::new(), copies: false, writes: false };
+        leader.plan_write(fx);
+        if leader.state != State::default() {
+            leader.plan_copy(fx);
+        }
+        leader
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
+        match msg {
+            Msg::Copy { state, revision } => {
+                let before = self.state.clone();
+                self.take(state.versions.clone(), fx);
+                self.state.heard.merge(&state.heard);
+                if self.state != before {
+                    fx.note(Note::CaughtUp);
+                    self.changed(fx);
+                }
+                if self.state == state {
+                    self.has.insert(from, self.revision);
+                }
+                fx.send_durable(from, Msg::Has(revision));
+            }
+            Msg::Has(revision) => {
+                let known = self.has.entry(from).or_default();
+                *known = revision.max(*known);
+            }
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
+        match timer {
+            Timer::Write => {
+                self.writes = false;
+                if fx.config().write_us > 0 {
+                    let word = WORDS[fx.draw(DRAW_WORD, 0, WORDS.len() as u64 - 1) as usize];
+                    self.write(word.to_owned(), fx);
+                }
+            }
+            Timer::Copy => {
+                self.copies = false;
+                for to in self.lacking(fx) {
+                    fx.send_durable(to, Msg::Copy { state: self.state.clone(), revision: self.revision });
+                }
+                self.plan_copy(fx);
+            }
+        }
+        self.plan_write(fx);
+    }
+
+    fn on_request(&mut self, id: RequestId, Op::Write(text): Op, fx: &mut Fx<'_, Self>) {
+        self.write(text, fx);
+        fx.reply_durable(id, ());
+    }
+}

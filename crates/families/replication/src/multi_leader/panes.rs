@@ -1,0 +1,86 @@
+//! What each server has, and what became of each change.
+
+use runs::prelude::*;
+use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
+
+use super::lab::LeadersLab;
+use super::{Conflicts, Leader};
+
+pub(super) const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Servers", heading: "What each server has" };
+pub(super) const WRITES: PaneInfo = PaneInfo { id: "writes", title: "Changes", heading: "What became of each change" };
+
+/// So many changes are shown.
+const SHOWN: usize = 8;
+
+/// The pane [`REPLICAS`].
+pub(super) fn replicas(look: Look<'_, LeadersLab>) -> Pane {
+    let (world, names) = (look.world, look.names);
+    let titles: Vec<_> =
+        world.node_ids().map(|id| world.node(id).map(|leader| leader.title(Conflicts::Keep))).collect();
+    let cells = |leader: &Leader, hue| {
+        let title = |version: &super::Version| {
+            let pattern = if leader.state.versions.len() > 1 { Pattern::Tentative } else { Pattern::Plain };
+            let full = format!("{}, written at {}", version.text, names.of(version.clock.dot.node));
+            Item::new(version.text.as_str()).hue(hue).pattern(pattern).full(full)
+        };
+        let clock = |version: &super::Version| {
+            let entry = |(node, count)| format!("{}:{count}", names.of(node));
+            let entries: Vec<String> = version.clock.ceiling().entries().map(entry).collect();
+            Item::new(format!("[{}]", entries.join(" ")))
+        };
+        let of = |item: &dyn Fn(&super::Version) -> Item| leader.state.versions.iter().map(item).collect();
+        vec![of(&title), of(&clock)]
+    };
+    let row = |(id, hue): (NodeId, Option<u32>)| {
+        let head = Item::node(names.of(id));
+        match world.node(id) {
+            Some(leader) => Row::new(head, cells(leader, hue)),
+            None => Row::new(head.pattern(Pattern::Down), Vec::new()),
+        }
+    };
+    let vectors = if world.config().bugs.counter_called_vector_clock { "Should know of" } else { "Knows of" };
+    Pane::of([Block::Table(Table {
+        caption: "The title, with its version vector: how many changes of each server it knows of".into(),
+        corner: "Server".into(),
+        columns: vec![Column::of_words("Title"), Column::of_words(vectors)],
+        rows: world.node_ids().zip(hues(&titles)).map(row).collect(),
+    })])
+}
+
+/// The pane [`WRITES`].
+pub(super) fn writes(look: Look<'_, LeadersLab>) -> Pane {
+    let (bugs, names) = (look.world.config().bugs, look.names);
+    let ms = |us: u64| format!("{}.{:03}", us / 1_000, us % 1_000);
+    let writes = &look.oracle.writes;
+    let row = |write: &super::oracle::Write| {
+        let version = &write.version;
+        let shown = look.world.node_ids().filter_map(|id| look.world.node(id));
+        let stays = shown.flat_map(|leader| &leader.state.versions).any(|other| other.clock.dot == version.clock.dot);
+        let fate = match &write.lost_to {
+            Some(kept) => Item::new(format!("lost to “{}”", kept.text)).pattern(Pattern::Fault).mark(Some(Mark::No)),
+            None if stays => Item::new("stands").mark(Some(Mark::Yes)),
+            None => Item::new("replaced").pattern(Pattern::Faint),
+        };
+        let stamp = version.stamp.time_us;
+        let time = if bugs.counter_called_vector_clock { stamp.to_string() } else { ms(stamp) };
+        let cells = vec![
+            vec![Item::node(names.of(version.clock.dot.node))],
+            vec![Item::new(ms(write.at_us))],
+            vec![Item::new(time)],
+            vec![fate],
+        ];
+        Row::new(Item::new(version.text.as_str()), cells)
+    };
+    let by = if bugs.counter_called_vector_clock { "Count" } else { "Its clock, ms" };
+    Pane::of([Block::Table(Table {
+        caption: "The latest changes, the newest first".into(),
+        corner: "Title".into(),
+        columns: vec![
+            Column::of_words("At"),
+            Column::of_numbers("Time, ms"),
+            Column::of_numbers(by),
+            Column::of_words("Now"),
+        ],
+        rows: writes.iter().rev().take(SHOWN).map(row).collect(),
+    })])
+}

@@ -1,0 +1,86 @@
+//! Log replication by a primary, as a lab.
+
+use runs::prelude::*;
+
+use crate::single_leader::lab::{COMMITS_ON_APPEND, FAILOVER, POST, POSTS, READ, ROLES, ReplicationLab};
+use crate::single_leader::oracle::METRICS;
+use crate::single_leader::panes;
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<ReplicationLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<ReplicationLab>(&INFO);
+
+/// The lab.
+static INFO: LabInfo = LabInfo {
+    id: "primary-log-replication",
+    title: "Primary log replication",
+    aliases: &["primary-backup"],
+    family: "Replication",
+    summary: "A primary appends, its replicas copy, and an entry counts once most of them have it. Raft is one step from here.",
+    topics: &[
+        "write-ahead log",
+        "commit index",
+        "majority quorum",
+        "snapshot",
+        "log truncation",
+        "log compaction",
+        "durability",
+        "catch-up",
+        "Viewstamped Replication",
+        "Kafka",
+        "etcd",
+    ],
+    invitation: (
+        "Cut two of the five servers off.",
+        "An entry counts once three servers have it. See which ones the primary can do without.",
+    ),
+    offers: &[act(
+        "Cut n4 and n5 off",
+        r#"[{"do": "partition", "groups": [["n1", "n2", "n3", "c1", "c2", "m1"], ["n4", "n5"]]}]"#,
+    )],
+    beats: &[
+        beat(
+            Cue::Given("partition"),
+            "Nobody notices.",
+            "Three servers are left, and that is most of them. Now crash one more.",
+        )
+        .offers(&[act("Crash n3", r#"[{"do": "crash", "node": "n3"}]"#)]),
+        beat(
+            Cue::Given("crash"),
+            "Nothing is committed.",
+            "n1 goes on appending, but two of five are not enough to rely on.",
+        )
+        .offers(&[act("Heal, and restart n3", r#"[{"do": "heal-all"}, {"do": "restart", "node": "n3"}]"#)]),
+        beat(Cue::Given("restart"), "They catch up.", "Whoever lacks what the log has forgotten gets a snapshot.")
+            .leads_to("most-of-them-have-it"),
+    ],
+    variants: &[correct("An entry is committed once most servers have it on disk."), COMMITS_ON_APPEND],
+    params: &[
+        params::number("replicas", "Replicas", 4, (2, 6), ""),
+        params::number("keep-entries", "Entries kept behind the snapshot", 8, (1, 100), ""),
+        FAILOVER,
+        POSTS,
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[POST, READ],
+    metrics: &METRICS,
+    speed: 0.1,
+    roles: Some(&ROLES),
+    showcase: Showcase {
+        commands: r#"[{"at_us": 1100000, "do": "crash", "node": "n4"}, {"at_us": 1100000, "do": "crash", "node": "n5"}]"#,
+        from_us: 900_000,
+        until_us: 2_100_000,
+        still_us: 1_330_000,
+        speed: 0.1,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG)],
+    opening_lenses: &[LensKind::Pane(&panes::LOG), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+#[cfg(test)]
+mod tests;

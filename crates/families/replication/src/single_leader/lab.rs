@@ -1,0 +1,292 @@
+//! Single-leader replication, as a lab.
+
+#[cfg(test)]
+mod tests;
+
+use runs::info::VariantKind;
+use runs::prelude::*;
+
+use super::oracle::{METRICS, ReplicationOracle};
+use super::server::Role;
+use super::{Bugs, CLIENTS, Config, Feed, Mode, Msg, Node, Note, Op, Reads, Session, Timer, panes, words};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<ReplicationLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<ReplicationLab>(&INFO);
+
+const REPLICAS: ParamInfo = params::number("replicas", "Replicas", 2, (1, 6), "");
+pub(crate) const FAILOVER: ParamInfo =
+    live(params::number("failover-after-ms", "Silence until failover", 500, (300, 60_000), "ms"));
+pub(crate) const POSTS: ParamInfo =
+    live(params::number("post-every-ms", "Interval of posts (0 = off)", 300, (0, 60_000), "ms"));
+
+/// What the other lab of this protocol leaves out, and how it is there; the last one is left out here.
+const NOT_OFFERED: [ParamInfo; 5] = [
+    params::number("mode", "", Mode::Majority as u64, (0, 3), ""),
+    params::number("reads", "", Reads::Primary as u64, (0, 1), ""),
+    params::number("session", "", Session::Wait as u64, (0, 2), ""),
+    params::number("copy-every-ms", "", 100, (100, 100), ""),
+    params::number("keep-entries", "", 32, (32, 32), ""),
+];
+
+/// A mistake that only matters where a majority counts.
+pub(crate) const COMMITS_ON_APPEND: VariantInfo = bug(Bugs::COMMITS_ON_APPEND);
+
+/// Who leads, as the timeline says it.
+pub(crate) const ROLES: Roles = Roles {
+    holder: "primary",
+    holds: "",
+    seeker: "next primary",
+    seeks: "next primary",
+    number: "epoch",
+    turning: "Failover",
+};
+
+pub(crate) const POST: OpInfo = op("post", "Post", "A client posts something.").of_anybody();
+pub(crate) const READ: OpInfo = op("read", "Read", "A client reads the feed.").of_anybody();
+
+/// The lab.
+static INFO: LabInfo = LabInfo {
+    id: "single-leader",
+    title: "Single-leader replication",
+    aliases: &["primary-replica", "leader-follower", "master-slave"],
+    family: "Replication",
+    summary: "One server takes all writes, and replicas follow. When it crashes, what was acknowledged may be gone.",
+    topics: &[
+        "asynchronous replication",
+        "semi-synchronous replication",
+        "synchronous replication",
+        "replication lag",
+        "failover",
+        "split brain",
+        "fencing",
+        "read replica",
+        "read your writes",
+        "monotonic reads",
+        "session guarantees",
+        "stale read",
+        "lost write",
+        "PostgreSQL",
+        "MySQL",
+        "MongoDB",
+        "Redis",
+        "RPO",
+    ],
+    invitation: (
+        "Crash the primary.",
+        "Clients post to it, and two replicas follow its log. See who takes over, and whether a post is lost.",
+    ),
+    offers: &[act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#)],
+    beats: &[
+        beat(
+            Cue::Note("takes-over"),
+            "{new} has taken over.",
+            "No acknowledged post is lost: a replica had each. Now wait for none, and crash {new}.",
+        )
+        .offers(&[
+            act(
+                "Restart n1, and wait for none",
+                r#"[{"do": "restart", "node": "n1"}, {"do": "set", "key": "mode", "value": "async"}]"#,
+            ),
+            act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#),
+        ]),
+        beat(
+            Cue::Note("takes-over"),
+            "{new} has taken over.",
+            "Whatever had not been copied to it is gone, acknowledged or not.",
+        )
+        .leads_to("your-post-is-gone"),
+    ],
+    variants: &[
+        correct("One replica has a post before it is acknowledged, and an old primary is fenced off by its epoch."),
+        VariantInfo {
+            id: "async-failover",
+            title: "asynchronous",
+            summary: "The primary acknowledges a post before any replica has it. When it crashes, the latest posts are lost.",
+            kind: VariantKind::Cost,
+            overrides: &[("mode", Setting::number(0))],
+        },
+        bug(Bugs::TWO_PRIMARIES),
+    ],
+    params: &[
+        REPLICAS,
+        live(
+            choice(
+                "mode",
+                "Replication",
+                &[("async", "asynchronous"), ("semi-sync", "semi-synchronous"), ("sync", "synchronous")],
+            )
+            .by_default(1),
+        ),
+        live(choice("reads", "Reads", &[("primary", "from the primary"), ("replica", "from a replica")]).by_default(1)),
+        live(choice(
+            "session",
+            "Session",
+            &[("wait", "wait for what was seen"), ("sticky", "same replica each time"), ("off", "no guarantee")],
+        )),
+        live(params::number("copy-every-ms", "Interval of copies (asynchronous)", 500, (10, 60_000), "ms")),
+        FAILOVER,
+        POSTS,
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[POST, READ],
+    metrics: &METRICS,
+    speed: 0.1,
+    roles: Some(&ROLES),
+    showcase: Showcase {
+        commands: r#"[{"at_us": 1500000, "do": "crash", "node": "n1"}]"#,
+        from_us: 1_300_000,
+        until_us: 2_900_000,
+        still_us: 2_400_000,
+        speed: 0.2,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG)],
+    opening_lenses: &[LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+/// Where it opens, in µs: by then there are a few posts.
+const OPENING_US: u64 = 1_000_000;
+
+/// How long sweeps make faults, in µs, and how long they wait after that.
+const CHAOS_US: u64 = 6_000_000;
+const CALM_US: u64 = 6_000_000;
+
+pub(crate) struct ReplicationLab;
+
+/// Servers on the right, the first above; clients on the left; and the monitor between them, with a free way to each server.
+fn places(servers: u32) -> Vec<layout::Point> {
+    let half = servers as i32 - 1;
+    let server = |place: i32| {
+        let off = 2 * place - half;
+        (560 - 200 * off * off / (half * half), 290 + 200 * off / half)
+    };
+    let others = [(185, 150), (185, 430), (310, 290)];
+    (0..=half).map(server).chain(others).map(|(x, y)| layout::Point { x, y }).collect()
+}
+
+impl Lab for ReplicationLab {
+    type Protocol = Node;
+    type Oracle = ReplicationOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let servers = chosen.count(&REPLICAS) + 1;
+        let names = check::Names::servers_and_clients(servers, CLIENTS).and("m1");
+        let config = Config { bugs: chosen.bugs(), ..chosen.config_with(&NOT_OFFERED) };
+        let oracle = ReplicationOracle::new(names.clone(), servers);
+        Setup {
+            fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
+            ..Setup::new(names, config, oracle, places(servers))
+        }
+    }
+
+    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+        let config = world.config();
+        let newest = world.node(config.monitor()).and_then(Node::monitor).map_or(0, |monitor| monitor.epoch);
+        let posts = |feed: &Feed| format!("{} posts", feed.values().map(|posts| posts.count).sum::<u64>());
+        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+            node.small = id.0 > config.replicas;
+            match world.node(id) {
+                Some(Node::Server(server)) => {
+                    node.role = if server.leads() { "primary" } else { "replica" }.into();
+                    node.in_charge = server.leads();
+                    (node.label, node.hue) = (posts(server.log.feed()), hue(server.epoch));
+                    node.remark = (server.leads() && server.epoch < newest).then(|| "replaced".into());
+                }
+                Some(Node::Client(client)) => {
+                    (node.role, node.label) = ("client".into(), posts(&client.feed));
+                    node.remark = (client.missing > 0).then(|| "own post missing".into());
+                }
+                Some(Node::Monitor(monitor)) => {
+                    (node.role, node.label) = ("monitor".into(), format!("epoch {}", monitor.epoch));
+                    node.hue = hue(monitor.epoch);
+                }
+                None => {}
+            }
+        }
+        quiet_clients(stage);
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match msg {
+            Msg::Post(_) | Msg::Read { .. } => (MessageShape::Triangle, None),
+            Msg::Posted(_) | Msg::Feed { .. } => (MessageShape::Diamond, None),
+            Msg::NotPrimary(_) | Msg::Lacks { .. } => (MessageShape::Square, None),
+            Msg::Fenced(epoch) => (MessageShape::Square, hue(*epoch)),
+            Msg::Append { epoch, .. } | Msg::Copy { epoch, .. } | Msg::Lead(epoch) => {
+                (MessageShape::Circle, hue(*epoch))
+            }
+            Msg::Has { epoch, .. } | Msg::Sealed { epoch, .. } | Msg::Leads(epoch) => (MessageShape::Ring, hue(*epoch)),
+            Msg::Seal(epoch) => (MessageShape::Triangle, hue(*epoch)),
+        }
+    }
+
+    fn carries(msg: &Msg) -> Option<u32> {
+        match msg {
+            Msg::Append { entries, .. } if !entries.is_empty() => Some(entries.len() as u32),
+            _ => None,
+        }
+    }
+
+    /// Of a server its `epoch`, how many `posts` it shows, the index at which its log `ends`, and how many reads are
+    /// `waiting`; of a client how many `posts` it has seen, and how many of its own are `missing`; of m1 the `epoch` and its
+    /// `primary`.
+    fn detail(node: &Node, names: &Names) -> Value {
+        let posts = |feed: &Feed| feed.values().map(|posts| posts.count).sum::<u64>();
+        match node {
+            Node::Server(server) => json!({
+                "epoch": server.epoch,
+                "follows": if let Role::Follows(Some(primary)) = server.role { Some(names.of(primary)) } else { None },
+                "posts": posts(server.log.feed()),
+                "ends": server.log.end().index,
+                "waiting": server.waiting.len(),
+            }),
+            Node::Client(client) => json!({"posts": posts(&client.feed), "missing": client.missing}),
+            Node::Monitor(monitor) => {
+                json!({"epoch": monitor.epoch, "primary": monitor.primary.map(|primary| names.of(primary))})
+            }
+        }
+    }
+
+    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { id, msg } => words::heard(msg, me, names.of(id.from), names),
+            Event::Timer { timer: Timer::Copy(replica), .. } => {
+                format!("{me} sends {} what is new", names.of(*replica))
+            }
+            Event::Timer { timer: Timer::Watch, .. } => format!("{me} looks after the primary"),
+            Event::Timer { timer: Timer::Post, .. } | Event::Command(Command::Request { op: Op::Post, .. }) => {
+                format!("{me} posts something")
+            }
+            Event::Timer { timer: Timer::Again, .. } => format!("{me} has no answer, and asks another server"),
+            _ => format!("{me} reads the feed"),
+        };
+        let note = |note: &Note, me: &str| Some(words::note(note, me, names));
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+    }
+
+    fn role_change(note: &Note) -> Option<RoleChange> {
+        match note {
+            Note::Leads { epoch } => Some(RoleChange::Holds(*epoch)),
+            Note::Sealed { .. } => Some(RoleChange::Ends),
+            _ => None,
+        }
+    }
+
+    fn metrics(oracle: &ReplicationOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    fn opening_us(_: &World<Node>) -> u64 {
+        OPENING_US
+    }
+
+    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::LAG.id { panes::lag(look) } else { panes::log(look) }
+    }
+}

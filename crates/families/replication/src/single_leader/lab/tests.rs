@@ -1,0 +1,121 @@
+//! What is said of replication, held against the lab, and what one server does, event by event.
+
+use algorithms::client::Origin;
+use runs::{Run, Session};
+use serde_json::{Value, json};
+use sim::NodeId;
+use sim::testing::{Bench, Unsynced};
+
+use super::super::{Config, Entry, Mode, Msg, Node, Note, Position};
+use super::{ENTRY, ReplicationLab};
+
+const N1: NodeId = NodeId(0);
+const N2: NodeId = NodeId(1);
+const C1: NodeId = NodeId(3);
+const M1: NodeId = NodeId(5);
+
+/// A run of some seed with some settings, played for so many seconds.
+fn play(seed: u64, settings: &str, commands: &Value, until_s: u64) -> Session {
+    let mut run = Run { seed, ..Run::of_entry(&ENTRY) };
+    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
+        run.settings.set(ENTRY.info.params, key, value).unwrap();
+    }
+    run.set_commands(commands).unwrap();
+    let mut session = run.open().unwrap();
+    session.seek(until_s * 1_000_000);
+    session
+}
+
+fn metric(session: &Session, key: &str) -> u64 {
+    session.metrics()[key].as_u64().unwrap()
+}
+
+fn violated(session: &Session) -> Vec<&'static str> {
+    let verdicts = session.verdicts().into_iter().filter(|verdict| verdict.status == "violated");
+    verdicts.map(|verdict| verdict.property).collect()
+}
+
+#[test]
+fn only_an_asynchronous_primary_takes_acknowledged_posts_with_it() {
+    let lost = |mode: &str| {
+        let crash = |at_ms: u64| json!([{"at_us": at_ms * 1_000, "do": "crash", "node": "n1"}]);
+        let runs = (0..20).map(|seed| play(seed, &format!("mode={mode}"), &crash(2_000 + 37 * seed), 5));
+        runs.map(|session| metric(&session, "lost-after-failover")).collect::<Vec<_>>()
+    };
+    let lossy = lost("async").into_iter().filter(|&lost| lost > 0).count();
+    assert!(lossy >= 10, "{lossy} of 20");
+    assert_eq!((lost("semi-sync"), lost("sync")), (vec![0; 20], vec![0; 20]));
+}
+
+#[test]
+fn the_more_replicas_a_post_waits_for_the_longer_it_takes() {
+    let [one, two, all] = ["async", "semi-sync", "sync"]
+        .map(|mode| metric(&play(1, &format!("mode={mode} replicas=4"), &json!([]), 60), "ack-us-p50"));
+    // One way there and back is 20 ms on average; to wait for replicas takes another one.
+    assert!((15_000..27_000).contains(&one) && two > one + 10_000 && all > two + 5_000, "{one} {two} {all}");
+}
+
+#[test]
+fn one_silent_replica_stops_a_synchronous_primary_and_no_other() {
+    let crash = json!([{"at_us": 5_000_000, "do": "crash", "node": "n3"}]);
+    let posts = |mode: &str| {
+        let mut session = play(1, &format!("mode={mode}"), &crash, 6);
+        let before = metric(&session, "acknowledged");
+        session.seek(16_000_000);
+        metric(&session, "acknowledged") - before
+    };
+    assert_eq!(posts("sync"), 0);
+    let others = posts("semi-sync");
+    assert!(others > 20, "{others}");
+}
+
+#[test]
+fn a_sticky_client_does_not_go_back_but_may_miss_its_own_post() {
+    let broken = |settings: &str| violated(&play(1, settings, &json!([]), 30));
+    assert_eq!(broken("session=off mode=async"), ["read-your-writes", "monotonic-reads"]);
+    assert_eq!(broken("session=sticky mode=async"), ["read-your-writes"]);
+    assert!(broken("session=wait").is_empty() && broken("session=off reads=primary").is_empty());
+    assert!(broken("session=wait mode=async").is_empty());
+}
+
+fn bench(node: NodeId, mode: Mode) -> Bench<Node> {
+    let config = Config { replicas: 2, mode, copy_us: 500_000, failover_us: 500_000, ..Config::default() };
+    Bench::boot(node, 6, config).0
+}
+
+const fn post(number: u64) -> Origin {
+    Origin { client: C1, session: 1, number }
+}
+
+#[test]
+fn a_post_is_acknowledged_once_a_replica_has_it() {
+    let mut primary = bench(N1, Mode::SemiSync);
+    assert_eq!(primary.message(M1, Msg::Lead(1)).notes(), [&Note::Leads { epoch: 1 }]);
+    let posted = |sent: &[sim::testing::Sent<Msg>]| sent.iter().filter(|it| matches!(it.msg, Msg::Posted(_))).count();
+    assert_eq!(posted(&primary.message(C1, Msg::Post(post(1))).sent()), 0);
+    let has = |index| Msg::Has { epoch: 1, end: Position { epoch: 1, index } };
+    assert_eq!(posted(&primary.message(N2, has(1)).sent()), 0, "that is the entry with which the epoch begins");
+    assert_eq!(posted(&primary.message(N2, has(2)).sent()), 1);
+    // The answer was lost: the post is not written again.
+    assert_eq!(posted(&primary.message(C1, Msg::Post(post(1))).sent()), 1);
+    assert_eq!(primary.node().server().unwrap().log.end().index, 2);
+}
+
+#[test]
+fn who_has_heard_of_an_epoch_takes_nothing_from_older_primaries_even_after_a_crash() {
+    let mut replica = bench(N2, Mode::SemiSync);
+    let append = |epoch| {
+        let entry = Entry { at: Position { epoch, index: 1 }, post: None };
+        Msg::Append { epoch, after: Position::default(), entries: vec![entry], committed: Position::default() }
+    };
+    assert_eq!(replica.message(M1, Msg::Seal(2)).sent()[0].msg, Msg::Sealed { epoch: 2, end: Position::default() });
+    assert_eq!(replica.message(N1, append(1)).sent()[0].msg, Msg::Fenced(2));
+    replica.reboot(Unsynced::Kept);
+    assert_eq!(replica.message(N1, append(1)).sent()[0].msg, Msg::Fenced(2));
+    assert!(matches!(replica.message(NodeId(2), append(2)).sent()[0].msg, Msg::Has { epoch: 2, .. }));
+}
+
+#[test]
+fn scripts() {
+    script::check_folder(&script::OfLab::<ReplicationLab>::new(&ENTRY), "src/single_leader/scripts");
+}

@@ -1,0 +1,115 @@
+//! Who has which post, and how far replicas are behind.
+
+use runs::prelude::*;
+use view::pane::{Block, Cell, Chart, Fact, Facts, Grid, Group, Item, Line, Mark, Pattern, Series, Sign};
+
+use super::lab::ReplicationLab;
+use super::oracle::PART_US;
+use super::{Entry, Log, Node};
+
+pub(crate) const LOG: PaneInfo = PaneInfo { id: "log", title: "Log", heading: "Who has which post" };
+pub(crate) const LAG: PaneInfo = PaneInfo { id: "lag", title: "Lag", heading: "How far replicas are behind" };
+
+/// So many entries are shown.
+const COLUMNS: u64 = 9;
+
+/// So much time is shown, in µs.
+const WINDOW_US: u64 = 8_000_000;
+
+/// The ends of all logs, and what clients were told of them.
+pub(super) fn log(look: Look<'_, ReplicationLab>) -> Pane {
+    let Look { world, names, oracle } = look;
+    let config = world.config();
+    // Of who is down one sees the disk.
+    let log_of = |id: NodeId| match (world.node(id), world.disk(id).cell("log")) {
+        (Some(Node::Server(server)), _) => Some(&server.log),
+        (None, Some(super::Cell::Log(log))) => Some(log),
+        _ => None,
+    };
+    let leads = |id: &NodeId| world.node(*id).and_then(Node::server).is_some_and(|server| server.leads());
+    let newest = config.servers().filter(leads).filter_map(log_of).max_by_key(|log| log.end());
+    let end = config.servers().filter_map(log_of).map(|log| log.end().index).max().unwrap_or(0).max(COLUMNS);
+    let indices = || end + 1 - COLUMNS..=end;
+    let find = |log: &Log, index: u64| log.entries().iter().find(|entry| entry.at.index == index).copied();
+    let item = |entry: Entry| {
+        let who = entry.post.map_or("·", |post| names.of(post.client));
+        let what = if entry.post.is_some() { format!("post of {who}") } else { "beginning".to_owned() };
+        let own = view::pane::Id::Own(format!("entry {} of epoch {}", entry.at.index, entry.at.epoch));
+        (Item::new(who).id(own).hue(hue(entry.at.epoch)), format!("{what}, epoch {}", entry.at.epoch))
+    };
+    let row = |id: NodeId| {
+        let cell = |index: u64| {
+            let entry = log_of(id).and_then(|log| Some((find(log, index)?, log.committed())));
+            let Some((entry, committed)) = entry else { return Cell::new(Item::default()) };
+            let (pattern, standing) = if !world.is_up(id) {
+                (Pattern::Down, "on disk")
+            } else if entry.at <= committed {
+                (Pattern::Plain, "shown to readers")
+            } else {
+                (Pattern::Tentative, "not shown yet")
+            };
+            let (item, what) = item(entry);
+            Cell::new(item.pattern(pattern).full(format!("{what}, {standing}")))
+        };
+        let down = if world.is_up(id) { Pattern::Plain } else { Pattern::Down };
+        let head = Item::node(names.of(id)).pattern(down).mark(leads(&id).then_some(Mark::Leads));
+        Line { head, cells: indices().map(cell).collect() }
+    };
+    let told = |index: u64| {
+        let Some(posts) = oracle.latest.iter().rev().find(|posts| posts.at.index == index) else {
+            return Cell::new(Item::default());
+        };
+        let (item, what) = item(Entry { at: posts.at, post: Some(posts.newest) });
+        let lost = newest.and_then(|log| Some(find(log, index)?.at != posts.at)).unwrap_or(false)
+            || newest.is_some_and(|log| log.end().index < index);
+        let (pattern, standing) =
+            if lost { (Pattern::Fault, "acknowledged, and lost") } else { (Pattern::Plain, "acknowledged") };
+        Cell::new(item.pattern(pattern).full(format!("{what}, {standing}"))).sign(Sign::Below, !lost)
+    };
+    let told = Line { head: Item::new("clients"), cells: indices().map(told).collect() };
+    let sample = |text: &str, pattern| Cell::new(Item::new(text).pattern(pattern));
+    let grid = Grid {
+        caption: "By position in the log; the last row is what clients were told".into(),
+        corner: "Server".into(),
+        columns: indices().map(|index| index.to_string()).collect(),
+        rows: config.servers().map(row).chain([told]).collect(),
+        legend: vec![
+            sample("not shown yet", Pattern::Tentative),
+            sample("shown", Pattern::Plain),
+            sample("acknowledged", Pattern::Plain).sign(Sign::Below, true),
+            sample("lost", Pattern::Fault),
+        ],
+    };
+    Pane::of([Block::Grid(grid)])
+}
+
+/// The age of the oldest entry that each replica lacks.
+pub(super) fn lag(look: Look<'_, ReplicationLab>) -> Pane {
+    let Look { world, names, oracle } = look;
+    let now_us = world.time_us();
+    let series = |id: NodeId| Series {
+        item: Item::node(names.of(id)).hue(hue(u64::from(id.0) + 1)),
+        line: oracle.lags.iter().map(|(at, lags)| (*at, lags[id.index()].map(|lag_us| lag_us as i64))).collect(),
+        band: Vec::new(),
+    };
+    let chart = Chart {
+        caption: format!("Age of the oldest entry that a replica lacks, every {} ms", PART_US / 1_000),
+        unit: "ms".into(),
+        decimals: 3,
+        from: now_us.saturating_sub(WINDOW_US),
+        until: now_us.max(WINDOW_US),
+        now: Some(now_us),
+        reach: (0, 50_000),
+        series: world.config().servers().map(series).collect(),
+        ..Chart::default()
+    };
+    let [acknowledged, lost, _, _, p50_us, p99_us] = oracle.metrics()[..] else {
+        unreachable!("there are so many metrics")
+    };
+    let facts = vec![
+        Fact::new("Posts acknowledged", Item::new(acknowledged.to_string())),
+        Fact::new("Lost in failovers", Item::new(lost.to_string())),
+        Fact::new("Until acknowledged", Item::new(format!("{} ms, p99 {} ms", p50_us / 1_000, p99_us / 1_000))),
+    ];
+    Pane::of([Block::Chart(chart), Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })])
+}

@@ -1,0 +1,253 @@
+//! A server: the primary, or a replica.
+
+use algorithms::client::Origin;
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+
+use super::{Cell, HEARTBEAT_US, Log, Mode, Msg, Node, Note, Op, Position, Timer};
+
+/// A primary takes no more posts while so many entries are not committed. Clients ask again.
+const PENDING_MAX: usize = 64;
+
+/// What a draw is for.
+const DRAW_COPY: u32 = 12;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Server {
+    /// The newest epoch that it has heard of. Older primaries are refused.
+    pub epoch: u64,
+    pub log: Log,
+    pub role: Role,
+    /// Reads that wait until a position is committed here, one of each client.
+    pub waiting: Map<NodeId, (Origin, Position)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Role {
+    Leads(Map<NodeId, Replica>),
+    /// A primary, once it is known.
+    Follows(Option<NodeId>),
+}
+
+/// What a primary knows of a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Replica {
+    /// It gets what stands behind this position.
+    next: Position,
+    /// It has said that it has everything up to this index.
+    has: u64,
+}
+
+impl Server {
+    pub const fn leads(&self) -> bool {
+        matches!(self.role, Role::Leads(_))
+    }
+
+    fn save(&self, fx: &mut Fx<'_, Node>) {
+        fx.save(Cell::Log(self.log.clone()));
+    }
+
+    fn lead(&mut self, epoch: u64, fx: &mut Fx<'_, Node>) {
+        self.epoch = epoch;
+        fx.save(Cell::Epoch(epoch));
+        fx.note(Note::Leads { epoch });
+        let replica = Replica { next: self.log.end(), has: 0 };
+        if replica.next.epoch < epoch {
+            // Entries of older epochs are committed only together with one of its own.
+            self.log.push(epoch, None);
+            self.save(fx);
+        }
+        let me = fx.me();
+        self.role = Role::Leads(fx.config().servers().filter(|&server| server != me).map(|it| (it, replica)).collect());
+        self.send_to_all(fx);
+        self.commit(fx);
+    }
+
+    fn send_to_all(&self, fx: &mut Fx<'_, Node>) {
+        if let Role::Leads(replicas) = &self.role {
+            replicas.keys().for_each(|&to| self.send_to(to, fx));
+        }
+    }
+
+    /// Sends a replica all that it lacks, as far as is known.
+    fn send_to(&self, to: NodeId, fx: &mut Fx<'_, Node>) {
+        let Role::Leads(replicas) = &self.role else { return };
+        let Some(&Replica { next: after, .. }) = replicas.get(&to) else { return };
+        let (epoch, committed) = (self.epoch, self.log.committed());
+        // What leaves is on this disk already, so whoever has it is a second one.
+        match self.log.after(after) {
+            Some(entries) => fx.send_durable(to, Msg::Append { epoch, after, entries, committed }),
+            None => fx.send_durable(to, Msg::Copy { epoch, log: Box::new(self.log.clone()) }),
+        }
+        let (mode, copy_us) = (fx.config().mode, fx.config().copy_us);
+        // Not all replicas at the same time.
+        let every_us =
+            if mode == Mode::Async { fx.draw(DRAW_COPY, copy_us / 2, copy_us + copy_us / 2) } else { HEARTBEAT_US };
+        fx.set_timer(Timer::Copy(to), every_us);
+    }
+
+    /// As the primary: commits and acknowledges what is on enough disks.
+    fn commit(&mut self, fx: &mut Fx<'_, Node>) {
+        let Role::Leads(replicas) = &self.role else { return };
+        let end = self.log.end().index;
+        let mut has: Vec<u64> = replicas.values().map(|replica| replica.has).chain([end]).collect();
+        has.sort_unstable_by(|a, b| b.cmp(a));
+        let index = match fx.config().mode {
+            Mode::Async => end,
+            Mode::SemiSync => has[1],
+            Mode::Majority if fx.config().bugs.commits_on_append => end,
+            Mode::Majority => has[has.len() / 2],
+            Mode::Sync => has[has.len() - 1],
+        };
+        // Behind the first entry of its epoch there are only its own.
+        let at = Position { epoch: self.epoch, index };
+        if self.log.pending().iter().any(|entry| entry.at == at) {
+            for posts in self.log.commit(at, fx.config().kept as usize) {
+                fx.send_durable(posts.newest.client, Msg::Posted(posts));
+            }
+            self.answer(fx);
+        }
+    }
+
+    /// Answers the reads that have waited for what is committed now.
+    fn answer(&mut self, fx: &mut Fx<'_, Node>) {
+        let at = self.log.committed();
+        for (client, (origin, _)) in self.waiting.extract_if(.., |_, (_, seen)| *seen <= at) {
+            fx.send(client, Msg::Feed { origin, feed: self.log.feed().clone(), at });
+        }
+    }
+
+    fn post(&mut self, origin: Origin, fx: &mut Fx<'_, Node>) {
+        if let Role::Follows(primary) = self.role {
+            return fx.send(origin.client, Msg::NotPrimary(primary));
+        }
+        // An answer was lost, or this is a late copy.
+        if let Some(posts) = self.log.feed().get(&origin.client).filter(|posts| posts.newest >= origin) {
+            return fx.send_durable(origin.client, Msg::Posted(*posts));
+        }
+        let pending = self.log.pending();
+        let known = |post: Origin| post.client == origin.client && post >= origin;
+        if pending.len() < PENDING_MAX && !pending.iter().any(|entry| entry.post.is_some_and(known)) {
+            self.log.push(self.epoch, Some(origin));
+            self.save(fx);
+            if fx.config().mode != Mode::Async {
+                self.send_to_all(fx);
+            }
+            self.commit(fx);
+        }
+    }
+
+    /// Whether it takes something from the primary of an epoch, which it then follows.
+    fn follow(&mut self, primary: NodeId, epoch: u64, fx: &mut Fx<'_, Node>) -> bool {
+        let lax = fx.config().bugs.two_primaries;
+        if lax && self.leads() {
+            return false;
+        }
+        if epoch < self.epoch && !lax {
+            fx.send(primary, Msg::Fenced(self.epoch));
+            return false;
+        }
+        self.hear_of(epoch, fx);
+        if self.role != Role::Follows(Some(primary)) {
+            self.role = Role::Follows(Some(primary));
+            fx.note(Note::Follows { epoch, primary });
+        }
+        true
+    }
+
+    /// Takes nothing from older primaries any more, and is none itself.
+    fn hear_of(&mut self, epoch: u64, fx: &mut Fx<'_, Node>) {
+        if epoch > self.epoch {
+            self.epoch = epoch;
+            self.role = Role::Follows(None);
+            fx.save(Cell::Epoch(epoch));
+            fx.note(Note::Sealed { epoch });
+        }
+    }
+
+    /// Says what it has after a message of the primary, whose log ended there. `dropped` are its own posts that are gone.
+    fn took(&mut self, from: NodeId, epoch: u64, before: Position, end: Position, dropped: u64, fx: &mut Fx<'_, Node>) {
+        if self.log.end() != before {
+            self.save(fx);
+        }
+        if dropped > 0 {
+            fx.note(Note::Drops(dropped));
+        }
+        fx.send_durable(from, Msg::Has { epoch, end });
+        self.answer(fx);
+    }
+}
+
+impl Actor<Node> for Server {
+    fn boot(disk: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
+        let epoch = if let Some(Cell::Epoch(epoch)) = disk.cell("epoch") { *epoch } else { 0 };
+        let log = if let Some(Cell::Log(log)) = disk.cell("log") { log.clone() } else { Log::default() };
+        Self { epoch, log, role: Role::Follows(None), waiting: Map::new() }
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        let before = self.log.end();
+        match msg {
+            Msg::Post(origin) => self.post(origin, fx),
+            Msg::Read { origin, seen } => {
+                self.waiting.insert(from, (origin, seen));
+                self.answer(fx);
+            }
+            Msg::Append { epoch, after, entries, committed } if self.follow(from, epoch, fx) => {
+                let end = entries.last().map_or(after, |entry| entry.at);
+                match self.log.append(after, &entries) {
+                    Some(dropped) => {
+                        self.log.commit(committed, fx.config().kept as usize);
+                        self.took(from, epoch, before, end, dropped, fx);
+                    }
+                    None => fx.send(from, Msg::Lacks { epoch, committed: self.log.committed() }),
+                }
+            }
+            Msg::Copy { epoch, log } if self.follow(from, epoch, fx) => {
+                let end = log.end();
+                let dropped = self.log.replace(*log);
+                self.took(from, epoch, before, end, dropped, fx);
+            }
+            Msg::Has { epoch, end } if epoch == self.epoch => {
+                if let Role::Leads(replicas) = &mut self.role
+                    && let Some(replica) = replicas.get_mut(&from)
+                    && end.index >= replica.has
+                {
+                    *replica = Replica { next: end, has: end.index };
+                    self.commit(fx);
+                }
+            }
+            Msg::Lacks { epoch, committed } if epoch == self.epoch => {
+                if let Role::Leads(replicas) = &mut self.role
+                    && let Some(replica) = replicas.get_mut(&from)
+                {
+                    replica.next = committed;
+                    self.send_to(from, fx);
+                }
+            }
+            Msg::Fenced(epoch) if !fx.config().bugs.two_primaries => self.hear_of(epoch, fx),
+            Msg::Seal(epoch) => {
+                if !fx.config().bugs.two_primaries {
+                    self.hear_of(epoch, fx);
+                }
+                if epoch >= self.epoch {
+                    fx.send_durable(from, Msg::Sealed { epoch, end: self.log.end() });
+                }
+            }
+            Msg::Lead(epoch) if epoch >= self.epoch => {
+                if !self.leads() || epoch > self.epoch {
+                    self.lead(epoch, fx);
+                }
+                fx.send(from, Msg::Leads(epoch));
+            }
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
+        if let Timer::Copy(replica) = timer {
+            self.send_to(replica, fx);
+        }
+    }
+
+    fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
+}
