@@ -156,14 +156,14 @@ const FORGOTTEN = "Resulting promise was garbage collected";
 async function compareAnew(file) {
   const page = await browser.newPage({ baseURL: url });
   try {
-    await open(page, "?paused=1");
+    await open(page, `?lab=${JSON.parse(await readFile(file, "utf8")).lab}&paused=1&embed=1`);
     return await compare(page, file);
   } finally {
     await page.close();
   }
 }
 
-for (const file of files) {
+async function judge(file) {
   const again = (error) => (error.message.includes(FORGOTTEN) ? compareAnew(file) : Promise.reject(error));
   const problems = await compareAnew(file)
     .catch(again)
@@ -172,6 +172,13 @@ for (const file of files) {
   if (problems.length > 0) failed += 1;
   else passed += 1;
 }
+
+// Two at a time, from one list.
+const waiting = files.values();
+const work = async () => {
+  for (const file of waiting) await judge(file);
+};
+await Promise.all([work(), work()]);
 await browser.close();
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed > 0 || passed === 0 ? 1 : 0;
