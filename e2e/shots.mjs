@@ -1,7 +1,8 @@
 // Takes screenshots of named states into shots/, in light, in dark, on a phone and in a hall. `cargo xtask shots` starts it.
+// Given labs, it takes each of them a while after its invitation was taken up, and embedded and presented as well.
 import { mkdir } from "node:fs/promises";
 import { launch, open, url } from "./browser.mjs";
-import { runOf } from "./systems.mjs";
+import { fileOf, runOf } from "./systems.mjs";
 
 /** The states: a name, the page's parameters, and what is done before the picture is taken. */
 const STATES = [
@@ -90,20 +91,43 @@ const LOOKS = [
   { name: "hall", context: { viewport: { width: 1920, height: 1080 }, colorScheme: "light" } },
 ];
 
+const LAB_LOOKS = [
+  ...LOOKS.filter(({ name }) => name !== "hall"),
+  { name: "embedded", query: "&embed=1", context: { viewport: { width: 800, height: 500 }, colorScheme: "light" } },
+  { name: "presented", query: "&present=1", context: { viewport: { width: 1920, height: 1080 }, colorScheme: "dark" } },
+];
+
+async function takeUp(page) {
+  await page.locator(".node").first().waitFor({ state: "attached" });
+  await page.evaluate(() => {
+    document.querySelector(".invitation .acts button")?.click();
+    // Twenty seconds of watching.
+    const { time_us, speed } = window.netsplit.getState();
+    window.netsplit.seek(time_us + Math.round(20_000_000 * speed));
+  });
+  await page.waitForLoadState("networkidle");
+}
+
+const labs = process.argv.slice(2);
+// It refuses a lab that is not there.
+labs.forEach((lab) => fileOf(lab, ""));
+const ofLabs = labs.map((name) => ({ name, query: `?lab=${name}&paused=1`, act: takeUp }));
+const [looks, states] = labs.length > 0 ? [LAB_LOOKS, ofLabs] : [LOOKS, STATES];
+
 await mkdir("shots", { recursive: true });
 const browser = await launch();
 let failed = 0;
-for (const look of LOOKS) {
+for (const look of looks) {
   const context = await browser.newContext({ baseURL: url, ...look.context });
-  for (const state of STATES) {
+  for (const state of states) {
     const file = `shots/${state.name}-${look.name}.png`;
     const page = await context.newPage();
     try {
-      await open(page, state.query);
+      await open(page, state.query + (look.query ?? ""));
       if (state.act) await state.act(page);
       // Two frames: one in which the page hears of the change, one in which it is drawn.
       await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done()))));
-      await page.screenshot({ path: file });
+      await page.screenshot({ path: file, animations: "disabled" });
       console.log(file);
     } catch (error) {
       failed += 1;

@@ -39,7 +39,7 @@ cargo xtask COMMAND
   sweep [--seeds N]          20,000 seeds of every correct lab, and how often each mistake is found
   new-lab FAMILY ID          write a system that works, from the template, to go on from
   remove-lab ID              take a system away again
-  shots                      take screenshots of named states into shots/
+  shots [LAB…]               take screenshots into shots/: of named states, or of these labs, embedded and presented too
   frames                     what a frame costs, beside a calibration loop in the same page
   help                       this text
 
@@ -102,9 +102,10 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
             takes_nothing(command, rest)?;
             systems::gather_for_trunk()
         }
-        "shots" | "frames" => {
+        "shots" => shots::command(command, rest),
+        "frames" => {
             takes_nothing(command, rest)?;
-            shots::command(command)
+            shots::command(command, rest)
         }
         "help" | "--help" | "-h" => {
             print!("{HELP}");

@@ -4,8 +4,10 @@
 use crate::{browser, build, proc, setup};
 
 /// `name` is that of the script.
-pub fn command(name: &str) -> Result<(), String> {
+pub fn command(name: &str, args: &[String]) -> Result<(), String> {
     setup::Tools::start(setup::Needs::PAGE)?.wait()?;
     build::page(build::Care::Publish)?;
-    proc::show(browser::node(&[&format!("e2e/{name}.mjs")])?, name)
+    let mut script = browser::node(&[&format!("e2e/{name}.mjs")])?;
+    script.args(args);
+    proc::show(script, name)
 }
