@@ -52,7 +52,7 @@ pub fn compare(board: &mut Board, at: At, (one, value): (NodeId, &str), (other, 
     }
 }
 
-/// Minds that everybody receives everything, while all machines and links work.
+/// Checks that every update reaches every replica, while all machines and links work.
 #[derive(Clone, Debug)]
 pub struct Deliveries<R> {
     works: bool,

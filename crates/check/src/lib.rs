@@ -6,13 +6,14 @@
 //! ([`sweep`]); [`shrink()`] takes away whatever the violation does not need.
 //!
 //! Clients' [`operations`] form a history, which [`clients`] follows; [`linearizability`] says whether some order
-//! explains it, by one of the [`models`]. Weaker promises: [`memory`] judges sequential and causal consistency, [`sessions`] what a
+//! explains it, by one of the [`models`] or [`collections`]. Weaker promises: [`memory`] judges sequential and causal consistency, [`sessions`] what a
 //! single client may rely on, and [`convergence`] replicas that agree without asking. Transactions are judged by their
 //! [`dependencies`].
 #![deny(missing_docs)]
 
 pub mod board;
 pub mod clients;
+pub mod collections;
 pub mod convergence;
 pub mod dependencies;
 pub mod fault_plan;
