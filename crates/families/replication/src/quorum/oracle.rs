@@ -323,3 +323,78 @@ impl Oracle<Node> for QuorumOracle {
         self.board.violated()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use check::testing::at;
+
+    use super::*;
+
+    const C1: NodeId = NodeId(3);
+    const VERSION: Version = Version { counter: 1, writer: origin(1) };
+    const SEVEN: Option<Stored> = Some(Stored { version: VERSION, value: Some(7) });
+
+    const fn origin(number: u64) -> Origin {
+        Origin { client: C1, session: 1, number }
+    }
+
+    /// c1 has begun to write 7, and everything works.
+    fn writing() -> QuorumOracle {
+        let mut oracle = QuorumOracle::new(Names::servers_and_clients(3, 1));
+        oracle.works_us = Some(0);
+        oracle.noted(at(1_000), C1, &Note::Asked { origin: origin(1), op: Op::Write(1, 7) });
+        oracle
+    }
+
+    /// n1 has acknowledged that write.
+    fn written() -> QuorumOracle {
+        let mut oracle = writing();
+        oracle.answered(at(2_000), origin(1), Op::Write(1, 7), SEVEN, &[NodeId(0)].into_iter().collect());
+        oracle
+    }
+
+    fn read(oracle: &mut QuorumOracle, number: u64, replica: u32, stored: Option<Stored>) {
+        let (origin, op, at_us) = (origin(number), Op::Read(1), number * 10_000);
+        let from: Set<NodeId> = [NodeId(replica)].into_iter().collect();
+        oracle.noted(at(at_us), C1, &Note::Asked { origin, op });
+        oracle.noted(at(at_us + 1_000), C1, &Note::Collected { origin, from: from.clone() });
+        oracle.answered(at(at_us + 2_000), origin, op, stored, &from);
+    }
+
+    fn broken(oracle: &QuorumOracle) -> Vec<&'static str> {
+        PROPERTIES.iter().filter(|it| oracle.board.evidence(it).is_some()).map(|it| it.id).collect()
+    }
+
+    #[test]
+    fn disjoint_quorums_and_a_read_that_goes_back_are_rejected() {
+        let mut oracle = written();
+        read(&mut oracle, 2, 0, SEVEN);
+        assert!(!oracle.violated());
+        read(&mut oracle, 3, 1, SEVEN);
+        assert_eq!(broken(&oracle), ["quorum-intersection"]);
+        read(&mut oracle, 4, 2, None);
+        assert_eq!(broken(&oracle), ["linearizability", "quorum-intersection", "monotonic-reads"]);
+    }
+
+    #[test]
+    fn a_read_of_a_failed_write_is_rejected() {
+        let mut oracle = writing();
+        oracle.noted(at(2_000), C1, &Note::Failed { origin: origin(1), key: 1, version: VERSION });
+        read(&mut oracle, 2, 0, None);
+        assert!(!oracle.violated());
+        read(&mut oracle, 3, 0, SEVEN);
+        assert_eq!(broken(&oracle), ["no-aborted-reads"]);
+    }
+
+    #[test]
+    fn a_write_that_never_ends_or_never_spreads_is_rejected() {
+        let config = Config { n: 3, ..Config::default() };
+        for (mut oracle, property) in [(writing(), "termination"), (written(), "convergence")] {
+            let has = |replica: NodeId, _| (replica.0 < 2).then_some(VERSION);
+            oracle.look(at(900_000), &config, has);
+            assert!(!oracle.violated());
+            oracle.look(at(3_000_000), &config, has);
+            assert_eq!(broken(&oracle), [property]);
+        }
+    }
+}
