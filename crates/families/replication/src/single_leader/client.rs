@@ -34,6 +34,13 @@ const fn workload(config: &Config) -> Workload {
     Workload::Closed { every_us: config.post_us }
 }
 
+fn plan_post(fx: &mut Fx<'_, Node>) {
+    workload(fx.config()).arm(Timer::Post, DRAW_POST, fx);
+    if fx.config().post_us == 0 {
+        fx.set_timer(Timer::Idle, AGAIN_US);
+    }
+}
+
 impl Client {
     fn submit(&mut self, request: Option<RequestId>, op: Op, fx: &mut Fx<'_, Node>) {
         // Who asks for too much at once gets nothing.
@@ -83,7 +90,7 @@ impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         // Machines that come later are idle.
         if fx.me() < fx.config().monitor() {
-            workload(fx.config()).arm(Timer::Post, DRAW_POST, fx);
+            plan_post(fx);
         }
         Self {
             // A later session has a higher number, so that nobody takes an old post for a new one.
@@ -127,10 +134,9 @@ impl Actor<Node> for Client {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if timer == Timer::Post {
-            let workload = workload(fx.config());
-            workload.arm(Timer::Post, DRAW_POST, fx);
-            if workload.asks(&self.ops) {
+        if matches!(timer, Timer::Post | Timer::Idle) {
+            plan_post(fx);
+            if timer == Timer::Post && workload(fx.config()).asks(&self.ops) {
                 self.submit(None, Op::Post, fx);
             }
         } else if let Some(job) = self.ops.retry() {

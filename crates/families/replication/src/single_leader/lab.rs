@@ -83,19 +83,22 @@ static INFO: LabInfo = LabInfo {
         beat(
             Cue::Note("takes-over"),
             "{new} has taken over.",
-            "No acknowledged post is lost: a replica had each. Now wait for none, and crash {new}.",
+            "Every acknowledged post was already on a replica. What if the primary does not wait?",
         )
-        .offers(&[
-            act(
-                "Restart n1, and wait for none",
-                r#"[{"do": "restart", "node": "n1"}, {"do": "set", "key": "mode", "value": "async"}]"#,
-            ),
-            act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#),
-        ]),
+        .offers(&[act(
+            "Restart n1, go asynchronous",
+            r#"[{"do": "restart", "node": "n1"}, {"do": "set", "key": "mode", "value": "async"}]"#,
+        )]),
+        beat(
+            Cue::Given("restart"),
+            "{who} rejoins as a replica.",
+            "Wait until the primary’s log is ahead of the others, then crash it.",
+        )
+        .offers(&[act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#)]),
         beat(
             Cue::Note("takes-over"),
             "{new} has taken over.",
-            "Whatever had not been copied to it is gone, acknowledged or not.",
+            "Any post that had not been replicated to it is gone, acknowledged or not.",
         )
         .leads_to("your-post-is-gone"),
     ],
@@ -260,6 +263,10 @@ impl Lab for ReplicationLab {
                 format!("{me} sends {} what is new", names.of(*replica))
             }
             Event::Timer { timer: Timer::Watch, .. } => format!("{me} looks after the primary"),
+            Event::Timer { timer: Timer::Idle, .. } => format!("{me} is idle"),
+            Event::Command(Command::Request { .. }) if record.outcomes.is_empty() && !me.starts_with('c') => {
+                format!("{me} does nothing: ask c1 or c2 to post or read")
+            }
             Event::Timer { timer: Timer::Post, .. } | Event::Command(Command::Request { op: Op::Post, .. }) => {
                 format!("{me} posts something")
             }

@@ -113,8 +113,8 @@ impl Log {
 
     /// Takes over the whole log of the primary: how many posts that costs, committed ones too.
     pub fn replace(&mut self, log: Self) -> u64 {
-        // An old copy may come late.
-        if self.has(log.end()) {
+        // An old copy may come late, even after its last entry was compacted away here.
+        if self.has(log.end()) || (log.end().epoch == self.end().epoch && log.end() < self.end()) {
             return 0;
         }
         let clients = self.feed.keys().copied();
@@ -189,5 +189,13 @@ mod tests {
         assert_eq!(log.commit(at(1, 90), KEPT).last().map(|posts| posts.count), Some(90));
         assert_eq!((log.entries.len(), log.base, log.committed), (KEPT, at(1, 68), at(1, 90)));
         assert!(log.after(at(1, 67)).is_none() && log.after(at(1, 68)).unwrap().len() == KEPT);
+    }
+
+    #[test]
+    fn a_delayed_snapshot_does_not_roll_a_compacted_log_back() {
+        let mut replica = log(&[1; 100], 100);
+        assert_eq!((replica.replace(log(&[1; 40], 40)), replica.end()), (0, at(1, 100)));
+        // A new primary's log counts even if it is shorter: an asynchronous failover.
+        assert_eq!((replica.replace(log(&[1, 2], 2)), replica.end()), (98, at(2, 2)));
     }
 }

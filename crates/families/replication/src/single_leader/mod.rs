@@ -165,6 +165,8 @@ pub(crate) enum Timer {
     Post,
     /// Of clients: nobody has answered.
     Again,
+    /// Of clients: automatic posts are off, and may have been switched on again.
+    Idle,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]

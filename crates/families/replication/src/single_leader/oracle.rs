@@ -213,19 +213,20 @@ impl ReplicationOracle {
             let node = NodeId(place as u32);
             let lag_us = self.behind_us[place].map_or(0, |since_us| now_us - since_us);
             *lag = (node != self.primary.1 && world.is_up(node)).then(|| lag.unwrap_or(0).max(lag_us));
+            self.lag_max_us = self.lag_max_us.max(lag.unwrap_or(0));
         }
         self.lags.push_back((part_us, lags));
         self.lags.drain(..self.lags.len().saturating_sub(PARTS));
     }
 
     /// Whether all servers follow the same primary, if they could.
-    fn recover(&mut self, at: At, world: &World<Node>) {
+    fn recover(&mut self, at: At, failover_us: u64) {
         let (epoch, primary) = self.primary;
         let together = |server| self.follows.get(&NodeId(server)) == Some(&(epoch, primary));
         if (0..self.servers).all(together) {
             self.board.meet(&RECOVERY);
         } else if self.works {
-            let bound_us = 3_000_000 + 4 * world.config().failover_us;
+            let bound_us = 3_000_000 + 4 * failover_us;
             self.board.wait(
                 &RECOVERY,
                 at,
@@ -291,7 +292,7 @@ impl Observer<Node> for ReplicationOracle {
             self.ends(at.time_us, node, server.log.end());
         }
         if turns {
-            self.recover(at, world);
+            self.recover(at, world.config().failover_us);
         }
     }
 }
@@ -391,5 +392,16 @@ mod tests {
         assert_eq!((oracle.lag_max_us, oracle.behind_us[1], oracle.behind_us[0]), (30_000, Some(30_000), None));
         oracle.ends(41_000, N2, end(2));
         assert_eq!((oracle.lag_max_us, oracle.behind_us[1], oracle.behind_us[2]), (30_000, None, Some(10_000)));
+    }
+
+    #[test]
+    fn a_server_that_never_follows_the_primary_is_rejected() {
+        for (followers, violated) in [(&[N2, N3][..], false), (&[N2], true)] {
+            let mut oracle = oracle();
+            oracle.follows.extend(followers.iter().map(|&node| (node, (1, N1))));
+            oracle.recover(at(4_000), 500_000);
+            oracle.board.observe(at(6_000_000));
+            assert_eq!(oracle.violated(), violated);
+        }
     }
 }

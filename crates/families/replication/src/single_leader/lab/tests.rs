@@ -116,6 +116,18 @@ fn who_has_heard_of_an_epoch_takes_nothing_from_older_primaries_even_after_a_cra
 }
 
 #[test]
+fn a_workload_that_was_off_can_be_switched_on() {
+    let on = json!([{"at_us": 1_000_000, "do": "set", "key": "post-every-ms", "value": 300}]);
+    assert!(metric(&play(1, "post-every-ms=0", &on, 3), "acknowledged") > 3);
+}
+
+#[test]
+fn the_lag_of_a_replica_counts_before_it_catches_up() {
+    let cut = json!([{"at_us": 1_000_000, "do": "cut", "from": "n1", "to": "n3"}]);
+    assert!(metric(&play(1, "", &cut, 4), "lag-us-max") > 2_000_000);
+}
+
+#[test]
 fn scripts() {
     script::check_folder(&script::OfLab::<ReplicationLab>::new(&ENTRY), "src/single_leader/scripts");
 }
