@@ -164,6 +164,7 @@ impl Lab for LeadersLab {
             Event::Deliver { msg: Msg::Has(_), .. } => format!("{me} hears that {from} has everything"),
             Event::Deliver { .. } => format!("{me} hears nothing new from {from}"),
             Event::Timer { timer: Timer::Copy, .. } => format!("{me} sends what is new"),
+            Event::Timer { timer: Timer::Check, .. } => format!("{me} checks whether a neighbour is behind"),
             _ => format!("{me} changes nothing"),
         };
         Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))

@@ -30,6 +30,9 @@ pub use lab::{ENTRY, PANES};
 const DRAW_WRITE: u32 = 1;
 const DRAW_WORD: u32 = 2;
 
+/// How often a server checks whether a neighbour is behind, in µs. Servers are added, and the topology changes.
+const CHECK_US: u64 = 500_000;
+
 /// What servers write by themselves.
 const WORDS: [&str; 8] = ["Home", "Start", "Welcome", "News", "About", "Shop", "Index", "Hello"];
 
@@ -101,6 +104,8 @@ enum Timer {
     Write,
     /// It is time to send what is new.
     Copy,
+    /// It is time to check for new neighbours and changed settings.
+    Check,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Operation)]
@@ -181,7 +186,7 @@ impl Leader {
     }
 
     fn plan_copy(&mut self, fx: &mut Fx<'_, Self>) {
-        if !self.copies && !self.lacking(fx).is_empty() {
+        if !self.copies && !self.state.versions.is_empty() && !self.lacking(fx).is_empty() {
             fx.set_timer(Timer::Copy, fx.config().copy_us);
             self.copies = true;
         }
@@ -248,9 +253,8 @@ impl Protocol for Leader {
         let revision = u64::from(fx.incarnation()) << 32;
         let mut leader = Self { state, revision, has: Map::new(), copies: false, writes: false };
         leader.plan_write(fx);
-        if leader.state != State::default() {
-            leader.plan_copy(fx);
-        }
+        leader.plan_copy(fx);
+        fx.set_timer(Timer::Check, CHECK_US);
         leader
     }
 
@@ -284,6 +288,10 @@ impl Protocol for Leader {
                     let word = WORDS[fx.draw(DRAW_WORD, 0, WORDS.len() as u64 - 1) as usize];
                     self.write(word.to_owned(), fx);
                 }
+            }
+            Timer::Check => {
+                fx.set_timer(Timer::Check, CHECK_US);
+                self.plan_copy(fx);
             }
             Timer::Copy => {
                 self.copies = false;

@@ -129,6 +129,27 @@ fn a_ring_is_broken_by_one_server_and_an_all_to_all_network_is_not() {
 }
 
 #[test]
+fn a_workload_that_was_off_can_be_switched_on() {
+    let on = json!([{"at_us": 1_000_000, "do": "set", "key": "write-every-ms", "value": 300}]);
+    assert_ne!(play("correct", &[], &on, 3_000_000).metrics()["writes"], 0);
+}
+
+#[test]
+fn a_server_that_is_added_later_gets_the_title() {
+    let commands = json!([write(100, "n1", "Home"), {"at_us": 1_000_000, "do": "add-node"}]);
+    let session = play("correct", &[], &commands, 6_000_000);
+    assert_eq!(titles(&session), ["Home"; 4]);
+    assert!(session.violation().is_none());
+}
+
+#[test]
+fn last_write_wins_violates_no_lost_update() {
+    let commands = json!([write(100, "n1", "Home"), write(100, "n2", "Start")]);
+    let verdicts = play("correct", &[("conflicts", "last-write-wins")], &commands, 1_000_000).verdicts();
+    assert_eq!((verdicts[0].property, verdicts[0].status), ("no-lost-update", "violated"));
+}
+
+#[test]
 fn scripts() {
     script::check_folder(&script::OfLab::<LeadersLab>::new(&ENTRY), "src/multi_leader/scripts");
 }
