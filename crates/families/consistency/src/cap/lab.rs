@@ -68,7 +68,7 @@ static INFO: LabInfo = LabInfo {
     params: &[
         live(choice("store", "Store", &[("cp", "consistent (CP)"), ("ap", "available (AP)")])),
         NODES,
-        live(params::number("stock", "Tickets", 30, (1, 500), "")),
+        params::number("stock", "Tickets", 30, (1, 500), ""),
         live(params::number("customer-every-ms", "Interval of customers (0 = off)", 500, (0, 60_000), "ms")),
         live(params::number("patience-ms", "A customer waits", 500, (400, 10_000), "ms")),
         LATENCY,
@@ -155,6 +155,7 @@ impl Lab for ShopLab {
             Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
             Event::Timer { timer: Timer::Books, .. } => format!("{me} tells the others what it knows to be sold"),
             Event::Timer { timer: Timer::Again, .. } => format!("{me} asks for a ticket again"),
+            Event::Timer { timer: Timer::Idle, .. } => format!("{me} has no new customers"),
             _ => format!("A customer comes to {me}"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me));

@@ -147,6 +147,8 @@ enum Timer {
     Again,
     /// It is time to compare books.
     Books,
+    /// Automatic customers are off, and may have been switched on again.
+    Idle,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
@@ -266,7 +268,7 @@ impl Branch {
         self.books.merge(books);
         let (config, me) = (fx.config(), fx.me());
         let over = -self.left(config);
-        if config.store == Store::Ap && me.0 == 0 && over > 0 {
+        if me.0 == 0 && over > 0 {
             self.books.apologies += over as u64;
             fx.note(Note::Apologises(over as u64));
         }
@@ -298,7 +300,7 @@ impl Protocol for Branch {
         };
         let round = votes.values().map(|vote| vote.promised.round).max().unwrap_or(0);
         if fx.me().0 < fx.config().nodes {
-            workload(fx.config()).arm(Timer::Customer, draw::CUSTOMER, fx);
+            plan_customer(fx);
             fx.set_timer(Timer::Books, BOOKS_US);
         }
         let customers = Client::new(fx.me(), session(draw::SESSION, fx));
@@ -324,10 +326,11 @@ impl Protocol for Branch {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
             Timer::Customer => {
-                workload(fx.config()).arm(Timer::Customer, draw::CUSTOMER, fx);
+                plan_customer(fx);
                 // Whoever finds a long line leaves.
                 let _ = self.customers.submit(None, Op::Buy);
             }
+            Timer::Idle => plan_customer(fx),
             Timer::Patience => self.answer(Ret::Refused, fx),
             Timer::Again => {
                 self.deal = None;
@@ -349,6 +352,9 @@ impl Protocol for Branch {
     }
 }
 
-const fn workload(config: &Config) -> Workload {
-    Workload::Open { every_us: config.customer_us }
+fn plan_customer(fx: &mut Fx<'_, Branch>) {
+    match fx.config().customer_us {
+        0 => fx.set_timer(Timer::Idle, BOOKS_US),
+        every_us => Workload::Open { every_us }.arm(Timer::Customer, draw::CUSTOMER, fx),
+    }
 }

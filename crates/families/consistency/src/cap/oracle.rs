@@ -1,13 +1,12 @@
 //! What a shop promises, and what that costs: customers' answers are counted, and books are looked at.
 
-use algorithms::clocks::VectorClock;
 use algorithms::traffic::Histogram;
-use check::convergence::{Deliveries, EVENTUAL_DELIVERY};
+use check::convergence::{Deliveries, EVENTUAL_DELIVERY, Received};
 use check::works::Bounds;
 use check::{At, Board, Names, Oracle, Property, Verdict};
 use sim::{Command, Event, Map, NodeId, Observer, Record, World};
 
-use super::{Branch, Config, Note, Ret, Store};
+use super::{Books, Branch, Config, Msg, Note, Ret, Timer};
 
 const NO_OVERSELLING: Property =
     Property::always("no-overselling", "No Overselling", "No more tickets are sold than there are");
@@ -29,10 +28,21 @@ const BOUNDS: Bounds = Bounds { way_us: 30_000, sync_us: 5_000, drift_ppm: 50_00
 /// A disk with more writes under way has been slow until now.
 const UNSYNCED_MAX: usize = 8;
 
+/// Sales on either store have to reach every branch.
+impl Received for Books {
+    fn at_most(&self, other: &Self) -> bool {
+        self.sold.at_most(&other.sold) && self.owners.keys().all(|ticket| other.owners.contains_key(ticket))
+    }
+
+    fn merge(&mut self, other: &Self) {
+        Books::merge(self, other);
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct ShopOracle {
     board: Board,
-    deliveries: Deliveries<VectorClock>,
+    deliveries: Deliveries<Books>,
     /// Since when each branch reaches most others, in µs.
     reaches_us: Map<NodeId, u64>,
     /// How many were sold, and how many customers refused, by branch.
@@ -145,12 +155,12 @@ impl Observer<Branch> for ShopOracle {
                 Note::Apologises(count) => self.apologies += count,
             }
         }
-        if config.store == Store::Ap
+        if matches!(record.event, Event::Deliver { msg: Msg::Books(_), .. } | Event::Timer { timer: Timer::Books, .. })
             && let Some(node) = record.event.node()
             && let Some(branch) = world.node(node)
         {
             self.keeps(at, node, branch.books.count(config), branch.books.total());
-            let heard = config.branches().filter_map(|id| Some(world.node(id)?.books.sold.clone()));
+            let heard = config.branches().filter_map(|id| Some(world.node(id)?.books.clone()));
             self.deliveries.look(&mut self.board, at, 2_000_000, &heard.collect::<Vec<_>>());
         }
     }
@@ -219,5 +229,17 @@ mod tests {
         assert!(!oracle.violated());
         oracle.keeps(at(2_000), N1, 2, 3);
         assert_eq!(reason(&oracle, &COMPLETE_BOOKS).unwrap(), "n1 has 2 sales in its books, and has heard of 3");
+    }
+
+    #[test]
+    fn a_sale_on_the_cp_store_that_a_branch_never_learns_of_is_rejected() {
+        let knows = |ticket| Books { owners: Map::from([(ticket, N1)]), ..Books::default() };
+        for (ticket, violated) in [(1, false), (2, true)] {
+            let ShopOracle { mut board, mut deliveries, .. } = ShopOracle::new(Names::servers(2));
+            deliveries.turn(&mut board, true);
+            deliveries.look(&mut board, at(0), 1_000, &[knows(1), knows(ticket)]);
+            board.observe(at(2_000));
+            assert_eq!(board.violated(), violated);
+        }
     }
 }

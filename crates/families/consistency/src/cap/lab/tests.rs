@@ -42,6 +42,7 @@ fn one_store_refuses_and_the_other_one_oversells() {
         (metric(&ap, "apologies"), metric(&ap, "sold")),
         (metric(&ap, "oversold"), 30 + metric(&ap, "oversold"))
     );
+    assert_eq!((cp.verdicts()[0].status, ap.verdicts()[0].status), ("holds", "violated"));
     // Everybody agrees in the end that nothing is left.
     assert!(ap.stage().nodes.iter().all(|node| node.label == "0 left"));
 }
@@ -63,7 +64,7 @@ fn agreement_takes_two_ways_there_and_back_even_when_nothing_is_cut() {
 }
 
 fn bench(node: u32, store: Store) -> Bench<Branch> {
-    let config = Config { nodes: 3, store, stock: 9, patience_us: 500_000, ..Config::default() };
+    let config = Config { nodes: 3, store, stock: 1, patience_us: 500_000, ..Config::default() };
     Bench::boot(NodeId(node), 3, config).0
 }
 
@@ -77,11 +78,12 @@ fn a_ticket_belongs_to_whom_most_have_promised_it_even_after_a_crash() {
     assert!(matches!(n1.message(NodeId(1), accepted).notes()[..], [Note::Answered { ret: Ret::Sold, .. }]));
     // n3 has heard nothing, and wants the same ticket. n2 remembers whose it is.
     n2.reboot(Unsynced::Kept);
-    n3.request(Op::Buy);
-    let same = super::super::agreement::Ballot::default();
-    let ticket = *n1.node().books.owners.keys().next().unwrap();
-    let answer = n2.message(NodeId(2), Msg::Ask { ticket, ballot: same }).sent()[0].msg.clone();
-    assert!(matches!(answer, Msg::Outbid { .. }), "{answer:?}");
+    let ask = n3.request(Op::Buy).1.sent()[0].msg.clone();
+    let promise = n2.message(NodeId(2), ask).sent()[0].msg.clone();
+    let accept = n3.message(NodeId(1), promise).sent()[0].msg.clone();
+    assert!(matches!(accept, Msg::Accept { owner: NodeId(0), .. }), "{accept:?}");
+    let accepted = n2.message(NodeId(2), accept).sent()[0].msg.clone();
+    assert!(matches!(n3.message(NodeId(1), accepted).notes()[..], [Note::Answered { ret: Ret::SoldOut, .. }]));
 }
 
 #[test]
@@ -95,6 +97,19 @@ fn equal_counts_hide_a_sale() {
         play(variant, &settings, &commands, 2_000_000).stage().nodes[2].label.clone()
     };
     assert_eq!((left("correct"), left("counter-called-vector-clock")), ("28 left".into(), "29 left".into()));
+}
+
+#[test]
+fn a_workload_that_was_off_can_be_switched_on() {
+    let on = json!([{"at_us": 1_000_000, "do": "set", "key": "customer-every-ms", "value": 300}]);
+    assert!(metric(&play("correct", &[("customer-every-ms", "0")], &on, 3_000_000), "sold") > 3);
+}
+
+#[test]
+fn switching_back_to_the_cp_store_does_not_cancel_the_bill() {
+    let back = json!({"at_us": 11_000_000, "do": "set", "key": "store", "value": "cp"});
+    let session = play("correct", &[("store", "ap")], &json!([cut()[0], back, cut()[1]]), 14_000_000);
+    assert!(metric(&session, "apologies") > 5);
 }
 
 #[test]
