@@ -31,12 +31,12 @@ fn way(lab: &str) -> Vec<Try> {
         "circuit-breaker" => vec![Press(0), Press(0), Watch],
         "timeouts-and-fallbacks" => vec![Press(0), Watch, Press(0)],
         "load-balancing" => vec![Press(0), Press(0), Press(0)],
-        "capacity" => vec![Press(0)],
+        "capacity" => vec![Press(0), Press(0)],
         "service-discovery" => vec![Watch, Watch, Press(0)],
         "rpc" => vec![Press(0), Watch, Press(0)],
         "canary" => vec![Press(0), Press(0)],
         "failover" => vec![Press(0), Press(0), Watch],
-        "bulkhead" | "retry-backoff" => vec![Press(0)],
+        "bulkhead" | "retry-backoff" => vec![Press(0), Press(0)],
         "cache" | "gossip" => vec![Press(0), Press(0), Press(0)],
         "gateway" => vec![Press(0), Press(0)],
         "chain" => vec![Press(0), Watch, Press(0), Press(0)],
@@ -46,7 +46,7 @@ fn way(lab: &str) -> Vec<Try> {
         "primary-log-replication" | "multi-leader" => vec![Press(0), Press(0), Press(0)],
         "cap" => vec![Press(0), Press(0), Do(heal_some_time_later)],
         "consistency-models" => vec![Press(0), Press(0), Press(0)],
-        "single-leader" => vec![Press(0), Do(crash_some_time_later)],
+        "single-leader" => vec![Press(0), Press(0), Do(crash_some_time_later)],
         other => panic!("{other} has beats, and nobody says here how to get through them"),
     }
 }
@@ -75,11 +75,10 @@ fn crash_between_vote_and_outcome(session: &mut Session) {
     press(session, 1);
 }
 
-/// Presses both buttons, the second a while after the first.
+/// Presses the button once replicas lag.
 fn crash_some_time_later(session: &mut Session) {
-    press(session, 0);
     session.advance(session.time_us() + 1_500_000, u32::MAX);
-    press(session, 1);
+    press(session, 0);
 }
 
 /// Presses the button once everything is sold.

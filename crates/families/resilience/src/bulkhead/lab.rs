@@ -45,13 +45,16 @@ static INFO: LabInfo = LabInfo {
         act("Slow n3 down", r#"[{"do": "request", "node": "n3", "op": {"slow": 1000}}]"#),
         act("18 shipments at once", r#"[{"do": "request", "node": "c1", "op": {"call": ["n3", 18]}}]"#),
     ],
-    beats: &[beat(
-        Cue::Note("rejected"),
-        "Shipping is full.",
-        "{who} rejects what has no room. Payments have workers of their own.",
-    )
-    .offers(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)])
-    .leads_to("full-compartment")],
+    beats: &[
+        beat(
+            Cue::Note("rejected"),
+            "Shipping is full.",
+            "{who} rejects what has no room. Payments have workers of their own.",
+        )
+        .offers(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)]),
+        beat(Cue::Given("works"), "{who} is fast again.", "Its queue drains. Payments never waited for its workers.")
+            .leads_to("full-compartment"),
+    ],
     variants: &[
         correct("A call takes a worker or a place in line of its own kind only, and leaves when its client gives up."),
         bug(Bugs::SHARED_POOL),

@@ -42,9 +42,12 @@ static INFO: LabInfo = LabInfo {
         "Clients call n3, n3 calls n2, and n2 calls n1. Each of them retries. See how much more n1 gets to do.",
     ),
     offers: &[act("Make n1 fail", r#"[{"do": "request", "node": "n1", "op": "fails"}]"#)],
-    beats: &[beat(Cue::Note("failed"), "The budget is spent.", "Few calls are tried again now, and n1 is spared.")
-        .offers(&[act("Let n1 recover", r#"[{"do": "request", "node": "n1", "op": "works"}]"#)])
-        .leads_to("twenty-seven-calls")],
+    beats: &[
+        beat(Cue::Note("failed"), "The budget is spent.", "Few calls are tried again now, and n1 is spared.")
+            .offers(&[act("Let n1 recover", r#"[{"do": "request", "node": "n1", "op": "works"}]"#)]),
+        beat(Cue::Given("works"), "{who} is back.", "The budget kept retries from piling up while it was failing.")
+            .leads_to("twenty-seven-calls"),
+    ],
     variants: &[
         correct(
             "Waits grow up to a cap and are spread; tries, a deadline and a budget end them; no payment is repeated.",

@@ -43,12 +43,12 @@ static INFO: LabInfo = LabInfo {
         "So n1 seems to have room. Let a few more requests come, until it is busy for 90 %.",
     ),
     offers: &[act("Go to 90 %", r#"[{"do": "set", "key": "arrivals-per-s", "value": 90}]"#)],
-    beats: &[beat(
-        Cue::Given("arrivals-per-s"),
-        "A third more requests.",
-        "Each will take three times as long as before.",
-    )
-    .leads_to("the-last-percents")],
+    beats: &[
+        beat(Cue::Given("arrivals-per-s"), "29 % more requests.", "On average, each will take three times as long.")
+            .offers(&[act("Go to 110 %", r#"[{"do": "set", "key": "arrivals-per-s", "value": 110}]"#)]),
+        beat(Cue::Given("arrivals-per-s"), "Watch the queue.", "Above 100 %, requests arrive faster than they leave.")
+            .leads_to("the-last-percents"),
+    ],
     variants: &[
         correct("The time of a request begins when it comes, and all workers share a queue."),
         bug(Bugs::LATE_CLOCK),
