@@ -1,17 +1,17 @@
-//! How branches agree on whose a ticket is: Paxos, once for each ticket.
+//! How sites agree on whose a ticket is: Paxos, once for each ticket.
 
 use sim::{Fx, Map, NodeId, Set};
 
-use super::{Branch, Cell, Msg, RETRY_US, Timer, draw};
+use super::{Cell, Msg, RETRY_US, Site, Timer, draw};
 
-/// Orders what branches ask for.
+/// Orders what sites ask for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Ballot {
     pub round: u64,
-    branch: u32,
+    site: u32,
 }
 
-/// What a branch has promised for a ticket. It has to remember that.
+/// What a site has promised for a ticket. It has to remember that.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Vote {
     /// It takes nothing with a lower ballot any more.
@@ -20,7 +20,7 @@ pub(super) struct Vote {
     accepted: Option<(Ballot, NodeId)>,
 }
 
-/// A ticket that a branch asks for.
+/// A ticket that a site asks for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Deal {
     pub ticket: u64,
@@ -32,8 +32,8 @@ pub(super) struct Deal {
     accepted: Set<NodeId>,
 }
 
-impl Branch {
-    /// Asks for a ticket that is free as far as is known. Each branch begins at another place, so that they seldom want the same.
+impl Site {
+    /// Asks for a ticket that is free as far as is known. Each site begins at another place, so that they seldom want the same.
     pub(super) fn bid(&mut self, fx: &mut Fx<'_, Self>) {
         let (config, me) = (fx.config(), fx.me());
         if self.deal.is_some() {
@@ -42,7 +42,7 @@ impl Branch {
         let free: Vec<u64> = (1..=config.stock).filter(|ticket| !self.books.owners.contains_key(ticket)).collect();
         let Some(&ticket) = free.get(free.len() * me.index() / config.nodes as usize) else { return };
         self.round += 1;
-        let ballot = Ballot { round: self.round, branch: me.0 };
+        let ballot = Ballot { round: self.round, site: me.0 };
         self.deal = Some(Deal { ticket, ballot, promises: Map::new(), owner: None, accepted: Set::new() });
         self.ask_all(&Msg::Ask { ticket, ballot }, fx);
         let mine = self.promise(ticket, ballot, fx);
@@ -51,7 +51,7 @@ impl Branch {
 
     fn ask_all(&self, msg: &Msg, fx: &mut Fx<'_, Self>) {
         let me = fx.me();
-        for other in fx.config().branches().filter(|&other| other != me) {
+        for other in fx.config().sites().filter(|&other| other != me) {
             fx.send_durable(other, msg.clone());
         }
         // Where enough answer, that is soon enough.

@@ -3,7 +3,7 @@
 use runs::prelude::*;
 
 use super::oracle::{METRICS, ShopOracle};
-use super::{Branch, Bugs, Config, Msg, Note, Ret, Store, Timer, panes};
+use super::{Bugs, Config, Msg, Note, Ret, Site, Store, Timer, panes};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<ShopLab>(&INFO);
@@ -11,7 +11,7 @@ pub static ENTRY: Entry = Entry::of::<ShopLab>(&INFO);
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<ShopLab>(&INFO);
 
-const NODES: ParamInfo = params::number("nodes", "Branches", 3, (3, 7), "");
+const NODES: ParamInfo = params::number("nodes", "Sites", 3, (3, 7), "");
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -19,7 +19,7 @@ static INFO: LabInfo = LabInfo {
     title: "The CAP theorem",
     aliases: &["cap-theorem", "pacelc"],
     family: "Consistency",
-    summary: "One shop on two stores: when the branches cannot reach each other, one refuses customers, and the other sells twice.",
+    summary: "One shop, two databases, one partition: the consistent one refuses customers, and the available one oversells.",
     topics: &[
         "consistency or availability",
         "partition tolerance",
@@ -36,21 +36,21 @@ static INFO: LabInfo = LabInfo {
         "inventory",
     ],
     invitation: (
-        "Cut a branch off.",
-        "Three branches sell the same tickets, and agree on each one. See what n1 tells its customers.",
+        "Cut a site off.",
+        "Three sites sell the same tickets and agree on each sale. Cut n1 off before they sell out.",
     ),
     offers: &[act("Cut n1 off", r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}]"#)],
     beats: &[
         beat(
             Cue::Note("refused"),
             "{who} refuses a customer.",
-            "There are tickets. But it cannot ask most branches if they are sold.",
+            "Without a majority, it cannot tell which tickets are still for sale.",
         )
         .offers(&[act("Sell anyway", r#"[{"do": "set", "key": "store", "value": "ap"}]"#)]),
         beat(
             Cue::Given("store"),
             "Now everybody sells.",
-            "Each branch counts for itself. Wait until nothing is left, and heal the links.",
+            "Each site trusts its own count. Wait until they sell out, then heal the partition.",
         )
         .offers(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
         beat(
@@ -61,7 +61,7 @@ static INFO: LabInfo = LabInfo {
         .leads_to("healing-sends-the-bill"),
     ],
     variants: &[
-        correct("A branch sells a ticket once most branches agree, so that two majorities never sell the same one."),
+        correct("A site sells a ticket once a majority agrees. Majorities overlap, so no ticket is sold twice."),
         bug(Bugs::REFUSES_ON_MAJORITY_SIDE),
         bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK).with(&[("store", Setting::number(Store::Ap as u64))]),
     ],
@@ -69,13 +69,13 @@ static INFO: LabInfo = LabInfo {
         live(choice("store", "Store", &[("cp", "consistent (CP)"), ("ap", "available (AP)")])),
         NODES,
         params::number("stock", "Tickets", 30, (1, 500), ""),
-        live(params::number("customer-every-ms", "Interval of customers (0 = off)", 500, (0, 60_000), "ms")),
-        live(params::number("patience-ms", "A customer waits", 500, (400, 10_000), "ms")),
+        live(params::number("customer-every-ms", "Customer interval (0 = off)", 500, (0, 60_000), "ms")),
+        live(params::number("patience-ms", "Customer timeout", 500, (400, 10_000), "ms")),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
     ],
-    ops: &[op("buy", "Buy a ticket", "A customer of this branch wants a ticket.")],
+    ops: &[op("buy", "Buy a ticket", "A customer of this site wants a ticket.")],
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
@@ -97,7 +97,7 @@ const CALM_US: u64 = 3_000_000;
 pub(super) struct ShopLab;
 
 impl Lab for ShopLab {
-    type Protocol = Branch;
+    type Protocol = Site;
     type Oracle = ShopOracle;
 
     fn setup(chosen: Chosen<'_>) -> Setup<Self> {
@@ -111,14 +111,14 @@ impl Lab for ShopLab {
         }
     }
 
-    fn dress(world: &World<Branch>, _: &Names, stage: &mut Stage) {
+    fn dress(world: &World<Site>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         let lefts: Vec<_> = world.node_ids().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
         for ((id, node), hue) in world.node_ids().zip(&mut stage.nodes).zip(hues(&lefts)) {
-            let Some(branch) = world.node(id).filter(|_| id.0 < config.nodes) else { continue };
-            node.role = "branch".into();
-            (node.label, node.hue) = (format!("{} left", branch.left(config)), hue);
-            node.remark = match branch.last {
+            let Some(site) = world.node(id).filter(|_| id.0 < config.nodes) else { continue };
+            node.role = "site".into();
+            (node.label, node.hue) = (format!("{} left", site.left(config)), hue);
+            node.remark = match site.last {
                 Some(Ret::Refused) => Some("refuses".into()),
                 Some(Ret::SoldOut) => Some("sold out".into()),
                 _ => None,
@@ -136,9 +136,9 @@ impl Lab for ShopLab {
         }
     }
 
-    /// How many tickets are `left` as far as the branch knows, how many of its own it has `handed_out` on a CP store, and what the
+    /// On a CP store `tickets_known` and `handed_out`; on an AP store how many each site has `sold`; `apologies`; what the
     /// `last` customer was told.
-    fn detail(node: &Branch, names: &Names) -> Value {
+    fn detail(node: &Site, names: &Names) -> Value {
         let by = node.books.sold.entries().map(|(node, count)| (names.of(node).to_owned(), count.into()));
         json!({
             "tickets_known": node.books.owners.len(),
@@ -149,11 +149,11 @@ impl Lab for ShopLab {
         })
     }
 
-    fn tell(record: &Record<Branch>, names: &Names) -> Telling {
+    fn tell(record: &Record<Site>, names: &Names) -> Telling {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} opens"),
             Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
-            Event::Timer { timer: Timer::Books, .. } => format!("{me} tells the others what it knows to be sold"),
+            Event::Timer { timer: Timer::Books, .. } => format!("{me} sends its sales records to the others"),
             Event::Timer { timer: Timer::Again, .. } => format!("{me} asks for a ticket again"),
             Event::Timer { timer: Timer::Idle, .. } => format!("{me} has no new customers"),
             _ => format!("A customer comes to {me}"),
@@ -166,7 +166,7 @@ impl Lab for ShopLab {
         oracle.metrics()
     }
 
-    fn opening_us(world: &World<Branch>) -> u64 {
+    fn opening_us(world: &World<Site>) -> u64 {
         before_first(world, 20_000, |_, timer| timer == Timer::Customer)
     }
 
@@ -178,11 +178,11 @@ impl Lab for ShopLab {
 fn heard(msg: &Msg, me: &str, from: &str) -> String {
     match msg {
         Msg::Ask { ticket, .. } => format!("{from} asks {me} for ticket {ticket}"),
-        Msg::Promise { ticket, .. } => format!("{from} lets {me} have ticket {ticket}"),
-        Msg::Accept { ticket, .. } => format!("{me} hears from {from} whose ticket {ticket} is"),
-        Msg::Accepted { ticket, .. } => format!("{from} has written down whose ticket {ticket} is"),
+        Msg::Promise { ticket, .. } => format!("{from} promises {me} to reject older bids for ticket {ticket}"),
+        Msg::Accept { ticket, .. } => format!("{from} proposes a seller for ticket {ticket} to {me}"),
+        Msg::Accepted { ticket, .. } => format!("{from} has accepted the proposal for ticket {ticket}"),
         Msg::Outbid { ticket, .. } => format!("{me} hears from {from} that somebody else wants ticket {ticket}"),
-        Msg::Books(_) => format!("{me} compares its books with those of {from}"),
+        Msg::Books(_) => format!("{me} merges the sales records from {from}"),
     }
 }
 
@@ -190,7 +190,7 @@ fn tell_note(note: &Note, me: &str) -> (String, Weight) {
     match note {
         Note::Answered { ret: Ret::Sold, .. } => (format!("{me} sells a ticket"), Weight::Event),
         Note::Answered { ret: Ret::Refused, .. } => {
-            (format!("{me} refuses a customer: it does not reach enough branches"), Weight::Milestone)
+            (format!("{me} refuses a customer: too few sites agreed in time"), Weight::Milestone)
         }
         Note::Answered { ret: Ret::SoldOut, .. } => (format!("{me} has nothing left"), Weight::Routine),
         Note::Apologises(1) => (format!("{me} apologises to a customer who has paid"), Weight::Milestone),

@@ -1,8 +1,8 @@
-//! One shop, several branches, and a cut between them: what the CAP theorem is about.
+//! One shop, several sites, and a cut between them: what the CAP theorem is about.
 //!
-//! All branches sell the same tickets. On a *CP* store, which prefers consistency, a branch has to agree with most others on each
+//! All sites sell the same tickets. On a *CP* store, which prefers consistency, a site has to agree with most others on each
 //! ticket before it sells that, and refuses customers while it cannot. The agreement is Paxos, once for each ticket, on which
-//! branch may sell it (Lamport, "Paxos Made Simple", 2001). On an *AP* store, which prefers availability, a branch sells whatever
+//! site may sell it (Lamport, "Paxos Made Simple", 2001). On an *AP* store, which prefers availability, a site sells whatever
 //! is left as far as it knows, and tells the others. After a cut there may be customers without a ticket; n1 keeps the books, and
 //! apologises.
 //!
@@ -10,7 +10,7 @@
 //! and that a CP store is slower even while all links work is the rest of PACELC (Abadi, "Consistency Tradeoffs in Modern
 //! Distributed Database System Design", IEEE Computer 45(2), 2012).
 //!
-//! What it survives: any fault of machines, disks, clocks and links. Left out: branches that open later sell nothing.
+//! What it survives: any fault of machines, disks, clocks and links. Left out: sites that open later sell nothing.
 
 mod agreement;
 mod lab;
@@ -46,7 +46,7 @@ struct Config {
     /// So many tickets there are.
     #[param]
     stock: u64,
-    /// From one customer of a branch to its next, in µs; 0 for none.
+    /// From one customer of a site to its next, in µs; 0 for none.
     #[param("customer-every-ms")]
     customer_us: u64,
     /// So long a customer waits for an answer, in µs.
@@ -56,18 +56,18 @@ struct Config {
 }
 
 impl Config {
-    fn branches(&self) -> impl Iterator<Item = NodeId> + Clone + use<> {
+    fn sites(&self) -> impl Iterator<Item = NodeId> + Clone + use<> {
         (0..self.nodes).map(NodeId)
     }
 
-    /// How many branches have to agree.
+    /// How many sites have to agree.
     const fn quorum(&self) -> usize {
         let all = self.nodes as usize;
         if self.bugs.refuses_on_majority_side { all } else { all / 2 + 1 }
     }
 }
 
-/// What the store prefers when branches cannot reach each other.
+/// What the store prefers when sites cannot reach each other.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Store {
     /// Consistency: it refuses.
@@ -80,11 +80,11 @@ enum Store {
 /// Known mistakes. All off is as published.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
-    /// A branch asks all others, not most of them. As soon as one cannot be reached, nobody sells anything.
+    /// A site waits for all the others instead of a majority. As soon as one cannot be reached, nobody sells anything.
     #[title("refuses on the majority side")]
     refuses_on_majority_side: bool,
-    /// The books have a single number that counts changes, and it is called a vector clock. After two sales at the same time both
-    /// branches are at the same number, and each takes the other’s books for its own.
+    /// The books have a single version counter in place of a vector clock. After two concurrent sales both
+    /// sites are at the same number, and each mistakes the other’s books for its own.
     #[title("a counter called vector clock")]
     counter_called_vector_clock: bool,
 }
@@ -95,7 +95,7 @@ enum Msg {
     Ask { ticket: u64, ballot: Ballot },
     /// You may, unless somebody has it already: who was to get it when.
     Promise { ticket: u64, ballot: Ballot, accepted: Option<(Ballot, NodeId)> },
-    /// This branch gets the ticket.
+    /// This site gets the ticket.
     Accept { ticket: u64, ballot: Ballot, owner: NodeId },
     /// It is on disk.
     Accepted { ticket: u64, ballot: Ballot },
@@ -110,7 +110,7 @@ enum Msg {
 struct Books {
     /// On a CP store: whose each ticket is.
     owners: Map<u64, NodeId>,
-    /// On an AP store: how many each branch has sold.
+    /// On an AP store: how many each site has sold.
     sold: VectorClock,
     /// How many customers were told that they get no ticket after all. Only n1 tells them.
     apologies: u64,
@@ -131,7 +131,7 @@ impl Books {
         if config.bugs.counter_called_vector_clock { self.single.1 } else { self.total() }
     }
 
-    /// How many all branches have sold on an AP store.
+    /// How many all sites have sold on an AP store.
     fn total(&self) -> u64 {
         self.sold.entries().map(|(_, count)| count).sum()
     }
@@ -168,13 +168,13 @@ enum Ret {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 enum Cell {
     Votes(Map<u64, Vote>),
-    /// The books, and how many of its own tickets a branch has handed out.
+    /// The books, and how many of its own tickets a site has handed out.
     Books(Books, u64),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 enum Note {
-    /// A customer has an answer, so many µs after he came.
+    /// A customer has an answer, so many µs after being next in line.
     #[named(ret.name())]
     Answered { ret: Ret, took_us: u64 },
     /// So many customers have paid and get no ticket after all.
@@ -182,7 +182,7 @@ enum Note {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Branch {
+struct Site {
     customers: Client<Op>,
     since_us: u64,
     votes: Map<u64, Vote>,
@@ -196,7 +196,7 @@ struct Branch {
     last: Option<Ret>,
 }
 
-impl Branch {
+impl Site {
     fn save(&self, fx: &mut Fx<'_, Self>) {
         fx.save(Cell::Books(self.books.clone(), self.handed_out));
     }
@@ -257,7 +257,7 @@ impl Branch {
 
     fn tell_all(&self, fx: &mut Fx<'_, Self>) {
         let me = fx.me();
-        for other in fx.config().branches().filter(|&other| other != me) {
+        for other in fx.config().sites().filter(|&other| other != me) {
             fx.send_durable(other, Msg::Books(self.books.clone()));
         }
     }
@@ -282,7 +282,7 @@ impl Branch {
     }
 }
 
-impl Protocol for Branch {
+impl Protocol for Site {
     type Config = Config;
     type Msg = Msg;
     type Timer = Timer;
@@ -352,7 +352,7 @@ impl Protocol for Branch {
     }
 }
 
-fn plan_customer(fx: &mut Fx<'_, Branch>) {
+fn plan_customer(fx: &mut Fx<'_, Site>) {
     match fx.config().customer_us {
         0 => fx.set_timer(Timer::Idle, BOOKS_US),
         every_us => Workload::Open { every_us }.arm(Timer::Customer, draw::CUSTOMER, fx),

@@ -6,14 +6,14 @@ use check::works::Bounds;
 use check::{At, Board, Names, Oracle, Property, Verdict};
 use sim::{Command, Event, Map, NodeId, Observer, Record, World};
 
-use super::{Books, Branch, Config, Msg, Note, Ret, Timer};
+use super::{Books, Config, Msg, Note, Ret, Site, Timer};
 
 const NO_OVERSELLING: Property =
     Property::always("no-overselling", "No Overselling", "No more tickets are sold than there are");
 const MAJORITY_SERVES: Property =
-    Property::always("majority-serves", "The Majority Serves", "A branch that reaches most others refuses nobody");
+    Property::always("majority-serves", "The Majority Serves", "A site that can reach a majority refuses nobody");
 const COMPLETE_BOOKS: Property =
-    Property::always("complete-books", "Complete Books", "The books of a branch have every sale that it has heard of");
+    Property::always("complete-books", "Complete Books", "A site’s books include every sale it has been told about");
 const REFUSAL: Property = Property::sometimes("refusal", "Refusal", "A customer is refused");
 
 /// What is checked, in the order in which people read it.
@@ -22,13 +22,13 @@ const PROPERTIES: [Property; 5] = [NO_OVERSELLING, MAJORITY_SERVES, COMPLETE_BOO
 /// What is counted, as its metrics are called.
 pub(super) const METRICS: [&str; 6] = ["sold", "refused", "oversold", "apologies", "availability-ppm", "answer-us-p50"];
 
-/// How slow things may be for a branch to agree with others while a customer waits.
+/// How slow things may be for a site to agree with others while a customer waits.
 const BOUNDS: Bounds = Bounds { way_us: 30_000, sync_us: 5_000, drift_ppm: 50_000 };
 
 /// A disk with more writes under way has been slow until now.
 const UNSYNCED_MAX: usize = 8;
 
-/// Sales on either store have to reach every branch.
+/// Sales on either store have to reach every site.
 impl Received for Books {
     fn at_most(&self, other: &Self) -> bool {
         self.sold.at_most(&other.sold) && self.owners.keys().all(|ticket| other.owners.contains_key(ticket))
@@ -43,9 +43,9 @@ impl Received for Books {
 pub(super) struct ShopOracle {
     board: Board,
     deliveries: Deliveries<Books>,
-    /// Since when each branch reaches most others, in µs.
+    /// Since when each site reaches most others, in µs.
     reaches_us: Map<NodeId, u64>,
-    /// How many were sold, and how many customers refused, by branch.
+    /// How many were sold, and how many customers refused, by site.
     pub sold: Map<NodeId, u64>,
     pub refused: Map<NodeId, u64>,
     apologies: u64,
@@ -74,7 +74,7 @@ impl ShopOracle {
         vec![sold, refused, self.oversold, self.apologies, served_ppm, self.took.quantile(500_000).unwrap_or(0)]
     }
 
-    /// A customer of a branch has an answer.
+    /// A customer of a site has an answer.
     fn answered(&mut self, at: At, node: NodeId, ret: Ret, took_us: u64, config: &Config) {
         match ret {
             Ret::Sold => {
@@ -85,7 +85,7 @@ impl ShopOracle {
                 self.oversold = self.oversold.max(sold.saturating_sub(there_are) + self.apologies);
                 if sold > there_are {
                     self.board.violate(&NO_OVERSELLING, at, |names| {
-                        format!("{} sells ticket number {sold}, and there are {there_are}", names.of(node))
+                        format!("{} sells ticket number {sold}, but there are only {there_are}", names.of(node))
                     });
                 }
             }
@@ -96,7 +96,7 @@ impl ShopOracle {
                 if reached_us > 2 * config.patience_us {
                     self.board.violate(&MAJORITY_SERVES, at, |names| {
                         let (node, reached_ms) = (names.of(node), reached_us / 1_000);
-                        format!("{node} refuses a customer, and has reached most branches for {reached_ms} ms")
+                        format!("{node} refuses a customer despite reaching a majority for {reached_ms} ms")
                     });
                 }
             }
@@ -107,22 +107,22 @@ impl ShopOracle {
         }
     }
 
-    /// The books of a branch have so many sales on an AP store, and it has heard of so many.
+    /// The books of a site have so many sales on an AP store, and it has heard of so many.
     fn keeps(&mut self, at: At, node: NodeId, count: u64, heard: u64) {
         if count != heard {
             self.board.violate(&COMPLETE_BOOKS, at, |names| {
-                format!("{} has {count} sales in its books, and has heard of {heard}", names.of(node))
+                format!("{} has {count} sales in its books, but was told about {heard}", names.of(node))
             });
         }
     }
 
     /// Machines or links have changed.
-    fn turn(&mut self, at: At, world: &World<Branch>) {
-        let branches: Vec<NodeId> = world.config().branches().collect();
-        self.deliveries.turn(&mut self.board, Bounds::GENEROUS.all_work(world, &branches));
-        for &node in &branches {
+    fn turn(&mut self, at: At, world: &World<Site>) {
+        let sites: Vec<NodeId> = world.config().sites().collect();
+        self.deliveries.turn(&mut self.board, Bounds::GENEROUS.all_work(world, &sites));
+        for &node in &sites {
             let reaches = |&&other: &&NodeId| BOUNDS.all_work(world, &[node, other]);
-            if branches.iter().filter(reaches).count() > branches.len() / 2 {
+            if sites.iter().filter(reaches).count() > sites.len() / 2 {
                 self.reaches_us.entry(node).or_insert(at.time_us);
             } else {
                 self.reaches_us.remove(&node);
@@ -131,8 +131,8 @@ impl ShopOracle {
     }
 }
 
-impl Observer<Branch> for ShopOracle {
-    fn observe(&mut self, record: &Record<Branch>, world: &World<Branch>) {
+impl Observer<Site> for ShopOracle {
+    fn observe(&mut self, record: &Record<Site>, world: &World<Site>) {
         let (at, config) = (At::of(record), world.config());
         self.board.observe(at);
         let request = matches!(record.event, Event::Command(Command::Request { .. }));
@@ -141,13 +141,13 @@ impl Observer<Branch> for ShopOracle {
         }
         // Whoever crashes before a sale is on disk has told nobody of it.
         if let Event::Boot(node) | Event::Command(Command::Restart(node)) = record.event
-            && let Some(branch) = world.node(node)
+            && let Some(site) = world.node(node)
         {
-            self.sold.insert(node, branch.sales(node));
+            self.sold.insert(node, site.sales(node));
         }
         for (node, note) in record.noted() {
             // A disk that was slow has still much to write.
-            if config.branches().any(|id| world.unsynced_writes(id) > UNSYNCED_MAX) {
+            if config.sites().any(|id| world.unsynced_writes(id) > UNSYNCED_MAX) {
                 self.reaches_us.values_mut().for_each(|since_us| *since_us = at.time_us);
             }
             match note {
@@ -157,16 +157,16 @@ impl Observer<Branch> for ShopOracle {
         }
         if matches!(record.event, Event::Deliver { msg: Msg::Books(_), .. } | Event::Timer { timer: Timer::Books, .. })
             && let Some(node) = record.event.node()
-            && let Some(branch) = world.node(node)
+            && let Some(site) = world.node(node)
         {
-            self.keeps(at, node, branch.books.count(config), branch.books.total());
-            let heard = config.branches().filter_map(|id| Some(world.node(id)?.books.clone()));
+            self.keeps(at, node, site.books.count(config), site.books.total());
+            let heard = config.sites().filter_map(|id| Some(world.node(id)?.books.clone()));
             self.deliveries.look(&mut self.board, at, 2_000_000, &heard.collect::<Vec<_>>());
         }
     }
 }
 
-impl Oracle<Branch> for ShopOracle {
+impl Oracle<Site> for ShopOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         let metrics = self.metrics();
         self.board.verdicts(now_us, |property| match *property {
@@ -202,7 +202,7 @@ mod tests {
         [N1, N2].into_iter().for_each(|node| oracle.answered(at(1_000), node, Ret::Sold, 10, &config));
         assert!(!oracle.violated() && oracle.metrics()[2] == 0);
         oracle.answered(at(2_000), N2, Ret::Sold, 10, &config);
-        assert_eq!(reason(&oracle, &NO_OVERSELLING).unwrap(), "n2 sells ticket number 3, and there are 2");
+        assert_eq!(reason(&oracle, &NO_OVERSELLING).unwrap(), "n2 sells ticket number 3, but there are only 2");
         // An apology takes a ticket back, and the number stays what it was.
         oracle.apologies += 1;
         oracle.answered(at(2_000), N2, Ret::Refused, 10, &config);
@@ -218,7 +218,7 @@ mod tests {
         oracle.answered(at(5_000_000), N2, Ret::Refused, 10, &config);
         assert!(!oracle.violated());
         oracle.answered(at(5_001_000), N2, Ret::Refused, 10, &config);
-        let wanted = "n2 refuses a customer, and has reached most branches for 1001 ms";
+        let wanted = "n2 refuses a customer despite reaching a majority for 1001 ms";
         assert_eq!(reason(&oracle, &MAJORITY_SERVES).unwrap(), wanted);
     }
 
@@ -228,11 +228,11 @@ mod tests {
         oracle.keeps(at(1_000), N1, 2, 2);
         assert!(!oracle.violated());
         oracle.keeps(at(2_000), N1, 2, 3);
-        assert_eq!(reason(&oracle, &COMPLETE_BOOKS).unwrap(), "n1 has 2 sales in its books, and has heard of 3");
+        assert_eq!(reason(&oracle, &COMPLETE_BOOKS).unwrap(), "n1 has 2 sales in its books, but was told about 3");
     }
 
     #[test]
-    fn a_sale_on_the_cp_store_that_a_branch_never_learns_of_is_rejected() {
+    fn a_sale_on_the_cp_store_that_a_site_never_learns_of_is_rejected() {
         let knows = |ticket| Books { owners: Map::from([(ticket, N1)]), ..Books::default() };
         for (ticket, violated) in [(1, false), (2, true)] {
             let ShopOracle { mut board, mut deliveries, .. } = ShopOracle::new(Names::servers(2));

@@ -1,10 +1,10 @@
-//! What each branch has sold, and what the whole shop has.
+//! What each site has sold, and what the whole shop has.
 
 use runs::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Pattern, Row, Table};
 
 use super::lab::ShopLab;
-use super::{Branch, Store};
+use super::{Site, Store};
 
 pub(super) const BOOKS: PaneInfo =
     PaneInfo { id: "books", title: "Books", heading: "What is sold, and who was refused" };
@@ -12,12 +12,12 @@ pub(super) const BOOKS: PaneInfo =
 /// The pane [`BOOKS`].
 pub(super) fn books(look: Look<'_, ShopLab>) -> Pane {
     let (world, config, names) = (look.world, look.world.config(), look.names);
-    let lefts: Vec<_> = config.branches().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
+    let lefts: Vec<_> = config.sites().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
     let number = |counts: &sim::Map<NodeId, u64>, id| counts.get(&id).copied().unwrap_or(0);
     let row = |(id, hue): (NodeId, Option<u32>)| {
         let (sold, refused) = (number(&look.oracle.sold, id), number(&look.oracle.refused, id));
-        let left = |branch: &Branch| {
-            let left = branch.left(config);
+        let left = |site: &Site| {
+            let left = site.left(config);
             let pattern = if left < 0 { Pattern::Fault } else { Pattern::Plain };
             Item::new(left.to_string()).hue(hue).pattern(pattern)
         };
@@ -29,10 +29,10 @@ pub(super) fn books(look: Look<'_, ShopLab>) -> Pane {
         Row::new(Item::node(names.of(id)).pattern(down), cells)
     };
     let table = Table {
-        caption: "Customers by branch, and what it thinks is left".into(),
-        corner: "Branch".into(),
+        caption: "Customers by site, and how many tickets each thinks are left".into(),
+        corner: "Site".into(),
         columns: vec![Column::of_numbers("Sold"), Column::of_numbers("Refused"), Column::of_numbers("Left")],
-        rows: config.branches().zip(hues(&lefts)).map(row).collect(),
+        rows: config.sites().zip(hues(&lefts)).map(row).collect(),
     };
     let [sold, refused, oversold, apologies, served_ppm, answer_us] = look.oracle.metrics()[..] else {
         unreachable!("there are so many metrics")
@@ -44,7 +44,7 @@ pub(super) fn books(look: Look<'_, ShopLab>) -> Pane {
     let mut facts = vec![
         Fact::new("Tickets sold", Item::new(format!("{sold} of {}", config.stock))),
         Fact::new("Customers served", Item::new(format!("{} %, {refused} refused", served_ppm / 10_000))),
-        Fact::new("Until an answer", Item::new(format!("{}.{} ms", answer_us / 1_000, answer_us / 100 % 10))),
+        Fact::new("Median latency", Item::new(format!("{}.{} ms", answer_us / 1_000, answer_us / 100 % 10))),
     ];
     if config.store == Store::Ap || oversold > 0 {
         facts.push(Fact::new("Sold twice", many(oversold)));

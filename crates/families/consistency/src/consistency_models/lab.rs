@@ -21,7 +21,7 @@ static INFO: LabInfo = LabInfo {
     title: "Consistency models",
     aliases: &["consistency-levels", "strong-consistency"],
     family: "Consistency",
-    summary: "The same talk on four stores. On one an answer shows up before its question, and each store says what it promises.",
+    summary: "One conversation on four stores. See what each guarantees, and which one shows an answer before its question.",
     topics: &[
         "linearizability",
         "sequential consistency",
@@ -39,14 +39,14 @@ static INFO: LabInfo = LabInfo {
     ],
     invitation: (
         "Use the eventual store.",
-        "c1 asks, c2 and c3 answer. So far there is one copy that counts, and everybody waits for n1.",
+        "c1 asks, c2 and c3 answer. For now, every read and write goes through n1.",
     ),
     offers: &[act("Use the eventual store", r#"[{"do": "set", "key": "store", "value": "eventual"}]"#)],
     beats: &[
         beat(
             Cue::Given("store"),
             "Now nobody waits.",
-            "Each replica shows what it has heard of. Make a link slow, and look at the threads.",
+            "Each replica serves what it has received. Slow a link down and watch the threads.",
         )
         .offers(&[act(
             "Slow messages from n1 to n3",
@@ -54,34 +54,34 @@ static INFO: LabInfo = LabInfo {
         )]),
         beat(
             Cue::Note("misses-comment"),
-            "{who} sees an answer to nothing.",
+            "{who} sees an answer but no question.",
             "The answer has overtaken the question. A causal store holds it back.",
         )
         .offers(&[act("Use the causal store", r#"[{"do": "set", "key": "store", "value": "causal"}]"#)]),
         beat(
             Cue::Note("waits"),
             "{who} holds an answer back.",
-            "It shows the answer once the question is there, and still asks nobody.",
+            "It shows the answer once the question arrives, still without coordination.",
         )
         .leads_to("the-answer-before-the-question"),
     ],
     variants: &[
-        correct("The store in use keeps what it promises; the strong one promises everything."),
+        correct("Each store keeps its own guarantees; the strong one keeps them all."),
         bug(Bugs::REPLY_BEFORE_COMMENT).with(&[("store", Setting::number(Store::Causal as u64))]),
         bug(Bugs::ONE_BY_ONE_IS_STRONG),
     ],
     params: &[
         live(choice("store", "Store", &STORES)),
-        live(params::number("copy-after-ms", "Copied after", 10, (0, 10_000), "ms")),
-        live(params::number("thread-every-ms", "Interval of threads (0 = off)", 1_200, (0, 60_000), "ms")),
+        live(params::number("copy-after-ms", "Replication delay", 10, (0, 10_000), "ms")),
+        live(params::number("thread-every-ms", "Thread interval (0 = off)", 1_200, (0, 60_000), "ms")),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
     ],
     ops: &[
-        op("write", "Write", "A client writes into the thread that it follows; c1 begins another one.").of_anybody(),
-        op("edit", "Correct", "A client corrects what it has written there.").of_anybody(),
-        op("look", "Look", "A client looks at the thread that it follows.").of_anybody(),
+        op("write", "Write", "A client posts in its current thread; c1 starts a new one.").of_anybody(),
+        op("edit", "Edit", "A client edits its message in that thread.").of_anybody(),
+        op("look", "Read", "A client reads its current thread.").of_anybody(),
     ],
     metrics: &METRICS,
     speed: 0.1,
@@ -132,7 +132,7 @@ impl Lab for TalkLab {
             if let Some(Node::Client(client)) = world.node(id) {
                 (node.role, node.label) = ("client".into(), format!("sees {}", authors(&client.seen)));
                 let answer = client.seen[0].is_none() && client.seen.iter().any(Option::is_some);
-                node.remark = answer.then(|| "an answer to nothing".into());
+                node.remark = answer.then(|| "question missing".into());
             }
         }
         quiet_clients(stage);
@@ -184,9 +184,9 @@ impl Lab for TalkLab {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { msg, .. } => heard(msg, me, from),
-            Event::Timer { timer: Timer::Copy, .. } => format!("{me} copies what it has to the others"),
-            Event::Timer { timer: Timer::Again, .. } => format!("{me} has no answer, and asks again"),
-            Event::Command(Command::Request { op: Op::Write | Op::Edit, .. }) => format!("{me} will write something"),
+            Event::Timer { timer: Timer::Copy, .. } => format!("{me} replicates its writes to the others"),
+            Event::Timer { timer: Timer::Again, .. } => format!("{me} times out and retries"),
+            Event::Command(Command::Request { op: Op::Write | Op::Edit, .. }) => format!("{me} is asked to write"),
             _ => format!("{me} waits for an answer"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me));
@@ -208,11 +208,11 @@ impl Lab for TalkLab {
 
 fn heard(msg: &Msg, me: &str, from: &str) -> String {
     match msg {
-        Msg::Write { .. } => format!("{me} gets a message of {from}"),
-        Msg::Written { .. } | Msg::Seen { .. } => format!("{me} gets another answer from {from}"),
-        Msg::Look { .. } => format!("{from} looks at a thread at {me}"),
-        Msg::Copy(_) => format!("{me} gets messages from {from}"),
-        Msg::Has(_) => format!("{me} hears what {from} has"),
+        Msg::Write { .. } => format!("{me} gets a write from {from}"),
+        Msg::Written { .. } | Msg::Seen { .. } => format!("{me} ignores a duplicate response from {from}"),
+        Msg::Look { .. } => format!("{from} reads a thread at {me}"),
+        Msg::Copy(_) => format!("{me} gets replicated writes from {from}"),
+        Msg::Has(_) => format!("{me} gets an acknowledgement from {from}"),
     }
 }
 
@@ -222,15 +222,15 @@ fn tell_note(note: &Note, me: &str) -> (String, Weight) {
         _ => (0, 0),
     };
     match note {
-        Note::Writes { .. } if author == 0 => (format!("{me} begins thread {thread}"), Weight::Event),
+        Note::Writes { .. } if author == 0 => (format!("{me} writes the question in thread {thread}"), Weight::Event),
         Note::Writes { .. } => (format!("{me} answers in thread {thread}"), Weight::Event),
-        Note::Wrote { .. } => (format!("{me} hears that its message is written"), Weight::Routine),
-        Note::Looks { thread, .. } => (format!("{me} looks at thread {thread}"), Weight::Routine),
+        Note::Wrote { .. } => (format!("{me}’s write is acknowledged"), Weight::Routine),
+        Note::Looks { thread, .. } => (format!("{me} reads thread {thread}"), Weight::Routine),
         Note::Saw { thread, seen, .. } if seen[0].is_none() && seen.iter().any(Option::is_some) => {
-            (format!("{me} sees an answer in thread {thread}, and no question"), Weight::Milestone)
+            (format!("{me} sees an answer in thread {thread}, but no question"), Weight::Milestone)
         }
         Note::Saw { thread, seen, .. } => (format!("{me} sees {} in thread {thread}", authors(seen)), Weight::Routine),
-        Note::Waits => (format!("{me} holds a message back: it builds on one that has not arrived"), Weight::Event),
+        Note::Waits => (format!("{me} holds a message back: it depends on one that has not arrived"), Weight::Event),
     }
 }
 

@@ -34,7 +34,7 @@ static INFO: LabInfo = LabInfo {
     title: "Replicated data types",
     aliases: &["crdts", "conflict-free-replicated-data-types"],
     family: "Consistency",
-    summary: "Everybody writes without asking, even while links are cut, and later all replicas are equal.",
+    summary: "Every replica accepts writes without coordination, even during a partition, and they all converge.",
     topics: &[
         "CRDT",
         "strong eventual consistency",
@@ -55,20 +55,20 @@ static INFO: LabInfo = LabInfo {
         "Redis Enterprise",
     ],
     invitation: (
-        "Type on both sides of a cut.",
-        "n1 cannot reach the others. Everybody goes on writing, and nobody waits.",
+        "Type across a partition.",
+        "Cut n1 off from the others. Everyone keeps writing, and nobody waits.",
     ),
     offers: &[act(
         "Cut, and type",
         r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}, {"do": "request", "node": "n1", "op": {"insert": [0, "milk "]}}, {"do": "request", "node": "n2", "op": {"insert": [0, "eggs "]}}]"#,
     )],
     beats: &[
-        beat(Cue::Given("partition"), "Two texts.", "Each side has only what it has heard of. Let them hear each other.")
+        beat(Cue::Given("partition"), "Two texts.", "Each side sees only its own edits. Now heal the partition.")
             .offers(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
         beat(
-            Cue::Note("merged"),
-            "{who} has both.",
-            "No vote, no leader: each letter names the one it follows. Now try a register.",
+            Cue::Given("heal-all"),
+            "The texts merge.",
+            "No vote, no leader: each letter points to the one it follows. Now try a register.",
         )
         .offers(&[act(
             "Write a register twice",
@@ -77,12 +77,12 @@ static INFO: LabInfo = LabInfo {
         beat(
             Cue::Given("write"),
             "One of two is lost.",
-            "All will agree on the later write. Nobody is told of the other one.",
+            "Replicas converge on the later write and silently drop the other.",
         )
         .leads_to("equal-without-asking"),
     ],
     variants: &[
-        correct("States merge whatever comes in which order, and edits of the text wait for those that they depend on."),
+        correct("States merge in any order, and text edits wait for the edits they depend on."),
         bug(Bugs::COUNTER_BY_LAST_WRITE).with(&[("type", Setting::number(Type::Counter as u64))]),
         bug(Bugs::SET_WITHOUT_TAGS).with(&[("type", Setting::number(Type::Set as u64))]),
         bug(Bugs::RGA_WITHOUT_CAUSALITY),
@@ -90,7 +90,7 @@ static INFO: LabInfo = LabInfo {
     params: &[
         live(choice("type", "Type", &TYPES)),
         NODES,
-        live(params::number("update-every-ms", "Interval of updates (0 = off)", 800, (0, 60_000), "ms")),
+        live(params::number("update-every-ms", "Update interval (0 = off)", 800, (0, 60_000), "ms")),
         GOSSIP,
         LATENCY.by_default_range(20, 60),
         DISK_SYNC,
@@ -242,16 +242,17 @@ impl Lab for CrdtLab {
 fn tell_note(note: &Note, me: &str, from: &str) -> (String, Weight) {
     let text = match note {
         Note::Did(Op::Insert(_, text)) => format!("{me} types “{}”", text.trim()),
-        Note::Did(Op::Delete(at, count)) => format!("{me} deletes {count} letters from position {at} on"),
+        Note::Did(Op::Delete(at, 1)) => format!("{me} deletes the letter at position {at}"),
+        Note::Did(Op::Delete(at, count)) => format!("{me} deletes {count} letters at position {at}"),
         Note::Did(Op::Add(amount)) => format!("{me} adds {amount} to the counter"),
         Note::Did(Op::AddItem(item)) => format!("{me} adds “{item}” to the set"),
         Note::Did(Op::RemoveItem(item)) => format!("{me} removes “{item}” from the set"),
         Note::Did(Op::Write(value)) => format!("{me} writes “{value}” to the register"),
         Note::Refused => format!("{me} changes nothing: there is nothing to delete, or no room"),
-        Note::Heard { concurrent: true } => format!("{me} merges what {from} sends with what it has"),
-        Note::Heard { .. } => return (format!("{me} hears of updates from {from}"), Weight::Routine),
+        Note::Heard { concurrent: true } => format!("{me} merges concurrent updates from {from}"),
+        Note::Heard { .. } => return (format!("{me} receives updates from {from}"), Weight::Routine),
         Note::Waits => format!("{me} holds an edit back: it depends on one that has not arrived"),
-        Note::Replaced { .. } => format!("{me} replaces its value by a later one from {from}"),
+        Note::Replaced { .. } => format!("{me} replaces its value with a later one from {from}"),
     };
     (text, Weight::Event)
 }

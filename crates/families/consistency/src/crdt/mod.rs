@@ -75,13 +75,13 @@ impl Type {
 /// Known mistakes. All off is as published.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
-    /// The counter is one number, and the last write wins. All replicas agree on it, and what others added meanwhile is lost.
+    /// The counter is one number, and the last write wins. All replicas agree on it, and concurrent additions are lost.
     #[title("counts by last write")]
     counter_by_last_write: bool,
-    /// Sets are merged by taking all items of both. What one replica removes comes back from the next one that still has it.
+    /// Sets are merged by union. A removal never spreads, and the item comes back with another replica’s next update.
     #[title("set without tags")]
     set_without_tags: bool,
-    /// Edits are applied as they arrive. What was typed behind a letter that is not there yet goes to the end.
+    /// Edits are applied as they arrive. Text typed after a letter that has not arrived yet goes to the end.
     #[title("text without causal delivery")]
     rga_without_causality: bool,
 }

@@ -19,7 +19,7 @@ const NO_LOST_UPDATE: Property = Property::always(
 const CONCURRENT: Property = Property::sometimes(
     "concurrent-updates",
     "Concurrent Updates",
-    "A replica merges updates that were made without knowing of each other",
+    "A replica merges updates that were made concurrently",
 );
 
 /// What is checked, in the order in which people read it.
@@ -115,7 +115,7 @@ impl CrdtOracle {
     fn counts(&mut self, at: At, node: NodeId, seen: &VectorClock, count: i64) {
         if let Some(sum) = self.sum(seen).filter(|&sum| sum != count) {
             self.board.violate(&NO_LOST_UPDATE, at, |names| {
-                format!("{} shows {count}, but has received additions of {sum} in all", names.of(node))
+                format!("{} shows {count}, but the additions it received total {sum}", names.of(node))
             });
         }
     }
@@ -196,9 +196,9 @@ impl Observer<Replica> for CrdtOracle {
         for (node, note) in record.noted() {
             match note {
                 Note::Did(op) => self.updated(node, op, world),
-                Note::Heard { concurrent: true } => self.board.see(&CONCURRENT, at, |names| {
-                    format!("{} merges what others did with what they had not seen", names.of(node))
-                }),
+                Note::Heard { concurrent: true } => {
+                    self.board.see(&CONCURRENT, at, |names| format!("{} merges concurrent updates", names.of(node)))
+                }
                 Note::Replaced { old, new } => self.replaced(*old, *new),
                 _ => {}
             }
@@ -255,7 +255,7 @@ mod tests {
         }
         assert!(!oracle.violated());
         oracle.counts(at(2_000), B, &seen(3, 4), 6);
-        assert_eq!(reason(&oracle, &NO_LOST_UPDATE), "n2 shows 6, but has received additions of 4 in all");
+        assert_eq!(reason(&oracle, &NO_LOST_UPDATE), "n2 shows 6, but the additions it received total 4");
     }
 
     #[test]

@@ -26,7 +26,7 @@ pub(super) fn replicas(look: Look<'_, CrdtLab>) -> Pane {
     };
     let lost = look.oracle.writes.iter().rev().filter(|(_, write)| write.lost).take(LOST).map(|(stamp, write)| {
         let (who, value) = (look.names.of(stamp.node), &write.value);
-        Item::new(format!("“{value}” of {who} was lost: a later writer had not seen it")).mark(Some(Mark::No))
+        Item::new(format!("“{value}” from {who} was lost: a later writer had not seen it")).mark(Some(Mark::No))
     });
     let lost: Vec<Item> = lost.collect();
     if !lost.is_empty() && matches!(config.shown, Type::Counter | Type::Register) {
@@ -143,7 +143,7 @@ fn text(look: Look<'_, CrdtLab>) -> Vec<Block> {
     };
     let sample = |text: &str, pattern| Cell::new(Item::new(text).pattern(pattern));
     let grid = Grid {
-        caption: format!("Letters {} to {} of {}, and who has typed them", first + 1, first + part.len(), all.len()),
+        caption: format!("Letters {} to {} of {}, and who typed them", first + 1, first + part.len(), all.len()),
         corner: "Replica".into(),
         columns: part.iter().map(|id| look.names.of(id.node).to_owned()).collect(),
         rows: look.world.node_ids().map(row).collect(),

@@ -12,7 +12,7 @@ pub static ENTRY: Entry = Entry::of::<LeadersLab>(&INFO);
 pub static PANES: Panes = Panes::of::<LeadersLab>(&INFO);
 
 const NODES: ParamInfo = servers(3, (2, 7));
-const COPY: ParamInfo = live(params::number("copy-after-ms", "Copied after", 100, (10, 10_000), "ms"));
+const COPY: ParamInfo = live(params::number("copy-after-ms", "Replication delay", 100, (10, 10_000), "ms"));
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -20,7 +20,7 @@ static INFO: LabInfo = LabInfo {
     title: "Multi-leader replication",
     aliases: &["multi-master", "active-active", "master-master"],
     family: "Replication",
-    summary: "Every server takes writes and copies them later. Two of them may change the same thing, and the later write can lose.",
+    summary: "Every server accepts writes and replicates them later. Two writes can conflict, and the later one can lose.",
     topics: &[
         "conflict resolution",
         "last write wins",
@@ -41,25 +41,25 @@ static INFO: LabInfo = LabInfo {
     ],
     invitation: (
         "Change the title at two servers.",
-        "Each server takes changes at once, and tells the others later.",
+        "Each server accepts writes immediately and replicates them later.",
     ),
     offers: &[act(
         "Change it at n1 and n2",
         r#"[{"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
     )],
     beats: &[
-        beat(Cue::Note("conflict"), "A conflict.", "Nobody made a mistake, so both titles stay until somebody decides.")
+        beat(Cue::Note("conflict"), "A conflict.", "The writes were concurrent, so both titles stay until someone decides.")
             .offers(&[act("Decide at n3", r#"[{"do": "request", "node": "n3", "op": {"write": "Welcome"}}]"#)]),
-        beat(Cue::Given("write"), "{who} decides.", "It has seen both titles, and replaces them. Many databases ask nobody.")
+        beat(Cue::Given("write"), "{who} decides.", "Its write replaces the titles it has seen. Many databases pick a winner instead.")
             .offers(&[act(
                 "Let the last write win",
                 r#"[{"do": "set", "key": "conflicts", "value": "last-write-wins"}, {"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
             )]),
-        beat(Cue::Note("dropped"), "One of them is gone.", "Its author was told that it is saved. Nobody hears that it is lost.")
+        beat(Cue::Note("dropped"), "One of them is gone.", "Its author was told it was saved, and nobody is told it was lost.")
             .leads_to("the-later-write-loses"),
     ],
     variants: &[
-        correct("Changes carry version vectors, so that servers notice when two did not know of each other."),
+        correct("Writes carry version vectors, so servers can detect concurrent ones."),
         bug(Bugs::LWW_WITH_SKEW).with(&[("conflicts", Setting::number(Conflicts::LastWriteWins as u64))]),
         bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK),
     ],
@@ -73,7 +73,7 @@ static INFO: LabInfo = LabInfo {
             &[("keep", "keep both"), ("merge", "merge"), ("last-write-wins", "last write wins")],
         )),
         COPY,
-        live(params::number("write-every-ms", "Interval of changes (0 = off)", 4_000, (0, 60_000), "ms")),
+        live(params::number("write-every-ms", "Write interval (0 = off)", 4_000, (0, 60_000), "ms")),
         LATENCY.by_default_range(20, 60),
         DISK_SYNC,
         DISTANCE,
@@ -161,9 +161,9 @@ impl Lab for LeadersLab {
         let note = |note: &Note, me: &str| Some(tell_note(note, me, from, names));
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { msg: Msg::Has(_), .. } => format!("{me} hears that {from} has everything"),
+            Event::Deliver { msg: Msg::Has(_), .. } => format!("{me} gets an acknowledgement from {from}"),
             Event::Deliver { .. } => format!("{me} hears nothing new from {from}"),
-            Event::Timer { timer: Timer::Copy, .. } => format!("{me} sends what is new"),
+            Event::Timer { timer: Timer::Copy, .. } => format!("{me} replicates to any neighbour that is behind"),
             Event::Timer { timer: Timer::Check, .. } => format!("{me} checks whether a neighbour is behind"),
             _ => format!("{me} changes nothing"),
         };
@@ -185,14 +185,14 @@ impl Lab for LeadersLab {
 
 fn tell_note(note: &Note, me: &str, from: &str, names: &Names) -> (String, Weight) {
     match note {
-        Note::Wrote(version) => (format!("{me} takes the title “{}”", version.text), Weight::Event),
-        Note::CaughtUp => (format!("{me} hears of changes from {from}"), Weight::Routine),
+        Note::Wrote(version) => (format!("{me} accepts the title “{}”", version.text), Weight::Event),
+        Note::CaughtUp => (format!("{me} receives writes from {from}"), Weight::Routine),
         Note::Conflict(first, second) => {
             (format!("{me} finds a conflict: “{}” and “{}”", first.text, second.text), Weight::Milestone)
         }
         Note::Dropped { lost, kept } => {
             let (author, text) = (names.of(lost.clock.dot.node), &lost.text);
-            (format!("{me} drops “{text}” of {author}, and keeps “{}”", kept.text), Weight::Milestone)
+            (format!("{me} drops “{text}” from {author}, and keeps “{}”", kept.text), Weight::Milestone)
         }
     }
 }

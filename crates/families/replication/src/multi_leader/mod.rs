@@ -80,11 +80,11 @@ enum Conflicts {
 /// Known mistakes. All off is as published.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
-    /// The later time wins, and each server goes by its own wall clock. A change may lose to the one that it replaced, because
-    /// that was made where the clock is fast.
+    /// The later timestamp wins, and each server trusts its own wall clock. A write can lose to the one it replaced, because
+    /// that one came from a server with a fast clock.
     #[title("last write wins, by skewed clocks")]
     lww_with_skew: bool,
-    /// Titles carry a single number that counts changes, and it is called a vector clock. Two servers both get to 2, and neither
+    /// Titles carry a single counter in place of a vector clock. Two servers both reach version 1, and neither
     /// sees that there is a conflict.
     #[title("a counter called vector clock")]
     counter_called_vector_clock: bool,

@@ -12,15 +12,14 @@ use super::versions::Version;
 use super::{Leader, Note};
 
 const NO_LOST_UPDATE: Property =
-    Property::always("no-lost-update", "No Lost Update", "A change is only replaced by somebody who has seen it");
+    Property::always("no-lost-update", "No Lost Update", "A write is only replaced by a writer who has seen it");
 /// Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994, §3.3.
 const WRITES_FOLLOW_READS: Property = Property::always(
     "writes-follow-reads",
     "Writes Follow Reads",
-    "A change counts as later than the one that it was made to",
+    "A write is ordered after the writes that its author had read",
 );
-const CONFLICT: Property =
-    Property::sometimes("conflict", "Conflict", "Two people change the title without knowing of each other");
+const CONFLICT: Property = Property::sometimes("conflict", "Conflict", "Two people change the title concurrently");
 
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 5] =
@@ -80,7 +79,7 @@ impl LeadersOracle {
         vec![self.count, self.conflicts, self.lost, self.deliveries.longest_us() / 1_000]
     }
 
-    /// Somebody has changed the title. `unseen`: there was a change elsewhere that he did not know of.
+    /// Somebody has changed the title. `unseen`: there was a change elsewhere that the writer did not know of.
     fn wrote(&mut self, at: At, version: &Version, unseen: bool) {
         self.count += 1;
         self.conflicts += u64::from(unseen);
@@ -91,7 +90,7 @@ impl LeadersOracle {
     /// A change was dropped for another one.
     fn dropped(&mut self, at: At, node: NodeId, lost: &Version, kept: &Version) {
         let dot: Dot = lost.clock.dot;
-        // Somebody has seen it, and replaced it: what is lost then is his.
+        // Somebody has seen it, and replaced it: only that later write can be lost.
         if self.writes.iter().any(|write| write.version.has_seen(lost)) {
             return;
         }
@@ -103,12 +102,12 @@ impl LeadersOracle {
         }
         let text = |names: &Names| {
             let (node, author, other) = (names.of(node), names.of(dot.node), names.of(kept.clock.dot.node));
-            format!("{node} drops “{}” of {author} for “{}” of {other}", lost.text, kept.text)
+            format!("{node} drops “{}” from {author} for “{}” from {other}", lost.text, kept.text)
         };
         if lost.has_seen(kept) {
             self.board.violate(&WRITES_FOLLOW_READS, at, |names| format!("{}, which it had replaced", text(names)));
         } else {
-            self.board.violate(&NO_LOST_UPDATE, at, |names| format!("{}, which was made unseen", text(names)));
+            self.board.violate(&NO_LOST_UPDATE, at, |names| format!("{}, whose author never saw it", text(names)));
         }
     }
 
@@ -153,7 +152,7 @@ impl Observer<Leader> for LeadersOracle {
                 Note::Dropped { lost, kept } => self.dropped(at, node, lost, kept),
                 Note::Conflict(first, second) => self.board.see(&CONFLICT, at, |names| {
                     let [one, other] = [first, second].map(|version| names.of(version.clock.dot.node));
-                    format!("“{}” of {one} and “{}” of {other}", first.text, second.text)
+                    format!("“{}” from {one} and “{}” from {other}", first.text, second.text)
                 }),
                 Note::CaughtUp => {}
             }
@@ -167,7 +166,7 @@ impl Observer<Leader> for LeadersOracle {
 impl Oracle<Leader> for LeadersOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            NO_LOST_UPDATE => format!("{} changes, {} of them in conflict", self.count, self.conflicts),
+            NO_LOST_UPDATE => format!("{} writes, {} of them in conflict", self.count, self.conflicts),
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
             _ => String::new(),
         })
@@ -204,13 +203,13 @@ mod tests {
         oracle.wrote(at(1_000), &one, false);
         oracle.wrote(at(2_000), &two, true);
         (0..2).for_each(|node| oracle.dropped(at(3_000), NodeId(node), &one, &two));
-        let wanted = "n1 drops “by 0” of n1 for “by 1” of n2, which was made unseen";
+        let wanted = "n1 drops “by 0” from n1 for “by 1” from n2, whose author never saw it";
         assert_eq!(reason(&oracle, &NO_LOST_UPDATE).unwrap(), wanted);
         assert_eq!((reason(&oracle, &WRITES_FOLLOW_READS), oracle.metrics()), (None, vec![2, 1, 1, 0]));
     }
 
     #[test]
-    fn what_somebody_has_replaced_is_not_lost_but_his_change_may_be() {
+    fn what_somebody_has_replaced_is_not_lost_but_the_replacement_may_be() {
         let mut oracle = LeadersOracle::new(Names::servers(3));
         let (one, two, next) = (version(0, 0), version(1, 0), version(2, 1));
         [&one, &two, &next].into_iter().for_each(|version| oracle.wrote(at(1_000), version, false));
@@ -218,7 +217,7 @@ mod tests {
         assert!(!oracle.violated());
         // It wins over the change that had replaced it.
         oracle.dropped(at(3_000), NodeId(0), &next, &one);
-        let wanted = "n1 drops “by 2” of n3 for “by 0” of n1, which it had replaced";
+        let wanted = "n1 drops “by 2” from n3 for “by 0” from n1, which it had replaced";
         assert_eq!(reason(&oracle, &WRITES_FOLLOW_READS).unwrap(), wanted);
     }
 }

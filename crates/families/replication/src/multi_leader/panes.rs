@@ -7,7 +7,7 @@ use super::lab::LeadersLab;
 use super::{Conflicts, Leader};
 
 pub(super) const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Servers", heading: "What each server has" };
-pub(super) const WRITES: PaneInfo = PaneInfo { id: "writes", title: "Changes", heading: "What became of each change" };
+pub(super) const WRITES: PaneInfo = PaneInfo { id: "writes", title: "Writes", heading: "What happened to each write" };
 
 /// So many changes are shown.
 const SHOWN: usize = 8;
@@ -38,9 +38,9 @@ pub(super) fn replicas(look: Look<'_, LeadersLab>) -> Pane {
             None => Row::new(head.pattern(Pattern::Down), Vec::new()),
         }
     };
-    let vectors = if world.config().bugs.counter_called_vector_clock { "Should know of" } else { "Knows of" };
+    let vectors = if world.config().bugs.counter_called_vector_clock { "True vector" } else { "Version vector" };
     Pane::of([Block::Table(Table {
-        caption: "The title, with its version vector: how many changes of each server it knows of".into(),
+        caption: "The title, with its version vector: how many writes from each server it includes".into(),
         corner: "Server".into(),
         columns: vec![Column::of_words("Title"), Column::of_words(vectors)],
         rows: world.node_ids().zip(hues(&titles)).map(row).collect(),
@@ -58,7 +58,7 @@ pub(super) fn writes(look: Look<'_, LeadersLab>) -> Pane {
         let stays = shown.flat_map(|leader| &leader.state.versions).any(|other| other.clock.dot == version.clock.dot);
         let fate = match &write.lost_to {
             Some(kept) => Item::new(format!("lost to “{}”", kept.text)).pattern(Pattern::Fault).mark(Some(Mark::No)),
-            None if stays => Item::new("stands").mark(Some(Mark::Yes)),
+            None if stays => Item::new("current").mark(Some(Mark::Yes)),
             None => Item::new("replaced").pattern(Pattern::Faint),
         };
         let stamp = version.stamp.time_us;
@@ -71,9 +71,9 @@ pub(super) fn writes(look: Look<'_, LeadersLab>) -> Pane {
         ];
         Row::new(Item::new(version.text.as_str()), cells)
     };
-    let by = if bugs.counter_called_vector_clock { "Count" } else { "Its clock, ms" };
+    let by = if bugs.counter_called_vector_clock { "Count" } else { "Timestamp, ms" };
     Pane::of([Block::Table(Table {
-        caption: "The latest changes, the newest first".into(),
+        caption: "Recent writes, newest first".into(),
         corner: "Title".into(),
         columns: vec![
             Column::of_words("At"),

@@ -18,7 +18,7 @@ static INFO: LabInfo = LabInfo {
     title: "Primary log replication",
     aliases: &["primary-backup"],
     family: "Replication",
-    summary: "A primary appends, its replicas copy, and an entry counts once most of them have it. Raft is one step from here.",
+    summary: "A primary appends and replicates, and an entry commits once a majority has it. Raft is one step from here.",
     topics: &[
         "write-ahead log",
         "commit index",
@@ -34,7 +34,7 @@ static INFO: LabInfo = LabInfo {
     ],
     invitation: (
         "Cut two of the five servers off.",
-        "An entry counts once three servers have it. See which ones the primary can do without.",
+        "An entry commits once three servers have it. See how many the primary can do without.",
     ),
     offers: &[act(
         "Cut n4 and n5 off",
@@ -44,22 +44,22 @@ static INFO: LabInfo = LabInfo {
         beat(
             Cue::Given("partition"),
             "Nobody notices.",
-            "Three servers are left, and that is most of them. Now crash one more.",
+            "Three servers are left, which is still a majority. Now crash one more.",
         )
         .offers(&[act("Crash n3", r#"[{"do": "crash", "node": "n3"}]"#)]),
         beat(
             Cue::Given("crash"),
-            "Nothing is committed.",
-            "n1 goes on appending, but two of five are not enough to rely on.",
+            "Nothing commits any more.",
+            "n1 has appended the next posts, but two of five are not a majority.",
         )
         .offers(&[act("Heal, and restart n3", r#"[{"do": "heal-all"}, {"do": "restart", "node": "n3"}]"#)]),
-        beat(Cue::Given("restart"), "They catch up.", "Whoever lacks what the log has forgotten gets a snapshot.")
+        beat(Cue::Given("restart"), "They catch up.", "A replica that is too far behind gets a snapshot.")
             .leads_to("most-of-them-have-it"),
     ],
-    variants: &[correct("An entry is committed once most servers have it on disk."), COMMITS_ON_APPEND],
+    variants: &[correct("An entry is committed once a majority has it on disk."), COMMITS_ON_APPEND],
     params: &[
         params::number("replicas", "Replicas", 4, (2, 6), ""),
-        params::number("keep-entries", "Entries kept behind the snapshot", 8, (1, 100), ""),
+        params::number("keep-entries", "Entries kept after compaction", 8, (1, 100), ""),
         FAILOVER,
         POSTS,
         LATENCY,

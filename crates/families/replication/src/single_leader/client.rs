@@ -1,4 +1,4 @@
-//! A client: it posts something, and then looks at the feed twice, as people do.
+//! A client: it posts something, and then reads the feed twice, as people do.
 
 use algorithms::client::{self, Origin, Workload};
 use sim::{Actor, Disk, Fx, NodeId, RequestId};

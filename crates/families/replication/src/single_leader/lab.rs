@@ -18,9 +18,9 @@ pub static PANES: Panes = Panes::of::<ReplicationLab>(&INFO);
 
 const REPLICAS: ParamInfo = params::number("replicas", "Replicas", 2, (1, 6), "");
 pub(crate) const FAILOVER: ParamInfo =
-    live(params::number("failover-after-ms", "Silence until failover", 500, (300, 60_000), "ms"));
+    live(params::number("failover-after-ms", "Failover timeout", 500, (300, 60_000), "ms"));
 pub(crate) const POSTS: ParamInfo =
-    live(params::number("post-every-ms", "Interval of posts (0 = off)", 300, (0, 60_000), "ms"));
+    live(params::number("post-every-ms", "Post interval (0 = off)", 300, (0, 60_000), "ms"));
 
 /// What the other lab of this protocol leaves out, and how it is there; the last one is left out here.
 const NOT_OFFERED: [ParamInfo; 5] = [
@@ -53,7 +53,7 @@ static INFO: LabInfo = LabInfo {
     title: "Single-leader replication",
     aliases: &["primary-replica", "leader-follower", "master-slave"],
     family: "Replication",
-    summary: "One server takes all writes, and replicas follow. When it crashes, what was acknowledged may be gone.",
+    summary: "One server takes all writes, and replicas follow. When it crashes, acknowledged writes can be lost.",
     topics: &[
         "asynchronous replication",
         "semi-synchronous replication",
@@ -127,9 +127,9 @@ static INFO: LabInfo = LabInfo {
         live(choice(
             "session",
             "Session",
-            &[("wait", "wait for what was seen"), ("sticky", "same replica each time"), ("off", "no guarantee")],
+            &[("wait", "wait to catch up"), ("sticky", "same replica each time"), ("off", "no guarantee")],
         )),
-        live(params::number("copy-every-ms", "Interval of copies (asynchronous)", 500, (10, 60_000), "ms")),
+        live(params::number("copy-every-ms", "Replication interval (async)", 500, (10, 60_000), "ms")),
         FAILOVER,
         POSTS,
         LATENCY,
@@ -260,9 +260,9 @@ impl Lab for ReplicationLab {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => words::heard(msg, me, names.of(id.from), names),
             Event::Timer { timer: Timer::Copy(replica), .. } => {
-                format!("{me} sends {} what is new", names.of(*replica))
+                format!("{me} replicates its log to {}", names.of(*replica))
             }
-            Event::Timer { timer: Timer::Watch, .. } => format!("{me} looks after the primary"),
+            Event::Timer { timer: Timer::Watch, .. } => format!("{me} checks on the primary"),
             Event::Timer { timer: Timer::Idle, .. } => format!("{me} is idle"),
             Event::Command(Command::Request { .. }) if record.outcomes.is_empty() && !me.starts_with('c') => {
                 format!("{me} does nothing: ask c1 or c2 to post or read")
@@ -270,7 +270,7 @@ impl Lab for ReplicationLab {
             Event::Timer { timer: Timer::Post, .. } | Event::Command(Command::Request { op: Op::Post, .. }) => {
                 format!("{me} posts something")
             }
-            Event::Timer { timer: Timer::Again, .. } => format!("{me} has no answer, and asks another server"),
+            Event::Timer { timer: Timer::Again, .. } => format!("{me} times out and retries"),
             _ => format!("{me} reads the feed"),
         };
         let note = |note: &Note, me: &str| Some(words::note(note, me, names));

@@ -114,11 +114,11 @@ pub(crate) enum Session {
 /// Known mistakes. All off is as published.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 pub(crate) struct Bugs {
-    /// Nobody minds epochs. A primary that was given up by mistake goes on, and replicas still take its posts.
+    /// Epochs are not checked. A primary that was wrongly declared dead keeps going, and replicas still accept its posts.
     #[title("two primaries")]
     two_primaries: bool,
-    /// The leader counts an entry as committed when it has appended it, and not when most servers have it. It is gone when the
-    /// leader crashes then.
+    /// The primary commits an entry as soon as it appends it, without waiting for a majority. The entry is lost if the
+    /// primary crashes before replicating it.
     #[title("commits on append")]
     commits_on_append: bool,
 }
@@ -159,7 +159,7 @@ pub(crate) enum Msg {
 pub(crate) enum Timer {
     /// Of the primary: it is time to send this replica something.
     Copy(NodeId),
-    /// Of m1: it is time to look after the primary.
+    /// Of m1: it is time to check on the primary.
     Watch,
     /// Of clients: it is time for a post.
     Post,

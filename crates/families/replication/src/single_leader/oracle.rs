@@ -16,7 +16,7 @@ const DURABILITY: Property =
 const SINGLE_PRIMARY: Property = Property::always(
     "single-primary",
     "Single Primary",
-    "Once another primary has taken over, the old one acknowledges nothing that this one lacks",
+    "Once another primary has taken over, the old one acknowledges nothing that the new one lacks",
 );
 const RECOVERY: Property = Property::eventually(
     "recovery",
@@ -231,7 +231,7 @@ impl ReplicationOracle {
                 &RECOVERY,
                 at,
                 bound_us,
-                "all has been working",
+                "everything has been working",
                 "some server follows another primary, or none",
             );
         } else {

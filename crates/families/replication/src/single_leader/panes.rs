@@ -33,7 +33,7 @@ pub(super) fn log(look: Look<'_, ReplicationLab>) -> Pane {
     let find = |log: &Log, index: u64| log.entries().iter().find(|entry| entry.at.index == index).copied();
     let item = |entry: Entry| {
         let who = entry.post.map_or("·", |post| names.of(post.client));
-        let what = if entry.post.is_some() { format!("post of {who}") } else { "beginning".to_owned() };
+        let what = if entry.post.is_some() { format!("post of {who}") } else { "start of the epoch".to_owned() };
         let own = view::pane::Id::Own(format!("entry {} of epoch {}", entry.at.index, entry.at.epoch));
         (Item::new(who).id(own).hue(hue(entry.at.epoch)), format!("{what}, epoch {}", entry.at.epoch))
     };
@@ -44,9 +44,9 @@ pub(super) fn log(look: Look<'_, ReplicationLab>) -> Pane {
             let (pattern, standing) = if !world.is_up(id) {
                 (Pattern::Down, "on disk")
             } else if entry.at <= committed {
-                (Pattern::Plain, "shown to readers")
+                (Pattern::Plain, "committed")
             } else {
-                (Pattern::Tentative, "not shown yet")
+                (Pattern::Tentative, "uncommitted")
             };
             let (item, what) = item(entry);
             Cell::new(item.pattern(pattern).full(format!("{what}, {standing}")))
@@ -74,8 +74,8 @@ pub(super) fn log(look: Look<'_, ReplicationLab>) -> Pane {
         columns: indices().map(|index| index.to_string()).collect(),
         rows: config.servers().map(row).chain([told]).collect(),
         legend: vec![
-            sample("not shown yet", Pattern::Tentative),
-            sample("shown", Pattern::Plain),
+            sample("uncommitted", Pattern::Tentative),
+            sample("committed", Pattern::Plain),
             sample("acknowledged", Pattern::Plain).sign(Sign::Below, true),
             sample("lost", Pattern::Fault),
         ],
@@ -109,7 +109,7 @@ pub(super) fn lag(look: Look<'_, ReplicationLab>) -> Pane {
     let facts = vec![
         Fact::new("Posts acknowledged", Item::new(acknowledged.to_string())),
         Fact::new("Lost in failovers", Item::new(lost.to_string())),
-        Fact::new("Until acknowledged", Item::new(format!("{} ms, p99 {} ms", p50_us / 1_000, p99_us / 1_000))),
+        Fact::new("Write latency", Item::new(format!("{} ms, p99 {} ms", p50_us / 1_000, p99_us / 1_000))),
     ];
     Pane::of([Block::Chart(chart), Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })])
 }

@@ -8,19 +8,19 @@ use super::{Msg, Note};
 pub(super) fn heard(msg: &Msg, me: &str, from: &str, names: &Names) -> String {
     match msg {
         Msg::Post(_) => format!("{me} gets a post from {from}"),
-        Msg::Posted(_) | Msg::Feed { .. } => format!("{me} gets another answer from {from}"),
-        Msg::Read { .. } => format!("{me} is asked for the feed by {from}"),
+        Msg::Posted(_) | Msg::Feed { .. } => format!("{me} ignores a duplicate response from {from}"),
+        Msg::Read { .. } => format!("{me} gets a read request from {from}"),
         Msg::NotPrimary(Some(primary)) => format!("{me} hears from {from} that {} is the primary", names.of(*primary)),
-        Msg::NotPrimary(None) => format!("{me} hears from {from} that it knows no primary"),
-        Msg::Append { entries, .. } if entries.is_empty() => format!("{me} hears that {from} still leads"),
+        Msg::NotPrimary(None) => format!("{me} hears from {from} that no primary is known"),
+        Msg::Append { entries, .. } if entries.is_empty() => format!("{me} gets a heartbeat from {from}"),
         Msg::Append { entries, .. } => format!("{me} gets entries up to {} from {from}", last(entries)),
-        Msg::Copy { log, .. } => format!("{me} gets the whole log of {from}, up to {}", log.end().index),
+        Msg::Copy { log, .. } => format!("{me} gets a snapshot from {from}, up to entry {}", log.end().index),
         Msg::Has { end, .. } => format!("{me} hears that {from} has everything up to {}", end.index),
-        Msg::Lacks { committed, .. } => format!("{me} hears that {from} needs what is behind {}", committed.index),
-        Msg::Fenced(epoch) => format!("{me} is refused by {from}, which knows of epoch {epoch}"),
-        Msg::Seal(epoch) => format!("{me} is told of epoch {epoch}"),
+        Msg::Lacks { committed, .. } => format!("{me} hears that {from} needs the entries after {}", committed.index),
+        Msg::Fenced(epoch) => format!("{me} is fenced off by {from}, which is in epoch {epoch}"),
+        Msg::Seal(epoch) => format!("{me} is told about epoch {epoch}"),
         Msg::Sealed { end, .. } => format!("{me} hears that the log of {from} ends at {}", end.index),
-        Msg::Lead(_) => format!("{me} is asked by {from} whether it still leads"),
+        Msg::Lead(_) => format!("{me} gets a health check from {from}"),
         Msg::Leads(_) => format!("{me} hears that {from} leads"),
     }
 }
@@ -33,16 +33,14 @@ fn last(entries: &[super::Entry]) -> u64 {
 pub(super) fn note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
     match note {
         Note::GivesUp(primary) => {
-            (format!("{me} gives up {}, which has been silent for too long", names.of(*primary)), Weight::Milestone)
+            (format!("{me} starts a failover: {} has been silent for too long", names.of(*primary)), Weight::Milestone)
         }
         Note::Promotes { node, epoch } => {
             let node = names.of(*node);
-            (format!("{me} makes {node} the primary of epoch {epoch}: its log ends last"), Weight::Event)
+            (format!("{me} makes {node} the primary of epoch {epoch}: its log is the most up to date"), Weight::Event)
         }
         Note::Leads { epoch } => (format!("{me} is the primary of epoch {epoch}"), Weight::Milestone),
-        Note::Sealed { epoch } => {
-            (format!("{me} hears of epoch {epoch}, and takes nothing from older primaries"), Weight::Event)
-        }
+        Note::Sealed { epoch } => (format!("{me} enters epoch {epoch} and now rejects older primaries"), Weight::Event),
         Note::Follows { primary, .. } => (format!("{me} follows {}", names.of(*primary)), Weight::Event),
         Note::Drops(1) => (format!("{me} drops a post that the primary does not have"), Weight::Milestone),
         Note::Drops(posts) => (format!("{me} drops {posts} posts that the primary does not have"), Weight::Milestone),

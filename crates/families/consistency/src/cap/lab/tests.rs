@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use sim::NodeId;
 use sim::testing::{Bench, Unsynced};
 
-use super::super::{Branch, Config, ENTRY, Msg, Note, Op, Ret, Store};
+use super::super::{Config, ENTRY, Msg, Note, Op, Ret, Site, Store};
 use super::ShopLab;
 
 fn play(variant: &str, settings: &[(&str, &str)], commands: &Value, until_us: u64) -> Session {
@@ -63,7 +63,7 @@ fn agreement_takes_two_ways_there_and_back_even_when_nothing_is_cut() {
     assert!((30_000..60_000).contains(&took("cp")) && took("ap") < 1_000);
 }
 
-fn bench(node: u32, store: Store) -> Bench<Branch> {
+fn bench(node: u32, store: Store) -> Bench<Site> {
     let config = Config { nodes: 3, store, stock: 1, patience_us: 500_000, ..Config::default() };
     Bench::boot(NodeId(node), 3, config).0
 }

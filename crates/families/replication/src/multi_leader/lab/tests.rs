@@ -58,7 +58,7 @@ fn what_is_acknowledged_survives_a_crash() {
     n1.request(Op::Write("Start".into()));
     n1.reboot(Unsynced::Lost);
     assert_eq!(n1.node().title(super::super::Conflicts::Keep), "Home");
-    assert_eq!(copies(&mut n1).len(), 2, "nobody has said that he has it");
+    assert_eq!(copies(&mut n1).len(), 2, "nobody has acknowledged it");
 }
 
 #[test]
