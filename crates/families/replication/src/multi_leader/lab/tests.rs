@@ -136,7 +136,7 @@ fn a_workload_that_was_off_can_be_switched_on() {
 
 #[test]
 fn a_server_that_is_added_later_gets_the_title() {
-    let commands = json!([write(100, "n1", "Home"), {"at_us": 1_000_000, "do": "add-node"}]);
+    let commands = json!([write(100, "n1", "Home"), {"at_us": 1_000_000, "do": "add-node", "node": "n4"}]);
     let session = play("correct", &[], &commands, 6_000_000);
     assert_eq!(titles(&session), ["Home"; 4]);
     assert!(session.violation().is_none());
