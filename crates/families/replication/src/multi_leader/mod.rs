@@ -147,8 +147,9 @@ struct Leader {
     revision: u64,
     /// Which of these the others have.
     has: Map<NodeId, u64>,
-    /// These timers run.
-    copies: bool,
+    /// The delay with which the replication timer was set, in µs, while it runs.
+    copy_us: Option<u64>,
+    /// The timer for writes of its own runs.
     writes: bool,
 }
 
@@ -186,9 +187,11 @@ impl Leader {
     }
 
     fn plan_copy(&mut self, fx: &mut Fx<'_, Self>) {
-        if !self.copies && !self.state.versions.is_empty() && !self.lacking(fx).is_empty() {
+        // A delay that has been shortened applies to what is already waiting.
+        let planned = self.copy_us.is_some_and(|copy_us| copy_us <= fx.config().copy_us);
+        if !planned && !self.state.versions.is_empty() && !self.lacking(fx).is_empty() {
             fx.set_timer(Timer::Copy, fx.config().copy_us);
-            self.copies = true;
+            self.copy_us = Some(fx.config().copy_us);
         }
     }
 
@@ -251,7 +254,7 @@ impl Protocol for Leader {
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
         let state = disk.cell("state").map(|Cell::State(state)| state.clone()).unwrap_or_default();
         let revision = u64::from(fx.incarnation()) << 32;
-        let mut leader = Self { state, revision, has: Map::new(), copies: false, writes: false };
+        let mut leader = Self { state, revision, has: Map::new(), copy_us: None, writes: false };
         leader.plan_write(fx);
         leader.plan_copy(fx);
         fx.set_timer(Timer::Check, CHECK_US);
@@ -294,7 +297,7 @@ impl Protocol for Leader {
                 self.plan_copy(fx);
             }
             Timer::Copy => {
-                self.copies = false;
+                self.copy_us = None;
                 for to in self.lacking(fx) {
                     fx.send_durable(to, Msg::Copy { state: self.state.clone(), revision: self.revision });
                 }

@@ -150,6 +150,13 @@ fn last_write_wins_violates_no_lost_update() {
 }
 
 #[test]
+fn a_shorter_delay_applies_to_writes_that_already_wait() {
+    let commands =
+        json!([write(100, "n1", "Home"), {"at_us": 200_000, "do": "set", "key": "copy-after-ms", "value": 10}]);
+    assert_eq!(titles(&play("correct", &[("copy-after-ms", "10000")], &commands, 1_000_000)), ["Home"; 3]);
+}
+
+#[test]
 fn scripts() {
     script::check_folder(&script::OfLab::<LeadersLab>::new(&ENTRY), "src/multi_leader/scripts");
 }
