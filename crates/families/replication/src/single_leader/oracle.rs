@@ -176,7 +176,9 @@ impl ReplicationOracle {
     fn tell(&mut self, at: At, broken: Vec<Broken<NodeId, u64>>) {
         for broken in broken {
             self.board.violate(&broken.guarantee, at, |names| {
-                broken.words(names, |client, count| format!("{count} posts of {}", names.of(*client)))
+                broken.words(names, |client, count| {
+                    format!("{count} {} by {}", if count == 1 { "post" } else { "posts" }, names.of(*client))
+                })
             });
         }
     }
@@ -249,7 +251,7 @@ impl Observer<Node> for ReplicationOracle {
         // What the newest primary has, if it runs.
         let has = |primary: NodeId, client| world.node(primary)?.server().map(|server| server.log.posts_of(client));
         let client = |node| world.node(node).and_then(Node::client);
-        let (mut turns, primary) = (matches!(record.event, Event::Command(_)), self.primary.1);
+        let (mut turns, primary) = (matches!(record.event, Event::Boot(_) | Event::Command(_)), self.primary.1);
         if turns {
             let machines: Vec<NodeId> = world.config().servers().chain([world.config().monitor()]).collect();
             self.works = Bounds::GENEROUS.all_work(world, &machines);
@@ -379,7 +381,7 @@ mod tests {
         oracle.saw(at(5_000), NodeId(4), &feed(2));
         assert!(!oracle.violated());
         oracle.saw(at(6_000), C1, &feed(2));
-        assert_eq!(reason(&oracle, &READ_YOUR_WRITES), "c1 reads 2 posts of c1, but has written 3 posts of c1 at 3 ms");
+        assert_eq!(reason(&oracle, &READ_YOUR_WRITES), "c1 reads 2 posts by c1, but has written 3 posts by c1 at 3 ms");
     }
 
     #[test]

@@ -128,6 +128,11 @@ fn the_lag_of_a_replica_counts_before_it_catches_up() {
 }
 
 #[test]
+fn disks_that_are_slow_from_the_start_excuse_recovery() {
+    assert!(violated(&play(1, "disk-sync-ms=10000", &json!([]), 8)).is_empty());
+}
+
+#[test]
 fn scripts() {
     script::check_folder(&script::OfLab::<ReplicationLab>::new(&ENTRY), "src/single_leader/scripts");
 }
