@@ -156,6 +156,7 @@ impl Observer<Site> for ShopOracle {
             }
         }
         if matches!(record.event, Event::Deliver { msg: Msg::Books(_), .. } | Event::Timer { timer: Timer::Books, .. })
+            && !record.outcomes.is_empty()
             && let Some(node) = record.event.node()
             && let Some(site) = world.node(node)
         {
