@@ -88,3 +88,11 @@ fn pull_leaves_far_fewer_as_table_3_says() {
     within(residue(Mode::Pull, Rumour::Counter, 1, true).0, (26_000, 36_000));
     within(residue(Mode::Pull, Rumour::Counter, 2, true).0, (0, 1_500));
 }
+
+#[test]
+fn a_coin_with_feedback_misses_a_fifth_and_then_six_percent() {
+    // s = e^(−(k + 1)(1 − s)) gives 0.20 and 0.06. It is for continuous time; for k = 1 rounds give table 1's 0.18.
+    for (k, left) in [(1, (160_000, 220_000)), (2, (40_000, 70_000))] {
+        within(means(&config(Mode::Push, Rumour::Coin, k, true), 30)[3] / 1_000, left);
+    }
+}
