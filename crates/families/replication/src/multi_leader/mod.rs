@@ -30,6 +30,9 @@ pub use lab::{ENTRY, PANES};
 const DRAW_WRITE: u32 = 1;
 const DRAW_WORD: u32 = 2;
 
+/// How often a server checks whether a neighbour is behind, in µs. Servers are added, and the topology changes.
+const CHECK_US: u64 = 500_000;
+
 /// What servers write by themselves.
 const WORDS: [&str; 8] = ["Home", "Start", "Welcome", "News", "About", "Shop", "Index", "Hello"];
 
@@ -77,11 +80,11 @@ enum Conflicts {
 /// Known mistakes. All off is as published.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
-    /// The later time wins, and each server goes by its own wall clock. A change may lose to the one that it replaced, because
-    /// that was made where the clock is fast.
+    /// The later timestamp wins, and each server trusts its own wall clock. A write can lose to the one it replaced, because
+    /// that one came from a server with a fast clock.
     #[title("last write wins, by skewed clocks")]
     lww_with_skew: bool,
-    /// Titles carry a single number that counts changes, and it is called a vector clock. Two servers both get to 2, and neither
+    /// Titles carry a single counter in place of a vector clock. Two servers both reach version 1, and neither
     /// sees that there is a conflict.
     #[title("a counter called vector clock")]
     counter_called_vector_clock: bool,
@@ -101,6 +104,8 @@ enum Timer {
     Write,
     /// It is time to send what is new.
     Copy,
+    /// It is time to check for new neighbours and changed settings.
+    Check,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Operation)]
@@ -142,8 +147,9 @@ struct Leader {
     revision: u64,
     /// Which of these the others have.
     has: Map<NodeId, u64>,
-    /// These timers run.
-    copies: bool,
+    /// The delay with which the replication timer was set, in µs, while it runs.
+    copy_us: Option<u64>,
+    /// The timer for writes of its own runs.
     writes: bool,
 }
 
@@ -181,9 +187,11 @@ impl Leader {
     }
 
     fn plan_copy(&mut self, fx: &mut Fx<'_, Self>) {
-        if !self.copies && !self.lacking(fx).is_empty() {
+        // A delay that has been shortened applies to what is already waiting.
+        let planned = self.copy_us.is_some_and(|copy_us| copy_us <= fx.config().copy_us);
+        if !planned && !self.state.versions.is_empty() && !self.lacking(fx).is_empty() {
             fx.set_timer(Timer::Copy, fx.config().copy_us);
-            self.copies = true;
+            self.copy_us = Some(fx.config().copy_us);
         }
     }
 
@@ -246,11 +254,10 @@ impl Protocol for Leader {
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
         let state = disk.cell("state").map(|Cell::State(state)| state.clone()).unwrap_or_default();
         let revision = u64::from(fx.incarnation()) << 32;
-        let mut leader = Self { state, revision, has: Map::new(), copies: false, writes: false };
+        let mut leader = Self { state, revision, has: Map::new(), copy_us: None, writes: false };
         leader.plan_write(fx);
-        if leader.state != State::default() {
-            leader.plan_copy(fx);
-        }
+        leader.plan_copy(fx);
+        fx.set_timer(Timer::Check, CHECK_US);
         leader
     }
 
@@ -285,8 +292,12 @@ impl Protocol for Leader {
                     self.write(word.to_owned(), fx);
                 }
             }
+            Timer::Check => {
+                fx.set_timer(Timer::Check, CHECK_US);
+                self.plan_copy(fx);
+            }
             Timer::Copy => {
-                self.copies = false;
+                self.copy_us = None;
                 for to in self.lacking(fx) {
                     fx.send_durable(to, Msg::Copy { state: self.state.clone(), revision: self.revision });
                 }

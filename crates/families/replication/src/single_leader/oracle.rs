@@ -16,7 +16,7 @@ const DURABILITY: Property =
 const SINGLE_PRIMARY: Property = Property::always(
     "single-primary",
     "Single Primary",
-    "Once another primary has taken over, the old one acknowledges nothing that this one lacks",
+    "Once another primary has taken over, the old one acknowledges nothing that the new one lacks",
 );
 const RECOVERY: Property = Property::eventually(
     "recovery",
@@ -176,7 +176,9 @@ impl ReplicationOracle {
     fn tell(&mut self, at: At, broken: Vec<Broken<NodeId, u64>>) {
         for broken in broken {
             self.board.violate(&broken.guarantee, at, |names| {
-                broken.words(names, |client, count| format!("{count} posts of {}", names.of(*client)))
+                broken.words(names, |client, count| {
+                    format!("{count} {} by {}", if count == 1 { "post" } else { "posts" }, names.of(*client))
+                })
             });
         }
     }
@@ -213,24 +215,25 @@ impl ReplicationOracle {
             let node = NodeId(place as u32);
             let lag_us = self.behind_us[place].map_or(0, |since_us| now_us - since_us);
             *lag = (node != self.primary.1 && world.is_up(node)).then(|| lag.unwrap_or(0).max(lag_us));
+            self.lag_max_us = self.lag_max_us.max(lag.unwrap_or(0));
         }
         self.lags.push_back((part_us, lags));
         self.lags.drain(..self.lags.len().saturating_sub(PARTS));
     }
 
     /// Whether all servers follow the same primary, if they could.
-    fn recover(&mut self, at: At, world: &World<Node>) {
+    fn recover(&mut self, at: At, failover_us: u64) {
         let (epoch, primary) = self.primary;
         let together = |server| self.follows.get(&NodeId(server)) == Some(&(epoch, primary));
         if (0..self.servers).all(together) {
             self.board.meet(&RECOVERY);
         } else if self.works {
-            let bound_us = 3_000_000 + 4 * world.config().failover_us;
+            let bound_us = 3_000_000 + 4 * failover_us;
             self.board.wait(
                 &RECOVERY,
                 at,
                 bound_us,
-                "all has been working",
+                "everything has been working",
                 "some server follows another primary, or none",
             );
         } else {
@@ -248,7 +251,7 @@ impl Observer<Node> for ReplicationOracle {
         // What the newest primary has, if it runs.
         let has = |primary: NodeId, client| world.node(primary)?.server().map(|server| server.log.posts_of(client));
         let client = |node| world.node(node).and_then(Node::client);
-        let (mut turns, primary) = (matches!(record.event, Event::Command(_)), self.primary.1);
+        let (mut turns, primary) = (matches!(record.event, Event::Boot(_) | Event::Command(_)), self.primary.1);
         if turns {
             let machines: Vec<NodeId> = world.config().servers().chain([world.config().monitor()]).collect();
             self.works = Bounds::GENEROUS.all_work(world, &machines);
@@ -291,7 +294,7 @@ impl Observer<Node> for ReplicationOracle {
             self.ends(at.time_us, node, server.log.end());
         }
         if turns {
-            self.recover(at, world);
+            self.recover(at, world.config().failover_us);
         }
     }
 }
@@ -378,7 +381,7 @@ mod tests {
         oracle.saw(at(5_000), NodeId(4), &feed(2));
         assert!(!oracle.violated());
         oracle.saw(at(6_000), C1, &feed(2));
-        assert_eq!(reason(&oracle, &READ_YOUR_WRITES), "c1 reads 2 posts of c1, but has written 3 posts of c1 at 3 ms");
+        assert_eq!(reason(&oracle, &READ_YOUR_WRITES), "c1 reads 2 posts by c1, but has written 3 posts by c1 at 3 ms");
     }
 
     #[test]
@@ -391,5 +394,16 @@ mod tests {
         assert_eq!((oracle.lag_max_us, oracle.behind_us[1], oracle.behind_us[0]), (30_000, Some(30_000), None));
         oracle.ends(41_000, N2, end(2));
         assert_eq!((oracle.lag_max_us, oracle.behind_us[1], oracle.behind_us[2]), (30_000, None, Some(10_000)));
+    }
+
+    #[test]
+    fn a_server_that_never_follows_the_primary_is_rejected() {
+        for (followers, violated) in [(&[N2, N3][..], false), (&[N2], true)] {
+            let mut oracle = oracle();
+            oracle.follows.extend(followers.iter().map(|&node| (node, (1, N1))));
+            oracle.recover(at(4_000), 500_000);
+            oracle.board.observe(at(6_000_000));
+            assert_eq!(oracle.violated(), violated);
+        }
     }
 }

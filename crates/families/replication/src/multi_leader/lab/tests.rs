@@ -58,7 +58,7 @@ fn what_is_acknowledged_survives_a_crash() {
     n1.request(Op::Write("Start".into()));
     n1.reboot(Unsynced::Lost);
     assert_eq!(n1.node().title(super::super::Conflicts::Keep), "Home");
-    assert_eq!(copies(&mut n1).len(), 2, "nobody has said that he has it");
+    assert_eq!(copies(&mut n1).len(), 2, "nobody has acknowledged it");
 }
 
 #[test]
@@ -126,6 +126,34 @@ fn a_ring_is_broken_by_one_server_and_an_all_to_all_network_is_not() {
         titles(&play("correct", &[("topology", topology)], &commands, 3_000_000))[2] == "Home"
     };
     assert_eq!(["all", "ring", "star"].map(reached), [true, false, true]);
+}
+
+#[test]
+fn a_workload_that_was_off_can_be_switched_on() {
+    let on = json!([{"at_us": 1_000_000, "do": "set", "key": "write-every-ms", "value": 300}]);
+    assert_ne!(play("correct", &[], &on, 3_000_000).metrics()["writes"], 0);
+}
+
+#[test]
+fn a_server_that_is_added_later_gets_the_title() {
+    let commands = json!([write(100, "n1", "Home"), {"at_us": 1_000_000, "do": "add-node", "node": "n4"}]);
+    let session = play("correct", &[], &commands, 6_000_000);
+    assert_eq!(titles(&session), ["Home"; 4]);
+    assert!(session.violation().is_none());
+}
+
+#[test]
+fn last_write_wins_violates_no_lost_update() {
+    let commands = json!([write(100, "n1", "Home"), write(100, "n2", "Start")]);
+    let verdicts = play("correct", &[("conflicts", "last-write-wins")], &commands, 1_000_000).verdicts();
+    assert_eq!((verdicts[0].property, verdicts[0].status), ("no-lost-update", "violated"));
+}
+
+#[test]
+fn a_shorter_delay_applies_to_writes_that_already_wait() {
+    let commands =
+        json!([write(100, "n1", "Home"), {"at_us": 200_000, "do": "set", "key": "copy-after-ms", "value": 10}]);
+    assert_eq!(titles(&play("correct", &[("copy-after-ms", "10000")], &commands, 1_000_000)), ["Home"; 3]);
 }
 
 #[test]
