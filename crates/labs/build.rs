@@ -76,7 +76,8 @@ fn main() {
 /// What a system's chunk is called, with those that it builds on: what several systems of a family need is the family's, and what
 /// a lab takes over from another one is that one's.
 fn chunk_of(family: &str, system: &str, source: &Path) -> String {
-    let lab = read(&source.join(system).join("lab.rs"));
+    let file = source.join(system).join("lab.rs");
+    let lab = read(&if file.exists() { file } else { source.join(system).join("lab/mod.rs") });
     let taken = |other: &String| other != system && lab.contains(&format!("use crate::{other}::lab::"));
     match systems(source).into_iter().find(taken) {
         Some(other) => format!("{system}_on_{other}_on_{family}"),
