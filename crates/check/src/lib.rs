@@ -8,7 +8,7 @@
 //! Clients' [`operations`] form a history, which [`clients`] follows; [`linearizability`] says whether some order
 //! explains it, by one of the [`models`]. Weaker promises: [`memory`] judges sequential and causal consistency, [`sessions`] what a
 //! single client may rely on, and [`convergence`] replicas that agree without asking. Transactions are judged by their
-//! [`dependencies`].
+//! [`dependencies`]. A [`transcript`] is a history without its types, and [`judge`] says which guarantees it keeps.
 #![deny(missing_docs)]
 
 pub mod board;
@@ -16,6 +16,7 @@ pub mod clients;
 pub mod convergence;
 pub mod dependencies;
 pub mod fault_plan;
+pub mod judge;
 pub mod linearizability;
 pub mod memory;
 pub mod models;
@@ -25,6 +26,7 @@ pub mod sessions;
 pub mod shrink;
 pub mod sweep;
 pub mod testing;
+pub mod transcript;
 pub mod verdict;
 pub mod works;
 

@@ -1,0 +1,244 @@
+//! One judge for all stores: which of seven guarantees a short [`Transcript`] keeps.
+//!
+//! [`linearizability`](crate::linearizability) and [`memory`] go by values, [`sessions`](crate::sessions) by the store's versions.
+//! A witness is what is left when every call is taken away, the latest first, without which the guarantee is still broken.
+//!
+//! A read without an answer says nothing. A write without one counts if somebody has read it, and need not have happened otherwise.
+
+use sim::Map;
+
+use crate::clients::{LIMITS, LINEARIZABILITY};
+use crate::linearizability::{Judgement, Model, check};
+use crate::memory::{self, Access, CAUSAL, Operation, SEQUENTIAL};
+use crate::operations::{History, OpId};
+use crate::sessions::{
+    KEYS, MONOTONIC_READS, MONOTONIC_WRITES, READ_YOUR_WRITES, Sessions, WRITES, WRITES_FOLLOW_READS,
+};
+use crate::transcript::{Call, Datum, Transcript, Witness};
+use crate::verdict::{At, Property};
+
+/// What is judged, the strongest first.
+pub const GUARANTEES: [Property; 7] =
+    [LINEARIZABILITY, SEQUENTIAL, CAUSAL, READ_YOUR_WRITES, MONOTONIC_READS, WRITES_FOLLOW_READS, MONOTONIC_WRITES];
+
+/// What it means that each of them is broken.
+const ANOMALIES: [&str; 7] = [
+    "No order that respects real time explains these operations",
+    "No order that keeps the order of each client explains these operations",
+    "A read contradicts its causal past",
+    "A client reads something older than its own write",
+    "A client reads something older than what it has read before",
+    "A write takes effect ahead of something that its client had read",
+    "A write takes effect ahead of an earlier write of its client",
+];
+
+const TOO_LONG: &str = "the history is too long to check";
+
+/// What is found of one guarantee in one history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Ruling {
+    /// Nothing in this history breaks it.
+    Holds,
+    /// Something does.
+    Broken(Witness),
+    /// It cannot be told, for this reason.
+    Unknown(&'static str),
+}
+
+/// Whether a guarantee holds, or why that cannot be told.
+type Holds = Result<bool, &'static str>;
+
+/// A ruling for each of [`GUARANTEES`].
+#[must_use]
+pub fn judge(transcript: &Transcript) -> Vec<Ruling> {
+    if !transcript.whole {
+        return vec![Ruling::Unknown("the history is incomplete"); GUARANTEES.len()];
+    }
+    let all: Vec<&Call> = transcript.calls.iter().collect();
+    let counts = |call: &&Call| call.answered || read_of(call, &all).is_some();
+    let calls = in_order(&all.iter().copied().filter(counts).collect::<Vec<_>>(), end);
+    let mut rulings = Vec::new();
+    for (guarantee, anomaly) in GUARANTEES.iter().zip(ANOMALIES) {
+        // Where one order of all operations explains everything, clients have seen nothing that a weaker guarantee forbids.
+        let implied = rulings.iter().take(2).any(|ruling| *ruling == Ruling::Holds);
+        rulings.push(match if implied { Ok(true) } else { holds(guarantee, &calls) } {
+            Ok(true) => Ruling::Holds,
+            Ok(false) => Ruling::Broken(witness(transcript, anomaly, &fewest(guarantee, calls.clone()))),
+            Err(why) => Ruling::Unknown(why),
+        });
+    }
+    rulings
+}
+
+fn end(call: &Call) -> At {
+    call.ended.unwrap_or(call.asked)
+}
+
+fn in_order<'a>(calls: &[&'a Call], at: fn(&Call) -> At) -> Vec<&'a Call> {
+    let mut sorted: Vec<&Call> = Vec::new();
+    for call in calls {
+        sorted.insert(sorted.partition_point(|other| at(other).step <= at(call).step), call);
+    }
+    sorted
+}
+
+fn same(one: &Datum, other: &Datum) -> bool {
+    (one.key, one.value) == (other.key, other.value)
+}
+
+/// What a write wrote, as somebody has read it.
+fn read_of<'a>(write: &Call, calls: &[&'a Call]) -> Option<&'a Datum> {
+    let mut read = calls.iter().filter(|call| !call.writes && call.answered).flat_map(|call| &call.data);
+    read.find(|read| write.writes && same(read, &write.data[0]))
+}
+
+/// Takes away what is not needed to break a guarantee. A write stays while it is read, so that nothing new breaks.
+fn fewest<'a>(guarantee: &Property, mut calls: Vec<&'a Call>) -> Vec<&'a Call> {
+    // The second round is for writes whose readers went in the first.
+    for _ in 0..2 {
+        for place in (0..calls.len()).rev() {
+            let call = calls.remove(place);
+            if read_of(call, &calls).is_some() || holds(guarantee, &calls) != Ok(false) {
+                calls.insert(place, call);
+            }
+        }
+    }
+    calls
+}
+
+fn witness(transcript: &Transcript, anomaly: &str, calls: &[&Call]) -> Witness {
+    // A write may be read before it is answered.
+    let calls = in_order(calls, |call| if call.writes { call.asked } else { end(call) });
+    let said = |call: &&Call| format!("{} “{}”", transcript.names.of(call.client), call.words);
+    Witness {
+        reason: format!("{anomaly}: {}", calls.iter().map(said).collect::<Vec<_>>().join(", then ")),
+        time_us: calls.last().map_or(0, |call| end(call).time_us),
+        calls: calls.iter().filter_map(|call| transcript.calls.iter().position(|other| other == *call)).collect(),
+    }
+}
+
+fn holds(guarantee: &Property, calls: &[&Call]) -> Holds {
+    if *guarantee == LINEARIZABILITY {
+        return linearizable(calls);
+    }
+    let calls = in_order(calls, |call| if call.writes { call.asked } else { end(call) });
+    for (place, call) in calls.iter().enumerate() {
+        if !call.answered && calls[place + 1..].iter().any(|later| later.client == call.client) {
+            return Err("a write without an answer has no place in the order of its client");
+        }
+    }
+    match *guarantee {
+        SEQUENTIAL => memory::sequential(&accesses(&calls)?).ok_or(TOO_LONG),
+        CAUSAL => match accesses(&calls)? {
+            accesses if accesses.len() > memory::OPERATIONS_MAX => Err(TOO_LONG),
+            accesses => Ok(memory::causal(&accesses).is_none()),
+        },
+        _ => in_sessions(guarantee, &calls),
+    }
+}
+
+/// The calls, one key at a time.
+fn accesses(calls: &[&Call]) -> Result<Vec<Operation>, &'static str> {
+    let mut accesses: Vec<Operation> = Vec::new();
+    for call in calls {
+        // Keys that read the same twice in a row had these values at one moment.
+        for &Datum { key, value, .. } in call.data.iter().chain(call.data.iter().rev().skip(1)) {
+            let fresh = |value| !accesses.iter().any(|it| it.key == key && it.access == Access::Write(value));
+            let access = match value {
+                _ if !call.writes => Access::Read(value),
+                Some(value) if fresh(value) => Access::Write(value),
+                _ => return Err("a key is deleted or gets a value twice, so a read does not tell which write it saw"),
+            };
+            accesses.push(Operation { client: call.client, key, access });
+        }
+    }
+    Ok(accesses)
+}
+
+fn in_sessions(guarantee: &Property, calls: &[&Call]) -> Holds {
+    let (mut sessions, mut keys) = (Sessions::default(), sim::Set::new());
+    for call in calls {
+        let mut seen = Vec::new();
+        for datum in &call.data {
+            // Whoever has read a write knows its version, provided that a value tells which write it was.
+            let version = datum.version.or_else(|| accesses(calls).ok().and(read_of(call, calls))?.version);
+            seen.push((datum.key, version.ok_or("the store does not tell the order of its writes")?));
+            keys.insert(datum.key);
+        }
+        let broken = if call.writes {
+            sessions.write(end(call), call.client, seen[0].0, seen[0].1)
+        } else {
+            sessions.read(end(call), call.client, &seen)
+        };
+        if broken.iter().any(|broken| broken.guarantee == *guarantee) {
+            return Ok(false);
+        }
+    }
+    let forgot = keys.len() > KEYS || calls.iter().filter(|call| call.writes).count() > WRITES;
+    if forgot { Err(TOO_LONG) } else { Ok(true) }
+}
+
+/// All keys as one object, because a read may be of several. An operation answers whether it fits.
+struct Memory;
+
+impl Model for Memory {
+    type Op = (bool, Vec<Datum>);
+    type Ret = bool;
+    type State = Map<u64, Option<i64>>;
+    type Key = ();
+
+    fn key(_: &Self::Op) {}
+
+    fn init((): &()) -> Self::State {
+        Map::new()
+    }
+
+    fn step(state: &Self::State, (writes, data): &Self::Op) -> (Self::State, bool) {
+        let mut state = state.clone();
+        if *writes {
+            state.insert(data[0].key, data[0].value);
+        }
+        let fits = data.iter().all(|datum| state.get(&datum.key).copied().flatten() == datum.value);
+        (state, fits)
+    }
+
+    fn reads_only((writes, _): &Self::Op) -> bool {
+        !writes
+    }
+
+    fn op_words(_: &Self::Op) -> String {
+        String::new()
+    }
+
+    fn ret_words(_: &bool) -> String {
+        String::new()
+    }
+}
+
+fn linearizable(calls: &[&Call]) -> Holds {
+    // Within a step a client is answered first, and then asks again.
+    let mut events = Map::new();
+    for (ordinal, call) in (0..).zip(calls) {
+        events.insert((call.asked.step, true, ordinal), call);
+        if call.answered {
+            events.insert((end(call).step, false, ordinal), call);
+        }
+    }
+    let mut history = History::default();
+    for (&(_, asks, ordinal), call) in events.iter() {
+        let id = OpId { at_us: call.asked.time_us, node: call.client, ordinal };
+        if asks {
+            history.invoke(id, call.asked, (call.writes, call.data.clone()));
+        } else {
+            history.answer(id, end(call), true);
+        }
+    }
+    match check::<Memory>(&history, LIMITS.search_states_max) {
+        Judgement::Linearizable { .. } => Ok(true),
+        Judgement::Violated { .. } => Ok(false),
+        Judgement::Unknown { .. } => Err(TOO_LONG),
+    }
+}
+
+#[cfg(test)]
+mod tests;
