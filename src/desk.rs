@@ -12,6 +12,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use serde_json::Value;
 use view::lens::LensKind;
+use view::pane::RunAt;
 
 use crate::codec::{Codec, codec, missing};
 use crate::components::parts;
@@ -392,6 +393,27 @@ impl Desk {
             then();
         };
         self.read(fragment.into(), move |run| self.open_or_report(run, open), drop);
+    }
+
+    /// Opens a run that a pane names, with the operations of its clients where its lab shows them.
+    pub fn open_at(self, moment: RunAt) {
+        let open = move |run: &Run| {
+            let (playground, history) = (self.bring(run, Some(moment.at_us)), LensKind::Pane(&labs::history::HISTORY));
+            playground.speed.set(run.entry.info.speed);
+            if run.entry.info.lenses.contains(&history) {
+                playground.lenses.set(vec![history, LensKind::Checks]);
+            }
+        };
+        self.read(moment.run.into(), move |run| self.open_or_report(run, open), drop);
+    }
+
+    /// Plays a run that a pane needs, while the one that is open stays; `then` happens when that is done.
+    pub fn play_for(self, need: RunAt, then: impl FnOnce() + 'static) {
+        let play = move |run: Result<Run, InputError>| match run.and_then(|run| run.play_for(need)) {
+            Ok(()) => then(),
+            Err(error) => self.notices.report(error.to_string()),
+        };
+        self.read(need.run.into(), play, drop);
     }
 
     /// Opens the run of a file, which is called this.

@@ -21,7 +21,7 @@ netsplit: distributed systems that run, break and explain themselves
   netsplit run RUN [--json] [--explain] [--digests N]
   netsplit replay LINK|FILE [--json]
   netsplit trace RUN --format jsonl|shiviz|mermaid
-  netsplit render RUN --at T [--theme light|dark] [--lens stage|PANE] [--json] [-o FILE]
+  netsplit render RUN --at T [--theme light|dark] [--lens stage|PANE] [--ask k=v]… [--json] [-o FILE]
   netsplit explore LAB [--variant V] [--set k=v]… [--seeds A..B] [--shard k/n] [--keep-going] [--shrink] [--json]
   netsplit tour ID|FILE [--check] [--link]
   netsplit compare-clocks CLOCK CLOCK
@@ -33,7 +33,7 @@ netsplit: distributed systems that run, break and explain themselves
 RUN is LAB [--seed N] [--variant V] [--set k=v]… [--commands FILE] [--for D], or a link, or a file.
 D is a time such as 12us, 250ms, 3.2s or 1m; by default 10s, or the end that a recorded run has beyond.
 trace prints one JSON object a step, or a log for ShiViz, or a sequence diagram for Mermaid. render writes SVG, to stdout without -o,
-or with --json a pane as data; T is a time as D is, or 0s.
+or with --json a pane as data; T is a time as D is, or 0s. --ask does what a button of the pane does (its \"ask\" in the data).
 --seeds A..B leaves B out.
 compare-clocks takes vector clocks such as '{\"A\":1,\"B\":2}' and prints before, after, equal or concurrent. import reads a
 log for ShiViz; R of --regex has groups (?<host>…), (?<clock>…) and (?<event>…), that of --delimiter separates executions and may
@@ -214,6 +214,7 @@ struct Options {
     seed: Option<String>,
     variant: Option<String>,
     set: Vec<String>,
+    ask: view::PaneAsk,
     commands: Option<String>,
     horizon: Option<String>,
     digests: Option<String>,
@@ -267,6 +268,14 @@ pub fn parse() -> Result<Call, Failure> {
                             "set" => {
                                 options.given.push("--set");
                                 options.set.push(text(parser.value()?)?);
+                                continue;
+                            }
+                            "ask" => {
+                                options.given.push("--ask");
+                                let pair = text(parser.value()?)?;
+                                let (name, value) =
+                                    pair.split_once('=').ok_or_else(|| Failure::input("--ask: takes k=v"))?;
+                                options.ask.args.insert(name.to_owned(), value.to_owned());
                                 continue;
                             }
                             "seed" => ("--seed", &mut options.seed),
@@ -385,7 +394,8 @@ fn import_call(path: &str, options: &Options) -> Result<ImportCall, Failure> {
 }
 
 fn render_call(what: &str, options: &Options) -> Result<RenderCall, Failure> {
-    let (run, horizon_us) = chosen_run("render", what, options, &["--at", "--theme", "--lens", "--json", "-o"])?;
+    let (run, horizon_us) =
+        chosen_run("render", what, options, &["--at", "--theme", "--lens", "--ask", "--json", "-o"])?;
     let at =
         options.at.as_deref().ok_or_else(|| Failure::input("--at: is missing; it says which moment, such as 3.2s"))?;
     // Unlike a length of time a moment may be zero.
@@ -406,7 +416,15 @@ fn render_call(what: &str, options: &Options) -> Result<RenderCall, Failure> {
     if options.json && pane.is_none() {
         return Err(Failure::input("--json: prints a pane as data; --lens says which"));
     }
-    Ok(RenderCall { run, at_us, theme, pane, json: options.json, path: options.output.clone() })
+    Ok(RenderCall {
+        run,
+        at_us,
+        theme,
+        pane,
+        ask: options.ask.clone(),
+        json: options.json,
+        path: options.output.clone(),
+    })
 }
 
 /// The run that `call` is about, and up to when it goes. `own` are the options of the call itself.

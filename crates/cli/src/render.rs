@@ -18,6 +18,8 @@ pub struct RenderCall {
     pub theme: Theme,
     /// The pane that is drawn; none for the stage.
     pub pane: Option<&'static PaneInfo>,
+    /// What the pane is asked.
+    pub ask: view::PaneAsk,
     /// Whether the pane is printed as data.
     pub json: bool,
     /// The file to write; stdout without one.
@@ -28,7 +30,7 @@ pub struct RenderCall {
 pub fn render(call: &RenderCall, out: &mut impl Write) -> Result<u8, Failure> {
     let mut session = call.run.open()?;
     session.seek(call.at_us);
-    let pane = call.pane.and_then(|info| Some((info, session.whole_pane(info.id)?)));
+    let pane = call.pane.and_then(|info| Some((info, session.whole_pane(labs::catalogue(), info.id, &call.ask)?)));
     let picture = match &pane {
         Some((_, pane)) if call.json => format!("{}\n", serde_json::json!(pane)),
         Some((info, pane)) => picture::pane(&session, info, pane, call.theme),

@@ -3,6 +3,7 @@
 use std::any::Any;
 
 use check::fault_plan::PlannedOps;
+use check::transcript::Transcript;
 use check::{FaultModel, Oracle};
 use serde_json::Value;
 use sim::{ClusterConfig, Flags, NodeId, Operation, Params, Protocol, Record, World};
@@ -209,6 +210,11 @@ pub trait Lab: Sized + 'static {
     /// What stands in one of the panes that [`LabInfo::lenses`] offers, by its id.
     fn pane(_id: &str, _look: Look<'_, Self>, _ask: &PaneAsk) -> Pane {
         Pane::default()
+    }
+
+    /// What its clients asked and were told, where the lab is a store. On a page it comes with the panes.
+    fn transcript(_look: Look<'_, Self>) -> Option<Transcript> {
+        None
     }
 
     /// The answer to what a built-in lens asks ([`view::lens::Question`]); none for questions that are not about this

@@ -14,6 +14,7 @@ pub mod comparison;
 pub mod entry;
 pub mod error;
 pub mod goal;
+pub mod history;
 pub mod info;
 pub mod json;
 pub mod kit;

@@ -4,6 +4,7 @@
 use std::fmt;
 use std::sync::RwLock;
 
+use check::transcript::Transcript;
 use view::pane::{Pane, PaneAsk};
 
 use crate::info::LabInfo;
@@ -16,6 +17,7 @@ use crate::names::Names;
 pub struct Panes {
     lab: &'static LabInfo,
     pane: PaneOf,
+    pub(crate) transcript: fn(&dyn Core, &Names) -> Option<Transcript>,
 }
 
 /// What stands in a pane, by its id, of a run as it is now.
@@ -25,7 +27,7 @@ impl Panes {
     /// The panes of a lab.
     #[must_use]
     pub const fn of<L: Lab>(lab: &'static LabInfo) -> Self {
-        Self { lab, pane: lab_core::pane::<L> }
+        Self { lab, pane: lab_core::pane::<L>, transcript: lab_core::transcript::<L> }
     }
 
     pub(crate) fn pane(&self, core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {

@@ -2,6 +2,7 @@
 //! their modules.
 
 pub use check::fault_plan::PlannedOps;
+pub use check::transcript::Transcript;
 pub use check::{FaultKind, FaultModel};
 pub use serde_json::{Map, Value, json};
 pub use sim::random::Stream;

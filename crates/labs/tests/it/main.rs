@@ -22,6 +22,7 @@ mod ring;
 mod run_data;
 mod session;
 mod space_time;
+mod stores;
 mod story;
 mod strip;
 mod sweeps;

@@ -318,5 +318,5 @@ fn placements_compare_the_last_change_or_one_more_server() {
     assert!(text(&join).text.starts_with("If one more server joined"));
     let Does::Ask(name, value) = &text(&join).acts[0].does else { panic!("{join:?}") };
     assert_eq!(pane(&session, "placements", &[(name, value)]), after);
-    assert_eq!(session.whole_pane("placements"), Some(after));
+    assert_eq!(session.whole_pane(labs::catalogue(), "placements", &PaneAsk::default()), Some(after));
 }

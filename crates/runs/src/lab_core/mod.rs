@@ -21,7 +21,7 @@ use view::MessageShape;
 use view::layout::Point;
 use view::stage::Stage;
 
-pub(crate) use of_lab::{open, pane};
+pub(crate) use of_lab::{open, pane, transcript};
 pub(crate) use operations::read_op;
 
 use crate::bands::Spans;

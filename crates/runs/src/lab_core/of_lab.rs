@@ -2,6 +2,7 @@
 
 use std::any::Any;
 
+use check::transcript::Transcript;
 use check::{Oracle, Verdict};
 use serde_json::Value;
 use sim::disk::DiskManners;
@@ -52,6 +53,14 @@ impl<L: Lab> OfLab<L> {
 pub(crate) fn pane<L: Lab>(core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
     let core: &OfLab<L> = core.as_any().downcast_ref().expect("a lab's panes are asked about its own runs");
     L::pane(id, core.now(names), ask)
+}
+
+/// The history of the clients of a run of this lab.
+pub(crate) fn transcript<L: Lab>(core: &dyn Core, names: &Names) -> Option<Transcript> {
+    let look = core.as_any().downcast_ref::<OfLab<L>>()?.now(names);
+    let mut transcript = L::transcript(look)?;
+    transcript.whole &= transcript.calls.iter().all(|call| look.world.incarnation(call.client) == 0);
+    Some(transcript)
 }
 
 fn inside<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> Inside {

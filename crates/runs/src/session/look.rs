@@ -326,15 +326,24 @@ impl Session {
         Some(panes.pane(&*self.core, known.id, ask, &self.names))
     }
 
-    /// What stands in a pane of which nobody has asked anything, once all of it is worked out.
+    /// What clients asked and were told; none when the lab is no store, or on a page that has not fetched its panes.
     #[must_use]
-    pub fn whole_pane(&self, id: &str) -> Option<Pane> {
-        let mut pane = self.pane(id, &PaneAsk::default())?;
+    pub fn transcript(&self) -> Option<check::transcript::Transcript> {
+        let entry = self.run.entry;
+        (entry.panes.as_ref().or_else(|| panes::find(entry.info))?.transcript)(&*self.core, &self.names)
+    }
+
+    /// What stands in a pane once all of it is worked out, and the runs that it needs are played.
+    #[must_use]
+    pub fn whole_pane(&self, catalogue: &crate::catalogue::Catalogue, id: &str, ask: &PaneAsk) -> Option<Pane> {
+        let mut pane = self.pane(id, ask)?;
         for _ in 0..PENDING_MAX {
-            if !pane.pending {
+            if let Some(need) = pane.needs {
+                crate::run::Run::from_text(catalogue, need.run).and_then(|run| run.play_for(need)).ok()?;
+            } else if !pane.pending {
                 break;
             }
-            pane = self.pane(id, &PaneAsk::default())?;
+            pane = self.pane(id, ask)?;
         }
         Some(pane)
     }

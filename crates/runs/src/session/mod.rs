@@ -41,6 +41,15 @@ pub struct Session {
 }
 
 impl Run {
+    /// Plays the run that a pane needs, and keeps its history for it ([`crate::history::of`]).
+    pub fn play_for(&self, need: view::pane::RunAt) -> Result<(), InputError> {
+        let mut session = self.open()?;
+        session.seek(need.at_us);
+        let transcript = session.transcript().ok_or_else(|| InputError::new("lab", "has no history of clients"))?;
+        crate::history::keep(need, transcript);
+        Ok(())
+    }
+
     /// Opens the run at time 0.
     pub fn open(&self) -> Result<Session, InputError> {
         Session::open(self)

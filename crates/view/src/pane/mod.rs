@@ -54,6 +54,18 @@ pub struct Pane {
     /// Whether some of it is still being worked out: whoever asks again gets more of it, and in the end all.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub pending: bool,
+    /// A run of another lab that has to be played before it can say more.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub needs: Option<RunAt>,
+}
+
+/// A moment of a run of any lab.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct RunAt {
+    /// The run, as JSON.
+    pub run: &'static str,
+    /// The moment, in µs.
+    pub at_us: u64,
 }
 
 /// A button above a pane.
@@ -261,6 +273,8 @@ pub enum Does {
     Select(Id),
     /// Asks the pane for something else from now on: the name of an argument, and its value.
     Ask(String, String),
+    /// Opens another run in its own lab.
+    Open(RunAt),
 }
 
 /// What the reader of a pane has chosen in it.

@@ -1,5 +1,6 @@
 //! Consistency models, as a lab.
 
+use runs::history::HISTORY;
 use runs::prelude::*;
 
 use super::client::authors;
@@ -92,7 +93,12 @@ static INFO: LabInfo = LabInfo {
         still_us: 1_300_000,
         speed: 0.15,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::GUARANTEES), LensKind::Pane(&panes::THREADS)],
+    lenses: runs::lenses![
+        LensKind::Pane(&panes::GUARANTEES),
+        LensKind::Pane(&panes::THREADS),
+        LensKind::Pane(&HISTORY),
+        LensKind::Pane(&panes::STORES)
+    ],
     opening_lenses: &[LensKind::Pane(&panes::THREADS), LensKind::Pane(&panes::GUARANTEES), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -201,8 +207,16 @@ impl Lab for TalkLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Thread)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
-        if id == panes::THREADS.id { panes::threads(look) } else { panes::guarantees(look) }
+    fn pane(id: &str, look: Look<'_, Self>, ask: &PaneAsk) -> Pane {
+        if id == panes::THREADS.id {
+            panes::threads(look)
+        } else if id == HISTORY.id {
+            panes::operations(look, ask)
+        } else if id == panes::STORES.id {
+            panes::stores(ask)
+        } else {
+            panes::guarantees(look, ask)
+        }
     }
 }
 

@@ -96,7 +96,7 @@ struct Talk {
 pub(super) struct TalkOracle {
     board: Board,
     store: Store,
-    clients: ClientHistory<Messages, (Origin, u64)>,
+    pub clients: ClientHistory<Messages, (Origin, u64)>,
     sessions: Sessions<u64, Option<Stored>>,
     deliveries: Deliveries<VectorClock>,
     threads: Map<u64, Talk>,
@@ -182,10 +182,17 @@ impl TalkOracle {
     }
 
     fn tell(&mut self, at: At, broken: Vec<Broken<u64, Option<Stored>>>) {
+        // Causal consistency includes all of these. What breaks with it is shown as broken, and is no second violation.
+        let included =
+            self.store != Store::Eventual && self.broken(&CAUSAL).is_some_and(|evidence| evidence.step == at.step);
         for broken in broken {
-            self.breaks(&broken.guarantee, at, |names| {
-                broken.words(names, |key, stored| message(*key, stored.map(|stored| stored.value)))
-            });
+            let reason =
+                |names: &Names| broken.words(names, |key, stored| message(*key, stored.map(|stored| stored.value)));
+            if included {
+                self.board.concede(&broken.guarantee, at, "causal consistency is already broken", reason);
+            } else {
+                self.breaks(&broken.guarantee, at, reason);
+            }
         }
     }
 
@@ -242,10 +249,7 @@ impl TalkOracle {
             reads.sort_by_key(|(_, access)| *access == Access::Read(None));
             self.add(at, client, thread, &reads);
         }
-        // Causal consistency has all of these in it: the first reason says enough.
-        if self.board.evidence(&CAUSAL).is_none_or(|evidence| evidence.step != at.step) {
-            self.tell(at, broken);
-        }
+        self.tell(at, broken);
     }
 }
 
@@ -343,7 +347,7 @@ mod tests {
         look(&mut oracle, 4, C3, [0, 0, 0]);
         assert_eq!(broken(&oracle), ["linearizability"]);
         look(&mut oracle, 5, C3, [0, 2, 0]);
-        let all = ["linearizability", "sequential-consistency", "causal-consistency"];
+        let all = ["linearizability", "sequential-consistency", "causal-consistency", "writes-follow-reads"];
         assert_eq!((broken(&oracle), oracle.metrics()[2]), (all.to_vec(), 1));
         let reason = oracle.broken(&CAUSAL).unwrap().reason.clone();
         assert_eq!(

@@ -1,22 +1,34 @@
 //! Which guarantees there are, which store promises them, and which hold in this run.
 
+mod stores;
+
 use check::Property;
+use check::memory::Access;
+use check::transcript::{Call, Datum};
+use runs::history;
 use runs::prelude::*;
 use view::pane::{Block, Column, Does, Fact, Facts, Group, Item, Mark, Pattern, Row, Table};
 
 use super::lab::TalkLab;
 use super::oracle::PROPERTIES;
 use super::{Node, PEOPLE, Store};
+use stores::WITNESS;
+pub(super) use stores::stores;
 
 pub(super) const GUARANTEES: PaneInfo =
     PaneInfo { id: "guarantees", title: "Guarantees", heading: "Which store promises what" };
 pub(super) const THREADS: PaneInfo = PaneInfo { id: "threads", title: "Threads", heading: "Who sees which message" };
+pub(super) const STORES: PaneInfo = PaneInfo { id: "stores", title: "Stores", heading: "The stores of other labs" };
 
 /// So many threads are shown.
 const SHOWN: u64 = 4;
 
+fn facts(facts: Vec<Fact>) -> Block {
+    Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })
+}
+
 /// The pane [`GUARANTEES`].
-pub(super) fn guarantees(look: Look<'_, TalkLab>) -> Pane {
+pub(super) fn guarantees(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
     let now = look.world.config().store;
     let cell = |store: Store, place: usize, property: &Property| {
         let broken = look.oracle.broken(property).filter(|_| store == now);
@@ -26,7 +38,7 @@ pub(super) fn guarantees(look: Look<'_, TalkLab>) -> Pane {
                 .mark(Some(Mark::No))
                 .pattern(if promised { Pattern::Fault } else { used })
                 .full(&evidence.reason)
-                .act("see", Does::Seek(evidence.time_us)),
+                .act("see", Does::Ask(WITNESS.into(), property.id.into())),
             (None, true) => Item::new("").mark(Some(Mark::Yes)).pattern(used).full("promised"),
             (None, false) => Item::new("–").pattern(used).full("not promised"),
         }
@@ -47,8 +59,73 @@ pub(super) fn guarantees(look: Look<'_, TalkLab>) -> Pane {
         if store == now { Item::new(name).pattern(Pattern::Strong) } else { Item::new("").act(name, does) }
     };
     let fact = Fact { name: "Store".into(), value: Store::ALL.iter().map(choose).collect() };
-    let facts = Facts { groups: vec![Group { title: String::new(), facts: vec![fact] }] };
-    Pane::of([Block::Facts(facts), Block::Table(table)])
+    let mut pane = Pane::of([facts(vec![fact]), Block::Table(table)]);
+    if let Some(property) = PROPERTIES.iter().find(|property| ask.arg(WITNESS) == Some(property.id)) {
+        let transcript = transcript(look, Some(property));
+        if let Some(witness) = &transcript.witness {
+            history::show(&mut pane, &transcript, witness, "Go to that moment", Does::Seek(witness.time_us));
+        }
+    }
+    pane
+}
+
+/// The pane [`history::HISTORY`], with a button for the witness against each guarantee that is broken.
+pub(super) fn operations(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
+    let broken = || PROPERTIES.iter().filter(|property| look.oracle.broken(property).is_some());
+    let shown = broken().find(|property| ask.arg(WITNESS) == Some(property.id)).or_else(|| broken().next());
+    let mut pane = history::pane(&transcript(look, shown), look.world.time_us());
+    if shown.is_some() {
+        let offer = |property: &Property| {
+            let pattern = if shown == Some(property) { Pattern::Strong } else { Pattern::Plain };
+            Fact::new(
+                property.name,
+                Item::new("broken").pattern(pattern).act("why", Does::Ask(WITNESS.into(), property.id.into())),
+            )
+        };
+        pane.blocks.insert(1, facts(broken().map(offer).collect()));
+    }
+    pane
+}
+
+/// What clients were told, and the witness against a guarantee.
+fn transcript(look: Look<'_, TalkLab>, against: Option<&Property>) -> Transcript {
+    let mut transcript = Transcript::of(&look.oracle.clients, look.names, |operation| {
+        let value = match operation.op.1 {
+            Access::Write(value) => Some(value),
+            Access::Read(_) => operation.answer().and_then(|(_, read)| read.flatten()),
+        };
+        // A message has one author, whose values grow.
+        Datum { key: operation.op.0, value, version: Some(value.map_or(0, |value| value as u64 + 1)) }
+    });
+    // A look reads all messages of a thread at once.
+    let mut calls: Vec<Call> = Vec::new();
+    let mut places = Vec::new();
+    for call in std::mem::take(&mut transcript.calls) {
+        match calls.last_mut().filter(|last| last.asked == call.asked) {
+            Some(last) => last.data.extend(call.data),
+            None => calls.push(call),
+        }
+        places.push(calls.len() - 1);
+    }
+    for call in &mut calls {
+        let there = call.data.iter().filter(|datum| datum.value.is_some());
+        let authors: String =
+            there.flat_map(|datum| [" c", ["1", "2", "3"][datum.key as usize % PEOPLE as usize]]).collect();
+        call.words = match (call.writes, call.answered) {
+            (true, _) => format!("write message {}", call.data[0].key / u64::from(PEOPLE)),
+            (false, true) if authors.is_empty() => "sees nothing".to_owned(),
+            (false, true) => format!("sees{authors}"),
+            (false, false) => "look".to_owned(),
+        };
+    }
+    transcript.calls = calls;
+    if against == PROPERTIES.first() {
+        transcript.witness.iter_mut().flat_map(|witness| &mut witness.calls).for_each(|place| *place = places[*place]);
+    } else {
+        transcript.witness =
+            against.and_then(|property| Some(transcript.locate(property, look.oracle.broken(property)?)));
+    }
+    transcript
 }
 
 /// The pane [`THREADS`].

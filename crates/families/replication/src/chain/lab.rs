@@ -3,6 +3,7 @@
 #[cfg(test)]
 mod tests;
 
+use runs::history::{self, HISTORY};
 use runs::prelude::*;
 
 use super::oracle::{ChainOracle, METRICS};
@@ -103,7 +104,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 600_000,
         speed: 0.15,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS)],
+    lenses: runs::lenses![LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -236,7 +237,17 @@ impl Lab for ChainLab {
     }
 
     fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
-        if id == panes::VERSIONS.id { panes::versions(look) } else { panes::epochs(look) }
+        if id == HISTORY.id {
+            history::pane(&panes::transcript(look), look.world.time_us())
+        } else if id == panes::VERSIONS.id {
+            panes::versions(look)
+        } else {
+            panes::epochs(look)
+        }
+    }
+
+    fn transcript(look: Look<'_, Self>) -> Option<Transcript> {
+        Some(panes::transcript(look))
     }
 }
 

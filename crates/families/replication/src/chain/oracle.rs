@@ -41,7 +41,7 @@ const EPOCHS_MAX: usize = 8;
 pub(super) struct ChainOracle {
     board: Board,
     config: Config,
-    requests: ClientHistory<Register, Origin>,
+    pub requests: ClientHistory<Register, Origin>,
     /// The writes that clients wait for.
     open: Set<Origin>,
     /// Whether whoever runs is well, and reaches all others that run.

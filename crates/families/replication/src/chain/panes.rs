@@ -1,5 +1,7 @@
 //! What stands beside the chain: who has which version, and who was in the chain in which epoch.
 
+use check::models::{RegisterOp, RegisterRet};
+use check::transcript::Datum;
 use runs::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 
@@ -62,4 +64,16 @@ pub(super) fn epochs(look: Look<'_, ChainLab>) -> Pane {
         rows: look.oracle.epochs.iter().rev().map(row).collect(),
     };
     Pane::of([Block::Table(table)])
+}
+
+/// What clients were told.
+pub(super) fn transcript(look: Look<'_, ChainLab>) -> Transcript {
+    Transcript::of(&look.oracle.requests, look.names, |operation| {
+        let value = match (operation.op, operation.answer()) {
+            (RegisterOp::Write(value), _) => Some(value),
+            (_, Some((_, RegisterRet::Value(value)))) => *value,
+            _ => None,
+        };
+        Datum { key: 0, value, version: None }
+    })
 }

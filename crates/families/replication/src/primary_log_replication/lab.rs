@@ -1,5 +1,6 @@
 //! Log replication by a primary, as a lab.
 
+use runs::history::HISTORY;
 use runs::prelude::*;
 
 use crate::single_leader::lab::{COMMITS_ON_APPEND, FAILOVER, POST, POSTS, READ, ROLES, ReplicationLab};
@@ -77,7 +78,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 1_330_000,
         speed: 0.1,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG)],
+    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::LOG), LensKind::Checks],
     ..LabInfo::BASE
 };

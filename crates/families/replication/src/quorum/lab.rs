@@ -1,5 +1,6 @@
 //! The system as a lab: what can be set and asked, and how it looks.
 
+use runs::history::{self, HISTORY};
 use runs::prelude::*;
 
 use super::oracle::{METRICS, QuorumOracle};
@@ -108,8 +109,8 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.05,
     showcase: Showcase { from_us: 0, until_us: 1_500_000, still_us: 330_000, speed: 0.1, ..LabInfo::BASE.showcase },
-    lenses: runs::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::HISTORY)],
-    opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::HISTORY), LensKind::Checks],
+    lenses: runs::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY)],
+    opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY), LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -237,7 +238,15 @@ impl Lab for QuorumLab {
     }
 
     fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
-        if id == panes::REPLICAS.id { panes::replicas(look) } else { panes::history(look) }
+        if id == panes::REPLICAS.id {
+            panes::replicas(look)
+        } else {
+            history::pane(&panes::transcript(look), look.world.time_us())
+        }
+    }
+
+    fn transcript(look: Look<'_, Self>) -> Option<Transcript> {
+        Some(panes::transcript(look))
     }
 }
 

@@ -120,6 +120,8 @@ struct Open {
 pub(super) struct QuorumOracle {
     board: Board,
     pub clients: ClientHistory<Registers, Origin>,
+    /// The versions of the first answers, by step: only a short history is judged as a whole.
+    pub versions: Map<u64, Option<Version>>,
     open: Map<Origin, Open>,
     /// The newest acknowledged write of each key.
     acked: Map<u64, Acked>,
@@ -144,6 +146,7 @@ impl QuorumOracle {
         Self {
             board: Board::new(&PROPERTIES, names),
             clients: ClientHistory::default(),
+            versions: Map::new(),
             open: Map::new(),
             acked: Map::new(),
             seen: Map::new(),
@@ -212,6 +215,9 @@ impl QuorumOracle {
 
     fn answered(&mut self, at: At, origin: Origin, op: Op, stored: Option<Stored>, by: &Set<NodeId>) {
         let (key, version) = (op.key(), stored.map(|stored| stored.version));
+        if self.versions.len() < check::memory::OPERATIONS_MAX {
+            self.versions.insert(at.step, version);
+        }
         let read = matches!(op, Op::Read(_));
         let ret = read.then(|| stored.and_then(|stored| stored.value));
         if let Some(witness) = self.clients.answer(at, origin, ret) {

@@ -1,23 +1,16 @@
 //! What stands beside the stage: what each replica has, and what clients were told.
 
 use check::operations::End;
+use check::transcript::Datum;
 use runs::prelude::*;
-use view::pane::{Block, Cell, Fact, Facts, Grid, Group, Id, Item, Lane, Lanes, Line, Mark, Pattern, Sign, Span};
+use view::pane::{Block, Cell, Fact, Facts, Grid, Group, Item, Line, Pattern, Sign};
 
 use super::lab::QuorumLab;
-use super::oracle::Registers;
 use super::replica::Replica;
-use super::{Config, KEYS_MAX, Node, Stored, Table, tree};
-use check::linearizability::Model;
+use super::{Config, KEYS_MAX, Node, Op, Stored, Table, tree};
 
 /// Keys by replica.
 pub(super) const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Replicas", heading: "What each server has" };
-/// Operations by client.
-pub(super) const HISTORY: PaneInfo = PaneInfo { id: "history", title: "Operations", heading: "What clients were told" };
-
-/// So much time is shown, in µs, and so many operations at most.
-const WINDOW_US: u64 = 1_000_000;
-const OPERATIONS_MAX: u32 = 100;
 
 /// The newest of each key that any replica has.
 fn newest(world: &World<Node>) -> Table {
@@ -116,38 +109,17 @@ pub(super) fn fresh_ppm(n: u64, r: u64, w: u64) -> u64 {
     1_000_000 - ways(n - w) * 1_000_000 / ways(n).max(1)
 }
 
-/// The pane [`HISTORY`].
-pub(super) fn history(look: Look<'_, QuorumLab>) -> Pane {
-    let (world, config) = (look.world, look.world.config());
-    let (now_us, asked, witness) = (world.time_us(), look.oracle.clients.history(), look.oracle.clients.witness());
-    let from_us = now_us.saturating_sub(WINDOW_US);
-    let operations = (asked.len().saturating_sub(OPERATIONS_MAX)..asked.len())
-        .filter_map(|number| Some((number, asked.get(number)?)));
-    let mut lanes: Vec<Lane> = (0..config.clients)
-        .map(|client| Lane { head: Item::node(look.names.of(NodeId(config.servers() + client))), ..Lane::default() })
-        .collect();
-    for (number, operation) in operations {
-        let (until, told) = match &operation.end {
-            End::Open => (None, String::new()),
-            End::Answered { at, ret, .. } => (Some(at.time_us), Registers::ret_words(ret)),
-            End::GivenUp { at, .. } => (Some(at.time_us), "no answer".to_owned()),
+/// What clients were told.
+pub(super) fn transcript(look: Look<'_, QuorumLab>) -> Transcript {
+    let versions = &look.oracle.versions;
+    let rank =
+        |version: &Option<_>| versions.values().filter(|other| other.is_some() && *other <= version).count() as u64;
+    Transcript::of(&look.oracle.clients, look.names, |operation| {
+        let (read, version) = match operation.end {
+            End::Answered { at, ret, .. } => (ret.flatten(), versions.get(&at.step).map(rank)),
+            _ => (None, None),
         };
-        let place = operation.id.node.0.checked_sub(config.servers()).map(|place| place as usize);
-        let Some(lane) = place.and_then(|place| lanes.get_mut(place)) else { continue };
-        if until.is_some_and(|until| until < from_us) {
-            continue;
-        }
-        let words = Registers::op_words(&operation.op);
-        let words = if told.is_empty() { words } else { format!("{words}: {told}") };
-        let part = witness.filter(|witness| witness.answer == operation.id || witness.blamed == Some(operation.id));
-        let mark = part.map(|witness| if witness.answer == operation.id { Mark::No } else { Mark::Doubt });
-        let pattern = if part.is_some() { Pattern::Fault } else { Pattern::Plain };
-        let item = Item::new(words).id(Id::Op(number.into())).pattern(pattern).mark(mark);
-        lane.spans.push(Span { item, from: operation.asked.time_us, until });
-    }
-    let mut pane = Pane::of([Block::Lanes(Lanes::recent("Operations of the last second", now_us, WINDOW_US, lanes))]);
-    if let Some(witness) = witness {
-        pane.blocks.push(Block::text([Item::new(&witness.reason).pattern(Pattern::Fault).full(&witness.reason)]));
-    }
-    pane
+        let value = if let Op::Write(_, value) = operation.op { Some(value) } else { read };
+        Datum { key: operation.op.key(), value, version }
+    })
 }

@@ -3,6 +3,7 @@
 #[cfg(test)]
 mod tests;
 
+use runs::history::{self, HISTORY};
 use runs::info::VariantKind;
 use runs::prelude::*;
 
@@ -144,7 +145,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 2_400_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG)],
+    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -287,6 +288,16 @@ impl Lab for ReplicationLab {
     }
 
     fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
-        if id == panes::LAG.id { panes::lag(look) } else { panes::log(look) }
+        if id == HISTORY.id {
+            history::pane(&panes::transcript(look), look.world.time_us())
+        } else if id == panes::LAG.id {
+            panes::lag(look)
+        } else {
+            panes::log(look)
+        }
+    }
+
+    fn transcript(look: Look<'_, Self>) -> Option<Transcript> {
+        Some(panes::transcript(look))
     }
 }

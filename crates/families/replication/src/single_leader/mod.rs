@@ -18,6 +18,7 @@
 //! What it survives: crashes, pauses, torn and slow disks; cuts, loss, duplicates, any delay. While m1 is down nobody takes
 //! over. Left out: to replace a server that is gone for good. With `sync`, writes wait for it.
 
+mod calls;
 mod client;
 pub(crate) mod lab;
 mod log;

@@ -9,6 +9,7 @@ use check::works::Bounds;
 use check::{At, Board, Names, Oracle, Property, Verdict};
 use sim::{Command, Event, Map, NodeId, Observer, Record, World};
 
+use super::calls::Calls;
 use super::{Feed, Msg, Node, Note, Position, Posts};
 
 const DURABILITY: Property =
@@ -54,7 +55,8 @@ pub(super) type Lags = [Option<u64>; SERVERS_MAX];
 
 #[derive(Clone, Debug)]
 pub(crate) struct ReplicationOracle {
-    board: Board,
+    pub board: Board,
+    pub calls: Calls,
     servers: u32,
     sessions: Sessions<NodeId, u64>,
     /// How many posts of each client are acknowledged and not lost.
@@ -84,6 +86,7 @@ impl ReplicationOracle {
     pub fn new(names: Names, servers: u32) -> Self {
         Self {
             board: Board::new(&PROPERTIES, names),
+            calls: Calls::default(),
             servers,
             sessions: Sessions::default(),
             acknowledged: Map::new(),
@@ -244,6 +247,7 @@ impl Observer<Node> for ReplicationOracle {
         let at = At::of(record);
         self.board.observe(at);
         self.sessions.observe(record);
+        self.calls.observe(record, world);
         self.sample(world);
         // What the newest primary has, if it runs.
         let has = |primary: NodeId, client| world.node(primary)?.server().map(|server| server.log.posts_of(client));

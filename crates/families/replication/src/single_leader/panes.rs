@@ -1,5 +1,7 @@
 //! Who has which post, and how far replicas are behind.
 
+use check::sessions::GUARANTEES;
+use check::transcript::{CALLS_MAX, Call, Datum};
 use runs::prelude::*;
 use view::pane::{Block, Cell, Chart, Fact, Facts, Grid, Group, Item, Line, Mark, Pattern, Series, Sign};
 
@@ -112,4 +114,23 @@ pub(super) fn lag(look: Look<'_, ReplicationLab>) -> Pane {
         Fact::new("Until acknowledged", Item::new(format!("{} ms, p99 {} ms", p50_us / 1_000, p99_us / 1_000))),
     ];
     Pane::of([Block::Chart(chart), Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })])
+}
+
+/// What clients were told, and the first session guarantee that broke.
+pub(super) fn transcript(Look { names, oracle, .. }: Look<'_, ReplicationLab>) -> Transcript {
+    let count = |datum: &Datum| datum.version.unwrap_or(0);
+    let posts = |datum: &Datum| format!("{} of {}", count(datum), names.of(NodeId(datum.key as u32)));
+    let words = |call: &Call| match (call.writes, call.answered) {
+        (true, true) => format!("post {}", count(&call.data[0])),
+        (false, true) => format!("read {}", call.data.iter().map(posts).collect::<Vec<_>>().join(", ")),
+        (true, false) => "post".to_owned(),
+        (false, false) => "read".to_owned(),
+    };
+    let calls: Vec<Call> =
+        oracle.calls.0.iter().map(|(_, call)| Call { words: words(call), ..Call::clone(call) }).collect();
+    let transcript =
+        Transcript { names: check::Names::clone(names), whole: calls.len() < CALLS_MAX, calls, witness: None };
+    let broken = GUARANTEES.iter().filter_map(|guarantee| Some((guarantee, oracle.board.evidence(guarantee)?)));
+    let first = broken.min_by_key(|(_, evidence)| evidence.step);
+    Transcript { witness: first.map(|(guarantee, evidence)| transcript.locate(guarantee, evidence)), ..transcript }
 }
