@@ -1,6 +1,6 @@
 //! Whether machines and links work: what is promised in time is promised only while they do.
 
-use sim::{DiskMode, NodeId, Protocol, World};
+use sim::{Command, DiskMode, Event, NodeId, Protocol, Record, Set, World};
 
 /// How slow things may be for a promise to hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,9 +44,31 @@ impl Bounds {
     }
 }
 
+/// Disks that were told to behave differently and have not caught up since: writes queued on a slow disk stay slow.
+#[derive(Clone, Debug, Default)]
+pub struct Backlogs(Set<NodeId>);
+
+impl Backlogs {
+    /// Follows a step. Returns whether a disk has caught up in it.
+    pub fn observe<P: Protocol>(&mut self, record: &Record<P>, world: &World<P>) -> bool {
+        if let Event::Command(Command::Disk { node, .. }) = record.event {
+            self.0.insert(node);
+        }
+        let before = self.0.len();
+        self.0.retain(|&node| world.node(node).is_some() && world.unsynced_writes(node) > 0);
+        self.0.len() < before
+    }
+
+    /// Whether a machine's disk is still catching up.
+    #[must_use]
+    pub fn contains(&self, node: NodeId) -> bool {
+        self.0.contains(&node)
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use sim::{ClusterConfig, Command, LinkChange};
+    use sim::{ClusterConfig, LinkChange};
 
     use super::*;
     use crate::sweep::tests::{Ball, Word};

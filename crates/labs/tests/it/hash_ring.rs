@@ -120,3 +120,21 @@ fn operations_are_read_strictly() {
         assert!(error.contains(wanted), "{op}: {error}");
     }
 }
+
+#[test]
+fn a_hand_off_is_not_late_while_a_disk_catches_up() {
+    let run = json!({
+        "lab": "hash-ring", "seed": 503_012,
+        "set": {"read-quorum": 1, "keys": 47, "retry-ms": 32, "latency-ms": "12..12", "disk-sync-ms": "10..15"},
+        "commands": [
+            {"at_us": 1_667_450, "do": "disk", "node": "n1", "mode": "slow"},
+            ask(3_171_493, json!({"remove-server": "n2"})),
+            {"at_us": 3_187_130, "do": "disk", "node": "n1", "mode": "normal"},
+        ],
+    });
+    let mut session = Run::from_text(labs::catalogue(), &run.to_string()).unwrap().open().unwrap();
+    for (until_us, wanted) in [(10_000_000, "pending"), (20_000_000, "met")] {
+        session.seek(until_us);
+        assert_eq!(status(&session, "hand-off-completes"), wanted);
+    }
+}

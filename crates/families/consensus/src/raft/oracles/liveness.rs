@@ -1,6 +1,6 @@
 //! A leader emerges wherever the network lets one, and where everything works it stays.
 
-use check::works::Bounds;
+use check::works::{Backlogs, Bounds};
 use check::{Board, Property};
 use sim::{Command, DiskMode, Event, NodeId, Presence, Record, Set, World};
 
@@ -33,9 +33,7 @@ pub(super) struct Liveness {
     bound_us: u64,
     /// Whether timeouts and heartbeats are such that elections can succeed at all (§5.6, §9.3).
     sensible: bool,
-    /// Servers whose disk works again, but still has writes from before to do, which take as long as
-    /// they took then.
-    catching_up: Set<NodeId>,
+    backlogs: Backlogs,
     steady: Steady,
 }
 
@@ -45,7 +43,7 @@ impl Liveness {
         let bound_us = BOUND_TIMEOUTS * config.election_timeout_us.1;
         // Followers get several entries in a message, there and back within half of the shortest timeout.
         let steady = Steady::new(bound_us, config.election_timeout_us.0 / 16);
-        let this = Self { bound_us, sensible, catching_up: Set::new(), steady };
+        let this = Self { bound_us, sensible, backlogs: Backlogs::default(), steady };
         this.look(board, board.moment(0), true, false);
         this
     }
@@ -63,15 +61,11 @@ impl Liveness {
                 self.steady.look(at.time_us, false, true);
             }
         }
-        if let Event::Command(Command::Disk { node, .. }) = record.event {
-            self.catching_up.insert(node);
-        }
-        let waiting = self.catching_up.len();
-        self.catching_up.retain(|&node| world.node(node).is_some() && world.unsynced_writes(node) > 0);
+        let caught_up = self.backlogs.observe(record, world);
         // Only what is done to the cluster, roles, memberships and disks change who is connected and who leads.
         let harmless = matches!(record.event, Event::Command(Command::Request { .. } | Command::Message { .. }));
         let changed = (matches!(record.event, Event::Command(_) | Event::Boot(_)) && !harmless)
-            || self.catching_up.len() < waiting
+            || caught_up
             || record.notes().any(|note| {
                 matches!(
                     note,
@@ -87,7 +81,7 @@ impl Liveness {
             other => matches!(other, Event::Command(_)),
         };
         if (changed || disturbed) && self.sensible {
-            let net = Network::of(world, &self.catching_up);
+            let net = Network::of(world, &self.backlogs);
             let leads = |node: NodeId| world.node(node).is_some_and(Raft::leads);
             let led = net.nodes().any(|node| leads(node) && net.is_followed(node));
             self.look(board, at, net.serves_majority(), led);
@@ -158,7 +152,7 @@ struct Network {
 }
 
 impl Network {
-    fn of(world: &World<Raft>, catching_up: &Set<NodeId>) -> Self {
+    fn of(world: &World<Raft>, backlogs: &Backlogs) -> Self {
         let config = world.config();
         let server = |node: NodeId| world.node(node).and_then(Raft::server);
         let servers: Vec<NodeId> = members(world).into_iter().collect();
@@ -170,7 +164,7 @@ impl Network {
         for (place, &node) in servers.iter().enumerate() {
             let runs = world.is_up(node) && !world.is_paused(node);
             running |= u64::from(runs) << place;
-            timely |= u64::from(bounds.runs(world, node) && !catching_up.contains(&node)) << place;
+            timely |= u64::from(bounds.runs(world, node) && !backlogs.contains(node)) << place;
             // With a full disk nothing leaves a server.
             speaking |= u64::from(runs && world.disk_mode(node).0 != DiskMode::Full) << place;
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use check::works::Bounds;
+use check::works::{Backlogs, Bounds};
 use check::{At, Board, Property};
 use sim::{Event, NodeId, Record, World};
 
@@ -43,6 +43,7 @@ pub(super) struct Moves {
     owed: Rc<Vec<(String, NodeId)>>,
     /// Something that the change needs has not worked: it may end without some of those who had keys.
     impaired: bool,
+    backlogs: Backlogs,
 }
 
 impl Moves {
@@ -94,12 +95,13 @@ impl Moves {
     }
 
     pub(super) fn observe(&mut self, board: &mut Board, at: At, record: &Record<HashRing>, world: &World<HashRing>) {
-        // Only commands and changes decide who is needed and whether all of it works.
-        let changed = matches!(record.event, Event::Command(_))
+        // Only commands, changes and disks that catch up decide who is needed and whether all of it works.
+        let changed = self.backlogs.observe(record, world)
+            || matches!(record.event, Event::Command(_))
             || record.notes().any(|note| matches!(note, Note::ChangeStarted { .. } | Note::ChangeEnded { .. }));
         let late = !self.moving && !self.owed.is_empty();
         if changed {
-            let works = all_works(world);
+            let works = all_works(world, &self.backlogs);
             self.impaired |= !works;
             self.arrive(world);
             self.look(board, at, works);
@@ -137,14 +139,14 @@ impl Moves {
 }
 
 /// Whether all members, old and new, and the administrator run and reach each other in good time.
-fn all_works(world: &World<HashRing>) -> bool {
+fn all_works(world: &World<HashRing>, backlogs: &Backlogs) -> bool {
     let admin = world.config().admin();
     let Some(view) = world.node(admin).and_then(HashRing::admin).map(|admin| &admin.view) else { return false };
     let mut needed = view.everybody();
     needed.push(admin);
     // Where all is sent again before disks have come round to it, they have ever more to do.
     let patient = world.config().retry_us >= 2 * world.cluster().disk_sync_us.1;
-    patient && Bounds::GENEROUS.all_work(world, &needed)
+    patient && !needed.iter().any(|&node| backlogs.contains(node)) && Bounds::GENEROUS.all_work(world, &needed)
 }
 
 #[cfg(test)]
