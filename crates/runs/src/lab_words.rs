@@ -238,10 +238,11 @@ impl Words {
 
 /// What a parameter is set to, with its unit.
 fn value_of(param: &ParamInfo, (low, high): (u64, u64)) -> String {
-    let value = match (param.choices().get(low as usize), param.to_json(Setting { low, high })) {
-        (Some((_, name)), _) => (*name).to_owned(),
-        (None, Value::String(text)) => text,
-        (None, other) => other.to_string(),
+    let value = match (param.shape, param.to_json(Setting { low, high })) {
+        (Shape::Choice(words), _) => words[low as usize].1.to_owned(),
+        (Shape::Number, _) if param.unit == "ppm" && param.max == 1_000_000 => return format!("{} %", percent(low)),
+        (_, Value::String(text)) => text,
+        (_, other) => other.to_string(),
     };
     format!("{value} {}", param.unit).trim_end().to_owned()
 }

@@ -173,3 +173,17 @@ fn a_run_is_a_line_for_a_terminal() {
     let line = session.run().command_line().unwrap();
     assert!(line.starts_with("netsplit run v1.") && line.ends_with(" --for 900000us"), "{line}");
 }
+
+#[test]
+fn a_mark_says_what_a_parameter_is_set_to() {
+    for (lab, key, value, end) in [
+        ("chain", "craq", json!("on"), "set to on"),
+        ("quorum", "read-repair", json!("off"), "set to off"),
+        ("rpc", "loss-ppm", json!(500_000), "set to 50 %"),
+    ] {
+        let mut session = open(json!({"lab": lab}));
+        session.apply(&json!({"do": "set", "key": key, "value": value})).unwrap();
+        let mark = &session.strip().marks[0].text;
+        assert!(mark.ends_with(end), "{mark}");
+    }
+}
