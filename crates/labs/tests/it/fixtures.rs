@@ -6,6 +6,8 @@
 //! not, the run has to be made again: by a shrinking sweep, or by hand. A lab that has no runs in `parity/` yet gets some.
 //! With `NETSPLIT_LAB=ID` beside it only this lab's are recorded.
 
+mod guide;
+
 use std::path::Path;
 
 use labs::json::one_line;
