@@ -98,6 +98,19 @@ function spread(intervals) {
   return { frames: sorted.length, median: at(0.5), p95: at(0.95), worst: at(1) };
 }
 
+/** Jumps back and forth, once a frame, and says how long each jump took, in ms. */
+const scrub = (page, untilUs) =>
+  page.evaluate(async (untilUs) => {
+    const took = [];
+    for (let draw = 1; took.length < 60; draw = (draw * 48_271) % 2_147_483_647) {
+      await new Promise(requestAnimationFrame);
+      const began = performance.now();
+      window.netsplit.seek(draw % untilUs);
+      took.push(performance.now() - began);
+    }
+    return took;
+  }, untilUs);
+
 const CROWD = {
   format: 1,
   lab: "raft-election",
@@ -119,6 +132,15 @@ const row = (name, { frames, script, task, median, p95, worst }, calibration, pe
 
 await open(page, "?lab=raft-election");
 row("five-node Raft at its own speed", await measure(page), await calibrate(page));
+
+await open(page, "?lab=raft-election&speed=1");
+row("five-node Raft at 1×", await measure(page), await calibrate(page));
+
+for (const lab of ["raft-log", "hash-ring", "vector-clocks"]) {
+  await open(page, `?lab=${lab}&t=100s`);
+  const { median, worst } = spread(await scrub(page, 100_000_000));
+  console.log(`${lab}, scrubbed over 100 s: ${median.toFixed(1)} ms a jump, ${worst.toFixed(1)} worst`);
+}
 
 await open(page, "?lab=load-balancing&t=5s&set.servers=8&set.arrivals-per-s=500&set.service-ms=14");
 await page.evaluate(() => window.netsplit.setSpeed(1));

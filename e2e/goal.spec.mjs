@@ -52,6 +52,21 @@ test("an embedded lab keeps its invitation", async ({ page }) => {
   await expect(card(page).getByRole("heading")).toHaveText("Cut the leader off.");
 });
 
+test("an embedded lab has a button for what it invites to", async ({ page }) => {
+  await open(page, "?lab=circuit-breaker&embed=1&paused=1");
+  await card(page).getByRole("button").click();
+  expect(await page.evaluate(() => window.netsplit.run().commands)).toMatchObject([{ do: "request", node: "n2" }]);
+});
+
+test("a card that asks for a weaker store goes on while checks fail", async ({ page }) => {
+  await open(page, "?lab=consistency-models&paused=1");
+  await card(page).getByRole("button", { name: "Use the eventual store" }).click();
+  await card(page).getByRole("button", { name: /^Slow messages/ }).click();
+  await seek(page, 10_000_000);
+  await expect(page.getByRole("button", { name: /^Checks.*violated/ })).toBeVisible();
+  await expect(card(page).getByRole("button", { name: "Use the causal store" })).toBeVisible();
+});
+
 for (const [name, viewport] of Object.entries({ desk: { width: 1280, height: 800 }, phone: { width: 390, height: 844 }, tablet: { width: 1024, height: 768 } })) {
   test(`no card covers a node: ${name}`, async ({ page }) => {
     await page.setViewportSize(viewport);

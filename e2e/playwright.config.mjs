@@ -16,6 +16,7 @@ export default defineConfig({
   retries: 0,
   // Each page draws without a GPU, and two keep two cores busy. Limits are far away: a slow machine is no defect.
   workers: 2,
+  fullyParallel: true,
   timeout: 90_000,
   expect: { timeout: 20_000 },
   use: {

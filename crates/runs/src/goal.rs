@@ -25,6 +25,8 @@ pub struct Beat {
     pub acts: &'static [Act],
     /// The tour that goes on from here; empty if none does.
     pub tour: &'static str,
+    /// Whether a check is meant to fail meanwhile: the card then stays, where the violation would take its place.
+    pub expects_violation: bool,
 }
 
 /// Something to try, as a button.
@@ -52,7 +54,7 @@ pub enum Cue {
 /// A beat: what it waits for, and what is said then.
 #[must_use]
 pub const fn beat(when: Cue, title: &'static str, text: &'static str) -> Beat {
-    Beat { when, title, text, acts: &[], tour: "" }
+    Beat { when, title, text, acts: &[], tour: "", expects_violation: false }
 }
 
 /// A button, and the commands that it gives.
@@ -66,6 +68,12 @@ impl Beat {
     #[must_use]
     pub const fn offers(self, acts: &'static [Act]) -> Self {
         Self { acts, ..self }
+    }
+
+    /// The same, while a check is meant to fail.
+    #[must_use]
+    pub const fn expecting_violation(self) -> Self {
+        Self { expects_violation: true, ..self }
     }
 
     /// The same, with a tour that goes on from here.
@@ -166,6 +174,8 @@ pub struct Goal {
     pub acts: Vec<(&'static str, Vec<Value>)>,
     /// The tour that goes on from here; empty if none does.
     pub tour: &'static str,
+    /// See [`Beat::expects_violation`].
+    pub expects_violation: bool,
 }
 
 impl Goal {
@@ -182,7 +192,8 @@ impl Goal {
         let titles = reached.clone().map(|(beat, cast)| cast.fill(beat.title, names).unwrap_or_default());
         let mut done: Vec<String> = std::iter::once(invitation.to_owned()).chain(titles).collect();
         let title = done.pop().unwrap_or_default();
-        let (text, acts, cast, tour) = match reached.next_back() {
+        let last = reached.next_back();
+        let (text, acts, cast, tour) = match last {
             Some((beat, cast)) => (beat.text, beat.acts, *cast, beat.tour),
             None => (text, offers, now, ""),
         };
@@ -199,6 +210,7 @@ impl Goal {
             acts: acts.iter().filter_map(act).collect(),
             tour,
             done,
+            expects_violation: last.is_some_and(|(beat, _)| beat.expects_violation),
         }
     }
 }

@@ -94,11 +94,17 @@ pub fn quiet_clients(stage: &mut Stage) {
     stage.links.retain(|link| !(small[link.a] && small[link.b]));
 }
 
-/// A value in at most nine letters, as a node has room for.
+/// Leaves out the links for which `rare` holds, by the places of their ends, unless they are cut or a message is on them.
+pub fn hide_idle_links(stage: &mut Stage, rare: &dyn Fn(usize, usize) -> bool) {
+    let busy = |a, b| stage.messages.iter().any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)));
+    stage.links.retain(|link| !rare(link.a, link.b) || !link.up() || busy(link.a, link.b));
+}
+
+/// A value in at most twenty letters, as there is room for beside a node.
 #[must_use]
 pub fn shortened(value: &str) -> String {
     let value = value.trim_end();
-    match value.char_indices().nth(8) {
+    match value.char_indices().nth(19) {
         _ if value.is_empty() => "empty".to_owned(),
         Some((end, last)) if end + last.len_utf8() < value.len() => format!("{}…", &value[..end]),
         _ => value.to_owned(),
@@ -126,8 +132,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_are_shown_in_nine_letters() {
-        assert_eq!(["", "tea ", "nineteens", "ten is one"].map(shortened), ["empty", "tea", "nineteens", "ten is o…"]);
+    fn values_are_shown_in_twenty_letters() {
+        let values = ["", "tea ", "milk eggs rice salad", "milk eggs rice salads"];
+        assert_eq!(values.map(shortened), ["empty", "tea", "milk eggs rice salad", "milk eggs rice sala…"]);
     }
 
     #[test]

@@ -17,8 +17,8 @@ pub use crate::entry::Entry;
 pub use crate::goal::{Beat, Cue, act, beat};
 pub use crate::info::{LabInfo, Roles, Showcase, VariantInfo};
 pub use crate::kit::{
-    DISK_SYNC, LATENCY, before_first, bug, correct, cost, hue, hues, latencies, live, quiet_clients, range, servers,
-    shortened,
+    DISK_SYNC, LATENCY, before_first, bug, correct, cost, hide_idle_links, hue, hues, latencies, live, quiet_clients,
+    range, servers, shortened,
 };
 pub use crate::lab::{Chosen, Lab, Look, Setup};
 pub use crate::names::Names;

@@ -234,7 +234,7 @@ pub fn node(node: &Node) -> Vec<Shape> {
             text: badge.clone(),
             style: TextStyle::Badge,
             anchor: Anchor::Middle,
-            fill: Paint::OnHue,
+            fill: if node.hue.is_some() { Paint::OnHue } else { Paint::Panel },
         });
     }
     if let Some(remark) = &node.remark {

@@ -26,6 +26,7 @@ impl Broken {
         Self(Memo::new(move |before: Option<&Option<Violation>>| {
             playground.revision.track();
             let (known, now_us) = playground.read(|session| (session.violation(), session.time_us()));
+            let known = known.filter(|_| !playground.read(|session| session.goal().expects_violation));
             known.filter(|known| known.time_us <= now_us || before.and_then(Option::as_ref) == Some(known))
         }))
     }

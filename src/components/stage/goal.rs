@@ -26,10 +26,11 @@ pub fn Invitation() -> impl IntoView {
         if variant.kind != VariantKind::Correct {
             return words((variant.title, variant.summary));
         }
-        if still {
-            return words(lab.invitation);
-        }
         let goal = playground.read(|session| session.goal());
+        if still {
+            // An article tells the rest. What the invitation asks for still has its button.
+            return if goal.done.is_empty() { goal } else { words(lab.invitation) };
+        }
         let instead = ring.ring.with(|ring| ring.as_ref().and_then(|ring| ring.invitation()));
         instead.filter(|_| goal.done.is_empty()).map_or(goal, words)
     });

@@ -270,14 +270,16 @@ impl Chart {
             |x: f64, y: f64, what: &str, anchor: Anchor| text(x, y, what, TextStyle::Label, anchor, Paint::Mute);
         let comma = if self.caption.is_empty() || self.unit.is_empty() { "" } else { ", " };
         let caption = wrapped(&format!("{}{comma}{}", self.caption, self.unit), width);
-        let top = LINE * caption.len() as f64;
+        // The highest value, and the name of a limit there, reach above the plane.
+        let named = self.limits.iter().any(|limit| !limit.item.text.is_empty());
+        let top = LINE * caption.len() as f64 + if named { 14.0 } else { 4.0 };
         let head = caption
             .iter()
             .enumerate()
             .map(|(place, line)| label(0.0, LINE * (place as f64 + 0.5), line, Anchor::Start));
         drawing.rule("caption", head.collect());
         let names = self.series.iter().zip(&seen).filter(|(_, (line, band))| !line.is_empty() || !band.is_empty());
-        let room = names.map(|(series, _)| LEADER + item_width(&series.item) + 2.0).fold(10.0, f64::max);
+        let room = names.map(|(series, _)| LEADER + item_width(&series.item) + 5.0).fold(10.0, f64::max);
         let left = marks.iter().map(|(_, told)| text_width(told, false)).fold(0.0, f64::max) + 10.0;
         let right = width.max(left + room + 120.0) - room;
         let bottom = top + HEIGHT.max(APART * self.series.len() as f64);
@@ -319,8 +321,9 @@ impl Chart {
             };
             shapes.extend(line.iter().flat_map(|piece| stroke(&plane, piece, fill, dash, width)));
             if let Some((end, y)) = end {
-                let lines = vec![[end, (right + LEADER - 2.0, y)]];
-                shapes.push(Shape::Strokes { lines, stroke: Paint::Mute, width: 1.0 });
+                // Fine and broken, so that nobody takes it for values.
+                let lines = super::drawing::dashes(end, (right + LEADER - 2.0, y));
+                shapes.push(Shape::Strokes { lines, stroke: Paint::Mute, width: 0.6 });
                 shapes.extend(item_shapes(&series.item, right + LEADER, y));
             }
             // A line has no room for a finger: what can be done with it stands below.

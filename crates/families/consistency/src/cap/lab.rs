@@ -117,12 +117,12 @@ impl Lab for ShopLab {
         for ((id, node), hue) in world.node_ids().zip(&mut stage.nodes).zip(hues(&lefts)) {
             let Some(site) = world.node(id).filter(|_| id.0 < config.nodes) else { continue };
             node.role = "site".into();
-            (node.label, node.hue) = (format!("{} left", site.left(config)), hue);
-            node.remark = match site.last {
-                Some(Ret::Refused) => Some("refuses".into()),
-                Some(Ret::SoldOut) => Some("sold out".into()),
-                _ => None,
+            let last = match site.last {
+                Some(Ret::Refused) => ", refuses",
+                Some(Ret::SoldOut) => ", sold out",
+                _ => "",
             };
+            (node.remark, node.hue) = (Some(format!("{} left{last}", site.left(config))), hue);
         }
     }
 

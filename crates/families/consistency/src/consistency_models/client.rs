@@ -6,8 +6,8 @@ use sim::{Actor, Disk, Fx, NodeId, RequestId};
 use super::server::near;
 use super::{Msg, Node, Note, Op, PEOPLE, Store, Stored, Thread, Timer, draw, key};
 
-/// From one look to the next, in µs.
-const LOOK_US: u64 = 120_000;
+/// From one read to the next, in µs.
+const READ_US: u64 = 120_000;
 /// A client asks again after so long without an answer, in µs.
 const AGAIN_US: u64 = 250_000;
 
@@ -46,7 +46,7 @@ impl Client {
                 let (key, value) = self.message(author);
                 fx.note(Note::Writes { origin, key, value });
             }
-            _ => fx.note(Note::Looks { origin, thread }),
+            _ => fx.note(Note::Reads { origin, thread }),
         }
         self.ask(fx);
     }
@@ -65,9 +65,9 @@ impl Client {
         let (config, origin, me) = (fx.config(), self.ops.origin(), fx.me());
         let (primary, near) = (NodeId(0), near(me));
         let mut to = match (config.store, job.op) {
-            (Store::Strong, Op::Look) if config.bugs.one_by_one_is_strong => None,
+            (Store::Strong, Op::Read) if config.bugs.one_by_one_is_strong => None,
             // One begins where one is. Later it may be any of them.
-            (Store::Eventual, Op::Edit | Op::Look) => None,
+            (Store::Eventual, Op::Edit | Op::Read) => None,
             (Store::Strong, _) | (Store::Sequential, Op::Write | Op::Edit) => Some(primary),
             _ => Some(near),
         };
@@ -81,7 +81,7 @@ impl Client {
                 let (key, value) = self.message(Self::author(fx));
                 Msg::Write { origin, key, value }
             }
-            Op::Look => Msg::Look { origin, thread: self.thread },
+            Op::Read => Msg::Read { origin, thread: self.thread },
         };
         fx.send(to.unwrap_or(any), msg);
         fx.set_timer(Timer::Again, AGAIN_US);
@@ -118,8 +118,8 @@ impl Actor<Node> for Client {
             if Self::author(fx) == 0 {
                 threads(fx).arm(Timer::Thread, draw::THREAD, fx);
             }
-            let first_us = fx.draw(draw::LOOK, 0, LOOK_US);
-            fx.set_timer(Timer::Look, first_us);
+            let first_us = fx.draw(draw::READ, 0, READ_US);
+            fx.set_timer(Timer::Read, first_us);
         }
         // A later session has a higher number, so that nobody takes its writes for old ones.
         let ops = client::Client::new(fx.me(), u64::from(fx.incarnation()) + 1);
@@ -137,7 +137,7 @@ impl Actor<Node> for Client {
                     // Whoever begins a thread makes a mistake in it.
                     let first = author == 0 && self.seen[author].is_none();
                     self.seen[author] = Some(stored);
-                    self.submit(None, if first { Op::Edit } else { Op::Look }, fx);
+                    self.submit(None, if first { Op::Edit } else { Op::Read }, fx);
                 }
             }
             Msg::Seen { origin, seen, newest } if self.finish(origin, fx) => {
@@ -155,11 +155,11 @@ impl Actor<Node> for Client {
                     self.submit(None, Op::Write, fx);
                 }
             }
-            Timer::Look => {
-                let after_us = fx.draw(draw::LOOK, LOOK_US / 2, LOOK_US);
-                fx.set_timer(Timer::Look, after_us);
+            Timer::Read => {
+                let after_us = fx.draw(draw::READ, READ_US / 2, READ_US);
+                fx.set_timer(Timer::Read, after_us);
                 if self.ops.current.is_none() && !self.seen.iter().all(Option::is_some) {
-                    self.submit(None, Op::Look, fx);
+                    self.submit(None, Op::Read, fx);
                 }
             }
             _ => {

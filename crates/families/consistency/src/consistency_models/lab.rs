@@ -49,6 +49,7 @@ static INFO: LabInfo = LabInfo {
             "Now nobody waits.",
             "Each replica serves what it has received. Slow a link down and watch the threads.",
         )
+        .expecting_violation()
         .offers(&[act(
             "Slow messages from n1 to n3",
             r#"[{"do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 400000}]"#,
@@ -58,12 +59,14 @@ static INFO: LabInfo = LabInfo {
             "{who} sees an answer but no question.",
             "The answer has overtaken the question. A causal store holds it back.",
         )
+        .expecting_violation()
         .offers(&[act("Use the causal store", r#"[{"do": "set", "key": "store", "value": "causal"}]"#)]),
         beat(
             Cue::Note("waits"),
             "{who} holds an answer back.",
             "It shows the answer once the question arrives, still without coordination.",
         )
+        .expecting_violation()
         .leads_to("the-answer-before-the-question"),
     ],
     variants: &[
@@ -82,7 +85,7 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("write", "Write", "A client posts in its current thread; c1 starts a new one.").of_anybody(),
         op("edit", "Edit", "A client edits its message in that thread.").of_anybody(),
-        op("look", "Read", "A client reads its current thread.").of_anybody(),
+        op("read", "Read", "A client reads its current thread.").of_anybody(),
     ],
     metrics: &METRICS,
     speed: 0.1,
@@ -94,8 +97,8 @@ static INFO: LabInfo = LabInfo {
         speed: 0.15,
     },
     lenses: runs::lenses![
-        LensKind::Pane(&panes::GUARANTEES),
         LensKind::Pane(&panes::THREADS),
+        LensKind::Pane(&panes::GUARANTEES),
         LensKind::Pane(&HISTORY),
         LensKind::Pane(&panes::STORES)
     ],
@@ -119,7 +122,8 @@ impl Lab for TalkLab {
     fn setup(chosen: Chosen<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(PEOPLE, PEOPLE);
         let config = Config { bugs: chosen.bugs(), ..chosen.config() };
-        let oracle = TalkOracle::new(names.clone());
+        let claimed = if config.bugs.reply_before_comment { Store::Causal } else { Store::Strong };
+        let oracle = TalkOracle::new(names.clone(), claimed);
         let places = PLACES.iter().map(|&(x, y)| layout::Point { x, y }).collect();
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
@@ -143,12 +147,8 @@ impl Lab for TalkLab {
         }
         quiet_clients(stage);
         // A client's other links are out of sight until it needs them.
-        let busy = |a: usize, b: usize| {
-            stage.messages.iter().any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)))
-        };
-        stage.links.retain(|link| {
-            !link.quiet || !link.up() || link.a % PEOPLE as usize == link.b % PEOPLE as usize || busy(link.a, link.b)
-        });
+        let people = PEOPLE as usize;
+        hide_idle_links(stage, &|a, b| b >= people && a % people != b % people);
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -159,7 +159,7 @@ impl Lab for TalkLab {
                 (MessageShape::Circle, first.and_then(hue))
             }
             Msg::Written { .. } | Msg::Has(_) => (MessageShape::Ring, None),
-            Msg::Look { .. } => (MessageShape::Triangle, None),
+            Msg::Read { .. } => (MessageShape::Triangle, None),
             Msg::Seen { .. } => (MessageShape::Diamond, None),
         }
     }
@@ -224,7 +224,7 @@ fn heard(msg: &Msg, me: &str, from: &str) -> String {
     match msg {
         Msg::Write { .. } => format!("{me} gets a write from {from}"),
         Msg::Written { .. } | Msg::Seen { .. } => format!("{me} ignores a duplicate response from {from}"),
-        Msg::Look { .. } => format!("{from} reads a thread at {me}"),
+        Msg::Read { .. } => format!("{from} reads a thread at {me}"),
         Msg::Copy(_) => format!("{me} gets replicated writes from {from}"),
         Msg::Has(_) => format!("{me} gets an acknowledgement from {from}"),
     }
@@ -239,7 +239,7 @@ fn tell_note(note: &Note, me: &str) -> (String, Weight) {
         Note::Writes { .. } if author == 0 => (format!("{me} writes the question in thread {thread}"), Weight::Event),
         Note::Writes { .. } => (format!("{me} answers in thread {thread}"), Weight::Event),
         Note::Wrote { .. } => (format!("{me}’s write is acknowledged"), Weight::Routine),
-        Note::Looks { thread, .. } => (format!("{me} reads thread {thread}"), Weight::Routine),
+        Note::Reads { thread, .. } => (format!("{me} reads thread {thread}"), Weight::Routine),
         Note::Saw { thread, seen, .. } if seen[0].is_none() && seen.iter().any(Option::is_some) => {
             (format!("{me} sees an answer in thread {thread}, but no question"), Weight::Milestone)
         }

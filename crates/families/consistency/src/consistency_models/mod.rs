@@ -38,7 +38,7 @@ const PEOPLE: u32 = 3;
 /// What draws are for.
 mod draw {
     pub const THREAD: u32 = 1;
-    pub const LOOK: u32 = 2;
+    pub const READ: u32 = 2;
     pub const REPLICA: u32 = 3;
 }
 
@@ -56,7 +56,7 @@ struct Config {
 }
 
 /// What the store promises, the strongest first.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Named, Param)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Named, Param)]
 enum Store {
     #[default]
     Strong,
@@ -128,7 +128,7 @@ enum Msg {
     /// It is written.
     Written { origin: Origin, stored: Stored },
     /// From a client: what is in this thread?
-    Look { origin: Origin, thread: u64 },
+    Read { origin: Origin, thread: u64 },
     /// That, and the newest thread there is.
     Seen { origin: Origin, seen: Thread, newest: u64 },
     /// Between replicas: writes that the other one lacks.
@@ -141,8 +141,8 @@ enum Msg {
 enum Timer {
     /// It is time to begin a thread.
     Thread,
-    /// It is time to look at the thread.
-    Look,
+    /// It is time to read the thread.
+    Read,
     /// Nobody has answered.
     Again,
     /// Of replicas: it is time to copy what others lack.
@@ -155,8 +155,8 @@ enum Op {
     Write,
     /// To write the same message better.
     Edit,
-    /// To look at it.
-    Look,
+    /// To read it.
+    Read,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
@@ -170,8 +170,8 @@ enum Note {
     Writes { origin: Origin, key: u64, value: i64 },
     /// Its write is done.
     Wrote { origin: Origin, key: u64, stored: Stored },
-    /// A client begins to look.
-    Looks { origin: Origin, thread: u64 },
+    /// A client begins to read.
+    Reads { origin: Origin, thread: u64 },
     /// It has seen this. An answer may be there without the message that it answers.
     #[named(if seen[0].is_none() && seen.iter().any(Option::is_some) { "misses-comment" } else { "saw" })]
     Saw { origin: Origin, thread: u64, seen: Thread },

@@ -29,7 +29,7 @@ pub(super) const PROPERTIES: [Property; 8] = [
 ];
 
 /// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 5] = ["writes", "looks", "replies-without-comment", "write-us-mean", "look-us-mean"];
+pub(super) const METRICS: [&str; 5] = ["writes", "reads", "replies-without-comment", "write-us-mean", "read-us-mean"];
 
 /// So many threads are remembered.
 const THREADS: usize = 6;
@@ -95,7 +95,12 @@ struct Talk {
 #[derive(Clone, Debug)]
 pub(super) struct TalkOracle {
     board: Board,
-    store: Store,
+    /// The store whose promises are checked. A setting that weakens the store does not change it.
+    claimed: Store,
+    /// The weakest store that has been in use: what it has left behind may show after a switch to a stronger one.
+    weakest: Store,
+    /// To which store it is due that each of [`PROPERTIES`] is broken.
+    pub broken_by: [Option<Store>; PROPERTIES.len()],
     pub clients: ClientHistory<Messages, (Origin, u64)>,
     sessions: Sessions<u64, Option<Stored>>,
     deliveries: Deliveries<VectorClock>,
@@ -105,15 +110,17 @@ pub(super) struct TalkOracle {
     /// Operations under way, each with when it was begun, in µs.
     since_us: Map<Origin, u64>,
     writes: (u64, u64),
-    looks: (u64, u64),
+    reads: (u64, u64),
     surprises: u64,
 }
 
 impl TalkOracle {
-    pub fn new(names: Names) -> Self {
+    pub fn new(names: Names, claimed: Store) -> Self {
         Self {
             board: Board::new(&[&PROPERTIES[..], &[COMPLETE]].concat(), names),
-            store: Store::Strong,
+            claimed,
+            weakest: Store::Strong,
+            broken_by: [None; PROPERTIES.len()],
             clients: ClientHistory::default(),
             sessions: Sessions::default(),
             deliveries: Deliveries::default(),
@@ -121,7 +128,7 @@ impl TalkOracle {
             judged_from: 0,
             since_us: Map::new(),
             writes: (0, 0),
-            looks: (0, 0),
+            reads: (0, 0),
             surprises: 0,
         }
     }
@@ -129,7 +136,7 @@ impl TalkOracle {
     /// [`METRICS`].
     pub fn metrics(&self) -> Vec<u64> {
         let mean = |(count, us): (u64, u64)| us / count.max(1);
-        vec![self.writes.0, self.looks.0, self.surprises, mean(self.writes), mean(self.looks)]
+        vec![self.writes.0, self.reads.0, self.surprises, mean(self.writes), mean(self.reads)]
     }
 
     /// Why a guarantee does not hold, if it does not.
@@ -137,13 +144,14 @@ impl TalkOracle {
         self.board.evidence(property)
     }
 
-    /// A guarantee does not hold. That is a violation only where the store in use promises it.
+    /// A guarantee does not hold. That is a violation only where it is claimed.
     fn breaks(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
         let place = PROPERTIES.iter().position(|other| other == property).unwrap_or(0);
-        if self.store.promises(place) {
+        self.broken_by[place].get_or_insert(self.weakest);
+        if self.claimed.promises(place) {
             self.board.violate(property, at, reason);
         } else {
-            self.board.concede(property, at, "the store in use is not that strong", reason);
+            self.board.concede(property, at, "this store does not claim it", reason);
         }
     }
 
@@ -184,7 +192,7 @@ impl TalkOracle {
     fn tell(&mut self, at: At, broken: Vec<Broken<u64, Option<Stored>>>) {
         // Causal consistency includes all of these. What breaks with it is shown as broken, and is no second violation.
         let included =
-            self.store != Store::Eventual && self.broken(&CAUSAL).is_some_and(|evidence| evidence.step == at.step);
+            self.claimed == Store::Causal && self.broken(&CAUSAL).is_some_and(|evidence| evidence.step == at.step);
         for broken in broken {
             let reason =
                 |names: &Names| broken.words(names, |key, stored| message(*key, stored.map(|stored| stored.value)));
@@ -219,7 +227,7 @@ impl TalkOracle {
                 let broken = self.sessions.write(at, client, key, Some(stored));
                 self.tell(at, broken);
             }
-            Note::Looks { origin, thread } => {
+            Note::Reads { origin, thread } => {
                 self.since_us.insert(origin, at.time_us);
                 for key in (0..PEOPLE).map(|author| key(thread, author)) {
                     self.clients.invoke(at, client, (origin, key), (key, Access::Read(None)));
@@ -231,7 +239,7 @@ impl TalkOracle {
     }
 
     fn saw(&mut self, at: At, client: NodeId, origin: Origin, thread: u64, seen: Thread) {
-        self.looks = (self.looks.0 + 1, self.looks.1 + self.took(at, origin));
+        self.reads = (self.reads.0 + 1, self.reads.1 + self.took(at, origin));
         self.surprises += u64::from(seen[0].is_none() && seen.iter().any(Option::is_some));
         let keys: Vec<(u64, Option<Stored>)> = (0..PEOPLE).map(|author| key(thread, author)).zip(seen).collect();
         for (key, stored) in &keys {
@@ -256,7 +264,7 @@ impl TalkOracle {
 impl Observer<Node> for TalkOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let at = At::of(record);
-        self.store = world.config().store;
+        self.weakest = self.weakest.max(world.config().store);
         self.board.observe(at);
         self.clients.observe(record);
         self.sessions.observe(record);
@@ -290,7 +298,7 @@ impl Oracle<Node> for TalkOracle {
         self.board.verdicts(now_us, |property| match *property {
             LINEARIZABILITY => self.clients.basis(),
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
-            _ => format!("{} looks", self.looks.0),
+            _ => format!("{} reads", self.reads.0),
         })
     }
 
@@ -325,10 +333,10 @@ mod tests {
         oracle.noted(at(ms * 1_000 + 500), client, &Note::Wrote { origin, key, stored: stored(value) });
     }
 
-    fn look(oracle: &mut TalkOracle, ms: u64, client: NodeId, seen: [i64; 3]) {
+    fn read(oracle: &mut TalkOracle, ms: u64, client: NodeId, seen: [i64; 3]) {
         let origin = Origin { client, session: 1, number: ms };
         let seen = seen.map(|value| (value > 0).then(|| stored(value)));
-        oracle.noted(at(ms * 1_000), client, &Note::Looks { origin, thread: 1 });
+        oracle.noted(at(ms * 1_000), client, &Note::Reads { origin, thread: 1 });
         oracle.noted(at(ms * 1_000 + 500), client, &Note::Saw { origin, thread: 1, seen });
     }
 
@@ -337,16 +345,16 @@ mod tests {
     }
 
     #[test]
-    fn each_look_is_held_against_all_models() {
-        let mut oracle = TalkOracle::new(names());
+    fn each_read_is_held_against_all_models() {
+        let mut oracle = TalkOracle::new(names(), Store::Strong);
         write(&mut oracle, 1, C1, 1);
-        look(&mut oracle, 2, C2, [1, 0, 0]);
+        read(&mut oracle, 2, C2, [1, 0, 0]);
         write(&mut oracle, 3, C2, 2);
         assert!(broken(&oracle).is_empty());
         // c3 is late, which only one up-to-date copy forbids.
-        look(&mut oracle, 4, C3, [0, 0, 0]);
+        read(&mut oracle, 4, C3, [0, 0, 0]);
         assert_eq!(broken(&oracle), ["linearizability"]);
-        look(&mut oracle, 5, C3, [0, 2, 0]);
+        read(&mut oracle, 5, C3, [0, 2, 0]);
         let all = ["linearizability", "sequential-consistency", "causal-consistency", "writes-follow-reads"];
         assert_eq!((broken(&oracle), oracle.metrics()[2]), (all.to_vec(), 1));
         let reason = oracle.broken(&CAUSAL).unwrap().reason.clone();
@@ -358,11 +366,11 @@ mod tests {
 
     #[test]
     fn two_who_do_not_see_each_other_are_causal_and_not_sequential() {
-        let mut oracle = TalkOracle::new(names());
+        let mut oracle = TalkOracle::new(names(), Store::Strong);
         write(&mut oracle, 1, C2, 1);
         write(&mut oracle, 2, C3, 2);
-        look(&mut oracle, 3, C2, [0, 1, 0]);
-        look(&mut oracle, 4, C3, [0, 0, 2]);
+        read(&mut oracle, 3, C2, [0, 1, 0]);
+        read(&mut oracle, 4, C3, [0, 0, 2]);
         assert_eq!(broken(&oracle), ["linearizability", "sequential-consistency"]);
     }
 }

@@ -21,7 +21,7 @@ pub(super) const THREADS: PaneInfo = PaneInfo { id: "threads", title: "Threads",
 pub(super) const STORES: PaneInfo = PaneInfo { id: "stores", title: "Stores", heading: "The stores of other labs" };
 
 /// So many threads are shown.
-const SHOWN: u64 = 4;
+const SHOWN: u64 = 2;
 
 fn facts(facts: Vec<Fact>) -> Block {
     Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })
@@ -31,14 +31,14 @@ fn facts(facts: Vec<Fact>) -> Block {
 pub(super) fn guarantees(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
     let now = look.world.config().store;
     let cell = |store: Store, place: usize, property: &Property| {
-        let broken = look.oracle.broken(property).filter(|_| store == now);
+        let broken = look.oracle.broken(property).filter(|_| store == look.oracle.broken_by[place].unwrap_or(now));
         let used = if store == now { Pattern::Strong } else { Pattern::Faint };
         match (broken, store.promises(place)) {
             (Some(evidence), promised) => Item::new("")
                 .mark(Some(Mark::No))
                 .pattern(if promised { Pattern::Fault } else { used })
                 .full(&evidence.reason)
-                .act("see", Does::Ask(WITNESS.into(), property.id.into())),
+                .act("why", Does::Ask(WITNESS.into(), property.id.into())),
             (None, true) => Item::new("").mark(Some(Mark::Yes)).pattern(used).full("promised"),
             (None, false) => Item::new("–").pattern(used).full("not promised"),
         }
@@ -48,9 +48,9 @@ pub(super) fn guarantees(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
         Row::new(Item::new(property.name).full(property.claim), cells)
     };
     let table = Table {
-        caption: "A cross: this run has broken it".into(),
+        caption: "A tick: promised. A cross: first broken by this store".into(),
         corner: "Guarantee".into(),
-        columns: ["Strong", "Sequential", "Causal", "Eventual"].map(Column::of_words).into(),
+        columns: ["Strong", "Seq.", "Causal", "Eventual"].map(Column::of_words).into(),
         rows: PROPERTIES.iter().enumerate().map(row).collect(),
     };
     let choose = |&store: &Store| {
@@ -97,7 +97,7 @@ fn transcript(look: Look<'_, TalkLab>, against: Option<&Property>) -> Transcript
         // A message has one author, whose values grow.
         Datum { key: operation.op.0, value, version: Some(value.map_or(0, |value| value as u64 + 1)) }
     });
-    // A look reads all messages of a thread at once.
+    // A read returns all messages of a thread at once.
     let mut calls: Vec<Call> = Vec::new();
     let mut places = Vec::new();
     for call in std::mem::take(&mut transcript.calls) {
@@ -115,7 +115,7 @@ fn transcript(look: Look<'_, TalkLab>, against: Option<&Property>) -> Transcript
             (true, _) => format!("write message {}", call.data[0].key / u64::from(PEOPLE)),
             (false, true) if authors.is_empty() => "sees nothing".to_owned(),
             (false, true) => format!("sees{authors}"),
-            (false, false) => "look".to_owned(),
+            (false, false) => "read".to_owned(),
         };
     }
     transcript.calls = calls;

@@ -190,7 +190,7 @@ impl Actor<Node> for Server {
         match msg {
             Msg::Write { origin, key, value } => self.write(origin, key, value, fx),
             // What is read is on disk, so that no crash takes it back.
-            Msg::Look { origin, thread } => {
+            Msg::Read { origin, thread } => {
                 fx.send_durable(from, Msg::Seen { origin, seen: self.thread(thread), newest: self.newest() });
             }
             Msg::Copy(writes) => {

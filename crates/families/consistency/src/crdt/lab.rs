@@ -169,11 +169,11 @@ impl Lab for CrdtLab {
         for ((id, node), (value, hue)) in world.node_ids().zip(&mut stage.nodes).zip(values.iter().zip(hues(&values))) {
             let (Some(replica), Some(value)) = (world.node(id), value) else { continue };
             node.role = "replica".into();
-            node.label = shortened(value);
+            node.remark = Some(shortened(value));
             node.hue = hue;
             let waiting = replica.text.as_ref().map_or(0, |text| text.waiting());
             if waiting > 0 && shown == Type::Text {
-                node.remark = Some(format!("{waiting} waiting"));
+                node.label = format!("{waiting} held");
             }
         }
     }

@@ -10,7 +10,7 @@ use super::state::State;
 use super::{Replica, Type};
 
 /// So many letters stand side by side.
-const LETTERS: usize = 20;
+const LETTERS: usize = 13;
 /// So many lost writes are told.
 const LOST: usize = 3;
 

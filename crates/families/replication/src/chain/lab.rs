@@ -184,6 +184,9 @@ impl Lab for ChainLab {
             };
             drawn || !link.up()
         });
+        // Clients ask the configuration service only when a request goes unanswered.
+        let (servers, service) = (config.servers as usize, config.service().index());
+        hide_idle_links(stage, &|a, b| a >= servers && b == service);
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -260,7 +263,7 @@ fn places(config: &Config) -> Vec<layout::Point> {
     };
     let client = |place: i32| layout::Point { x: 320 + (2 * place - clients + 1) * 65, y: 510 };
     let places = (0..=last).map(server).chain((0..clients).map(client));
-    places.chain([layout::Point { x: 320, y: 305 }]).collect()
+    places.chain([layout::Point { x: 320, y: 70 }]).collect()
 }
 
 /// The chain as it was decided last, as far as anybody knows who runs.

@@ -280,7 +280,7 @@ fn tell_note(note: &Note, me: &str, from: &str, names: &Names) -> (String, Weigh
     match note {
         Note::Started(None) => (format!("{me} starts, and has no value"), Weight::Routine),
         Note::Started(Some(version)) => (format!("{me} starts with {}", told(version)), Weight::Event),
-        Note::Wrote(version) => (format!("{me} writes {}", told(version)), Weight::Milestone),
+        Note::Wrote(version) => (format!("{me} writes a new value: {}", told(version)), Weight::Milestone),
         Note::Learned(version) => (format!("{me} learns {} from {from}", told(version)), Weight::Event),
         Note::LostInterest(version) => (format!("{me} does not tell {} any more", told(version)), Weight::Event),
         Note::Defers(node) => {

@@ -45,8 +45,7 @@ pub(super) fn spread(look: Look<'_, GossipLab>) -> Pane {
         from: spread.since_us.saturating_sub(config.round_us()),
         until: now_us.max(due_us.unwrap_or(0) + config.round_us()).max(spread.since_us + 10 * config.round_us()),
         now: Some(now_us),
-        // Room for the words above the line of all.
-        reach: (0, (oracle.up + oracle.up / 8 + 1).into()),
+        reach: (0, oracle.up.into()),
         series: vec![Series { item: Item::new("have it"), line, band: Vec::new() }],
         limits: vec![Limit { item: Item::new("all"), value: oracle.up.into() }],
         points: theory
@@ -57,11 +56,11 @@ pub(super) fn spread(look: Look<'_, GossipLab>) -> Pane {
         ..Chart::default()
     };
     let fact = |name: &str, value: String| Fact::new(name, Item::new(value));
-    let rounds = spread.rounds.map_or_else(|| "not yet".into(), |rounds| format!("after {rounds} rounds"));
+    let rounds = spread.rounds.map_or_else(|| "not yet".into(), |rounds| format!("in round {rounds}"));
     let mut facts = vec![
         fact("Have it", format!("{} of {}", oracle.informed, oracle.up)),
         fact("All had it", rounds),
-        fact("Messages", format!("{}, {} with a value", spread.messages, spread.updates)),
+        fact("Messages", format!("{} ({} with a value)", spread.messages, spread.updates)),
     ];
     if let Some((rounds, formula)) = theory {
         facts.insert(2, fact(formula, format!("{}.{} rounds", rounds / 1_000, rounds / 100 % 10)));

@@ -45,7 +45,7 @@ static INFO: LabInfo = LabInfo {
     ),
     offers: &[act(
         "Change it at n1 and n2",
-        r#"[{"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
+        r#"[{"do": "set", "key": "write-every-ms", "value": 0}, {"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
     )],
     beats: &[
         beat(Cue::Note("conflict"), "A conflict.", "The writes were concurrent, so both titles stay until someone decides.")
@@ -121,9 +121,9 @@ impl Lab for LeadersLab {
         for ((id, node), (title, hue)) in world.node_ids().zip(&mut stage.nodes).zip(titles.iter().zip(hues(&titles))) {
             let (Some(leader), Some(title)) = (world.node(id), title) else { continue };
             node.role = "leader".into();
-            (node.label, node.hue) = (shortened(title), hue);
+            (node.remark, node.hue) = (Some(shortened(title)), hue);
             let conflict = leader.state.versions.len() > 1 && config.conflicts == Conflicts::Keep;
-            node.remark = conflict.then(|| "conflict".into());
+            node.label = if conflict { "conflict" } else { "" }.into();
         }
         // Who sends nothing to whom is in the way, unless somebody has cut the link.
         let count = stage.nodes.len() as u32;

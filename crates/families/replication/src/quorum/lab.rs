@@ -172,24 +172,17 @@ impl Lab for QuorumLab {
                 None => {}
             }
         }
-        // What clients ask of replicas is in front. Clients do not talk to each other, and neither do spare servers.
+        // Clients do not talk to each other, and neither do spare servers.
         let kind = |place: usize| match place as u32 {
             place if place < config.n => 0,
             place if place < config.servers() => 1,
             _ => 2,
         };
+        stage.links.retain(|link| kind(link.a) == 0 || kind(link.a) != kind(link.b));
         // Spare servers are out of sight until somebody needs them.
-        let busy = |a: usize, b: usize| {
-            stage.messages.iter().any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)))
-        };
-        stage.links.retain(|link| match (kind(link.a), kind(link.b)) {
-            (1, 1) | (2, 2) => false,
-            (1, _) | (_, 1) => !link.up() || busy(link.a, link.b),
-            _ => true,
-        });
-        for link in &mut stage.links {
-            link.quiet = kind(link.a) + kind(link.b) != 2;
-        }
+        hide_idle_links(stage, &|a, b| kind(a) == 1 || kind(b) == 1);
+        // There are so many links that strong ones would hide the messages.
+        stage.links.iter_mut().for_each(|link| link.quiet = true);
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

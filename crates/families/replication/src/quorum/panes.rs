@@ -47,7 +47,7 @@ pub(super) fn replicas(look: Look<'_, QuorumLab>) -> Pane {
         rows: (0..config.servers()).map(NodeId).map(row).collect(),
         legend: vec![
             Cell::new(sample("out of date").pattern(Pattern::Tentative)),
-            Cell::new(sample("a hint, kept for a replica").pattern(Pattern::Faint)),
+            Cell::new(sample("a hint, kept for a replica").pattern(Pattern::Faint)).sign(Sign::Below, true),
         ],
     };
     Pane::of([Block::Grid(grid), Block::Facts(quorums(config, &look.oracle.metrics()))])

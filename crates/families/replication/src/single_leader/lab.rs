@@ -213,6 +213,10 @@ impl Lab for ReplicationLab {
             }
         }
         quiet_clients(stage);
+        // The log travels from the primary; links between replicas matter only after a failover.
+        for link in &mut stage.links {
+            link.quiet |= !stage.nodes[link.a].in_charge && !stage.nodes[link.b].in_charge;
+        }
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

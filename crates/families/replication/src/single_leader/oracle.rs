@@ -45,7 +45,7 @@ pub(crate) const METRICS: [&str; 6] =
 /// So many acknowledged posts are remembered for people, and so many of the primary's entries with their times.
 const KEPT: usize = 64;
 /// The lag is noted in parts of so many µs, and so many of these are kept.
-pub(super) const PART_US: u64 = 100_000;
+const PART_US: u64 = 100_000;
 const PARTS: usize = 100;
 /// The most servers that there can be.
 pub(super) const SERVERS_MAX: usize = 7;

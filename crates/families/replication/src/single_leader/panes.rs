@@ -6,7 +6,6 @@ use runs::prelude::*;
 use view::pane::{Block, Cell, Chart, Fact, Facts, Grid, Group, Item, Line, Mark, Pattern, Series, Sign};
 
 use super::lab::ReplicationLab;
-use super::oracle::PART_US;
 use super::{Entry, Log, Node};
 
 pub(crate) const LOG: PaneInfo = PaneInfo { id: "log", title: "Log", heading: "Who has which post" };
@@ -95,7 +94,7 @@ pub(super) fn lag(look: Look<'_, ReplicationLab>) -> Pane {
         band: Vec::new(),
     };
     let chart = Chart {
-        caption: format!("Age of the oldest entry that a replica lacks, every {} ms", PART_US / 1_000),
+        caption: "Age of the oldest missing entry".into(),
         unit: "ms".into(),
         decimals: 3,
         from: now_us.saturating_sub(WINDOW_US),

@@ -26,6 +26,8 @@ const BREAKERS: PaneInfo = PaneInfo { id: "breakers", title: "Breakers", heading
 const PATTERNS: [(&str, &str); 3] =
     [("steady", "Steady"), ("three-of-five", "20, 3 of 5 fail"), ("seventy-percent", "20, 70 % fail")];
 
+const RECOVER: runs::goal::Act = act("Let n2 recover", r#"[{"do": "request", "node": "n2", "op": "works"}]"#);
+
 /// The lab.
 static INFO: LabInfo = LabInfo {
     id: "circuit-breaker",
@@ -44,8 +46,9 @@ static INFO: LabInfo = LabInfo {
     ],
     beats: &[
         beat(Cue::Note("open"), "The breaker is open.", "{who} rejects calls at once. n2 is left alone.")
-            .offers(&[act("Let n2 recover", r#"[{"do": "request", "node": "n2", "op": "works"}]"#)]),
-        beat(Cue::Note("half-open"), "Half-open.", "Two calls may pass as probes. One that fails opens it again."),
+            .offers(&[RECOVER]),
+        beat(Cue::Note("half-open"), "Half-open.", "Two calls may pass as probes. One that fails opens it again.")
+            .offers(&[RECOVER]),
         beat(Cue::Note("closed"), "Closed again.", "Both probes have succeeded, so all calls pass.")
             .leads_to("one-of-twenty"),
     ],

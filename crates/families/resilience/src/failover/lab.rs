@@ -157,7 +157,7 @@ impl Lab for FailoverLab {
                 Some(Node::Region(region)) => {
                     let place = id.index() - REGIONS[0].index();
                     node.role = if region.leads { "primary" } else { "fallback" }.into();
-                    (node.label, node.hue) = (PLACES[place].into(), hue(region.store.epoch));
+                    node.hue = hue(region.store.epoch);
                     node.in_charge = region.leads;
                     let next = |head: Head| head.is_moving().then_some(head.next);
                     node.contends = !region.leads
@@ -169,7 +169,7 @@ impl Lab for FailoverLab {
                         Service::Fails => ", fails",
                         Service::Slow(_) => ", slow",
                     };
-                    node.remark = Some(format!("{} writes{so}", region.store.writes));
+                    node.remark = Some(format!("{} · {} writes{so}", PLACES[place], region.store.writes));
                 }
                 Some(Node::Client(client)) => {
                     (node.role, node.label) = ("client".into(), client.0.map_or("", |last| last.name()).into());

@@ -291,7 +291,7 @@ fn tell_note(note: &Note, me: &str) -> (String, Weight) {
             (format!("{me} has success with try {tries}"), weight)
         }
         Note::Ended { intent, outcome, tries } => {
-            (format!("Call #{} of {me} {} after {tries} tries", intent.id.1, outcome.name()), Weight::Milestone)
+            (format!("Call #{} of {me} {} on try {tries}", intent.id.1, outcome.name()), Weight::Milestone)
         }
         Note::Is(service) => common::tell_service(*service, me),
     }

@@ -162,16 +162,15 @@ impl Lab for CacheLab {
             node.small = id.0 >= SERVERS;
             match world.node(id) {
                 Some(Node::Cache(cache)) => {
-                    node.role = "cache".into();
+                    (node.role, node.remark) = ("cache".into(), Some("cache".into()));
                     let (clock, now_us) = (world.clock(id), world.time_us());
                     let fresh = |slot: &&Slot| slot.until_us > clock.monotonic_us(now_us);
                     if let [slot] = &cache.slots[..] {
-                        node.remark = Some(if slot.version == 0 { "empty" } else { "expired" }.into());
+                        node.label = if slot.version == 0 { "empty" } else { "expired" }.into();
                         if fresh(&slot) {
                             shows(node, slot.version);
                             let until_us = clock.true_time_of(slot.until_us, now_us);
-                            (node.remark, node.timer_us) =
-                                (None, Some((until_us.saturating_sub(config.ttl_us), until_us)));
+                            node.timer_us = Some((until_us.saturating_sub(config.ttl_us), until_us));
                         }
                     } else {
                         let count = cache.slots.iter().filter(fresh).count();
@@ -180,7 +179,7 @@ impl Lab for CacheLab {
                     node.work.pools = vec![readers(world, cache)];
                 }
                 Some(Node::Database(database)) => {
-                    node.role = "database".into();
+                    (node.role, node.remark) = ("database".into(), Some("database".into()));
                     shows(node, database.table.version(1));
                     node.work.pools = vec![calls(world, database)];
                 }

@@ -162,7 +162,7 @@ impl Lab for CanaryLab {
             node.small = Config::number_of(id).is_none() && id != ROUTER;
             match world.node(id) {
                 Some(Node::Router(router)) => {
-                    (node.role, node.label) = ("router".into(), format!("{} % new", router.plan.share));
+                    (node.role, node.badge) = ("router".into(), Some(format!("{} % new", router.plan.share)));
                 }
                 Some(Node::Server(server)) => {
                     let new = router.zip(Config::number_of(id)).map(|(router, number)| router.plan.new[number]);
@@ -260,7 +260,7 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
 fn places(look: Look<'_, CanaryLab>) -> Grid {
     let (config, release) = match look.world.node(ROUTER).and_then(Node::router) {
         Some(router) => (look.world.config(), router.plan.release),
-        None => return Grid { caption: "n1 is down".into(), ..Grid::default() },
+        None => return Grid { caption: "n1 is down".into(), corner: "Bucket".into(), ..Grid::default() },
     };
     // Of each place: all users, and those who got the new or the old version last.
     let mut counts = [[0; 3]; 100];

@@ -223,7 +223,7 @@ fn theory(look: Look<'_, CapacityLab>) -> Pane {
         |(name, measured, theory)| Row::new(Item::new(name), vec![vec![Item::new(measured)], vec![Item::new(theory)]]);
     let table = Table {
         caption: format!("Means of {} requests", oracle.times.all.count()),
-        corner: String::new(),
+        corner: "Metric".into(),
         columns: ["Measured", "Theory"].map(Column::of_numbers).into(),
         rows: rows.map(row).into(),
     };

@@ -23,7 +23,7 @@ const CALLS: PaneInfo = PaneInfo { id: "calls", title: "Calls", heading: "The la
 const MODES: [(&str, &str); 2] = [("at-least-once", "At least once"), ("at-most-once", "At most once")];
 
 /// How many messages are lost, of those on links that no command has changed.
-pub(super) const LOSS: ParamInfo = live(params::number("loss-ppm", "Lost messages", 100_000, (0, 1_000_000), "ppm"));
+pub(super) const LOSS: ParamInfo = live(params::number("loss-ppm", "Message loss", 100_000, (0, 1_000_000), "ppm"));
 
 /// The lab.
 static INFO: LabInfo = LabInfo {

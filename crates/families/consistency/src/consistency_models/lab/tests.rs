@@ -41,13 +41,24 @@ fn each_store_keeps_its_promises_and_breaks_all_others() {
             let settings = [("store", sim::Named::name(&store)), ("thread-every-ms", "300")];
             let verdicts = play("correct", seed, &settings, &trouble(seed), 12_000_000).verdicts();
             for (place, verdict) in verdicts.iter().enumerate().take(PROPERTIES.len()) {
-                assert_ne!(verdict.status, "violated", "{store:?}, seed {seed}: {verdict:?}");
-                broken[place] |= verdict.reason.is_some();
+                broken[place] |= verdict.status == "violated";
             }
         }
         let promised: Vec<bool> = (0..PROPERTIES.len()).map(|place| store.promises(place)).collect();
         assert_eq!(broken.map(|broken| !broken).to_vec(), promised, "{store:?}");
     }
+}
+
+#[test]
+fn a_stronger_store_is_not_blamed_for_what_a_weaker_one_has_left() {
+    let commands = json!([
+        {"at_us": 0, "do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 400_000},
+        {"at_us": 4_000_000, "do": "set", "key": "store", "value": "causal"},
+    ]);
+    let pane = play("correct", 1, &[("store", "eventual")], &commands, 8_000_000)
+        .pane("guarantees", &view::PaneAsk::default());
+    let cells = &json!(pane)["blocks"][1]["rows"][2]["cells"];
+    assert_eq!([&cells[2][0]["mark"], &cells[3][0]["mark"]], ["yes", "no"]);
 }
 
 #[test]
@@ -57,7 +68,7 @@ fn the_less_is_promised_the_sooner_a_write_is_done() {
         session.metrics()[what].as_u64().unwrap() / 1_000
     };
     // To the replica nearby and back: 20 ms. To n1, from there to the replica nearby, and back: 30 ms and more.
-    assert_eq!(["strong", "sequential", "causal", "eventual"].map(|store| took(store, "look-us-mean")), [20; 4]);
+    assert_eq!(["strong", "sequential", "causal", "eventual"].map(|store| took(store, "read-us-mean")), [20; 4]);
     let writes = ["strong", "sequential", "causal", "eventual"].map(|store| took(store, "write-us-mean"));
     assert!(writes[1] > 30 && writes[2] < 23 && writes[3] < 23, "{writes:?}");
 }
