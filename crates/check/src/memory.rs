@@ -48,7 +48,7 @@ pub const CAUSAL: Property = Property::always(
 /// The longest history that can be judged.
 pub const OPERATIONS_MAX: usize = 64;
 /// After so many states [`sequential`] gives up.
-const STATES_MAX: usize = 10_000;
+pub(crate) const STATES_MAX: usize = 10_000;
 
 /// What a client did with a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

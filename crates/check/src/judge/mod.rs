@@ -1,16 +1,14 @@
 //! One judge for all stores: which of seven guarantees a short [`Transcript`] keeps.
 //!
-//! [`linearizability`](crate::linearizability) and [`memory`] go by values, [`sessions`](crate::sessions) by the store's versions.
+//! Linearizability and [`memory`] go by values, [`sessions`](crate::sessions) by the store's versions.
 //! A witness is what is left when every call is taken away, the latest first, without which the guarantee is still broken.
 //!
 //! A read without an answer says nothing. A write without one counts if somebody has read it, and need not have happened otherwise.
 
 use sim::Map;
 
-use crate::clients::{LIMITS, LINEARIZABILITY};
-use crate::linearizability::{Judgement, Model, check};
+use crate::clients::LINEARIZABILITY;
 use crate::memory::{self, Access, CAUSAL, Operation, SEQUENTIAL};
-use crate::operations::{History, OpId};
 use crate::sessions::{
     KEYS, MONOTONIC_READS, MONOTONIC_WRITES, READ_YOUR_WRITES, Sessions, WRITES, WRITES_FOLLOW_READS,
 };
@@ -178,66 +176,34 @@ fn in_sessions(guarantee: &Property, calls: &[&Call]) -> Holds {
     if forgot { Err(TOO_LONG) } else { Ok(true) }
 }
 
-/// All keys as one object, because a read may be of several. An operation answers whether it fits.
-struct Memory;
-
-impl Model for Memory {
-    type Op = (bool, Vec<Datum>);
-    type Ret = bool;
-    type State = Map<u64, Option<i64>>;
-    type Key = ();
-
-    fn key(_: &Self::Op) {}
-
-    fn init((): &()) -> Self::State {
-        Map::new()
-    }
-
-    fn step(state: &Self::State, (writes, data): &Self::Op) -> (Self::State, bool) {
-        let mut state = state.clone();
-        if *writes {
-            state.insert(data[0].key, data[0].value);
-        }
-        let fits = data.iter().all(|datum| state.get(&datum.key).copied().flatten() == datum.value);
-        (state, fits)
-    }
-
-    fn reads_only((writes, _): &Self::Op) -> bool {
-        !writes
-    }
-
-    fn op_words(_: &Self::Op) -> String {
-        String::new()
-    }
-
-    fn ret_words(_: &bool) -> String {
-        String::new()
-    }
-}
-
+/// Tries the orders that respect real time, with all keys as one object, because a read may be of several. Histories are short
+/// here; a second copy of [`crate::linearizability`], which is made for long ones, would cost the page 10 KB.
 fn linearizable(calls: &[&Call]) -> Holds {
-    // Within a step a client is answered first, and then asks again.
-    let mut events = Map::new();
-    for (ordinal, call) in (0..).zip(calls) {
-        events.insert((call.asked.step, true, ordinal), call);
-        if call.answered {
-            events.insert((end(call).step, false, ordinal), call);
+    let mut seen = sim::Set::new();
+    // The places of the calls that have not taken effect, and by key that of the write that was last.
+    let mut open = vec![((0..calls.len()).collect::<Vec<_>>(), Map::<u64, usize>::new())];
+    while let Some((left, last)) = open.pop() {
+        let answered = left.iter().filter(|&&place| calls[place].answered);
+        let Some((due, first)) = answered.map(|&place| (end(calls[place]).step, place)).min() else { return Ok(true) };
+        if !seen.insert((left.clone(), last.values().copied().collect::<Vec<_>>())) {
+            continue;
+        }
+        if seen.len() > memory::STATES_MAX {
+            return Err(TOO_LONG);
+        }
+        let fits = |datum: &Datum| last.get(&datum.key).and_then(|&write| calls[write].data[0].value) == datum.value;
+        // Within a step a client is answered first, and then asks again.
+        for &place in left.iter().filter(|&&place| place == first || calls[place].asked.step < due) {
+            let (call, mut last) = (calls[place], last.clone());
+            if call.writes {
+                last.insert(call.data[0].key, place);
+            } else if !call.data.iter().all(fits) {
+                continue;
+            }
+            open.push((left.iter().copied().filter(|&other| other != place).collect(), last));
         }
     }
-    let mut history = History::default();
-    for (&(_, asks, ordinal), call) in events.iter() {
-        let id = OpId { at_us: call.asked.time_us, node: call.client, ordinal };
-        if asks {
-            history.invoke(id, call.asked, (call.writes, call.data.clone()));
-        } else {
-            history.answer(id, end(call), true);
-        }
-    }
-    match check::<Memory>(&history, LIMITS.search_states_max) {
-        Judgement::Linearizable { .. } => Ok(true),
-        Judgement::Violated { .. } => Ok(false),
-        Judgement::Unknown { .. } => Err(TOO_LONG),
-    }
+    Ok(false)
 }
 
 #[cfg(test)]

@@ -116,3 +116,34 @@ fn a_witness_is_the_first_one_and_has_nothing_to_spare() {
     let reason = format!("{}: c1 “w x1”, then c2 “r x1”, then c2 “r x0”", ANOMALIES[4]);
     assert_eq!(rulings[4], Ruling::Broken(Witness { reason, time_us: 45_000, calls: vec![0, 2, 4] }));
 }
+
+#[test]
+fn overlapping_calls_are_judged_as_the_checker_of_long_histories_does() {
+    use crate::clients::ClientHistory;
+    use crate::models::{Register, RegisterOp, RegisterRet};
+
+    let mut accepted = 0;
+    for seed in 0..2_000 {
+        let mut stream = sim::random::Stream::new(seed, sim::random::Domain::Workload, 0);
+        let [a, b, c] = [(); 3].map(|()| stream.range(0, 3));
+        let mut calls = transcript(&format!("1 w x1, 2 r x{a}, 3 w? x2, 4 r x{b}, 5 w x3, 6 r x{c}")).calls;
+        calls.iter_mut().flat_map(|call| &mut call.ended).for_each(|at| at.step += 10 * stream.range(0, 3));
+        let mut other = ClientHistory::<Register, NodeId>::default();
+        for (step, call) in (0..100).flat_map(|step| calls.iter().map(move |call| (step, call))) {
+            let (at, value) = (At { step, time_us: step }, call.data[0].value);
+            let op = if call.writes { RegisterOp::Write(value.unwrap()) } else { RegisterOp::Read };
+            if call.asked.step == step {
+                other.invoke(at, call.client, call.client, op);
+            } else if end(call).step == step {
+                other.answer(
+                    at,
+                    call.client,
+                    if call.writes { RegisterRet::Written } else { RegisterRet::Value(value) },
+                );
+            }
+        }
+        assert_eq!(linearizable(&calls.iter().collect::<Vec<_>>()), Ok(other.witness().is_none()), "seed {seed}");
+        accepted += u32::from(other.witness().is_none());
+    }
+    assert!((200..1_800).contains(&accepted), "{accepted}");
+}
