@@ -269,8 +269,8 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
     if (file.endsWith(".wasm") && file !== chunk("actions")) asked.push(file);
   });
   await open(page, QUERY);
-  const ofLabs = ["consensus", ...systems.map((system) => system.id)].filter((name) => asked.includes(chunk(name)));
-  expect(ofLabs).toEqual(["consensus", "raft-election"]);
+  const ofLabs = ["raft", ...systems.map((system) => system.id)].filter((name) => asked.includes(chunk(name)));
+  expect(ofLabs).toEqual(["raft", "raft-election"]);
   // Another lab of the same family needs what is its own, and what its screen has, such as panes.
   asked.length = 0;
   await choose(page, "raft-log");

@@ -54,7 +54,7 @@ test("an embedded lab keeps its invitation", async ({ page }) => {
 
 test("an embedded lab has a button for what it invites to", async ({ page }) => {
   await open(page, "?lab=circuit-breaker&embed=1&paused=1");
-  await card(page).getByRole("button").click();
+  await card(page).getByRole("button").first().click();
   expect(await page.evaluate(() => window.netsplit.run().commands)).toMatchObject([{ do: "request", node: "n2" }]);
 });
 

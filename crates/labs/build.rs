@@ -74,13 +74,13 @@ fn main() {
 }
 
 /// What a system's chunk is called, with those that it builds on: what several systems of a family need is the family's, and what
-/// a lab takes over from another one is that one's.
+/// a lab takes from the `lab` or `common` of another folder is that folder's, so that Paxos comes without Raft.
 fn chunk_of(family: &str, system: &str, source: &Path) -> String {
     let file = source.join(system).join("lab.rs");
     let lab = read(&if file.exists() { file } else { source.join(system).join("lab/mod.rs") });
-    let taken = |other: &String| other != system && lab.contains(&format!("use crate::{other}::lab::"));
-    match systems(source).into_iter().find(taken) {
-        Some(other) => format!("{system}_on_{other}_on_{family}"),
+    let mut used = lab.lines().filter_map(|line| line.strip_prefix("use crate::")?.split_once("::"));
+    match used.find(|(other, part)| *other != system && (part.starts_with("lab::") || part.starts_with("common::"))) {
+        Some((other, _)) => format!("{system}_on_{other}_on_{family}"),
         None => format!("{system}_on_{family}"),
     }
 }

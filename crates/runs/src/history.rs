@@ -33,7 +33,7 @@ pub fn show(pane: &mut Pane, transcript: &Transcript, witness: &Witness, title: 
     if let Some(from) = calls.iter().map(|place| transcript.calls[*place].asked.time_us).min() {
         let lanes = lanes(transcript, calls, &|place| calls.contains(&place));
         // Behind the last one there is room for its words.
-        let until = time_us + time_us.saturating_sub(from) / 2;
+        let until = time_us + time_us.saturating_sub(from);
         let caption = "The operations that show it".to_owned();
         pane.blocks.push(Block::Lanes(Lanes { caption, from, until, lanes, ..Lanes::default() }));
     }

@@ -120,7 +120,8 @@ fn NodeView(index: usize) -> impl IntoView {
     let open = Memo::new(move |_| node.with(|node| node.as_ref().is_some_and(shapes::is_open)));
     // Beside another run the eye goes to what is not as it is there.
     let differs = Memo::new(move |_| {
-        let stands = |node: &Node| (node.role.clone(), node.label.clone(), node.condition, node.in_charge);
+        let stands =
+            |node: &Node| (node.role.clone(), node.label.clone(), node.remark.clone(), node.condition, node.in_charge);
         playground.is_second() && {
             let there = playground.acting().stage.with(|stage| stage.nodes.get(index).map(stands));
             there != node.with(|node| node.as_ref().map(stands))

@@ -60,6 +60,7 @@ fn cut_off(session: &mut Session) {
 }
 
 fn press(session: &mut Session, button: usize) {
+    assert!(session.violation().is_none() || session.goal().expects_violation, "hidden: {:?}", session.goal());
     for command in &session.goal().acts[button].1 {
         session.apply(command).unwrap();
     }

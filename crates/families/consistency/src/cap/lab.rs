@@ -52,12 +52,14 @@ static INFO: LabInfo = LabInfo {
             "Now everybody sells.",
             "Each site trusts its own count. Wait until they sell out, then heal the partition.",
         )
+        .expecting_violation()
         .offers(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
         beat(
             Cue::Note("apologises"),
             "Here is the bill.",
             "Both sides have sold the same tickets, and some customers get none.",
         )
+        .expecting_violation()
         .leads_to("healing-sends-the-bill"),
     ],
     variants: &[

@@ -111,7 +111,7 @@ const CHAOS_US: u64 = 5_000_000;
 const CALM_US: u64 = 4_000_000;
 
 /// Replicas in a triangle, and outside of each its client.
-const PLACES: [(i32, i32); 6] = [(320, 190), (455, 400), (185, 400), (150, 110), (580, 490), (60, 490)];
+const PLACES: [(i32, i32); 6] = [(320, 190), (455, 400), (185, 400), (490, 190), (580, 490), (60, 490)];
 
 pub(super) struct TalkLab;
 

@@ -65,24 +65,33 @@ impl Model for Messages {
     }
 
     fn op_words((key, access): &Self::Op) -> String {
-        let does = if matches!(access, Access::Write(_)) { "write" } else { "read" };
-        format!("{does} {}", message(*key, Some(0)))
+        match *access {
+            Access::Write(value) => format!("a write of {}", message(*key, Some(value))),
+            Access::Read(_) => format!("a read of {}", title(*key)),
+        }
     }
 
     fn ret_words(ret: &Self::Ret) -> String {
         match ret {
             None => String::new(),
-            Some(None) => "not there".to_owned(),
-            Some(Some(_)) => "there".to_owned(),
+            Some(None) => "nothing".to_owned(),
+            Some(Some(value)) => version(*value),
         }
     }
 }
 
-/// What a message is called, or that it is missing.
+fn title(key: u64) -> String {
+    format!("c{}’s message {}", key % u64::from(PEOPLE) + 1, key / u64::from(PEOPLE))
+}
+
+/// What tells an edit from what it replaces: it has a higher number.
+pub(super) fn version(value: i64) -> String {
+    format!("v{}", value / i64::from(PEOPLE))
+}
+
+/// What a version of a message is called, or that there is none.
 fn message(key: u64, value: Option<i64>) -> String {
-    let (thread, author) = (key / u64::from(PEOPLE), key % u64::from(PEOPLE) + 1);
-    let no = if value.is_none() { "no " } else { "" };
-    format!("{no}message {thread} of c{author}")
+    format!("{} of {}", value.map_or_else(|| "nothing".to_owned(), version), title(key))
 }
 
 /// What was written and seen in a thread, and what each client has seen last.
@@ -252,10 +261,10 @@ impl TalkOracle {
         // Who sees the same again has learned nothing.
         if self.talk(thread).last.insert(client, seen) != Some(seen) {
             let value = |stored: &Option<Stored>| stored.map(|stored| stored.value);
-            let mut reads: Vec<_> = keys.iter().map(|(key, stored)| (*key, Access::Read(value(stored)))).collect();
+            let reads = keys.iter().map(|(key, stored)| (*key, Access::Read(value(stored))));
             // All at one moment: whatever is there is there when something else is not.
-            reads.sort_by_key(|(_, access)| *access == Access::Read(None));
-            self.add(at, client, thread, &reads);
+            let (missing, there): (Vec<_>, Vec<_>) = reads.partition(|(_, access)| *access == Access::Read(None));
+            self.add(at, client, thread, &[there, missing].concat());
         }
         self.tell(at, broken);
     }
@@ -360,7 +369,7 @@ mod tests {
         let reason = oracle.broken(&CAUSAL).unwrap().reason.clone();
         assert_eq!(
             reason,
-            "c3 reads no message 1 of c1, but has seen something that came after c1 had written message 1 of c1"
+            "c3 reads nothing of c1’s message 1, but has seen something that came after c1 had written v0 of c1’s message 1"
         );
     }
 

@@ -10,7 +10,7 @@ use runs::prelude::*;
 use view::pane::{Block, Column, Does, Fact, Facts, Group, Item, Mark, Pattern, Row, Table};
 
 use super::lab::TalkLab;
-use super::oracle::PROPERTIES;
+use super::oracle::{PROPERTIES, version};
 use super::{Node, PEOPLE, Store};
 use stores::WITNESS;
 pub(super) use stores::stores;
@@ -108,11 +108,10 @@ fn transcript(look: Look<'_, TalkLab>, against: Option<&Property>) -> Transcript
         places.push(calls.len() - 1);
     }
     for call in &mut calls {
-        let there = call.data.iter().filter(|datum| datum.value.is_some());
-        let authors: String =
-            there.flat_map(|datum| [" c", ["1", "2", "3"][datum.key as usize % PEOPLE as usize]]).collect();
+        let said = |datum: &Datum| Some(format!(" c{} {}", datum.key % u64::from(PEOPLE) + 1, version(datum.value?)));
+        let authors = call.data.iter().filter_map(said).collect::<Vec<_>>().join(",");
         call.words = match (call.writes, call.answered) {
-            (true, _) => format!("write message {}", call.data[0].key / u64::from(PEOPLE)),
+            (true, _) => call.data[0].value.map(version).unwrap_or_default(),
             (false, true) if authors.is_empty() => "sees nothing".to_owned(),
             (false, true) => format!("sees{authors}"),
             (false, false) => "read".to_owned(),

@@ -88,6 +88,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             "Now only writes are compared.",
             "What a transaction has read does not matter any more.",
         )
+        .expecting_violation()
         .offers(&[BOTH_LEAVE]),
         beat(Cue::Note("nobody-on-call"), "Nobody is on call.", "Each saw the other one on call, in its own snapshot.")
             .leads_to("two-correct-doctors"),

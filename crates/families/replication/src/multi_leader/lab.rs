@@ -45,7 +45,7 @@ static INFO: LabInfo = LabInfo {
     ),
     offers: &[act(
         "Change it at n1 and n2",
-        r#"[{"do": "set", "key": "write-every-ms", "value": 0}, {"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
+        r#"[{"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}, {"do": "set", "key": "write-every-ms", "value": 0}]"#,
     )],
     beats: &[
         beat(Cue::Note("conflict"), "A conflict.", "The writes were concurrent, so both titles stay until someone decides.")

@@ -44,7 +44,7 @@ fn one_store_refuses_and_the_other_one_oversells() {
     );
     assert_eq!((cp.verdicts()[0].status, ap.verdicts()[0].status), ("holds", "violated"));
     // Everybody agrees in the end that nothing is left.
-    assert!(ap.stage().nodes.iter().all(|node| node.label == "0 left"));
+    assert!(ap.stage().nodes.iter().all(|node| node.remark.as_ref().unwrap().starts_with("0 left")));
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn equal_counts_hide_a_sale() {
     ]);
     let left = |variant: &str| {
         let settings = [("customer-every-ms", "0"), ("store", "ap")];
-        play(variant, &settings, &commands, 2_000_000).stage().nodes[2].label.clone()
+        play(variant, &settings, &commands, 2_000_000).stage().nodes[2].remark.clone().unwrap()
     };
     assert_eq!((left("correct"), left("counter-called-vector-clock")), ("28 left".into(), "29 left".into()));
 }
