@@ -8,3 +8,5 @@ pub mod raft;
 pub mod raft_election;
 
 pub mod raft_log;
+
+pub mod paxos;

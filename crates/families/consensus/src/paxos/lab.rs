@@ -1,0 +1,248 @@
+//! Paxos as a lab: what can be set and asked, and how it looks.
+
+#[cfg(test)]
+mod tests;
+
+use runs::prelude::*;
+
+use super::oracle::{METRICS, PaxosOracle};
+use super::proposer::Phase;
+use super::{Ballot, Bugs, Config, Msg, Node, Note, Op, Proposer, Timer, panes, words};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<PaxosLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<PaxosLab>(&INFO);
+
+/// The lab.
+static INFO: LabInfo = LabInfo {
+    id: "paxos",
+    title: "Paxos",
+    aliases: &["multi-paxos", "single-decree-paxos", "synod"],
+    family: "Consensus and leadership",
+    summary: "Two proposers can outbid each other forever, but they can never get two different values chosen.",
+    topics: &[
+        "Multi-Paxos",
+        "prepare and promise",
+        "ballot",
+        "dueling proposers",
+        "livelock",
+        "majority quorum",
+        "FLP",
+        "Paxos Made Simple",
+        "Chubby",
+        "Spanner",
+        "Ceph monitors",
+        "lightweight transactions",
+    ],
+    invitation: ("End the duel.", "p1 wants 10 and p2 wants 20. They keep outbidding each other, so nothing gets chosen."),
+    offers: &[act("Add random backoff", r#"[{"do": "set", "key": "backoff", "value": "on"}]"#)],
+    beats: &[
+        beat(Cue::Note("chosen"), "{who} got a value chosen.", "Can it change? Restart p2 so it forgets, cut it off from p1, and have it propose 99.")
+        .offers(&[act(
+            "Restart p2, propose 99",
+            r#"[{"do": "cut", "from": "p1", "to": "p2"}, {"do": "crash", "node": "p2"}, {"do": "restart", "node": "p2"},
+                {"do": "request", "node": "p2", "op": {"propose": 99}}]"#,
+        )]),
+        beat(Cue::Note("adopted"), "The choice is final.", "{who} found the old value in phase 1 and must propose it. More values need more slots.")
+        .offers(&[act(
+            "Run Multi-Paxos",
+            r#"[{"do": "heal", "from": "p1", "to": "p2"}, {"do": "restart", "node": "p1"},
+                {"do": "set", "key": "multi", "value": "on"}, {"do": "request", "node": "p1", "op": {"propose": 31}},
+                {"do": "request", "node": "p1", "op": {"propose": 32}}, {"do": "request", "node": "p1", "op": {"propose": 33}}]"#,
+        )]),
+        beat(Cue::Note("skipped-prepare"), "{who} skips phase 1.", "Its promises cover all later slots. Each value now takes one round trip, as in Raft.")
+        .leads_to("dueling-proposers"),
+    ],
+    variants: &[
+        correct("Ballots are unique, promises are durable, and a proposer adopts the latest value that a majority reports."),
+        bug(Bugs::FORGETS_PROMISE),
+        bug(Bugs::REUSES_BALLOT),
+        bug(Bugs::IGNORES_ACCEPTED_VALUE),
+        bug(Bugs::MINORITY_QUORUM),
+    ],
+    params: &[
+        params::number("nodes", "Acceptors", 3, (3, 5), ""),
+        params::number("proposers", "Proposers", 2, (2, 3), ""),
+        MULTI,
+        BACKOFF,
+        switch("duel", "Each proposer starts with a value", true),
+        params::number("timeout-ms", "Phase timeout", 200, (100, 60_000), "ms"),
+        // Without jitter the duel goes on until somebody ends it.
+        LATENCY.by_default_range(10, 10),
+        ParamInfo { max: 25, ..DISK_SYNC.by_default_range(4, 4) },
+        DISTANCE,
+    ],
+    ops: &[op("propose", "Propose", "A proposer tries to get this value chosen. An acceptor forwards it to p1.")
+        .with(&[ops::number("Value", 7, (0, 999))])
+        .of_anybody()],
+    metrics: &METRICS,
+    speed: 0.015,
+    showcase: Showcase {
+        commands: r#"[{"at_us": 200000, "do": "set", "key": "backoff", "value": "on"}]"#,
+        from_us: 20_000,
+        until_us: 400_000,
+        still_us: 100_000,
+        speed: 0.03,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN)],
+    opening_lenses: &[LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+const MULTI: ParamInfo = live(switch("multi", "Multi-Paxos (a log of values)", false));
+const BACKOFF: ParamInfo = live(switch("backoff", "Random backoff", false));
+
+/// How long before the first proposal the lab opens, in µs.
+const OPENING_LEAD_US: u64 = 2_000;
+
+/// How long sweeps make faults, in µs, and how long they wait after that.
+const CHAOS_US: u64 = 3_000_000;
+const CALM_US: u64 = 3_000_000;
+
+/// Sweeps propose values, add jitter, and sooner or later move on to Multi-Paxos.
+const WORKLOAD: PlannedOps<Op> = PlannedOps {
+    interval_us: 50_000,
+    until_us: CHAOS_US,
+    swarm: false,
+    next: |stream, nodes| {
+        let set = |param: ParamInfo, value| Command::Set { key: param.id(), value };
+        Some(match stream.range(0, 19) {
+            0 | 1 => set(MULTI, (1, 1)),
+            2 | 3 => set(LATENCY, (1, stream.range(10, 40))),
+            4 => set(BACKOFF, if stream.happens(500_000) { (1, 1) } else { (0, 0) }),
+            _ => Command::Request {
+                node: NodeId(nodes - stream.range(1, 3) as u32),
+                op: Op::Propose(stream.range(0, 999) as i64),
+            },
+        })
+    },
+};
+
+pub(super) struct PaxosLab;
+
+impl Lab for PaxosLab {
+    type Protocol = Node;
+    type Oracle = PaxosOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let acceptors = check::Names::servers(config.acceptors);
+        let names = (1..=config.proposers).fold(acceptors, |names, number| names.and(&format!("p{number}")));
+        let (oracle, layout) = (PaxosOracle::new(names.clone(), &config), places(&config));
+        let faults = FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US);
+        Setup {
+            fault_model: FaultModel { servers: config.acceptors + config.proposers, ..faults },
+            planned_ops: vec![WORKLOAD],
+            ..Setup::new(names, config, oracle, layout)
+        }
+    }
+
+    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+        let config = world.config();
+        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+            let ballot = match world.node(id) {
+                Some(Node::Acceptor(acceptor)) => {
+                    node.role = "acceptor".into();
+                    node.remark = acceptor.accepted.as_ref().map(|last| format!("accepted {}", last.decree.value));
+                    acceptor.promised
+                }
+                Some(Node::Proposer(proposer)) => {
+                    dress_proposer(proposer, config, node);
+                    let retry = world.timers(id).find(|running| running.timer == Timer::Retry);
+                    node.timer_us = retry.map(|running| (running.set_us, running.due_us));
+                    proposer.ballot
+                }
+                None => continue,
+            };
+            (node.badge, node.hue) = (Some(node.role.clone()), ballot_hue(ballot));
+            if (1..100_000).contains(&ballot.round) {
+                node.label = ballot.to_string();
+            }
+        }
+        // Acceptors never talk to each other.
+        let acceptors = world.node_ids().filter(|id| id.0 < config.acceptors).count();
+        stage.links.retain_mut(|link| {
+            link.quiet = link.a.min(link.b) >= acceptors;
+            link.a.max(link.b) >= acceptors
+        });
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match msg {
+            Msg::Prepare(ballot) => (MessageShape::Triangle, ballot_hue(*ballot)),
+            Msg::Promise { ballot, .. } => (MessageShape::Diamond, ballot_hue(*ballot)),
+            Msg::Accept(proposal) => (MessageShape::Circle, ballot_hue(proposal.ballot)),
+            Msg::Accepted(vote) => (MessageShape::Ring, ballot_hue(vote.ballot)),
+            Msg::Reject { promised, .. } => (MessageShape::Square, ballot_hue(*promised)),
+            Msg::Learn(_) => (MessageShape::Circle, None),
+            Msg::Forward(_) => (MessageShape::Triangle, None),
+        }
+    }
+
+    /// For an acceptor: the ballot it has `promised`, and the value it `accepted` last, with its `ballot` and `slot`. For a
+    /// proposer: its `ballot`, how many values are `waiting`, and the value it `learned` last, with its `slot`.
+    fn detail(node: &Node, _: &Names) -> Value {
+        match node {
+            Node::Acceptor(acceptor) => {
+                let vote = acceptor.accepted.as_ref().map(super::Proposal::vote);
+                json!({
+                    "promised": acceptor.promised.to_string(),
+                    "accepted": vote.map(|vote| vote.decree.value),
+                    "ballot": vote.map(|vote| vote.ballot.to_string()),
+                    "slot": vote.map(|vote| vote.slot),
+                })
+            }
+            Node::Proposer(proposer) => json!({
+                "ballot": proposer.ballot.to_string(),
+                "waiting": proposer.queue.len(),
+                "learned": proposer.log.last.map(|decree| decree.value),
+                "slot": proposer.log.slots,
+            }),
+        }
+    }
+
+    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+        let note = |note: &Note, me: &str| Some(words::of_note(note, me));
+        let otherwise = |me: &str| (words::of_step(record, me, names), Weight::Routine);
+        Telling::new(told(record, names, note, otherwise)).counted(("message", "messages"))
+    }
+
+    fn metrics(oracle: &PaxosOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    fn opening_us(world: &World<Node>) -> u64 {
+        before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Start)
+    }
+
+    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::ACCEPTORS.id { panes::acceptors(look) } else { panes::chosen(look) }
+    }
+}
+
+/// A ballot has the colour of its proposer.
+pub(super) fn ballot_hue(ballot: Ballot) -> Option<u32> {
+    hue(u64::from(ballot.proposer))
+}
+
+/// The acceptors in a row, and the proposers below them.
+fn places(config: &Config) -> Vec<layout::Point> {
+    let last = config.acceptors as i32 - 1;
+    let acceptors = (0..=last).map(|place| (100 + 440 * place / last, 230));
+    let proposers = [(170, 430), (470, 430), (320, 500)].into_iter().take(config.proposers as usize);
+    acceptors.chain(proposers).map(|(x, y)| layout::Point { x, y }).collect()
+}
+
+fn dress_proposer(proposer: &Proposer, config: &Config, node: &mut view::Node) {
+    node.in_charge = config.multi && matches!(proposer.phase, Phase::Accepting(_) | Phase::Leading);
+    node.contends = proposer.is_busy() && !node.in_charge;
+    node.role = if node.in_charge { "leader" } else { "proposer" }.into();
+    node.remark = match &proposer.phase {
+        Phase::Preparing(_) => Some("phase 1: prepare".into()),
+        Phase::Accepting(proposal) => Some(format!("phase 2: accept {}", proposal.decree.value)),
+        Phase::Waiting => Some("waiting to retry".into()),
+        Phase::Idle | Phase::Leading => proposer.log.last.map(|decree| format!("learned {}", decree.value)),
+    };
+}
