@@ -8,3 +8,7 @@ mod commitment;
 pub mod two_phase_commit;
 
 pub mod three_phase_commit;
+
+pub mod saga;
+
+pub mod idempotency;
