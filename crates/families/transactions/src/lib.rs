@@ -8,3 +8,5 @@ mod commitment;
 pub mod two_phase_commit;
 
 pub mod three_phase_commit;
+
+pub mod distributed_lock;

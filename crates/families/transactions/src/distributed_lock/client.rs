@@ -1,0 +1,185 @@
+//! A client waits for the lock, then loops: check the lease, prepare a write, send it.
+
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+
+use super::{Answer, DATABASE, Msg, Node, Note, Op, Owner, Timer};
+
+/// When the first client starts.
+const START_US: u64 = 100_000;
+/// How long a client rests before it wants the lock again.
+const REST_US: u64 = 500_000;
+const WRITES_PER_TTL: u64 = 10;
+const DRAW_BACKOFF: u32 = 1;
+
+/// Times are on the client's monotonic clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Lease {
+    pub token: u64,
+    since_us: u64,
+    pub until_us: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Client {
+    pub lease: Option<Lease>,
+    pub waiting_since_us: Option<u64>,
+    owner: Owner,
+    /// The request under way: its round, when it was sent, and who has answered what.
+    round: u64,
+    asked_us: u64,
+    answers: Map<NodeId, Option<u64>>,
+    /// The token that this attempt has settled on.
+    token: u64,
+}
+
+fn broadcast(msg: &Msg, fx: &mut Fx<'_, Node>) {
+    fx.config().stores().for_each(|store| fx.send(store, msg.clone()));
+}
+
+impl Client {
+    /// Ends an attempt, and returns whether there was anything to give back.
+    fn abandon(&mut self, fx: &mut Fx<'_, Node>) -> bool {
+        let granted = self.round > 0 || self.answers.values().any(Option::is_some);
+        if granted {
+            broadcast(&Msg::Release(self.owner), fx);
+        }
+        self.owner.attempt += 1;
+        self.round = 0;
+        self.answers.clear();
+        granted
+    }
+
+    fn acquire(&mut self, fx: &mut Fx<'_, Node>) {
+        let (now_us, config) = (fx.monotonic_us(), fx.config());
+        if self.abandon(fx) {
+            // The stores may be split between clients. A random wait breaks the tie.
+            let backoff_us = fx.draw(DRAW_BACKOFF, config.retry_us, 3 * config.retry_us);
+            return fx.set_timer(Timer::Retry, backoff_us);
+        }
+        let waited_us = now_us - *self.waiting_since_us.get_or_insert(now_us);
+        let stale_us = if config.bugs.stale_now { waited_us } else { 0 };
+        if waited_us - stale_us >= config.deadline_us {
+            return self.rest(Note::TimedOut, fx);
+        }
+        self.asked_us = now_us;
+        broadcast(&Msg::Acquire { owner: self.owner, stale_us }, fx);
+        fx.set_timer(Timer::Retry, config.ttl_us / 3);
+    }
+
+    fn next_round(&mut self) {
+        self.round += 1;
+        self.answers.clear();
+    }
+
+    fn extend(&self, fx: &mut Fx<'_, Node>) {
+        broadcast(&Msg::Extend { owner: self.owner, round: self.round, token: self.token }, fx);
+    }
+
+    fn renew(&mut self, fx: &mut Fx<'_, Node>) {
+        self.next_round();
+        self.asked_us = fx.monotonic_us();
+        self.extend(fx);
+        fx.set_timer(Timer::Renew, fx.config().ttl_us / 3);
+    }
+
+    fn rest(&mut self, why: Note, fx: &mut Fx<'_, Node>) {
+        self.abandon(fx);
+        (self.lease, self.waiting_since_us) = (None, None);
+        fx.note(why);
+        fx.cancel_timer(Timer::Renew);
+        fx.cancel_timer(Timer::Work);
+        fx.set_timer(Timer::Retry, REST_US);
+    }
+
+    /// Sends the write that is ready, and starts the next one if the lease leaves time for it. A pause between that check and
+    /// the write is what no client can guard against.
+    fn work(&mut self, fx: &mut Fx<'_, Node>) {
+        let Some(lease) = self.lease else { return };
+        let (now_us, config) = (fx.monotonic_us(), fx.config());
+        let work_us = config.ttl_us / WRITES_PER_TTL;
+        fx.send(DATABASE, Msg::Write(lease.token));
+        if now_us + work_us >= lease.until_us && !config.bugs.silent_renewal_loss {
+            self.rest(Note::Lost, fx);
+        } else if config.hold_us > 0 && now_us >= lease.since_us + config.hold_us {
+            self.rest(Note::Released, fx);
+        } else {
+            fx.set_timer(Timer::Work, work_us);
+        }
+    }
+
+    /// A quorum has said yes.
+    fn granted(&mut self, fx: &mut Fx<'_, Node>) {
+        let (now_us, config, first) = (fx.monotonic_us(), fx.config(), self.round == 0);
+        let until_us = self.asked_us + config.trusted_us();
+        if first {
+            self.token = self.answers.values().flatten().copied().max().unwrap_or(0);
+        }
+        self.next_round();
+        if now_us >= self.lease.map_or(until_us, |lease| lease.until_us) {
+            return;
+        }
+        if let Some(lease) = &mut self.lease {
+            lease.until_us = until_us;
+            fx.note(Note::Renewed);
+        } else if first && config.quorum() > 1 {
+            self.extend(fx);
+            fx.set_timer(Timer::Retry, config.ttl_us / 3);
+        } else {
+            (self.lease, self.waiting_since_us) = (Some(Lease { token: self.token, since_us: now_us, until_us }), None);
+            fx.note(Note::Acquired(self.owner, self.token));
+            fx.cancel_timer(Timer::Retry);
+            fx.set_timer(Timer::Renew, config.ttl_us / 3);
+            self.work(fx);
+        }
+    }
+}
+
+impl Actor<Node> for Client {
+    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
+        fx.set_timer(Timer::Retry, START_US + REST_US * u64::from(fx.me().0.min(1)));
+        let owner = Owner { client: fx.me(), incarnation: fx.incarnation(), attempt: 0 };
+        Self { lease: None, waiting_since_us: None, owner, round: 0, asked_us: 0, answers: Map::new(), token: 0 }
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        let config = fx.config();
+        let listens = self.lease.is_some() && !config.bugs.silent_renewal_loss;
+        match msg {
+            Msg::Answer(Answer { owner, round, token }) if (owner, round) == (self.owner, self.round) => {
+                self.answers.insert(from, token);
+                let yes = self.answers.values().flatten().count();
+                if yes >= config.quorum() {
+                    self.granted(fx);
+                } else if self.lease.is_none() && token.is_none() {
+                    fx.set_timer(Timer::Retry, config.retry_us);
+                } else if listens && self.answers.len() - yes >= config.quorum() {
+                    self.rest(Note::Lost, fx);
+                }
+            }
+            // A grant that comes too late would block everybody for a whole TTL.
+            Msg::Answer(Answer { owner, token: Some(_), .. }) if owner != self.owner => {
+                broadcast(&Msg::Release(owner), fx);
+            }
+            Msg::Rejected(token) if listens && token == self.token => self.rest(Note::Lost, fx),
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
+        match timer {
+            Timer::Renew => self.renew(fx),
+            Timer::Work => self.work(fx),
+            _ => self.acquire(fx),
+        }
+    }
+
+    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
+        match (op, self.lease) {
+            (Op::Acquire, None) => self.acquire(fx),
+            (Op::Extend, Some(_)) => self.renew(fx),
+            (Op::Release, Some(_)) => self.rest(Note::Released, fx),
+            _ => return fx.reply(id, false),
+        }
+        fx.reply(id, true);
+    }
+}

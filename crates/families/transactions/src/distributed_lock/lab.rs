@@ -1,0 +1,307 @@
+//! Distributed locks, as a lab.
+
+use runs::prelude::*;
+
+use super::oracle::{LockOracle, METRICS, bound_us};
+use super::store::Duty;
+use super::{Answer, Bugs, Config, DATABASE, Msg, Node, Note, Op, PRIMARY, Timer, Topology, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<LockLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<LockLab>(&INFO);
+
+static INFO: LabInfo = LabInfo {
+    id: "distributed-lock",
+    title: "Distributed locks",
+    aliases: &["fencing-tokens", "redlock"],
+    family: "Transactions and coordination",
+    summary: "A pause outlasts a lease, and two clients both hold the lock. Only a fencing token keeps the data safe.",
+    topics: &[
+        "lease",
+        "TTL",
+        "fencing token",
+        "mutual exclusion",
+        "GC pause",
+        "stale write",
+        "Redis",
+        "SETNX",
+        "Chubby",
+        "Kleppmann",
+    ],
+    invitation: (
+        "Pause the lock holder.",
+        "It has to keep renewing its lease. Freeze it, like a long garbage collection would.",
+    ),
+    offers: &[act("Pause the holder", r#"[{"do": "pause", "node": "{new}"}]"#)],
+    beats: &[
+        beat(
+            Cue::Given("pause"),
+            "No more renewals.",
+            "The store cannot tell paused from dead. Watch the lease run out.",
+        ),
+        beat(
+            Cue::Note("new-token"),
+            "Both hold the lock.",
+            "{new} has token {new#}. {old} still has token {old#}, and was just about to write.",
+        )
+        .offers(&[act("Wake it up", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        beat(
+            Cue::Note("fenced"),
+            "The write is rejected.",
+            "The lock could not stop it. The database did, because it had seen a higher token.",
+        )
+        .leads_to("both-hold-the-lock"),
+    ],
+    variants: &[
+        correct("Leases expire, every grant has a larger token, and the database rejects old tokens."),
+        bug(Bugs::NO_FENCING),
+        bug(Bugs::DELETE_WITHOUT_OWNER_CHECK),
+        bug(Bugs::NO_TTL),
+        bug(Bugs::STALE_NOW),
+        bug(Bugs::SILENT_RENEWAL_LOSS),
+        bug(Bugs::CLOCK_BASED_VERSION),
+        bug(Bugs::ASYNC_FAILOVER).with(&[("store", Setting::number(Topology::Replicated as u64))]),
+    ],
+    params: &[
+        live(switch("fencing", "Fencing", true)),
+        choice(
+            "store",
+            "Lock store",
+            &[("single", "single store"), ("replicated", "primary and replica"), ("majority", "majority of three")],
+        ),
+        params::number("ttl-ms", "Lease TTL", 5_000, (500, 60_000), "ms"),
+        params::number("skew-ms", "Clock skew allowance", 100, (0, 250), "ms"),
+        params::number("retry-ms", "Retry interval", 100, (50, 5_000), "ms"),
+        params::number("deadline-ms", "Give up waiting after", 30_000, (500, 600_000), "ms"),
+        live(params::number("hold-ms", "Release after (0 = never)", 0, (0, 60_000), "ms")),
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[
+        op("release", "Release the lock", "The holder gives the lock back, and asks again after a short rest."),
+        op("acquire", "Ask for the lock", "A client tries to get the lock right now."),
+        op("extend", "Extend the lease", "The holder renews its lease right now."),
+    ],
+    metrics: &METRICS,
+    speed: 0.6,
+    roles: Some(&Roles {
+        holder: "holder",
+        holds: "",
+        seeker: "waiter",
+        seeks: "waits",
+        number: "token",
+        turning: "Grant",
+    }),
+    showcase: Showcase {
+        commands: r#"[{"at_us": 1000000, "do": "pause", "node": "c1"}, {"at_us": 7000000, "do": "resume", "node": "c1"}]"#,
+        from_us: 3_000_000,
+        until_us: 8_000_000,
+        still_us: 6_000_000,
+        speed: 0.6,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::LEASES)],
+    opening_lenses: &[LensKind::Pane(&panes::LEASES), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+pub(super) struct LockLab;
+
+/// Usual faults are too short to outlast a lease, so sweeps also pause and resume clients at random, and pass the lock on.
+fn disturb(stream: &mut Stream) -> Command<Op> {
+    let node = NodeId(stream.range(0, 1) as u32);
+    match stream.range(0, 3) {
+        0 => Command::Pause(node),
+        1 => Command::Resume(node),
+        _ => Command::Request { node, op: Op::Release },
+    }
+}
+
+impl Lab for LockLab {
+    type Protocol = Node;
+    type Oracle = LockOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let stores: &[(i32, i32)] = match config.store {
+            Topology::Single => &[(320, 160)],
+            Topology::Replicated => &[(220, 180), (420, 180)],
+            Topology::Majority => &[(150, 195), (320, 130), (490, 195)],
+        };
+        let places = [(150, 350), (490, 350), (320, 470)].iter().chain(stores);
+        let layout: Vec<_> = places.map(|&(x, y)| layout::Point { x, y }).collect();
+        let names =
+            check::Names::new(["c1", "c2", "db", "n1", "n2", "n3"].into_iter().take(layout.len()).map(String::from));
+        let (ttl_us, oracle) = (config.ttl_us, LockOracle::new(names.clone()));
+        let chaos_us = 3 * ttl_us + 3_000_000;
+        Setup {
+            fault_model: FaultModel {
+                interval_us: ttl_us / 5,
+                drift_ppm_max: config.covered_drift_ppm(),
+                offset_us_max: 2 * ttl_us,
+                ..FaultModel::of(&FaultKind::ALL, chaos_us, bound_us(&config) + ttl_us / 2)
+            },
+            planned_ops: vec![PlannedOps {
+                interval_us: ttl_us / 10,
+                until_us: chaos_us,
+                swarm: false,
+                next: |stream, _| Some(disturb(stream)),
+            }],
+            ..Setup::new(names, config, oracle, layout)
+        }
+    }
+
+    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+        let (config, now_us) = (world.config(), world.time_us());
+        let mut clients = Vec::new();
+        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+            let is_store = config.stores().any(|store| store == id);
+            clients.push(!is_store && id != DATABASE);
+            node.role = if is_store {
+                "store"
+            } else if id == DATABASE {
+                "resource"
+            } else {
+                "client"
+            }
+            .into();
+            node.remark = world.node(id).map(|state| match state {
+                Node::Client(client) => {
+                    (node.in_charge, node.contends) = (client.lease.is_some(), client.waiting_since_us.is_some());
+                    node.hue = client.lease.and_then(|lease| hue(lease.token));
+                    match client.lease {
+                        Some(lease) => shortened(&format!("holder, token {}", lease.token)),
+                        None if node.contends => "client, waiting".into(),
+                        None => "client, idle".into(),
+                    }
+                }
+                Node::Database(data) => {
+                    node.hue = hue(data.written);
+                    if data.written == 0 {
+                        "database".into()
+                    } else {
+                        shortened(&format!("data: token {}", data.written))
+                    }
+                }
+                Node::Store(store) => {
+                    let what = match store.duty {
+                        Duty::Deposed => return "old primary".into(),
+                        Duty::Replica => "replica",
+                        _ if config.store == Topology::Replicated => "primary",
+                        _ => "lock store",
+                    };
+                    let due_us = world.clock(id).true_time_of(store.expires_us, now_us);
+                    let owner = store.lock.owner.filter(|_| due_us > now_us || config.bugs.no_ttl);
+                    node.hue = owner.and(hue(store.lock.token));
+                    node.timer_us = (owner.is_some() && !config.bugs.no_ttl)
+                        .then_some((due_us.saturating_sub(config.ttl_us), due_us));
+                    format!("{what}: {}", owner.map_or("free", |owner| names.of(owner.client)))
+                }
+            });
+        }
+        let replicates =
+            |place: usize| config.store == Topology::Replicated && place >= PRIMARY.index() && !clients[place];
+        stage.links.retain(|link| clients[link.a] != clients[link.b] || (replicates(link.a) && replicates(link.b)));
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match *msg {
+            Msg::Acquire { .. } => (MessageShape::Triangle, None),
+            Msg::Extend { token, .. } => (MessageShape::Triangle, hue(token)),
+            Msg::Answer(answer) => (MessageShape::Ring, answer.token.and_then(hue)),
+            Msg::Write(token) => (MessageShape::Circle, hue(token)),
+            Msg::Replicate(..) => (MessageShape::Diamond, None),
+            Msg::Release(_) | Msg::StepDown | Msg::Rejected(_) => (MessageShape::Square, None),
+        }
+    }
+
+    /// Of a client whether it `holds` the lock, and its `token`; of a store the `owner` and the latest `token`; of the database
+    /// the `token` of its data, and the `highest` that it has seen.
+    fn detail(node: &Node, names: &Names) -> Value {
+        match node {
+            Node::Client(client) => json!({"holds": client.lease.is_some(), "token": client.lease.map(|it| it.token)}),
+            Node::Database(data) => json!({"token": data.written, "highest": data.highest}),
+            Node::Store(store) => {
+                json!({"owner": store.lock.owner.map(|it| names.of(it.client)), "token": store.lock.token})
+            }
+        }
+    }
+
+    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
+            Event::Timer { timer: Timer::Retry, .. } => format!("{me} tries to get the lock"),
+            Event::Timer { timer: Timer::Renew, .. } => format!("{me} asks to renew its lease"),
+            Event::Timer { timer: Timer::Work, .. } => format!("{me} sends a write and starts on the next one"),
+            Event::Timer { timer: Timer::Heartbeat, .. } => format!("{me} sends its state to the replica"),
+            Event::Timer { .. } => format!("{me} checks for an expired lease"),
+            _ if record.reply() == Some(&true) => format!("{me} contacts the lock store"),
+            _ => format!(
+                "{me} ignores the request: only a holder can extend or release, and only another client can acquire"
+            ),
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+    }
+
+    fn role_change(note: &Note) -> Option<RoleChange> {
+        match *note {
+            Note::Acquired(_, token) => Some(RoleChange::Holds(token)),
+            Note::Released | Note::Lost => Some(RoleChange::Ends),
+            _ => None,
+        }
+    }
+
+    fn metrics(oracle: &LockOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    /// By then there is a holder to pause.
+    fn opening_us(_: &World<Node>) -> u64 {
+        300_000
+    }
+
+    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        panes::leases(look)
+    }
+}
+
+fn heard(msg: &Msg, me: &str, from: &str) -> String {
+    match msg {
+        Msg::Acquire { .. } => format!("{from} asks {me} for the lock"),
+        Msg::Extend { .. } => format!("{from} asks {me} to extend its lease"),
+        Msg::Release(_) => format!("{from} asks {me} to release the lock"),
+        Msg::Answer(Answer { token: Some(_), .. }) => format!("{me} gets a yes from {from}"),
+        Msg::Answer(Answer { round: 0, .. }) => format!("{from} tells {me} that the lock is taken"),
+        Msg::Answer(_) => format!("{from} has no lease to extend for {me}"),
+        Msg::Replicate(..) => format!("{me} gets a copy of the lock from {from}"),
+        Msg::StepDown => format!("{me} steps down: {from} has taken over"),
+        Msg::Write(_) => format!("{me} gets a write from {from}"),
+        Msg::Rejected(token) => format!("{me} learns that token {token} is too old"),
+    }
+}
+
+fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+    let write = |client, token: u64| format!("write from {} with token {token}", names.of(client));
+    match *note {
+        Note::Acquired(_, token) => (format!("{me} gets the lock with token {token}"), Weight::Milestone),
+        Note::Renewed => (format!("{me} has renewed its lease"), Weight::Event),
+        Note::Released => (format!("{me} releases the lock"), Weight::Event),
+        Note::Lost => (format!("{me} finds that its lease is gone, and stops"), Weight::Milestone),
+        Note::TimedOut => (format!("{me} hits its deadline and stops waiting for now"), Weight::Event),
+        Note::Expired(owner) => (format!("{me} drops {}'s expired lease", names.of(owner.client)), Weight::Milestone),
+        Note::Promoted => (format!("{me} hears nothing from the primary and takes over"), Weight::Milestone),
+        Note::Applied(client, token) => (format!("{me} applies a {}", write(client, token)), Weight::Routine),
+        Note::NewToken(token) => (format!("{me} applies the first write with token {token}"), Weight::Event),
+        Note::Overwritten(client, token) => {
+            (format!("{me} applies a stale {}", write(client, token)), Weight::Milestone)
+        }
+        Note::Fenced(client, token) => (format!("{me} rejects a stale {}", write(client, token)), Weight::Milestone),
+    }
+}
+
+#[cfg(test)]
+mod tests;

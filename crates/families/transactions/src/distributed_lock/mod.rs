@@ -1,0 +1,267 @@
+//! A lock that expires, and the fencing token that makes it safe.
+//!
+//! A store grants a *lease* to one owner at a time (Gray and Cheriton, "Leases", 1989). The holder renews it, and counts its TTL
+//! from when it asked, less an allowance for clock drift, so it gives up before the store does. That is not enough: a process can
+//! be paused between checking its lease and writing. So every grant carries a larger *fencing token*, and the database rejects
+//! tokens below the highest it has seen (Burrows, "The Chubby lock service", 2006; Kleppmann, "How to do distributed locking", 2016).
+//!
+//! The lock lives on one store, on a primary with a replica, or on a majority of three. With a majority, a second round tells the
+//! stores which token was chosen, so that any later majority hands out a larger one.
+//!
+//! What it survives: any fault of machines, disks and links, and drift within the allowance. Left out: several locks, a fair
+//! queue of waiters, failing back to the old primary, replacing a dead replica.
+
+mod client;
+mod lab;
+mod oracle;
+mod panes;
+mod store;
+
+use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants};
+
+use client::Client;
+pub use lab::{ENTRY, PANES};
+use store::{Lock, Store};
+
+/// What the lock protects. Two clients come before it, and the stores after it.
+const DATABASE: NodeId = NodeId(2);
+const PRIMARY: NodeId = NodeId(3);
+const REPLICA: NodeId = NodeId(4);
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
+struct Config {
+    #[param]
+    store: Topology,
+    #[param]
+    fencing: bool,
+    #[param("ttl-ms")]
+    ttl_us: u64,
+    #[param("skew-ms")]
+    skew_us: u64,
+    #[param("retry-ms")]
+    retry_us: u64,
+    #[param("deadline-ms")]
+    deadline_us: u64,
+    /// How long a client keeps the lock; 0 for as long as it can.
+    #[param("hold-ms")]
+    hold_us: u64,
+    bugs: Bugs,
+}
+
+impl Config {
+    const fn store_count(&self) -> u32 {
+        match self.store {
+            Topology::Single => 1,
+            Topology::Replicated => 2,
+            Topology::Majority => 3,
+        }
+    }
+
+    fn stores(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (PRIMARY.0..PRIMARY.0 + self.store_count()).map(NodeId)
+    }
+
+    /// How many answers decide a request, either way.
+    fn quorum(&self) -> usize {
+        if self.store == Topology::Majority { 2 } else { 1 }
+    }
+
+    /// How long a client trusts a lease after asking for it.
+    const fn trusted_us(&self) -> u64 {
+        self.ttl_us.saturating_sub(self.skew_us)
+    }
+
+    /// The drift that the allowance covers, with one clock fast and the other slow.
+    const fn covered_drift_ppm(&self) -> u32 {
+        (self.skew_us * 500_000 / self.ttl_us) as u32
+    }
+}
+
+/// Where the lock lives.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
+enum Topology {
+    #[default]
+    Single,
+    Replicated,
+    Majority,
+}
+
+/// Known mistakes. All off is as published.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
+struct Bugs {
+    /// The database ignores tokens. A holder that wakes up from a long pause overwrites its successor's data.
+    #[title("no fencing")]
+    no_fencing: bool,
+    /// Release deletes the lock no matter who owns it. A client whose lease has expired unlocks somebody else's.
+    #[title("releases anybody's lock")]
+    delete_without_owner_check: bool,
+    /// The lock never expires. If its holder dies, nobody else ever gets it.
+    #[title("never expires")]
+    no_ttl: bool,
+    /// The clock is read once, before the wait loop. A waiter never sees the lease expire, and its own may be over when it starts.
+    #[title("reads the clock once")]
+    stale_now: bool,
+    /// Renewals fail in the background, and nobody tells the code that does the work.
+    #[title("ignores failed renewals")]
+    silent_renewal_loss: bool,
+    /// Tokens are timestamps. When the store's clock is set back, a new holder gets a smaller token than the old one.
+    #[title("uses timestamps as tokens")]
+    clock_based_version: bool,
+    /// The primary grants the lock before its replica knows. After a failover the replica grants it again.
+    #[title("replicates asynchronously")]
+    async_failover: bool,
+}
+
+/// The owner token: unique to one attempt of one process. A client's later attempts are larger.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Owner {
+    client: NodeId,
+    incarnation: u32,
+    attempt: u64,
+}
+
+/// A store's answer. Round 0 acquires, later rounds extend.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Answer {
+    owner: Owner,
+    round: u64,
+    /// None is a refusal.
+    token: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Msg {
+    /// `stale_us` is the age of the "now" that the request goes by: 0, except in `stale-now`.
+    Acquire {
+        owner: Owner,
+        stale_us: u64,
+    },
+    Extend {
+        owner: Owner,
+        round: u64,
+        token: u64,
+    },
+    Release(Owner),
+    Answer(Answer),
+    /// The primary's state, and an answer to pass on once that is on disk. It doubles as a heartbeat.
+    Replicate(Lock, Option<Answer>),
+    /// The replica has taken over.
+    StepDown,
+    Write(u64),
+    Rejected(u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
+enum Timer {
+    Retry,
+    Renew,
+    /// The holder's next write is ready.
+    Work,
+    CleanUp,
+    Heartbeat,
+    Failover,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
+enum Op {
+    Release,
+    Acquire,
+    Extend,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Cell {
+    Lock(Lock),
+    Data(Database),
+}
+
+/// Numbers are fencing tokens.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Note {
+    Acquired(Owner, u64),
+    Renewed,
+    Released,
+    Lost,
+    TimedOut,
+    Expired(Owner),
+    Promoted,
+    Applied(NodeId, u64),
+    /// The database sees this token for the first time.
+    NewToken(u64),
+    /// It has applied a write that it should have rejected.
+    Overwritten(NodeId, u64),
+    Fenced(NodeId, u64),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]
+enum Node {
+    Client(Client),
+    Database(Database),
+    Store(Store),
+}
+
+impl Protocol for Node {
+    type Config = Config;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    /// Whether there was anything to do.
+    type Ret = bool;
+    type Cell = Cell;
+    type Entry = ();
+    type Note = Note;
+
+    fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
+        if fx.me() == DATABASE {
+            Self::Database(Actor::boot(disk, fx))
+        } else if fx.config().stores().any(|store| store == fx.me()) {
+            Self::Store(Actor::boot(disk, fx))
+        } else {
+            Self::Client(Actor::boot(disk, fx))
+        }
+    }
+
+    sim::actors!(Client, Database, Store);
+}
+
+/// The data and the highest token go to disk in one write: a crash undoes both or neither.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Database {
+    highest: u64,
+    /// The token of the write that it holds.
+    written: u64,
+}
+
+impl Database {
+    fn on(disk: &Disk<Node>) -> Self {
+        if let Some(Cell::Data(data)) = disk.cell("data") { *data } else { Self::default() }
+    }
+}
+
+impl Actor<Node> for Database {
+    fn boot(disk: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
+        Self::on(disk)
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        let Msg::Write(token) = msg else { return };
+        if token < self.highest {
+            if fx.config().fencing && !fx.config().bugs.no_fencing {
+                fx.note(Note::Fenced(from, token));
+                return fx.send(from, Msg::Rejected(token));
+            }
+            fx.note(Note::Overwritten(from, token));
+        }
+        if token > self.highest {
+            self.highest = token;
+            fx.note(Note::NewToken(token));
+        }
+        self.written = token;
+        fx.save(Cell::Data(*self));
+        fx.note(Note::Applied(from, token));
+    }
+
+    fn on_request(&mut self, id: RequestId, _: Op, fx: &mut Fx<'_, Node>) {
+        fx.reply(id, false);
+    }
+}

@@ -1,0 +1,160 @@
+//! A lock store. Nothing is granted before it is on disk.
+
+use sim::{Actor, Disk, Fx, NodeId, RequestId};
+
+use super::{Answer, Cell, Msg, Node, Note, Op, Owner, PRIMARY, REPLICA, Timer, Topology};
+
+/// How often a lease that nobody asks about is checked for expiry.
+const CLEAN_UP_US: u64 = 10_000_000;
+const HEARTBEAT_US: u64 = 400_000;
+/// The replica takes over after this much silence.
+const FAILOVER_US: u64 = 1_000_000;
+
+/// What a store keeps on disk.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Lock {
+    pub owner: Option<Owner>,
+    pub token: u64,
+    /// Counts changes, so that the replica can ignore old copies.
+    version: u64,
+    pub promoted: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Duty {
+    /// Answers by itself.
+    Alone,
+    Primary,
+    Replica,
+    Deposed,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Store {
+    pub lock: Lock,
+    pub duty: Duty,
+    /// On its monotonic clock.
+    pub expires_us: u64,
+}
+
+impl Store {
+    fn save(&mut self, fx: &mut Fx<'_, Node>) {
+        self.lock.version += 1;
+        fx.save(Cell::Lock(self.lock));
+    }
+
+    fn expire(&mut self, now_us: u64, fx: &mut Fx<'_, Node>) {
+        let over = now_us >= self.expires_us && !fx.config().bugs.no_ttl;
+        if let Some(owner) = self.lock.owner.take_if(|_| over) {
+            fx.note(Note::Expired(owner));
+            self.save(fx);
+        }
+    }
+
+    /// Starts a full TTL if `owner` has the lock, and tells it either way.
+    fn answer(&mut self, owner: Owner, round: u64, now_us: u64, fx: &mut Fx<'_, Node>) {
+        let owns = self.lock.owner == Some(owner);
+        if owns {
+            self.expires_us = now_us + fx.config().ttl_us;
+            self.save(fx);
+        }
+        let answer = Answer { owner, round, token: owns.then_some(self.lock.token) };
+        if self.duty == Duty::Primary && !fx.config().bugs.async_failover {
+            fx.send_durable(REPLICA, Msg::Replicate(self.lock, Some(answer)));
+        } else {
+            fx.send_durable(owner.client, Msg::Answer(answer));
+        }
+    }
+
+    fn serve(&mut self, msg: &Msg, fx: &mut Fx<'_, Node>) {
+        let stale_us = if let Msg::Acquire { stale_us, .. } = *msg { stale_us } else { 0 };
+        let (now_us, bugs) = (fx.monotonic_us().saturating_sub(stale_us), fx.config().bugs);
+        self.expire(now_us, fx);
+        match *msg {
+            Msg::Acquire { owner, .. } => {
+                // A process that asks again has given up on its earlier attempts.
+                let abandoned = |old: Owner| old < owner && Owner { attempt: owner.attempt, ..old } == owner;
+                if self.lock.owner.is_none_or(abandoned) {
+                    self.lock.owner = Some(owner);
+                    self.lock.token = if bugs.clock_based_version { fx.wall_us() / 1_000 } else { self.lock.token + 1 };
+                }
+                self.answer(owner, 0, now_us, fx);
+            }
+            Msg::Extend { owner, round, token } => {
+                if self.lock.owner == Some(owner) {
+                    self.lock.token = self.lock.token.max(token);
+                }
+                self.answer(owner, round, now_us, fx);
+            }
+            Msg::Release(owner) if self.lock.owner == Some(owner) || bugs.delete_without_owner_check => {
+                self.lock.owner = None;
+                self.save(fx);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Actor<Node> for Store {
+    fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
+        let lock = if let Some(Cell::Lock(lock)) = disk.cell("lock") { *lock } else { Lock::default() };
+        let duty = if fx.config().store != Topology::Replicated || lock.promoted {
+            Duty::Alone
+        } else if fx.me() == PRIMARY {
+            fx.set_timer(Timer::Heartbeat, HEARTBEAT_US);
+            Duty::Primary
+        } else {
+            fx.set_timer(Timer::Failover, FAILOVER_US);
+            Duty::Replica
+        };
+        fx.set_timer(Timer::CleanUp, CLEAN_UP_US);
+        // It cannot tell how long it was down, so a lease on disk gets a full TTL.
+        Self { lock, duty, expires_us: fx.monotonic_us() + fx.config().ttl_us }
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        match (msg, self.duty) {
+            (Msg::Replicate(lock, answer), Duty::Replica) => {
+                fx.set_timer(Timer::Failover, FAILOVER_US);
+                if lock.version > self.lock.version {
+                    (self.lock, self.expires_us) = (lock, fx.monotonic_us() + fx.config().ttl_us);
+                    fx.save(Cell::Lock(lock));
+                }
+                if let Some(answer) = answer {
+                    fx.send_durable(answer.owner.client, Msg::Answer(answer));
+                }
+            }
+            (Msg::Replicate(..), _) => fx.send_durable(from, Msg::StepDown),
+            (Msg::StepDown, _) => {
+                self.duty = Duty::Deposed;
+                fx.cancel_timer(Timer::Heartbeat);
+            }
+            (msg, Duty::Alone | Duty::Primary) => self.serve(&msg, fx),
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
+        match timer {
+            Timer::Heartbeat => {
+                fx.send_durable(REPLICA, Msg::Replicate(self.lock, None));
+                fx.set_timer(timer, HEARTBEAT_US);
+            }
+            Timer::Failover => {
+                (self.duty, self.lock.promoted) = (Duty::Alone, true);
+                self.save(fx);
+                fx.note(Note::Promoted);
+            }
+            _ => {
+                if matches!(self.duty, Duty::Alone | Duty::Primary) {
+                    self.expire(fx.monotonic_us(), fx);
+                }
+                fx.set_timer(timer, CLEAN_UP_US);
+            }
+        }
+    }
+
+    fn on_request(&mut self, id: RequestId, _: Op, fx: &mut Fx<'_, Node>) {
+        fx.reply(id, false);
+    }
+}
