@@ -10,3 +10,5 @@ pub mod two_phase_commit;
 pub mod three_phase_commit;
 
 pub mod distributed_lock;
+
+pub mod lock_ordering;

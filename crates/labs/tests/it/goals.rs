@@ -29,6 +29,7 @@ fn way(lab: &str) -> Vec<Try> {
         "two-phase-commit" => vec![Do(crash_between_vote_and_outcome), Watch, Press(0)],
         "three-phase-commit" => vec![Do(crash_between_vote_and_outcome), Press(0)],
         "distributed-lock" => vec![Press(0), Watch, Press(0)],
+        "lock-ordering" => vec![Press(0), Watch, Press(0), Press(0)],
         "circuit-breaker" => vec![Press(0), Press(0), Watch],
         "timeouts-and-fallbacks" => vec![Press(0), Watch, Press(0)],
         "load-balancing" => vec![Press(0), Press(0), Press(0)],

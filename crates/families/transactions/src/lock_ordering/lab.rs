@@ -1,0 +1,244 @@
+//! Deadlocks and lock ordering, as a lab.
+
+use runs::prelude::*;
+
+use super::oracle::{BankOracle, METRICS, progress_us};
+use super::{ACCOUNTS, Bugs, Config, DATABASE, Msg, Node, Note, Op, Strategy, Timer, name, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<BankLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<BankLab>(&INFO);
+
+static INFO: LabInfo = LabInfo {
+    id: "lock-ordering",
+    title: "Deadlocks and lock ordering",
+    aliases: &["deadlock", "deadlock-detection"],
+    family: "Transactions and coordination",
+    summary: "Two transfers in opposite directions wait for each other forever. Sorting two names fixes it.",
+    topics: &[
+        "wait-for graph",
+        "circular wait",
+        "lock wait timeout",
+        "deadlock victim",
+        "two-phase locking",
+        "dining philosophers",
+        "Coffman conditions",
+        "PostgreSQL",
+        "InnoDB",
+    ],
+    invitation: (
+        "Cause a deadlock.",
+        "c1 moves money from A to B, c2 from B to A. Both lock A first. What if each starts with its payer?",
+    ),
+    offers: &[act("Lock the payer first", r#"[{"do": "set", "key": "strategy", "value": "none"}]"#)],
+    beats: &[
+        beat(
+            Cue::Given("strategy"),
+            "The rule is gone.",
+            "Each transfer now locks its payer first. Wait for two to start together.",
+        ),
+        beat(
+            Cue::Note("deadlocked"),
+            "Deadlock.",
+            "Each has the lock that the other needs. Nothing has crashed, and nothing moves.",
+        )
+        .offers(&[act("Detect deadlocks", r#"[{"do": "set", "key": "strategy", "value": "detect"}]"#)])
+        .expecting_violation(),
+        beat(
+            Cue::Note("victim"),
+            "One has to lose.",
+            "The database aborts a victim, which starts over. The next pair will deadlock too.",
+        )
+        .offers(&[act("Sort the locks", r#"[{"do": "set", "key": "strategy", "value": "ordered"}]"#)])
+        .expecting_violation(),
+        beat(
+            Cue::Given("strategy"),
+            "A before B, always.",
+            "Whoever waits for A holds nothing yet, so no cycle can form.",
+        )
+        .expecting_violation()
+        .leads_to("sort-two-names"),
+    ],
+    variants: &[
+        correct("Every transfer locks its accounts in alphabetical order, each of them once."),
+        bug(Bugs::NO_ORDER),
+        bug(Bugs::SELF_TRANSFER),
+    ],
+    params: &[
+        live(
+            choice(
+                "strategy",
+                "Strategy",
+                &[("timeout", "time out"), ("detect", "detect cycles"), ("ordered", "lock in order"), ("none", "none")],
+            )
+            .by_default(Strategy::Ordered as u64),
+        ),
+        params::number("clients", "Clients and accounts", 2, (2, ACCOUNTS.len() as u64), ""),
+        params::number("transfer-every-ms", "Transfer interval (0 = off)", 1_500, (0, 60_000), "ms"),
+        params::number("work-ms", "Work per account", 200, (10, 1_000), "ms"),
+        params::number("timeout-ms", "Lock wait timeout", 1_000, (100, 10_000), "ms"),
+        params::number("detect-ms", "Look for a cycle after", 300, (0, 10_000), "ms"),
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[op("transfer", "Transfer", "A client locks both accounts and moves the money, if the payer has enough.")
+        .with(&[text("from", "A", 1), text("to", "B", 1), ops::number("amount", 10, (1, 100))])
+        .of_anybody()],
+    metrics: &METRICS,
+    speed: 0.3,
+    showcase: Showcase {
+        commands: r#"[{"at_us": 100000, "do": "set", "key": "strategy", "value": "detect"}]"#,
+        from_us: 300_000,
+        until_us: 1_800_000,
+        still_us: 800_000,
+        speed: 0.2,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
+    opening_lenses: &[LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
+    ..LabInfo::BASE
+};
+
+/// How long sweeps make faults, in µs.
+const CHAOS_US: u64 = 5_000_000;
+
+pub(super) struct BankLab;
+
+/// Any client moves money between any accounts, which may be the same.
+fn any_transfer(stream: &mut Stream, clients: u32) -> Command<Op> {
+    let [client, from, to] = [(); 3].map(|()| stream.range(0, u64::from(clients) - 1) as u8);
+    Command::Request { node: NodeId(1 + u32::from(client)), op: Op::Transfer(name(from).into(), name(to).into(), 25) }
+}
+
+impl Lab for BankLab {
+    type Protocol = Node;
+    type Oracle = BankOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let places: &[(i32, i32)] = match config.clients {
+            2 => &[(320, 210), (150, 390), (490, 390)],
+            3 => &[(320, 210), (130, 350), (320, 440), (510, 350)],
+            _ => &[(320, 200), (115, 280), (210, 430), (430, 430), (525, 280)],
+        };
+        let layout = places.iter().map(|&(x, y)| layout::Point { x, y }).collect();
+        let names = check::Names::servers_and_clients(1, config.clients);
+        let (oracle, calm_us) =
+            (BankOracle::new(names.clone()), progress_us(&config, config.clients.into()) + 1_000_000);
+        Setup {
+            fault_model: FaultModel { interval_us: 300_000, ..FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us) },
+            planned_ops: vec![PlannedOps {
+                interval_us: 300_000,
+                until_us: CHAOS_US,
+                swarm: true,
+                next: |stream, nodes| Some(any_transfer(stream, nodes - 1)),
+            }],
+            ..Setup::new(names, config, oracle, layout)
+        }
+    }
+
+    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+        let locks = world.node(DATABASE).and_then(Node::database).map(|database| &database.locks);
+        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+            node.small = id != DATABASE;
+            node.role = if node.small { "client" } else { "database" }.into();
+            node.remark = world.node(id).map(|state| {
+                let Some(client) = state.client() else { return "database".into() };
+                let Some(transfer) = client.transfers.first() else { return "client, idle".into() };
+                let held: Vec<_> = locks.iter().flat_map(|locks| locks.held(id)).map(name).collect();
+                let needs = locks.and_then(|locks| locks.blocker(id)).map(|(account, _)| name(account));
+                let what = format!("{} to {}", name(transfer.from), name(transfer.to));
+                match (held.join(" and ").as_str(), needs) {
+                    ("", None) => what,
+                    ("", Some(needs)) => format!("{what}: needs {needs}"),
+                    (held, None) => format!("{what}: has {held}"),
+                    (held, Some(needs)) => format!("has {held}, needs {needs}"),
+                }
+            });
+        }
+        stage.links.retain(|link| link.a.min(link.b) == DATABASE.index());
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        let shape = match msg {
+            Msg::Lock { .. } => MessageShape::Triangle,
+            Msg::Granted { .. } | Msg::Committed { .. } => MessageShape::Ring,
+            Msg::Commit { .. } => MessageShape::Circle,
+            Msg::Aborted { .. } => MessageShape::Square,
+        };
+        (shape, None)
+    }
+
+    /// Of the database the `balances` and the holders of `locks`, by account; of a client how many transfers are `pending`.
+    fn detail(node: &Node, names: &Names) -> Value {
+        match node {
+            Node::Client(client) => json!({"pending": client.transfers.len()}),
+            Node::Database(database) => {
+                let balances =
+                    ACCOUNTS.iter().zip(&database.ledger.balances).map(|(&it, &sum)| (it.to_owned(), sum.into()));
+                let locks =
+                    database.locks.holders.iter().map(|(&it, &holder)| (name(it).to_owned(), names.of(holder).into()));
+                json!({"balances": Value::Object(balances.collect()), "locks": Value::Object(locks.collect())})
+            }
+        }
+    }
+
+    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
+            Event::Timer { timer: Timer::Transfer, .. } => format!("{me} is due for its next transfer"),
+            Event::Timer { timer: Timer::Proceed, .. } => format!("{me} takes the next step of its transfer"),
+            Event::Timer { timer: Timer::Resend, .. } => format!("{me} is still waiting, and asks again"),
+            Event::Timer { timer: Timer::Check, .. } => format!("{me} checks on its open transactions"),
+            _ if record.reply() == Some(&true) => format!("{me} accepts a transfer"),
+            _ => format!("{me} refuses: a transfer needs existing accounts, and a client with room in its queue"),
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+    }
+
+    fn metrics(oracle: &BankOracle) -> Vec<u64> {
+        vec![oracle.finished, oracle.deadlocks, oracle.victims, oracle.waits]
+    }
+
+    fn opening_us(world: &World<Node>) -> u64 {
+        before_first(world, 100_000, |_, timer| timer == Timer::Transfer)
+    }
+
+    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::LOCKS.id { panes::locks(look) } else { panes::wait_for(look) }
+    }
+}
+
+fn heard(msg: &Msg, me: &str, from: &str) -> String {
+    match *msg {
+        Msg::Lock { account, .. } => format!("{from} asks {me} for the lock on {}", name(account)),
+        Msg::Granted { account, balance, .. } => format!("{me} reads a balance of {balance} in {}", name(account)),
+        Msg::Commit { .. } => format!("{from} asks {me} to commit a transaction that has already ended"),
+        Msg::Committed { .. } => format!("{me} hears that its transfer has committed"),
+        Msg::Aborted { .. } => format!("{me} hears that its transaction was aborted"),
+    }
+}
+
+fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+    let aborts = |client, why: &str| (format!("{me} aborts {}, {why}", names.of(client)), Weight::Milestone);
+    match *note {
+        Note::Locked(client, account) => (format!("{} locks {}", names.of(client), name(account)), Weight::Event),
+        Note::Waits(client, account) => (format!("{} waits for {}", names.of(client), name(account)), Weight::Event),
+        Note::Deadlocked(client, account) => (
+            format!("{} waits for {}, which closes a cycle: deadlock", names.of(client), name(account)),
+            Weight::Milestone,
+        ),
+        Note::Victim(client, Strategy::Timeout) => aborts(client, "which has waited too long"),
+        Note::Victim(client, Strategy::Detect) => aborts(client, "the youngest transaction in the cycle"),
+        Note::Victim(client, _) => aborts(client, "which is taking its locks out of order"),
+        Note::Abandoned(client) => aborts(client, "which has gone silent"),
+        Note::Finished(client) => (format!("{} commits and releases its locks", names.of(client)), Weight::Event),
+    }
+}
+
+#[cfg(test)]
+mod tests;

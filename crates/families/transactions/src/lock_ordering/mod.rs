@@ -1,0 +1,172 @@
+//! Deadlock between bank transfers, and three ways out.
+//!
+//! A transfer locks and reads one account, then the other, and commits both new balances: strict two-phase locking. Transfers in
+//! opposite directions can each get one lock and wait forever for the other (Coffman, Elphick and Shoshani, "System Deadlocks",
+//! 1971). Taking locks in one global order makes such a cycle impossible (Havender, 1968). Otherwise the database has to abort a
+//! *victim*: whoever has waited too long, or the youngest transaction on a cycle of the wait-for graph.
+//!
+//! What it survives: any fault of machines, disks, clocks and links. Locks are in memory, so a restart of the database aborts
+//! every open transaction. Left out: shared locks, wait-die and wound-wait, cycles across several databases.
+
+mod client;
+mod database;
+mod lab;
+mod oracle;
+mod panes;
+
+use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
+
+use client::Client;
+use database::{Database, Ledger};
+pub use lab::{ENTRY, PANES};
+
+/// Clients come after it.
+const DATABASE: NodeId = NodeId(0);
+const ACCOUNTS: [&str; 4] = ["A", "B", "C", "D"];
+const OPENING_BALANCE: u32 = 100;
+
+/// A position in [`ACCOUNTS`].
+type Account = u8;
+
+fn name(account: Account) -> &'static str {
+    ACCOUNTS[usize::from(account)]
+}
+
+/// One attempt at a transfer: the client's incarnation, and a count. Later ones are larger.
+type Tx = (u32, u64);
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
+struct Config {
+    #[param]
+    strategy: Strategy,
+    /// Each has an account, and pays the next one.
+    #[param]
+    clients: u32,
+    #[param("transfer-every-ms")]
+    every_us: u64,
+    /// What a client spends on each account once it has the lock.
+    #[param("work-ms")]
+    work_us: u64,
+    #[param("timeout-ms")]
+    timeout_us: u64,
+    #[param("detect-ms")]
+    detect_us: u64,
+    bugs: Bugs,
+}
+
+impl Config {
+    fn sorts(&self) -> bool {
+        self.strategy == Strategy::Ordered && !self.bugs.no_order
+    }
+}
+
+/// What is done about deadlocks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
+enum Strategy {
+    Timeout,
+    Detect,
+    #[default]
+    Ordered,
+    None,
+}
+
+/// Known mistakes. All off is as published.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
+struct Bugs {
+    /// Each transfer locks the payer first and the payee second. Two in opposite directions wait for each other forever.
+    #[title("locks the payer first")]
+    no_order: bool,
+    /// The accounts are sorted, but nobody checks that they differ. Transfer from A to A, and the client waits for its own lock.
+    #[title("locks one account twice")]
+    self_transfer: bool,
+}
+
+/// An `epoch` is an incarnation of the database. What a client read in an earlier one is no longer protected by any lock.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Msg {
+    /// `step` is how many locks the transaction has so far.
+    Lock {
+        tx: Tx,
+        epoch: Option<u32>,
+        step: usize,
+        account: Account,
+    },
+    Granted {
+        tx: Tx,
+        epoch: u32,
+        step: usize,
+        account: Account,
+        balance: u32,
+    },
+    Commit {
+        tx: Tx,
+        epoch: Option<u32>,
+        balances: Vec<(Account, u32)>,
+    },
+    Committed {
+        tx: Tx,
+    },
+    Aborted {
+        tx: Tx,
+        epoch: u32,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
+enum Timer {
+    /// Of clients: a regular transfer is due.
+    Transfer,
+    /// Of clients: work or backoff is over.
+    Proceed,
+    /// Of clients: repeat the request, which also keeps the transaction alive.
+    Resend,
+    /// Of the database: look for somebody to abort.
+    Check,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Operation)]
+enum Op {
+    /// From, to, and the amount.
+    Transfer(String, String, u32),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Cell {
+    Ledger(Ledger),
+}
+
+/// All are the database's, about a client.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+enum Note {
+    Locked(NodeId, Account),
+    Waits(NodeId, Account),
+    /// Its wait has closed a cycle. This is for the audience: only [`Strategy::Detect`] acts on cycles.
+    Deadlocked(NodeId, Account),
+    Victim(NodeId, Strategy),
+    Abandoned(NodeId),
+    Finished(NodeId),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]
+enum Node {
+    Database(Database),
+    Client(Client),
+}
+
+impl Protocol for Node {
+    type Config = Config;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    /// Whether the transfer was accepted.
+    type Ret = bool;
+    type Cell = Cell;
+    type Entry = ();
+    type Note = Note;
+
+    fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
+        if fx.me() == DATABASE { Self::Database(Actor::boot(disk, fx)) } else { Self::Client(Actor::boot(disk, fx)) }
+    }
+
+    sim::actors!(Database, Client);
+}
