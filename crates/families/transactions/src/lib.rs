@@ -12,3 +12,7 @@ pub mod three_phase_commit;
 pub mod saga;
 
 pub mod idempotency;
+
+pub mod distributed_lock;
+
+pub mod lock_ordering;

@@ -31,6 +31,8 @@ fn way(lab: &str) -> Vec<Try> {
         "three-phase-commit" => vec![Do(crash_between_vote_and_outcome), Press(0)],
         "saga" => vec![Press(0), Watch, Press(0), Watch],
         "idempotency" => vec![Press(0), Watch, Press(0), Press(0)],
+        "distributed-lock" => vec![Press(0), Watch, Press(0)],
+        "lock-ordering" => vec![Press(0), Watch, Press(0), Press(0)],
         "circuit-breaker" => vec![Press(0), Press(0), Watch],
         "timeouts-and-fallbacks" => vec![Press(0), Watch, Press(0)],
         "load-balancing" => vec![Press(0), Press(0), Press(0)],
