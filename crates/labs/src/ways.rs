@@ -15,8 +15,11 @@ pub struct Path {
 }
 
 /// What people have in mind when they come.
-pub const PATHS: [Path; 7] = [
-    Path { title: "New to consensus", labs: &["raft-election", "raft-log", "two-phase-commit", "three-phase-commit"] },
+pub const PATHS: [Path; 8] = [
+    Path {
+        title: "New to consensus",
+        labs: &["raft-election", "raft-log", "paxos", "two-phase-commit", "three-phase-commit"],
+    },
     Path {
         title: "On call tonight",
         labs: &["timeouts-and-fallbacks", "retry-backoff", "circuit-breaker", "bulkhead", "failover"],
@@ -28,6 +31,7 @@ pub const PATHS: [Path; 7] = [
         labs: &["single-leader", "primary-log-replication", "chain", "quorum", "raft-log"],
     },
     Path { title: "What a reader may see", labs: &["consistency-models", "cap", "multi-leader", "crdt", "mvcc"] },
+    Path { title: "Moving money safely", labs: &["idempotency", "saga", "lock-ordering", "distributed-lock"] },
     Path { title: "Which clock to trust", labs: &["physical-clocks", "clocks", "vector-clocks"] },
 ];
 
