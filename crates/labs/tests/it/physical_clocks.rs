@@ -224,3 +224,21 @@ fn what_is_set_now_is_known_at_every_moment() {
     assert_eq!(now(1_500_000), [(3, 3), (50, 50), (8, 14)]);
     assert_eq!(now(500_000), [(3, 3), (0, 0), (8, 14)]);
 }
+
+#[test]
+fn a_reply_that_was_held_throws_a_clock_off_and_it_gets_time_to_come_back() {
+    let run = r#"{"lab": "physical-clocks", "seed": 2962063, "set": {"skew-ms": 37, "drift-ppm": 103, "poll-ms": 177}, "commands": [
+        {"at_us": 4160981, "do": "set", "key": "scheme", "value": "berkeley"},
+        {"at_us": 4563642, "do": "crash", "node": "n2"},
+        {"at_us": 4573965, "do": "restart", "node": "n2"},
+        {"at_us": 4744369, "do": "hold", "from": "n1", "to": "n2"},
+        {"at_us": 4787612, "do": "set", "key": "scheme", "value": "ntp"},
+        {"at_us": 5223649, "do": "crash", "node": "n1"},
+        {"at_us": 5245007, "do": "restart", "node": "n1"},
+        {"at_us": 5694742, "do": "release", "from": "n1", "to": "n2"}]}"#;
+    let mut session = Run::from_text(labs::catalogue(), run).unwrap().open().unwrap();
+    for (until_us, wanted) in [(13_000_000, "pending"), (16_000_000, "met")] {
+        session.seek(until_us);
+        assert_eq!(session.verdicts().iter().find(|verdict| verdict.property == "converges").unwrap().status, wanted);
+    }
+}

@@ -282,6 +282,12 @@ impl PhysicalOracle {
                     let drift_ppm = self.drift_ppm + config.drift_ppm + 1;
                     self.measured(at, (me, *peer), *measured, *elapsed_us, truly_us, drift_ppm);
                 }
+                // A measurement that an earlier fault held up may throw a clock further off: the time to agree starts here.
+                let usual_us =
+                    2 * (world.cluster().link.latency_us.1 + 2 * config.wait_us) + config.serve_us + SPARE_US;
+                if measured.delay_us > usual_us {
+                    self.of(me).apart.take_if(|(apart_us, _)| since_us < Some(*apart_us));
+                }
                 let error_us = error_of(world, me, mine, *peer, theirs);
                 if behind_us.unsigned_abs() <= NOTHING_US && error_us.is_some_and(|us| us.unsigned_abs() >= LARGE_US) {
                     self.board.see(&CONFIDENTLY_WRONG, at, |names| {
