@@ -13,6 +13,7 @@ use view::pane::{Block, Fact, Facts, Group, Item, PaneInfo, Row, Table, Tool};
 
 use crate::components::list::For;
 use crate::desk::use_desk;
+use crate::platform::page;
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
@@ -23,6 +24,9 @@ use editor::EditorView;
 use grid::GridView;
 use item::{ItemView, Items, name_of, perform};
 
+/// How long after the labels each pane is drawn, in ms: in frames of their own, before the labels change again.
+const TURNS_MS: [f64; 3] = [25.0, 58.0, 75.0];
+
 /// A pane of the lab.
 #[component]
 pub fn PaneLens(info: &'static PaneInfo) -> impl IntoView {
@@ -31,8 +35,18 @@ pub fn PaneLens(info: &'static PaneInfo) -> impl IntoView {
     let ask = Memo::new(move |_| playground.asks.with(|asks| asks.get(info.id).cloned()).unwrap_or_default());
     let pane = Memo::new(move |_| {
         again.track();
-        playground.revision.track();
+        if !playground.playing.get() {
+            playground.revision.track();
+        }
         ask.with(|ask| playground.read(|session| session.pane(info.id, ask))).unwrap_or_default()
+    });
+    // While a run plays, panes take turns: all of them in the frame in which labels change would be too much for it.
+    let place = playground.lab.get_untracked().panes().position(|other| other == info).unwrap_or(0);
+    Effect::new(move |_| {
+        playground.revision.track();
+        if playground.playing.get_untracked() {
+            page::after_ms(TURNS_MS[place % TURNS_MS.len()], move || again.notify());
+        }
     });
     // What takes longer than a frame goes on in the next one.
     let waits = StoredValue::new(false);
@@ -205,7 +219,8 @@ fn TableView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoView {
                     row.with(|row| row.as_ref().and_then(cell)).unwrap_or_default()
                 });
                 let wide = move || items.with(|items| items.iter().any(|item| item.due_ppm.is_some()));
-                view! { <td class=column.align.name() class:wide=wide><Items pane=pane items=items /></td> }
+                let offers = move || items.with(|items| items.iter().any(|item| !item.acts.is_empty()));
+                view! { <td class=column.align.name() class:wide=wide class:offers=offers><Items pane=pane items=items /></td> }
             };
             columns.get().into_iter().enumerate().map(cell).collect_view()
         };

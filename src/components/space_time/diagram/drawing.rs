@@ -1,7 +1,7 @@
 //! The pieces that a picture of the diagram is drawn with, in place: ticks, labels, an event in the hand, processes.
 
 use leptos::prelude::*;
-use view::lens::space_time::plan::{Drawing, Label};
+use view::lens::space_time::plan::{Drawing, Label, Viewport};
 use view::seconds;
 use view::shapes::{HUES, Paint};
 use view::{Condition, Node, Work};
@@ -13,6 +13,14 @@ use crate::reactive::Memo;
 
 use super::DiagramView;
 use super::gesture::Hand;
+
+/// The box without the times in it: it stays the same while somebody drags the diagram along.
+fn frame_of(picture: DiagramView) -> Memo<Viewport> {
+    Memo::new(move |_| {
+        picture.state.version.track();
+        Viewport { from: 0.0, until: 0.0, ..picture.viewport() }
+    })
+}
 
 #[component]
 pub(super) fn Ticks(picture: DiagramView, drawing: Memo<Drawing>) -> impl IntoView {
@@ -29,11 +37,12 @@ pub(super) fn Ticks(picture: DiagramView, drawing: Memo<Drawing>) -> impl IntoVi
             format!("M{x:.1} {y:.1}L{x2:.1} {y2:.1}")
         })
     };
+    let frame = frame_of(picture);
     let tick = move |index: usize| {
         let text = move || ticks.with(|ticks| ticks.get(index).map(|tick| tick.text.clone()));
         let place = move || ticks.with(|ticks| ticks.get(index).map_or(0.0, |tick| tick.place));
         let spot = move || {
-            let viewport = picture.viewport();
+            let viewport = frame.get();
             if viewport.upright {
                 (viewport.spot(place() + 4.0, 6.0), "start")
             } else {
@@ -41,7 +50,7 @@ pub(super) fn Ticks(picture: DiagramView, drawing: Memo<Drawing>) -> impl IntoVi
             }
         };
         let line = move || {
-            let viewport = picture.viewport();
+            let viewport = frame.get();
             let (x, y) = viewport.spot(place(), if viewport.upright { 42.0 } else { 0.0 });
             let (x2, y2) =
                 viewport.spot(place(), if viewport.upright { viewport.across } else { viewport.across - 22.0 });
@@ -140,6 +149,7 @@ pub(super) fn Badges(picture: DiagramView) -> impl IntoView {
         state.version.track();
         state.with(|diagram| diagram.processes.clone())
     });
+    let frame = frame_of(picture);
     let badge = move |(index, name): (usize, String)| {
         let node = {
             let name = name.clone();
@@ -151,7 +161,7 @@ pub(super) fn Badges(picture: DiagramView) -> impl IntoView {
             })
         };
         let place = move || {
-            let viewport = picture.viewport();
+            let viewport = frame.get();
             state.aside.track();
             state.version.track();
             let lane = viewport.lanes(&state.aside_by_number()).get(index).copied().unwrap_or(0.0);
@@ -168,7 +178,7 @@ pub(super) fn Badges(picture: DiagramView) -> impl IntoView {
             let hue = node.with(|node| node.as_ref().map_or(Some(index as u32 % HUES), |node| node.hue));
             format!("st-disk stroke-{}", Paint::hue(hue).name())
         };
-        let size = Memo::new(move |_| picture.viewport().badge);
+        let size = Memo::new(move |_| frame.get().badge);
         let shown = {
             let name = name.clone();
             move || size.get().name(&name)
