@@ -156,7 +156,8 @@ impl Lab for PaxosLab {
                 }
                 None => continue,
             };
-            (node.badge, node.hue) = (Some(node.role.clone()), ballot_hue(ballot));
+            node.hue = ballot_hue(ballot);
+            node.remark.get_or_insert_with(|| node.role.clone());
             if (1..100_000).contains(&ballot.round) {
                 node.label = ballot.to_string();
             }

@@ -29,7 +29,7 @@ static INFO: LabInfo = LabInfo {
     summary: "The receipt is lost, so the client retries. A key lets the server recognize the retry and charge only once.",
     topics: &["double charge", "retry", "deduplication", "exactly once", "unique constraint", "Stripe", "Helland"],
     invitation: (
-        "Retry, but pay once",
+        "Retry, but pay once.",
         "Clients retry a payment until they get a receipt. What if only the receipt is lost?",
     ),
     offers: &[act(

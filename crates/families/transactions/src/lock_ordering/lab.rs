@@ -1,4 +1,4 @@
-//! Deadlocks and lock ordering, as a lab.
+//! Lock ordering, as a lab.
 
 use runs::prelude::*;
 
@@ -13,7 +13,7 @@ pub static PANES: Panes = Panes::of::<BankLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "lock-ordering",
-    title: "Deadlocks and lock ordering",
+    title: "Lock ordering",
     aliases: &["deadlock", "deadlock-detection"],
     family: "Transactions and coordination",
     summary: "Two transfers in opposite directions wait for each other forever. Sorting two names fixes it.",

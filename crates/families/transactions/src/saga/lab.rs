@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
         "Garcia-Molina",
     ],
     invitation: (
-        "Undo half an order",
+        "Undo half an order.",
         "An order charges a card, reserves stock and ships. What if the last step fails?",
     ),
     offers: &[act("Make shipping fail", r#"[{"do": "request", "node": "n1", "op": {"failing-order": 3}}]"#)],
@@ -132,7 +132,7 @@ impl Lab for SagaLab {
     fn setup(chosen: Chosen<'_>) -> Setup<Self> {
         let config = Config { bugs: chosen.bugs(), ..chosen.config() };
         let names = check::Names::servers_and_clients(config.nodes(), 0);
-        let places = [(110, 325), (450, 170), (490, 325), (450, 480), (290, 325)];
+        let places = [(110, 325), (400, 170), (490, 325), (400, 480), (290, 325)];
         let layout = places[..config.nodes() as usize].iter().map(|&(x, y)| layout::Point { x, y }).collect();
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
