@@ -234,7 +234,8 @@ test("who asks whether the page is ready waits for what answers, also through Tr
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
   const early = () => page.evaluate(() => Promise.resolve().then(() => window.netsplit.getState()).catch((error) => error.message));
-  expect(await early()).toBe("not ready: await netsplit.ready");
+  // The lab may come after the failure; until then no run is open.
+  await expect.poll(early).toBe("not ready: await netsplit.ready");
   await page.unroute(actions);
   await alert.getByRole("button", { name: "Try again" }).click();
   expect(await page.evaluate(() => window.asked)).toBe("raft-election");
