@@ -6,7 +6,7 @@
 // The names of the built files come from the attributes of this script's own tag, so this file never goes stale.
 (() => {
   const NEED_A_RUN = ["run", "getState", "play", "pause", "step", "seek", "setSpeed", "apply", "undo", "setBranch", "shareUrl", "exportSvg"];
-  const { js, wasm, chunks, version } = document.currentScript.dataset;
+  const { js, wasm, chunks, addons, version } = document.currentScript.dataset;
   const inPage = (path) => new URL(path, document.baseURI).href;
   const parsed = new Promise((done) => {
     if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", done, { once: true });
@@ -48,6 +48,36 @@
     place.setAttribute("role", "alert");
     place.textContent = `netsplit could not start: ${error?.message ?? error}. Please reload the page.`;
   };
+
+  /** The files of add-ons by their plain names, which are all that `trunk serve` has. */
+  const ADDONS = addons?.split(" ").map((file) => [file.replace(/-[0-9a-f]+\./, "."), file]);
+  const fileOf = (name) => (ADDONS ? ADDONS.find(([plain]) => plain === name)?.[1] : `addons/${name}`);
+  const sheets = new Map();
+  const style = (file) => {
+    if (!file || sheets.has(file)) return sheets.get(file);
+    const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: inPage(file) });
+    sheets.set(file, new Promise((done) => (link.onload = link.onerror = done)));
+    document.head.append(link);
+    return sheets.get(file);
+  };
+
+  /** Fetches an add-on, a module of `assets/addons/` that uses the page as any script would, and starts it. */
+  const addon = async (name) => {
+    try {
+      const [module] = await Promise.all([import(inPage(fileOf(`${name}.js`))), style(fileOf(`${name}.css`)), parsed]);
+      await module.start({ addon });
+    } catch (error) {
+      const problem = Object.assign(document.createElement("div"), { className: "problem", role: "alert" });
+      const dismiss = Object.assign(document.createElement("button"), { className: "quiet", textContent: "Dismiss" });
+      dismiss.onclick = () => problem.remove();
+      problem.append(`A part of the page could not be started: ${error?.message ?? error}`, dismiss);
+      (document.querySelector(".notices") ?? document.body).append(problem);
+    }
+  };
+  addEventListener("click", ({ target }) => {
+    const name = target.closest?.("[data-addon]")?.dataset.addon;
+    if (name) addon(name);
+  }, true);
 
   let isOpen = false;
   const started = start();

@@ -9,7 +9,7 @@ use crate::hash::Fnv;
 use crate::{bundle, files, paths, proc};
 
 /// What the page is made of. A change elsewhere needs no new build.
-const INPUTS: [&str; 15] = [
+const INPUTS: &[&str] = &[
     ".cargo",
     "Cargo.lock",
     "Cargo.toml",
@@ -21,6 +21,7 @@ const INPUTS: [&str; 15] = [
     "src",
     "style",
     "tools/split",
+    "xtask/src/addons.mjs",
     "xtask/src/build.rs",
     "xtask/src/bundle.rs",
     "xtask/src/shrink.mjs",

@@ -137,6 +137,8 @@ struct Code {
     wasm: String,
     /// The loader of chunks, where the page is split.
     chunks: Option<String>,
+    /// The files of add-ons, with spaces between them.
+    addons: String,
 }
 
 /// A page that is being made.
@@ -195,7 +197,23 @@ impl Page {
             }
             Care::Draft => None,
         };
-        Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks })
+        Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons: self.addons()? })
+    }
+
+    /// Bundles the add-ons, and says what their files are called.
+    fn addons(&mut self) -> Result<String, String> {
+        let bundled = paths::page_work().join("addons");
+        files::remove_dir(&bundled)?;
+        let mut node = proc::command("node");
+        node.arg("xtask/src/addons.mjs").arg(&bundled);
+        proc::show(node, "bundling the add-ons")?;
+        let mut names = Vec::new();
+        for file in files::below(&bundled)? {
+            if let Some((stem, ending)) = files::name(&file).rsplit_once('.') {
+                names.push(self.named(stem, ending, &files::read(&file)?)?);
+            }
+        }
+        Ok(names.join(" "))
     }
 
     /// Writes the texts of the tours on the shelf; how the loader lists each: its file, the length, the lab.
@@ -268,6 +286,8 @@ impl Page {
                     }
                     files::write(&self.fresh.join(&name), &self.minified(ending, &files::read(&file)?)?)?;
                 }
+                // The add-ons as they are written, for Trunk.
+                Some("copy-dir") => {}
                 Some("rust") => lines.extend(start(code)),
                 Some(other) => return Err(format!("index.html: nobody knows what rel=\"{other}\" is")),
             }
@@ -354,7 +374,7 @@ fn fill_in(script: &mut String, empty: &str, full: &str) -> Result<(), String> {
 }
 
 /// The lines of a page that start its code, and have the browser fetch it early.
-fn start(Code { js, wasm, chunks }: &Code) -> Vec<String> {
+fn start(Code { js, wasm, chunks, addons }: &Code) -> Vec<String> {
     let version = env!("CARGO_PKG_VERSION");
     let split = chunks.as_ref().map_or(String::new(), |file| format!(" data-chunks=\"./{file}\""));
     let mut lines = vec![
@@ -363,7 +383,7 @@ fn start(Code { js, wasm, chunks }: &Code) -> Vec<String> {
     ];
     lines.extend(chunks.as_ref().map(|file| format!("    <link rel=\"modulepreload\" href=\"./{file}\">")));
     lines.push(format!(
-        "    <script src=\"./boot.js\" data-js=\"./{js}\" data-wasm=\"./{wasm}\"{split} data-version=\"{version}\"></script>"
+        "    <script src=\"./boot.js\" data-js=\"./{js}\" data-wasm=\"./{wasm}\"{split} data-addons=\"{addons}\" data-version=\"{version}\"></script>"
     ));
     lines
 }
