@@ -6,8 +6,9 @@
 // The names of the built files come from the attributes of this script's own tag, so this file never goes stale.
 (() => {
   const NEED_A_RUN = ["run", "getState", "play", "pause", "step", "seek", "setSpeed", "apply", "undo", "setBranch", "shareUrl", "exportSvg"];
-  const { js, wasm, chunks, addons, version } = document.currentScript.dataset;
-  const inPage = (path) => new URL(path, document.baseURI).href;
+  const { js, wasm, chunks, addons, worker, version } = document.currentScript.dataset;
+  // `netsplitFile` is there when the page is a single file; see `single.js`.
+  const inPage = (path) => window.netsplitFile?.(path) ?? new URL(path, document.baseURI).href;
   const parsed = new Promise((done) => {
     if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", done, { once: true });
     else done();
@@ -30,7 +31,11 @@
     isOpen = true;
     clear();
     const whenIdle = globalThis.requestIdleCallback ?? setTimeout;
-    whenIdle(async () => (await (loader?.prepare() ?? true)) && glue.speaks());
+    whenIdle(async () => {
+      if (await (loader?.prepare() ?? true)) glue.speaks();
+      // Last of all, so that it never competes with what the visitor waits for. The page works without it.
+      if (worker) setTimeout(() => keepOffline().catch(() => {}), 2000);
+    });
   };
 
   const methods = async () => {
@@ -78,6 +83,15 @@
     const name = target.closest?.("[data-addon]")?.dataset.addon;
     if (name) addon(name);
   }, true);
+
+  /** Makes a published page installable and has `sw.js` store it, with the tours that were fetched before that took over. */
+  const keepOffline = async () => {
+    const embedded = top !== window || new URLSearchParams(location.search).getAll("embed").includes("1");
+    if (embedded || navigator.connection?.saveData || !(await navigator.serviceWorker?.register(worker))) return;
+    document.head.append(Object.assign(document.createElement("link"), { rel: "manifest", href: "manifest.webmanifest" }));
+    const { active } = await navigator.serviceWorker.ready;
+    active.postMessage(performance.getEntriesByType("resource").map(({ name }) => name));
+  };
 
   let isOpen = false;
   const started = start();

@@ -44,12 +44,14 @@ const hashOf = (bytes) => {
 
 /** The bytes of a file; what begins otherwise than it should is something else. */
 const fetched = async ([file, length], beginsRight) => {
+  // A page that is a single file has its own addresses, and throws for a lab that was left out; see `single.js`.
+  const address = globalThis.netsplitFile?.(file) ?? new URL(file, import.meta.url);
   // What has failed once is not taken from the browser's cache again.
   const options = { signal: AbortSignal.timeout(PATIENCE_MS), cache: failed.has(file) ? "reload" : "default" };
   failed.add(file);
   let answer, bytes;
   try {
-    answer = await fetch(new URL(file, import.meta.url), options);
+    answer = await fetch(address, options);
     bytes = answer.ok && new Uint8Array(await answer.arrayBuffer());
   } catch (error) {
     if (error?.name === "TimeoutError") throw new Error(`it did not arrive within ${PATIENCE_MS / 1000} seconds`);
@@ -134,4 +136,5 @@ const prepare = () =>
     () => false,
   );
 
-export { attach, prepare, problem, tour };
+// The two tables are for `xtask/src/single.mjs`.
+export { CHUNKS, LABS, attach, prepare, problem, tour };

@@ -49,7 +49,8 @@
   /** The file of a lab's picture: `opening` or `card`. */
   const picture = (id, what, isDark) => {
     const name = `${id}-${what}-${isDark ? "dark" : "light"}`;
-    return PICTURES[name] && `./${name}-${PICTURES[name]}.svg`;
+    const file = `./${name}-${PICTURES[name]}.svg`;
+    return PICTURES[name] && (window.netsplitFile?.(file) ?? file);
   };
   // The cards of the page itself show the same files; see `card_picture` in `src/platform/page.rs`.
   window.netsplitCard = (id, isDark) => picture(id, "card", isDark);

@@ -122,7 +122,7 @@ const CROWD = {
 };
 
 const browser = await launch();
-const context = await browser.newContext({ baseURL: url, viewport: { width: 1280, height: 800 } });
+const context = await browser.newContext({ baseURL: url, serviceWorkers: "block", viewport: { width: 1280, height: 800 } });
 const page = await context.newPage();
 const row = (name, { frames, script, task, median, p95, worst }, calibration, per = "frame") =>
   console.log(

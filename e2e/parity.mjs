@@ -154,7 +154,7 @@ const FORGOTTEN = "Resulting promise was garbage collected";
 
 /** Compares a run on a page of its own, so that none depends on what came before. Answers with complaints. */
 async function compareAnew(file) {
-  const page = await browser.newPage({ baseURL: url });
+  const page = await browser.newPage({ baseURL: url, serviceWorkers: "block" });
   try {
     await open(page, `?lab=${JSON.parse(await readFile(file, "utf8")).lab}&paused=1&embed=1`);
     return await compare(page, file);

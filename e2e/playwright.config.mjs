@@ -23,6 +23,8 @@ export default defineConfig({
     baseURL: url ?? `http://127.0.0.1:${port}/`,
     browserName: "chromium",
     launchOptions,
+    // It would download all labs behind each test, and hide requests from `page.route`. offline.spec.mjs allows it.
+    serviceWorkers: "block",
     viewport: { width: 1280, height: 800 },
     // A trace takes pictures all the time, and a test twice as long.
     trace: process.env.NETSPLIT_TRACE ? "retain-on-failure" : "off",

@@ -118,7 +118,7 @@ await mkdir("shots", { recursive: true });
 const browser = await launch();
 let failed = 0;
 for (const look of looks) {
-  const context = await browser.newContext({ baseURL: url, ...look.context });
+  const context = await browser.newContext({ baseURL: url, serviceWorkers: "block", ...look.context });
   for (const state of states) {
     const file = `shots/${state.name}-${look.name}.png`;
     const page = await context.newPage();

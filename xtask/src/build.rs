@@ -25,8 +25,13 @@ const INPUTS: &[&str] = &[
     "xtask/src/build.rs",
     "xtask/src/bundle.rs",
     "xtask/src/shrink.mjs",
+    "xtask/src/site",
+    "xtask/src/site.mjs",
     "xtask/src/systems.rs",
 ];
+
+/// Variables of the environment that end up in the page.
+const SETTINGS: [&str; 2] = ["NETSPLIT_SITE_URL", "NETSPLIT_ISSUES_URL"];
 
 /// How much trouble a build takes.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -84,6 +89,9 @@ pub fn inputs_hash() -> Result<String, String> {
     let mut hash = Fnv::new();
     for input in INPUTS {
         hash = hash.field(input.as_bytes()).tree(&paths::root().join(input))?;
+    }
+    for setting in SETTINGS {
+        hash = hash.field(std::env::var(setting).unwrap_or_default().as_bytes());
     }
     Ok(hash.hex())
 }

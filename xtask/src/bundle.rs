@@ -48,6 +48,12 @@ pub fn make(care: Care) -> Result<PathBuf, String> {
     page.html(&code, first.as_deref())?;
     systems::gather(&page.fresh)?;
     page.keep_older_builds(&paths::dist(), care)?;
+    if care == Care::Publish {
+        // Last, because the service worker knows the page's files by their content.
+        let mut node = proc::command("node");
+        node.arg("xtask/src/site.mjs").arg(&page.fresh).arg(paths::page_work().join("pictures/labs.json"));
+        proc::show(node, "writing the labs' pages and the service worker")?;
+    }
     Ok(page.fresh)
 }
 

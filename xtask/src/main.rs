@@ -16,6 +16,7 @@ mod proc;
 mod serve;
 mod setup;
 mod shots;
+mod single;
 mod sweep;
 mod symbols;
 mod systems;
@@ -34,6 +35,7 @@ cargo xtask COMMAND
        page                  the page in a real browser
        lab ID                what one lab needs after a change: its family's tests, and its own of the common ones
   build [--draft]            build the page into dist/ and hold its sizes to the budgets; --draft is for looking at it while at work
+  bundle [LAB…] [-o FILE]    write netsplit.html, one file that opens from disk: all labs or these, and any .toml files named
   serve [--port N]           serve dist/ as it is, under the strict content security policy
   parity                     compare native and browser digests, and bisect to the first step that differs
   sweep [--seeds N]          20,000 seeds of every correct lab, and how often each mistake is found
@@ -46,6 +48,8 @@ cargo xtask COMMAND
 Environment:
   NETSPLIT_CACHE      where tools are kept (default: the user's cache directory, in netsplit/)
   NETSPLIT_CHROMIUM   the Chromium to use (default: searched for, then installed where possible)
+  NETSPLIT_SITE_URL   where the page will be hosted: for link previews and the sitemap
+  NETSPLIT_ISSUES_URL where \"Report a mistake\" opens a new issue
 ";
 
 fn main() -> ExitCode {
@@ -87,6 +91,7 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
             setup::Tools::start(needs)?.wait()?;
             build::page(care).and_then(|()| if care == build::Care::Publish { build::weigh() } else { Ok(()) })
         }
+        "bundle" => single::command(rest),
         "serve" => {
             let options = ServeOptions::parse(command, rest, false)?;
             serve::Server::bind(&paths::dist(), options.port)?.announce().forever()

@@ -232,6 +232,7 @@ fn mime(file: &Path) -> &'static str {
         "png" => "image/png",
         "json" | "map" => "application/json",
         "webmanifest" => "application/manifest+json",
+        "xml" => "application/xml",
         "woff2" => "font/woff2",
         "txt" | "toml" => "text/plain; charset=utf-8",
         _ => "application/octet-stream",

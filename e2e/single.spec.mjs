@@ -1,0 +1,65 @@
+// The page as one HTML file (`cargo xtask bundle`), opened from disk with nothing beside it.
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { expect, test as base } from "./fixtures.mjs";
+import { filesOf, runOf, systems } from "./systems.mjs";
+
+const test = base.extend({
+  /** Packs dist/ with these labs and files, and gives the file's address. Any other request fails the test. */
+  pack: async ({ complaints }, use, info) => {
+    complaints.allow(/another origin: file:.*\/my%20talk\.html/);
+    await use((...contents) => {
+      const out = info.outputPath("out", "my talk.html");
+      execFileSync(process.execPath, ["xtask/src/single.mjs", "dist", out, ...contents], { cwd: fileURLToPath(new URL("..", import.meta.url)) });
+      return pathToFileURL(out).href;
+    });
+  },
+});
+test.describe.configure({ timeout: 240_000 });
+
+async function visit(page, address) {
+  await page.goto(address);
+  await page.evaluate(() => window.netsplit.ready.then(() => undefined));
+}
+const state = (page) => page.evaluate(() => window.netsplit.getState());
+
+test("one file has all labs, with pictures, font, recorded bugs, tours and add-ons", async ({ page, pack }) => {
+  const file = pack();
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await visit(page, file);
+  await expect(page.locator(".thumbnail img").first()).toHaveJSProperty("naturalWidth", 640);
+  expect(await page.evaluate(async () => (await document.fonts.load("1em Inter")).map(({ status }) => status))).toEqual(["loaded"]);
+  await page.locator('a[href*="&variant="]').first().click();
+  await expect.poll(async () => (await state(page)).variant).not.toBe("correct");
+  await expect(page).toHaveURL(/my%20talk\.html\?lab=/);
+
+  await visit(page, `${file}?tour=dueling-proposers`);
+  await expect.poll(async () => (await state(page)).lab).toBe("paxos");
+
+  await visit(page, `${file}?lab=paxos&chrome=none`);
+  for (const { id } of systems) expect(await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.run().lab), id)).toBe(id);
+  const run = runOf("raft-election", "bugs/forgets-vote.json");
+  await page.evaluate((run) => window.netsplit.load(run), run);
+  expect((await state(page)).digest).toBe(run.end.digest);
+
+  const addons = (await page.locator("script[data-addons]").getAttribute("data-addons")).split(" ").filter((name) => name.endsWith(".js"));
+  for (const name of addons) expect(await page.evaluate(async (name) => typeof (await import(window.netsplitFile(name))).start, name), name).toBe("function");
+});
+
+test("a file of chosen labs opens the first, carries the author's tour, and says what was left out", async ({ page, pack }, info) => {
+  const tour = info.outputPath("mine.toml");
+  writeFileSync(tour, readFileSync(filesOf(systems.find(({ id }) => id === "paxos"), "tours", ".toml")[0], "utf8").replace(/^title = .*/m, 'title = "My own lesson"'));
+  const file = pack("raft-log", "paxos", tour);
+  await visit(page, `${file}?paused=1`);
+  expect((await state(page)).lab).toBe("raft-log");
+  const labs = page.getByRole("combobox", { name: "Lab" });
+  await labs.selectOption("hash-ring");
+  await expect(page.getByRole("alert")).toContainText("it is not included in this file, which only has raft-log, paxos.");
+  await labs.selectOption("paxos");
+  await expect.poll(async () => (await state(page)).lab).toBe("paxos");
+  await visit(page, `${file}?tour=mine.toml`);
+  await expect(page.locator("body")).toContainText("My own lesson");
+  await visit(page, `${file}?tour=dueling-proposers`);
+  await expect.poll(async () => (await state(page)).lab).toBe("paxos");
+});
