@@ -36,6 +36,17 @@ impl Playground {
         applied
     }
 
+    /// Pauses a node for so many µs.
+    pub fn pause_for(self, node: &str, length_us: u64) {
+        let this = self.acting();
+        this.settle();
+        if let Err(error) = this.with_session(|session| session.pause_for(node, length_us)) {
+            return this.report(error.to_string());
+        }
+        this.publish();
+        this.remember();
+    }
+
     /// Gives commands that belong together, all at this moment. They have been checked before; what does not work is
     /// reported, and the others still apply.
     pub fn command_all(self, commands: &[Value]) {

@@ -275,6 +275,23 @@ fn band(span: &RoleSpan, to: Option<(u64, u64)>, names: &Names, words: &Roles) -
     Band { kind, label, hue, lane: 0, lanes: 1, from_step, from_us, to }
 }
 
+/// From when to when nodes are paused, in µs.
+pub(crate) fn pauses_us<Op>(commands: &[Stamped<Op>]) -> Vec<(u64, Option<u64>)> {
+    let mut pauses: Vec<(NodeId, u64, Option<u64>)> = Vec::new();
+    for Stamped { at_us, command, .. } in commands {
+        match *command {
+            Command::Pause(node) => pauses.push((node, *at_us, None)),
+            Command::Resume(node) | Command::Crash(node) | Command::RemoveNode(node) => {
+                for (.., end_us) in pauses.iter_mut().filter(|(paused, ..)| *paused == node) {
+                    end_us.get_or_insert(*at_us);
+                }
+            }
+            _ => {}
+        }
+    }
+    pauses.into_iter().map(|(_, from_us, to_us)| (from_us, to_us)).collect()
+}
+
 /// The mark of a violation.
 pub(crate) fn violation(name: &str, evidence: &check::Evidence) -> Mark {
     Mark {

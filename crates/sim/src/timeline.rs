@@ -329,6 +329,15 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         debug_assert!(stepped, "a command that is due now applies now");
     }
 
+    /// Pauses a node now, and plans that it resumes `length_us` later, at least 1. Until then undo takes both back.
+    pub fn pause_for(&mut self, node: NodeId, length_us: u64) {
+        self.apply(Command::Pause(node));
+        let at_us = self.world().time_us() + length_us.max(1);
+        let commands = &mut self.branches[self.current.0 as usize].commands;
+        let later = commands.iter().position(|stamped| stamped.at_us > at_us).unwrap_or(commands.len());
+        commands.insert(later, Stamped { at_us, after: 0, command: Command::Resume(node) });
+    }
+
     /// In the past, starts a branch in which nothing of what was done later has been done; the old future is kept.
     /// At the end of what has been simulated it does nothing.
     pub fn fork(&mut self) {
@@ -401,6 +410,15 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         let now_us = self.world().time_us();
         let index = self.current.0 as usize;
         let branch = &mut self.branches[index];
+        if let Command::Pause(node) = branch.commands[position].command {
+            // What was planned to end this pause would end the next one.
+            let ends =
+                |stamped: &Stamped<P::Op>| matches!(stamped.command, Command::Resume(resumed) if resumed == node);
+            let end = branch.commands[position..].iter().position(ends).map(|behind| position + behind);
+            if let Some(end) = end.filter(|&end| end >= branch.explored_commands) {
+                branch.commands.remove(end);
+            }
+        }
         let undone = branch.commands.remove(position);
         let initial = self.driver.world.cluster().nodes;
         drop_orphans(&mut branch.commands, position, std::slice::from_ref(&undone), initial);

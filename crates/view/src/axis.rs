@@ -127,6 +127,7 @@ pub struct Bands {
     pub leads: [String; HUES as usize],
     pub stands: [String; HUES as usize],
     pub many: String,
+    pub pauses: String,
     pub labels: Vec<Label>,
 }
 
@@ -157,6 +158,13 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
         if let Some(text) = text.filter(|_| height >= LABEL_HEIGHT) {
             let on_hue = band.kind == BandKind::Holds;
             drawn.labels.push(Label { x: left + 5.0, y: tenth(y + height / 2.0 + 3.5), text: text.to_owned(), on_hue });
+        }
+    }
+    for &(from_us, to_us) in &strip.pauses_us {
+        let place = |at_us| tenth(window.place(at_us, sizes.width).clamp(0.0, sizes.width));
+        let (left, right) = (place(from_us), place(to_us.unwrap_or(explored_us)));
+        if left < right {
+            drawn.pauses.push_str(&format!("M{left} {}H{right}v5H{left}z", sizes.foot() - 6.0));
         }
     }
     drawn

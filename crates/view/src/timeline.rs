@@ -14,6 +14,8 @@ pub struct Strip {
     pub bands: Vec<Band>,
     /// Commands and violations, ordered by time.
     pub marks: Vec<Mark>,
+    /// From when to when a node is paused, in µs; without an end while none is planned.
+    pub pauses_us: Vec<(u64, Option<u64>)>,
     /// All branches, in the order in which they began.
     pub branches: Vec<Branch>,
 }

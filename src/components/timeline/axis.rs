@@ -147,6 +147,7 @@ fn Picture(axis: Axis, sizes: Memo<Sizes>) -> impl IntoView {
             <path class="many" d=move || bands.with(|bands| bands.many.clone())></path>
             {leads.collect_view()}
             {stands.collect_view()}
+            {path("pauses".to_owned(), |bands, _| &bands.pauses, 0)}
             <path class="reached" d=move || format!("M0 {}H{}", sizes.get().foot(), explored.get())></path>
             {labels}
             {move || ticks.get().into_iter().map(tick).collect_view()}

@@ -187,3 +187,20 @@ fn a_mark_says_what_a_parameter_is_set_to() {
         assert!(mark.ends_with(end), "{mark}");
     }
 }
+
+#[test]
+fn a_timed_pause_is_two_ordinary_commands_in_the_past_too() {
+    let mut session = busy();
+    session.seek(1_500_000);
+    session.pause_for("n3", 1_000_000).unwrap();
+    assert_eq!((session.branch(), session.strip().pauses_us), ("b".to_owned(), vec![(1_500_000, Some(2_500_000))]));
+    assert!(session.undo());
+    assert_eq!(texts(&session), texts(&busy()));
+    session.pause_for("n3", 1_000_000).unwrap();
+    for (at_us, paused) in [(2_499_999, true), (2_500_000, false)] {
+        session.seek(at_us);
+        assert_eq!(session.state().nodes[2].paused, paused);
+        check(&session);
+    }
+    assert!(session.pause_for("n9", 1).is_err());
+}

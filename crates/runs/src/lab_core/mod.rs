@@ -116,6 +116,7 @@ pub(crate) trait Core {
     fn would_set(&self, key: ParamKey, value: (u64, u64)) -> bool;
     /// How a disk behaves, and how long it takes to sync a write where a command has said so, in µs.
     fn disk_mode(&self, node: NodeId) -> DiskManners;
+    fn pause_for(&mut self, node: NodeId, length_us: u64);
     fn fork(&mut self);
     fn undo(&mut self) -> bool;
     /// Starts a branch with other commands, the same as here before a time in µs, and goes to some moment before that.

@@ -150,6 +150,10 @@ impl<L: Lab> Core for OfLab<L> {
         self.timeline.world().disk_mode(node)
     }
 
+    fn pause_for(&mut self, node: NodeId, length_us: u64) {
+        self.timeline.pause_for(node, length_us);
+    }
+
     fn fork(&mut self) {
         self.timeline.fork();
     }

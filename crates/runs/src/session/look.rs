@@ -225,6 +225,7 @@ impl Session {
         Strip {
             bands: self.run.entry.info.roles.map_or_else(Vec::new, |roles| spans.bands(&self.names, roles)),
             marks: bands::in_order(marks),
+            pauses_us: bands::pauses_us(commands),
             branches: bands::branches(&courses, shown, |command| self.words(command).action()),
         }
     }

@@ -198,6 +198,16 @@ impl Session {
         Ok(())
     }
 
+    /// Pauses a node now, and plans that it resumes `length_us` later: two ordinary commands.
+    pub fn pause_for(&mut self, node: &str, length_us: u64) -> Result<(), InputError> {
+        let node = self.names.find(node)?;
+        self.check_room(2)?;
+        self.fork();
+        self.core.pause_for(node, length_us.min(command::TIME_US_MAX.saturating_sub(self.time_us())));
+        self.arrive();
+        Ok(())
+    }
+
     /// Whether a command would change anything now.
     pub fn would_change(&self, command: &Value) -> Result<bool, InputError> {
         let command = self.read_command(command)?;

@@ -39,6 +39,9 @@ pub fn NodeTools(id: String) -> impl IntoView {
         Some(Condition::Paused) => view! { <Act icon=Icon::Play name="Resume" command=resume.clone() /> }.into_any(),
         _ => view! { <Act icon=Icon::Pause name="Pause" command=pause.clone() /> }.into_any(),
     };
+    // Long enough to outlast the lab's leases or timeouts, and short enough to watch at its speed.
+    let pause_s = if playground.lab.get_untracked().speed >= 0.25 { 12 } else { 1 };
+    let paused = id.clone();
     let heal = {
         let id = id.clone();
         move |_| {
@@ -77,6 +80,13 @@ pub fn NodeTools(id: String) -> impl IntoView {
         <Picked name=id.clone() />
         {power}
         {run}
+        <button
+            title="It resumes by itself. Drag the mark on the timeline to change when."
+            disabled=move || matches!(condition.get(), Some(Condition::Paused | Condition::Crashed))
+            on:click=move |_| playground.pause_for(&paused, pause_s * 1_000_000)
+        >
+            {format!("Pause {pause_s} s")}
+        </button>
         {links}
         <RingTools id=id.clone() />
         <ask::Ask of=Some(ask_id) />
