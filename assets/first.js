@@ -70,8 +70,13 @@
   // The picture comes while the rest of the document does.
   const stage = lab && !other && image({ class: "layer", fetchpriority: "high", src: picture(lab.id, "opening", isDark) });
 
+  // A browser's own lazy loading fetches what is screens away, ahead of the code.
+  const stills = new IntersectionObserver((entries) => {
+    for (const { target, isIntersecting } of entries) if (isIntersecting) target.src ||= target.dataset.src;
+  });
   const card = ({ id, title, summary, bugs }) => {
-    const still = image({ loading: "lazy", fetchpriority: "low", src: picture(id, "card", isDark) });
+    const still = image({ fetchpriority: "low", "data-src": picture(id, "card", isDark) });
+    stills.observe(still);
     return make(
       "li",
       {},

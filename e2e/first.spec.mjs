@@ -58,8 +58,8 @@ test("at home the labs are links before the code is there", async ({ page }) => 
   const said = await links();
   for (const image of await cards.locator("img").all()) {
     await image.scrollIntoViewIfNeeded();
-    expect(await isDrawn(image)).toBe(true);
     await expect(image).toHaveAttribute("src", /-card-dark-/);
+    expect(await isDrawn(image)).toBe(true);
   }
   await expectAccessible(page);
   const intro = await page.locator(".introduction").textContent();

@@ -309,17 +309,18 @@ fn Thumbnail(lab: &'static Listed) -> impl IntoView {
     // What is kept for a card goes with it, also when the lab's code comes only then.
     let picture = StoredValue::new(CardPicture::default());
     let kept = StoredValue::new(Vec::new());
-    let painted = RwSignal::new(false);
+    let (seen, painted) = (RwSignal::new(false), RwSignal::new(false));
     Effect::new(move |_| {
         let Some(canvas) = canvas.get() else { return };
-        if desk.playground.with(Option::is_none) {
-            return;
-        }
+        let is_open = desk.playground.with(Option::is_some);
         let begun = Cell::new(false);
         let shown = canvas.clone();
         let watch = page::on_seen(&canvas, move |now| {
             picture.update_value(|picture| picture.see(now));
-            if now && !begun.replace(true) {
+            if now && !seen.get_untracked() {
+                seen.set(true);
+            }
+            if now && is_open && !begun.replace(true) {
                 let canvas = shown.clone();
                 spawn_local(async move {
                     // Without its code a card stays as it is.
@@ -340,7 +341,7 @@ fn Thumbnail(lab: &'static Listed) -> impl IntoView {
     });
     let still = move || {
         desk.theme.track();
-        page::card_picture(lab.card.id)
+        seen.get().then(|| page::card_picture(lab.card.id)).flatten()
     };
     view! {
         <span class="thumbnail" class:painted=move || painted.get() aria-hidden="true">
