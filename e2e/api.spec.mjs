@@ -1,5 +1,5 @@
 // `window.netsplit` as the contract has it: every call, everything that may be wrong with its argument, every event.
-import { expect, open, test } from "./fixtures.mjs";
+import { expect, open, openWithClock, test } from "./fixtures.mjs";
 
 const PAUSED = "?lab=raft-log&seed=3&paused=1";
 
@@ -317,19 +317,22 @@ const listen = (page, event) =>
 const heard = (page) => page.evaluate(() => window.heard);
 
 test("step events come at most ten times a second, and the last word is true", async ({ page }) => {
-  await open(page, PAUSED);
+  await openWithClock(page, PAUSED);
   await listen(page, "step");
   // As fast as a script can, and then by playing.
   await page.evaluate(() => {
     for (let n = 0; n < 50; n += 1) window.netsplit.step(1);
   });
   const { step } = await state(page);
+  await page.clock.runFor(1_100);
   await expect.poll(async () => (await heard(page)).at(-1)?.step).toBe(step);
   expect((await heard(page)).length).toBeLessThanOrEqual(11);
   await value(page, "setSpeed", 1);
   await value(page, "play");
-  await expect.poll(async () => (await heard(page)).length).toBeGreaterThan(25);
+  await page.clock.runFor(3_000);
+  expect((await heard(page)).length).toBeGreaterThan(25);
   await value(page, "pause");
+  await page.clock.runFor(1_100);
   const now = await state(page);
   await expect.poll(async () => (await heard(page)).at(-1)).toMatchObject({ step: now.step, time_us: now.time_us });
   const all = await heard(page);
@@ -341,7 +344,8 @@ test("step events come at most ten times a second, and the last word is true", a
   await page.evaluate(() => window.off());
   await value(page, "step", 5);
   await value(page, "seek", 0);
-  expect(await page.evaluate(() => new Promise((done) => setTimeout(() => done(window.heard.length), 250)))).toBe(all.length);
+  await page.clock.runFor(1_100);
+  expect(await heard(page)).toHaveLength(all.length);
 });
 
 test("notes are told while it plays and steps, and not for going back", async ({ page }) => {

@@ -56,3 +56,10 @@ export async function expectAccessible(page, within) {
   }, within);
   expect(violations, "axe").toEqual([]);
 }
+
+/** Opens the page with timers and frames that move only by `page.clock.runFor`, however busy the machine is. */
+export async function openWithClock(page, query) {
+  await page.clock.install({ time: 0 });
+  await open(page, query);
+  await page.clock.pauseAt(600_000);
+}

@@ -1,5 +1,5 @@
 // What hands do on the stage: by mouse, by touch, and the same by keyboard. Every gesture ends in ordinary commands.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, openWithClock, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
@@ -207,6 +207,7 @@ const pressLate = (page, late) =>
       const how = { bubbles: true, clientX: x, clientY: y, isPrimary: true, pointerType: "mouse", detail: 1 };
       for (const kind of ["pointermove", "pointerdown", "pointerup"]) target.dispatchEvent(new PointerEvent(kind, how));
       target.dispatchEvent(new MouseEvent("click", how));
+      window.pressed = true;
       return flight.id;
     }
   }, late);
@@ -214,13 +215,16 @@ const pressLate = (page, late) =>
 const letGo = (page) => page.getByRole("button", { name: /^Deselect [nc]\d → / });
 
 test("a hand that is 200 ms late catches messages as they fly, and cuts nothing", async ({ page }) => {
-  await open(page, "?lab=raft-election&t=1s");
+  await openWithClock(page, "?lab=raft-election&t=1s");
   expect((await state(page)).speed).toBe(0.05);
   for (let round = 0; round < 10; round += 1) {
     // The messages of another moment each time, at the speed that the lab has by itself.
     await seek(page, 1_000_000 + round * 70_000);
     await page.evaluate(() => window.netsplit.play());
-    await pressLate(page, 200);
+    await page.evaluate(() => (window.pressed = false));
+    const pressing = pressLate(page, 200);
+    while (!(await page.evaluate(() => window.pressed))) await page.clock.runFor(112);
+    await pressing;
     await expect(letGo(page), `round ${round}`).toBeVisible();
     await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
     expect(await commands(page), "to catch is not to cut").toEqual([]);
@@ -230,28 +234,28 @@ test("a hand that is 200 ms late catches messages as they fly, and cuts nothing"
 });
 
 test("play slows while the pointer is near a message, says so, and goes on when it leaves", async ({ page }) => {
-  await open(page, "?lab=raft-election&t=1s&paused=1");
+  await openWithClock(page, "?lab=raft-election&t=1s&paused=1");
   const map = await mapper(page);
   const { in_flight: flights, nodes } = await state(page);
   const [from, to] = [flights[0].from, flights[0].to].map((id) => nodes.find((node) => node.id === id));
   await page.mouse.move(...map([from.x + (to.x - from.x) * 0.6, from.y + (to.y - from.y) * 0.6]));
   await page.evaluate(() => window.netsplit.play());
   await page.mouse.move(...map([from.x + (to.x - from.x) * 0.62, from.y + (to.y - from.y) * 0.62]));
-  await expect(page.locator(".hover-words")).toHaveText(/^n\d → n\d · [a-z ]+ · lands in [\d.]+ ms$/);
+  const words = page.locator(".hover-words");
+  while ((await words.count()) === 0) await page.clock.runFor(48);
+  await page.clock.runFor(160);
+  await expect(words).toHaveText(/^n\d → n\d · [a-z ]+ · lands in [\d.]+ ms$/);
   await expect(page.getByText("1/200×, was 1/20")).toBeVisible();
   expect((await state(page)).speed, "what was chosen stays chosen").toBe(0.05);
   // On a node it means the node.
   await page.mouse.move(...map(await place(page, "n1")));
+  await page.clock.runFor(1_000);
   await expect(page.getByText("was 1/20")).toHaveCount(0);
   await expect(page.locator(".hover-words")).toHaveCount(0);
-  const rate = await page.evaluate(async () => {
-    const wait = (ms) => new Promise((then) => setTimeout(then, ms));
-    await wait(200);
-    const [began, from] = [performance.now(), window.netsplit.getState().time_us];
-    await wait(600);
-    return (window.netsplit.getState().time_us - from) / 1_000 / (performance.now() - began);
-  });
-  expect(rate, "simulated seconds per second").toBeGreaterThan(0.025);
+  const from_us = (await state(page)).time_us;
+  await page.clock.runFor(640);
+  const rate = ((await state(page)).time_us - from_us) / 640_000;
+  expect(rate, "simulated seconds per second").toBeCloseTo(0.05, 2);
 });
 
 test("what a leader sends into a cut link bursts at the cut", async ({ page }) => {

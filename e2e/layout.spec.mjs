@@ -97,7 +97,6 @@ async function measure(page, sizes, stageMin = STAGE_HEIGHT_MIN) {
 
 for (const { id } of systems) {
   test(`${id} fits into every window`, async ({ page }) => {
-    test.setTimeout(60_000);
     await open(page, `?lab=${id}&paused=1`);
     await expect(page.getByRole("slider", { name: "Speed" })).toBeVisible();
     expect(await measure(page, WINDOWS)).toEqual({});

@@ -9,8 +9,11 @@ test("two hundred mounts and unmounts leave memory flat", async ({ page }) => {
   const session = await page.context().newCDPSession(page);
   await session.send("Performance.enable");
   const measure = async () => {
-    await session.send("HeapProfiler.collectGarbage");
     await page.waitForTimeout(1_100);
+    // Last, and with nothing going on: garbage is no leak.
+    await page.evaluate(() => window.netsplit.pause());
+    await session.send("HeapProfiler.collectGarbage");
+    await session.send("HeapProfiler.collectGarbage");
     const { metrics } = await session.send("Performance.getMetrics");
     const value = (name) => metrics.find((metric) => metric.name === name).value;
     const said = await page.getByRole("status", { name: "Engine" }).textContent();

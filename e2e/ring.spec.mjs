@@ -369,7 +369,8 @@ test("dragging stays smooth with nine servers and two hundred virtual nodes", as
   await page.mouse.move(...from);
   await page.mouse.down();
   const client = await page.context().newCDPSession(page);
-  await client.send("Performance.enable");
+  // Time on the processor: what other processes take meanwhile is not the page's.
+  await client.send("Performance.enable", { timeDomain: "threadTicks" });
   const script = async () => {
     const { metrics } = await client.send("Performance.getMetrics");
     return metrics.find((metric) => metric.name === "ScriptDuration").value * 1_000;

@@ -33,6 +33,7 @@ test("screens keep to their budgets, and play without what they fetch ahead", as
     await expect(page.getByRole("button", { name: "Pause" }).first()).toBeVisible();
     await expect(page.locator("output.time").first()).not.toHaveText(/^0\.0/);
     await expect.poll(() => held.length, screen).toBe(ahead.length);
+    await page.evaluate(() => document.fonts.ready.then(() => undefined));
     expect([...asked].filter((file) => !known.includes(file)), screen).toEqual([]);
     bytes[screen] = [...asked].reduce((sum, file) => sum + weight(file), 0);
     requests[screen] = asked.size;

@@ -132,6 +132,8 @@ struct Report {
     rows: Vec<Row>,
     /// How long sweeps took, by lab, in ms: of the suite that came last.
     swept: BTreeMap<String, u64>,
+    /// What the suites said about the tests that failed.
+    failures: Vec<String>,
 }
 
 struct Row {
@@ -174,6 +176,7 @@ impl Report {
         let (count, note) = match finished {
             Ok(finished) => {
                 self.swept.extend(swept(&finished.text));
+                self.failures.extend(failures(&finished.text).map(str::to_owned));
                 verdict(count(&finished.text), finished.ok)
             }
             Err(message) => (Count { passed: 0, failed: 1 }, message),
@@ -203,6 +206,10 @@ impl Report {
                 println!("{lab:<24}{:>6}.{}", ms / 1_000, ms / 100 % 10);
             }
         }
+        // Of a long log often only the end is kept.
+        if !self.failures.is_empty() {
+            println!("\nwhat failed\n{}", self.failures.join("\n"));
+        }
         let passed: u32 = self.rows.iter().map(|row| row.count.passed).sum();
         println!("\n{passed} passed, {} failed", self.failed());
     }
@@ -226,6 +233,18 @@ fn count_cargo(text: &str) -> Count {
         passed: sum.passed + number_before(line, "passed"),
         failed: sum.failed + number_before(line, "failed"),
     })
+}
+
+/// How the reports of the first failed tests begin: cargo's `---- name stdout ----`, Playwright's `  1) file › name`.
+fn failures(text: &str) -> impl Iterator<Item = &str> {
+    let numbered =
+        |line: &str| line.trim().split_once(") e2e").is_some_and(|(number, _)| number.parse::<u32>().is_ok());
+    let mut left = 0_u32;
+    let lines = text.lines().filter(|line| !line.trim().is_empty()).filter(move |line| {
+        left = if numbered(line) || line.ends_with(" stdout ----") { 20 } else { left.saturating_sub(1) };
+        left > 0
+    });
+    lines.take(80)
 }
 
 /// Adds up the lines `swept LAB in 1234 ms`.
@@ -293,6 +312,13 @@ mod tests {
         let text = "Running 9 tests using 1 worker\n  1 failed\n    a.spec.mjs:3:1 › 4 passed\n  1 did not run\n  7 passed (12.3s)\n";
         assert_eq!(count_playwright(text), Count { passed: 7, failed: 2 });
         assert_eq!(count_playwright("  2 passed (1.0m)\n  1 flaky\n"), Count { passed: 2, failed: 1 });
+    }
+
+    #[test]
+    fn what_failed_is_found_again() {
+        let text = "  ✓ 1 e2e/a.spec.mjs › fine\n  1) e2e/b.spec.mjs:3:1 › broken\n\n    Expected: 2\n";
+        assert_eq!(failures(text).collect::<Vec<_>>(), ["  1) e2e/b.spec.mjs:3:1 › broken", "    Expected: 2"]);
+        assert_eq!(failures("test a ... ok\n---- b stdout ----\npanicked").count(), 2);
     }
 
     #[test]
