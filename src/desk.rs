@@ -142,9 +142,14 @@ impl Desk {
     }
 
     /// Fetches the text of a tour on the shelf, what leads through it, and the code of its lab.
-    pub fn fetch_tour(self, tour: &'static Shelved, open: impl FnOnce(Guide) + 'static) {
+    pub fn fetch_tour(
+        self,
+        tour: &'static Shelved,
+        open: impl FnOnce(Guide) + 'static,
+        refused: impl FnOnce(Refusal) + 'static,
+    ) {
         match labs::catalogue().find(tour.lab) {
-            Ok(lab) => self.send(Wanted::Tour(tour, lab), move |guide| guide.map_or((), open), None),
+            Ok(lab) => self.send(Wanted::Tour(tour, lab), move |guide| guide.map_or((), open), Some(Box::new(refused))),
             Err(error) => self.notices.report(error.to_string()),
         }
     }
@@ -158,8 +163,8 @@ impl Desk {
     }
 
     /// Fetches what leads through tours.
-    pub fn fetch_guide(self, open: impl FnOnce(Guide) + 'static) {
-        self.send(Wanted::Guide, move |guide| guide.map_or((), open), None);
+    pub fn fetch_guide(self, open: impl FnOnce(Guide) + 'static, refused: impl FnOnce(Refusal) + 'static) {
+        self.send(Wanted::Guide, move |guide| guide.map_or((), open), Some(Box::new(refused)));
     }
 
     fn send(

@@ -3,6 +3,7 @@
 mod codec;
 mod components;
 mod desk;
+mod export;
 mod mode;
 mod notices;
 mod platform;

@@ -2,11 +2,14 @@
 
 use labs::InputError;
 use labs::address;
+use labs::export::Subject;
 use serde_json::{Value, json};
 use view::lens::LensKind;
 
 use crate::desk::Desk;
-use crate::platform::api::{Api, placed};
+use crate::export::{self, Order};
+use crate::platform::api::{Api, Settle, placed};
+use crate::platform::page;
 use crate::playground::Playground;
 
 impl Desk {
@@ -81,5 +84,28 @@ impl Api for Desk {
 
     fn export_svg(&self) -> Result<String, InputError> {
         self.need_run().map(Playground::export_svg)
+    }
+
+    fn export(&self, options: &Value, settle: Settle) -> Result<(), InputError> {
+        let order = Order::read(options, self.need_run()?)?;
+        leptos::task::spawn_local(async move { settle(order.make().await) });
+        Ok(())
+    }
+
+    fn exportable(&self) -> Result<Value, InputError> {
+        let all = Subject::all(self.need_run()?.lab.get_untracked());
+        // The lab's own stage is listed once.
+        let once = all.iter().filter(|(id, subject)| *id == "stage" || *subject != all[0].1);
+        let named = once.map(|(id, subject)| match subject {
+            Subject::Stage(stage) => json!({"id": id, "title": stage.title()}),
+            Subject::Pane(pane) => json!({"id": id, "title": pane.heading}),
+        });
+        Ok(Value::Array(named.collect()))
+    }
+
+    fn set_theme(&self, theme: &str) -> Result<(), InputError> {
+        page::set_theme(export::theme(theme)?.map(view::Theme::name));
+        self.read_theme();
+        Ok(())
     }
 }

@@ -39,7 +39,7 @@ pub fn App() -> impl IntoView {
     let has_asked = Memo::new(move |_| asked.get());
     let tours = mode.tours();
     provide_context(tours);
-    let theme = opening.theme;
+    page::on_system_theme_change(move || desk.read_theme());
     mode.begin(opening);
     page::on_fragment_change(move || {
         let fragment = page::fragment();
@@ -61,7 +61,7 @@ pub fn App() -> impl IntoView {
     let open = Memo::new(move |_| desk.playground.with(Option::is_some));
     let announcement = move || desk.playground.get().map(|playground| playground.announcement.get());
     view! {
-        {move || (open.get() && mode.chrome == Chrome::Full).then(|| view! { <Header theme=theme help=help /> })}
+        {move || (open.get() && mode.chrome == Chrome::Full).then(|| view! { <Header help=help /> })}
         <div class="notices">
             <Problem />
             <Loading />

@@ -15,7 +15,7 @@ use super::tour::TourMenu;
 
 /// The bar at the top.
 #[component]
-pub fn Header(theme: Option<&'static str>, help: RwSignal<bool>) -> impl IntoView {
+pub fn Header(help: RwSignal<bool>) -> impl IntoView {
     let playground = use_playground();
     let mode = use_mode();
     let variants = move || {
@@ -77,8 +77,9 @@ pub fn Header(theme: Option<&'static str>, help: RwSignal<bool>) -> impl IntoVie
             <span class="space"></span>
             <TourMenu />
             <button class="square" aria-label="Help" title="Keys and gestures (?)" on:click=move |_| help.set(true)>"?"</button>
-            <ThemeSwitch theme=theme />
+            <ThemeSwitch />
             <Share />
+            <button class="embed-button" data-addon="snippet" aria-haspopup="dialog">"Embed"</button>
             <button
                 class="primary present-button"
                 title="Presentation mode: large type, stage only (Esc to leave)"
@@ -92,18 +93,14 @@ pub fn Header(theme: Option<&'static str>, help: RwSignal<bool>) -> impl IntoVie
 
 /// Switches between light and dark. Without a choice the page follows the system.
 #[component]
-fn ThemeSwitch(theme: Option<&'static str>) -> impl IntoView {
+fn ThemeSwitch() -> impl IntoView {
     let desk = use_desk();
-    let chosen = RwSignal::new(theme);
-    let system_dark = RwSignal::new(page::prefers_dark());
-    page::on_system_theme_change(move || {
-        system_dark.set(page::prefers_dark());
-        desk.read_theme();
-    });
-    let dark = move || chosen.get().map_or_else(|| system_dark.get(), |theme| theme == "dark");
+    let dark = move || {
+        desk.theme.track();
+        page::is_dark()
+    };
     let switch = move |_| {
         let next = if dark() { "light" } else { "dark" };
-        chosen.set(Some(next));
         page::set_theme(Some(next));
         desk.read_theme();
     };

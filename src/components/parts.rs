@@ -46,6 +46,8 @@ use super::timeline::{Axis, Timeline};
 use super::tour::guide::Guide;
 use super::tour::guide::TourCard;
 use crate::desk::use_desk;
+#[cfg(not(split))]
+use crate::export::{self, DrawPane, DrawStage, Trace};
 use crate::platform::api;
 use crate::playground::{Playground, Selection};
 use crate::reactive::RwSignal;
@@ -185,7 +187,9 @@ fn actions(part: Part) -> Option<AnyView> {
             #[cfg(split)]
             crate::codec::arrived(crate::codec::Codec::HERE);
             desk.open_run().into_iter().for_each(Playground::remember);
-            api::install(desk);
+            let tours = expect_context::<super::tour::Tours>();
+            tours.tell_scripts();
+            api::install(desk, tours);
             ().into_any()
         }
         _ => return None,
@@ -261,9 +265,21 @@ pub async fn load_codec() -> Result<(), labs::LoadError> {
     Ok(())
 }
 
+/// What exports panes.
+#[cfg(not(split))]
+pub async fn pane_export() -> Result<DrawPane, labs::LoadError> {
+    Ok(export::draw_pane)
+}
+
+/// What exports diagrams and traces.
+#[cfg(not(split))]
+pub async fn diagram_exports() -> Result<(DrawStage, Trace), labs::LoadError> {
+    Ok((labs::picture::diagram, export::trace))
+}
+
 /// What says which chunks are missing, for the page's notices.
 #[cfg(split)]
-pub use arriving::{Chunks, guide, load_codec, missing};
+pub use arriving::{Chunks, diagram_exports, guide, load_codec, missing, pane_export};
 
 #[cfg(split)]
 mod arriving {
@@ -278,6 +294,7 @@ mod arriving {
     use crate::codec::{self, Codec};
     use crate::components::tour::guide::Guide;
     use crate::desk::{Desk, use_desk};
+    use crate::export::{self, DrawPane, DrawStage, Trace};
     use crate::platform::page;
     use crate::reactive::{Memo, RwSignal};
 
@@ -343,16 +360,39 @@ mod arriving {
     /// Sees to it that there is what reads and writes runs.
     pub async fn load_codec() -> Result<(), LoadError> {
         if codec::codec().is_none() {
-            let came = bring_codec().await;
-            let came = came.map_err(|error| LoadError(page::why_missing("shared").unwrap_or(error.to_string())))?;
-            codec::arrived(came);
+            codec::arrived(bring_codec().await.map_err(|error| why("shared", &error))?);
         }
         Ok(())
     }
 
     /// What leads through tours.
     pub async fn guide() -> Result<Guide, LoadError> {
-        load_guide().await.map_err(|error| LoadError(page::why_missing("asides").unwrap_or(error.to_string())))
+        load_guide().await.map_err(|error| why("asides", &error))
+    }
+
+    #[wasm_split(stills_on_panes_on_shared_on_controls, fallible)]
+    pub fn load_stills() -> Result<DrawPane, SplitLoaderError> {
+        Ok(export::draw_pane)
+    }
+
+    #[wasm_split(traces_on_space_time_on_shared_on_controls, fallible)]
+    pub fn load_traces() -> Result<(DrawStage, Trace), SplitLoaderError> {
+        Ok((labs::picture::diagram, export::trace))
+    }
+
+    /// What exports panes.
+    pub async fn pane_export() -> Result<DrawPane, LoadError> {
+        load_stills().await.map_err(|error| why("stills", &error))
+    }
+
+    /// What exports diagrams and traces.
+    pub async fn diagram_exports() -> Result<(DrawStage, Trace), LoadError> {
+        load_traces().await.map_err(|error| why("traces", &error))
+    }
+
+    /// Why a chunk has not come, in the words of who fetched it.
+    fn why(chunk: &str, error: &SplitLoaderError) -> LoadError {
+        LoadError(page::why_missing(chunk).unwrap_or(error.to_string()))
     }
 
     /// How a chunk stands that was asked for.

@@ -103,6 +103,11 @@ pub fn Links() -> impl IntoView {
             <button on:click=move |_| page::save_file(&name, &file)>"Save run…"</button>
             <button on:click=copy_line>"Copy as command line"</button>
         </div>
+        <div class="row">
+            <button data-addon="export">"Export…"</button>
+            <button data-addon="editor">"Write a tour…"</button>
+            <button data-addon="report">"Report a mistake…"</button>
+        </div>
         <p class="small" aria-live="polite">{move || said.get()}</p>
         <label class="entry">
             <span>"Open a saved run"</span>

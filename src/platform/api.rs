@@ -1,13 +1,14 @@
 //! `window.netsplit`: the page's programming interface.
 //!
-//! Every call but `load` is synchronous; bad input throws an `Error` whose message names the field, and the run stays as
-//! it was. `load` returns a promise, because a lab's code may have to come first, and rejects it with such an error.
+//! Bad input throws an `Error` whose message names the field, and the run stays as it was. `load`, `loadTour` and `export`
+//! return a promise, because code may have to come first, and reject it with such an error.
 //!
 //! What answers comes when a script asks whether the page is ready, or when the page has nothing better to do; what tells
 //! of events is here from the start, and silent as long as nobody can listen.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 use js_sys::{Array, Error, Function, Object, Promise, Reflect, Symbol};
 use serde::Serialize;
@@ -50,7 +51,35 @@ pub trait Api: Clone + 'static {
     fn share_url(&self) -> Result<String, InputError>;
     /// The stage as a text of SVG that stands alone.
     fn export_svg(&self) -> Result<String, InputError>;
+    /// A picture of any moment, stage or pane, or a trace.
+    fn export(&self, options: &Value, settle: Settle) -> Result<(), InputError>;
+    /// What there can be a picture of: the id and the title of each.
+    fn exportable(&self) -> Result<Value, InputError>;
+    /// `light`, `dark`, or `auto` for the system's.
+    fn set_theme(&self, theme: &str) -> Result<(), InputError>;
 }
+
+/// The same for tours.
+pub trait TourApi: Copy + 'static {
+    /// Opens a tour, given as its text, its link or its name, at a step from 0.
+    fn load(&self, text: String, step: usize, settle: Settle);
+    /// Asks something of the tour that is on.
+    fn call(&self, call: TourCall) -> Result<Value, InputError>;
+}
+
+/// What can be asked of a tour.
+#[derive(Clone, Copy)]
+pub enum TourCall {
+    Describe,
+    Link,
+    GoTo(usize),
+    Next,
+    Previous,
+    End,
+}
+
+/// Fulfils a promise, or rejects it.
+pub type Settle = Rc<dyn Fn(Result<Value, InputError>)>;
 
 /// Most steps that one call executes.
 const STEPS_MAX: u64 = 1_000_000;
@@ -151,6 +180,8 @@ pub enum Topic {
     Verdict,
     /// Another branch is shown, or one was added.
     Branch,
+    /// A tour is at another step, or the step stands otherwise, or the tour is over.
+    Tour,
     /// Something went wrong that the page reports.
     Error,
 }
@@ -162,6 +193,7 @@ impl Topic {
             "note" => Self::Note,
             "verdict" => Self::Verdict,
             "branch" => Self::Branch,
+            "tour" => Self::Tour,
             "error" => Self::Error,
             _ => return None,
         })
@@ -251,7 +283,7 @@ fn tell_step(payload: impl FnOnce() -> Value) {
 }
 
 /// Installs the methods on `window.netsplit`.
-pub fn install(api: impl Api) {
+pub fn install(api: impl Api, tours: impl TourApi) {
     let methods = Object::new();
     let method = |name: &str, function: Function| {
         let _ = Reflect::set(&methods, &name.into(), &function);
@@ -263,7 +295,13 @@ pub fn install(api: impl Api) {
             $body
         }};
     }
-    method("load", own!(api => load(api)));
+    method(
+        "load",
+        own!(api => promise(Box::new(move |run, _, settle| {
+            let opened = move |opened: Result<(), _>| settle(opened.map(|()| Value::Null).map_err(|error| placed(error, "run")));
+            from_js(run, "run").map(|run| api.load(&run, opened))
+        }))),
+    );
     method("run", own!(api => answer_or_throw(move || api.run().map(|run| to_js(&run)))));
     method("getState", own!(api => answer_or_throw(move || api.state().map(|state| to_js(&state)))));
     method("play", own!(api => act(move || api.play())));
@@ -283,14 +321,37 @@ pub fn install(api: impl Api) {
     );
     method("apply", own!(api => act_on(move |command| api.apply(&from_js(&command, "command")?))));
     method("undo", own!(api => answer_or_throw(move || api.undo().map(JsValue::from))));
-    method(
-        "setBranch",
-        own!(api => act_on(move |id| {
-            api.set_branch(&id.as_string().ok_or_else(|| InputError::new("branch", "is a text"))?)
-        })),
-    );
+    method("setBranch", own!(api => act_on(move |id| api.set_branch(&text(&id, "branch")?))));
     method("shareUrl", own!(api => answer_or_throw(move || api.share_url().map(JsValue::from))));
     method("exportSvg", own!(api => answer_or_throw(move || api.export_svg().map(JsValue::from))));
+    method(
+        "export",
+        own!(api => promise(Box::new(move |options, _, settle| {
+            let options = if options.is_undefined() { serde_json::json!({}) } else { from_js(options, "options")? };
+            api.export(&options, settle).map_err(|error| placed(error, "options"))
+        }))),
+    );
+    method("exportable", own!(api => answer_or_throw(move || api.exportable().map(|all| to_js(&all)))));
+    method("setTheme", own!(api => act_on(move |theme| api.set_theme(&text(&theme, "theme")?))));
+    let step =
+        |step: &JsValue| whole(step, "step", u64::MAX >> 11).map(|step| usize::try_from(step).unwrap_or(usize::MAX));
+    method(
+        "loadTour",
+        promise(Box::new(move |tour, at, settle| {
+            tours.load(text(tour, "tour")?, if at.is_undefined() { 0 } else { step(at)? }, settle);
+            Ok(())
+        })),
+    );
+    method("goToStep", act_on(move |at| tours.call(TourCall::GoTo(step(&at)?)).map(drop)));
+    for (name, call) in [
+        ("getTour", TourCall::Describe),
+        ("tourUrl", TourCall::Link),
+        ("nextStep", TourCall::Next),
+        ("previousStep", TourCall::Previous),
+        ("endTour", TourCall::End),
+    ] {
+        method(name, answer_or_throw(move || tours.call(call).map(|answer| to_js(&answer))));
+    }
     method("on", on());
     offer(&methods);
     TO_JS.set(Some(to_js));
@@ -303,7 +364,7 @@ fn on() -> Function {
             let topic = topic
                 .as_string()
                 .and_then(|name| Topic::parse(&name))
-                .ok_or_else(|| JsValue::from(Error::new("event: is step, note, verdict, branch or error")))?;
+                .ok_or_else(|| JsValue::from(Error::new("event: is step, note, verdict, branch, tour or error")))?;
             let then: Function = then.dyn_into().map_err(|_| JsValue::from(Error::new("fn: is a function")))?;
             let id = LISTENERS.with_borrow_mut(|(last, all)| {
                 *last += 1;
@@ -318,23 +379,30 @@ fn on() -> Function {
     closure.into_js_value().unchecked_into()
 }
 
-/// `load`: a promise of the run that is its argument.
-fn load(api: impl Api) -> Function {
-    let closure = Closure::<dyn Fn(JsValue) -> Promise>::new(move |run: JsValue| {
+/// Takes two arguments, and fails at once or settles later.
+type Begin = Box<dyn Fn(&JsValue, &JsValue, Settle) -> Result<(), InputError>>;
+
+/// A method that returns a promise.
+fn promise(begin: Begin) -> Function {
+    let closure = Closure::<dyn Fn(JsValue, JsValue) -> Promise>::new(move |first: JsValue, second: JsValue| {
         Promise::new(&mut |resolve, reject| {
-            let settle = move |opened: Result<(), InputError>| {
-                let _ = match opened {
-                    Ok(()) => resolve.call0(&JsValue::NULL),
-                    Err(error) => reject.call1(&JsValue::NULL, &thrown(placed(error, "run"))),
+            let settle: Settle = Rc::new(move |outcome| {
+                let _ = match outcome {
+                    Ok(Value::Null) => resolve.call0(&JsValue::NULL),
+                    Ok(value) => resolve.call1(&JsValue::NULL, &to_js(&value)),
+                    Err(error) => reject.call1(&JsValue::NULL, &thrown(error)),
                 };
-            };
-            match from_js(&run, "run") {
-                Ok(run) => api.load(&run, settle),
-                Err(error) => settle(Err(error)),
+            });
+            if let Err(error) = begin(&first, &second, settle.clone()) {
+                settle(Err(error));
             }
         })
     });
     closure.into_js_value().unchecked_into()
+}
+
+fn text(value: &JsValue, field: &str) -> Result<String, InputError> {
+    value.as_string().ok_or_else(|| InputError::new(field, "is a text"))
 }
 
 fn thrown(error: InputError) -> JsValue {

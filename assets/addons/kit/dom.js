@@ -13,10 +13,16 @@ export function make(tag, attributes = {}, ...children) {
 
 /** Opens a modal dialog, which keeps its keys to itself and is removed once it is closed. */
 export function dialog(title, ...children) {
+  // A popover closes when the focus leaves it, so the way back is to the button that opened that.
+  const opener = document.activeElement?.closest(".anchor")?.querySelector("button");
+  const onclose = () => {
+    element.remove();
+    opener?.focus();
+  };
   const close = make("button", { class: "quiet", onclick: () => element.close() }, "Close");
   const element = make(
     "dialog",
-    { class: "addon", "aria-label": title, onclose: () => element.remove(), onkeydown: (event) => event.stopPropagation() },
+    { class: "addon", "aria-label": title, onclose, onkeydown: (event) => event.stopPropagation() },
     make("div", { class: "addon-head" }, make("h2", {}, title), close),
     ...children,
   );

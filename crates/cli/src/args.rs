@@ -5,11 +5,12 @@ use std::io::{self, Read};
 use std::ops::Range;
 
 use labs::command::{TIME_US_MAX, parse_duration};
+use labs::export::{Subject, TraceFormat};
 use labs::{InputError, Run, link};
 use lexopt::prelude::*;
 use view::Theme;
 
-use crate::render::RenderCall;
+use crate::render::{self, Moments, RenderCall};
 
 use crate::ring::{self, RingCall};
 
@@ -21,9 +22,11 @@ netsplit: distributed systems that run, break and explain themselves
   netsplit run RUN [--json] [--explain] [--digests N]
   netsplit replay LINK|FILE [--json]
   netsplit trace RUN --format jsonl|shiviz|mermaid
-  netsplit render RUN --at T [--theme light|dark] [--lens stage|PANE] [--ask k=v]… [--json] [-o FILE]
+  netsplit render RUN --at T [--theme light|dark] [--lens stage|network|space-time|PANE] [--ask k=v]… [--json] [-o FILE]
+  netsplit render RUN --frames A..B@FPS -o DIR [--theme …] [--lens …]
   netsplit explore LAB [--variant V] [--set k=v]… [--seeds A..B] [--shard k/n] [--keep-going] [--shrink] [--json]
-  netsplit tour ID|FILE [--check] [--link]
+  netsplit tour ID|FILE|LINK [--check] [--link] [--text]
+  netsplit tour --schema
   netsplit compare-clocks CLOCK CLOCK
   netsplit import FILE [--regex R] [--delimiter R] [--lenient] [--json]
   netsplit ring [--algorithm ring|modulo|rendezvous|maglev|bounded|ketama] [--hash sha1|crc32|fnv1a|murmur3] [--vnodes N]
@@ -34,11 +37,11 @@ RUN is LAB [--seed N] [--variant V] [--set k=v]… [--commands FILE] [--for D], 
 D is a time such as 12us, 250ms, 3.2s or 1m; by default 10s, or the end that a recorded run has beyond.
 trace prints one JSON object a step, or a log for ShiViz, or a sequence diagram for Mermaid. render writes SVG, to stdout without -o,
 or with --json a pane as data; T is a time as D is, or 0s. --ask does what a button of the pane does (its \"ask\" in the data).
---seeds A..B leaves B out.
+--frames writes 0000.svg and on, FPS for each simulated second. It leaves B out, as --seeds A..B does.
 compare-clocks takes vector clocks such as '{\"A\":1,\"B\":2}' and prints before, after, equal or concurrent. import reads a
 log for ShiViz; R of --regex has groups (?<host>…), (?<clock>…) and (?<event>…), that of --delimiter separates executions and may
 call them (?<trace>…). --lenient leaves out what cannot be read, and says how much that is.
-tour prints a tour's words and notes; --check plays it to its end, --link prints it as the end of an address.
+tour prints a tour's words and notes; --check plays it to its end, --link prints it as the end of an address, --text as TOML.
 ring says who owns which key, how evenly, and how many keys --remove moves. --vnodes is for ring and bounded; --hash for
 all but ketama, which goes by MD5.
 
@@ -128,17 +131,8 @@ pub enum Call {
     Ring(RingCall),
     /// Read a tour.
     Tour(TourCall),
-}
-
-/// What a trace is printed as.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TraceFormat {
-    /// A JSON object for each step.
-    Jsonl,
-    /// A ShiViz log.
-    Shiviz,
-    /// A sequence diagram for Mermaid.
-    Mermaid,
+    /// Print the JSON Schema of tours.
+    TourSchema,
 }
 
 /// A log.
@@ -167,6 +161,8 @@ pub struct TourCall {
     pub check: bool,
     /// Print it as the end of an address.
     pub link: bool,
+    /// Print its text, to go on from.
+    pub source: bool,
 }
 
 /// One run.
@@ -210,6 +206,8 @@ struct Options {
     shrink: bool,
     check: bool,
     link: bool,
+    text: bool,
+    schema: bool,
     lenient: bool,
     seed: Option<String>,
     variant: Option<String>,
@@ -222,6 +220,7 @@ struct Options {
     shard: Option<String>,
     format: Option<String>,
     at: Option<String>,
+    frames: Option<String>,
     theme: Option<String>,
     lens: Option<String>,
     output: Option<String>,
@@ -262,6 +261,8 @@ pub fn parse() -> Result<Call, Failure> {
                     "shrink" => ("--shrink", &mut options.shrink),
                     "check" => ("--check", &mut options.check),
                     "link" => ("--link", &mut options.link),
+                    "text" => ("--text", &mut options.text),
+                    "schema" => ("--schema", &mut options.schema),
                     "lenient" => ("--lenient", &mut options.lenient),
                     _ => {
                         let (name, slot) = match name {
@@ -287,6 +288,7 @@ pub fn parse() -> Result<Call, Failure> {
                             "shard" => ("--shard", &mut options.shard),
                             "format" => ("--format", &mut options.format),
                             "at" => ("--at", &mut options.at),
+                            "frames" => ("--frames", &mut options.frames),
                             "theme" => ("--theme", &mut options.theme),
                             "lens" => ("--lens", &mut options.lens),
                             "regex" => ("--regex", &mut options.regex),
@@ -345,6 +347,7 @@ pub fn parse() -> Result<Call, Failure> {
             Err(Failure::input("compare-clocks needs two clocks, such as '{\"A\":1}' '{\"A\":1,\"B\":1}'"))
         }
         ["import"] => Err(Failure::input("import needs a file")),
+        ["tour"] if options.schema => options.allow("tour --schema", &["--schema"]).map(|()| Call::TourSchema),
         ["tour"] => Err(Failure::input("tour needs a file or one of netsplit's own tours")),
         ["trace"] => Err(Failure::input("trace needs a lab, a link or a file")),
         ["render"] => Err(Failure::input("render needs a lab, a link or a file")),
@@ -376,13 +379,9 @@ fn run_call(what: &str, options: &Options) -> Result<RunCall, Failure> {
 fn trace_call(what: &str, options: &Options) -> Result<Call, Failure> {
     let (run, horizon_us) = chosen_run("trace", what, options, &["--format"])?;
     const KNOWN: &str = "there are jsonl, shiviz and mermaid";
-    let format = match options.format.as_deref() {
-        Some("jsonl") => TraceFormat::Jsonl,
-        Some("shiviz") => TraceFormat::Shiviz,
-        Some("mermaid") => TraceFormat::Mermaid,
-        Some(other) => return Err(Failure::input(format!("--format: there is no format \"{other}\"; {KNOWN}"))),
-        None => return Err(Failure::input(format!("--format: is missing; {KNOWN}"))),
-    };
+    let name = options.format.as_deref().ok_or_else(|| Failure::input(format!("--format: is missing; {KNOWN}")))?;
+    let format = TraceFormat::parse(name)
+        .ok_or_else(|| Failure::input(format!("--format: there is no format \"{name}\"; {KNOWN}")))?;
     Ok(Call::Trace { run, horizon_us, format })
 }
 
@@ -395,36 +394,35 @@ fn import_call(path: &str, options: &Options) -> Result<ImportCall, Failure> {
 
 fn render_call(what: &str, options: &Options) -> Result<RenderCall, Failure> {
     let (run, horizon_us) =
-        chosen_run("render", what, options, &["--at", "--theme", "--lens", "--ask", "--json", "-o"])?;
-    let at =
-        options.at.as_deref().ok_or_else(|| Failure::input("--at: is missing; it says which moment, such as 3.2s"))?;
-    // Unlike a length of time a moment may be zero.
-    let at_us = if parse_duration(at) == Some(0) { 0 } else { duration("--at", at)? };
-    if options.horizon.is_some() && at_us > horizon_us {
-        return Err(Failure::input(format!("--at: {at} lies beyond the end of the run that --for sets")));
-    }
+        chosen_run("render", what, options, &["--at", "--frames", "--theme", "--lens", "--ask", "--json", "-o"])?;
+    let within = |option: &str, text: &str, at_us: u64| {
+        let beyond = || Failure::input(format!("{option}: {text} lies beyond the end of the run that --for sets"));
+        if options.horizon.is_some() && at_us > horizon_us { Err(beyond()) } else { Ok(at_us) }
+    };
+    let moments = match (&options.at, &options.frames, options.output.clone()) {
+        (Some(at), None, path) => {
+            // Unlike a length of time a moment may be zero.
+            let at_us = if parse_duration(at) == Some(0) { 0 } else { duration("--at", at)? };
+            Moments::One(within("--at", at, at_us)?, path)
+        }
+        (None, Some(text), Some(folder)) => {
+            let times_us = render::frames(text)?;
+            within("--frames", text, times_us.last().copied().unwrap_or_default())?;
+            Moments::Frames(times_us, folder)
+        }
+        (None, Some(_), None) => return Err(Failure::input("-o: is missing; --frames needs a folder to write to")),
+        (Some(_), Some(_), _) => return Err(Failure::input("--frames: takes the place of --at; give one of them")),
+        (None, None, _) => return Err(Failure::input("--at: is missing; it says which moment, such as 3.2s")),
+    };
     let theme = options.theme.as_deref().unwrap_or(Theme::Light.name());
     let theme = Theme::parse(theme)
         .ok_or_else(|| Failure::input(format!("--theme: there is no theme \"{theme}\"; there are light and dark")))?;
-    let pane = match options.lens.as_deref() {
-        None | Some("stage") => None,
-        Some(id) => Some(run.entry.info.panes().find(|pane| pane.id == id).ok_or_else(|| {
-            let known: Vec<&str> = std::iter::once("stage").chain(run.entry.info.panes().map(|pane| pane.id)).collect();
-            Failure::input(format!("--lens: \"{id}\" cannot be drawn here; {} can", known.join(", ")))
-        })?),
-    };
-    if options.json && pane.is_none() {
+    let lens = options.lens.as_deref().unwrap_or("stage");
+    let subject = Subject::find(run.entry.info, lens).map_err(|error| error.within("--lens"))?;
+    if options.json && matches!(subject, Subject::Stage(_)) {
         return Err(Failure::input("--json: prints a pane as data; --lens says which"));
     }
-    Ok(RenderCall {
-        run,
-        at_us,
-        theme,
-        pane,
-        ask: options.ask.clone(),
-        json: options.json,
-        path: options.output.clone(),
-    })
+    Ok(RenderCall { run, moments, theme, subject, ask: options.ask.clone(), json: options.json })
 }
 
 /// The run that `call` is about, and up to when it goes. `own` are the options of the call itself.
@@ -485,17 +483,22 @@ fn explore_call(lab: &str, options: &Options) -> Result<ExploreCall, Failure> {
 }
 
 fn tour_call(what: &str, options: &Options) -> Result<TourCall, Failure> {
-    options.allow("tour", &["--check", "--link"])?;
+    options.allow("tour", &["--check", "--link", "--text"])?;
+    let (mut from, fragment) = (what, what.find('#').map_or(what, |at| &what[at..]));
     let text = match labs::catalogue().find_tour(what) {
         Ok(shelved) => shelved.text().unwrap_or_default().to_owned(),
         Err(_) if std::path::Path::new(what).exists() => read_file(what)?,
+        Err(_) if labs::tour::link::looks_like_tour(fragment) => {
+            from = "the link";
+            labs::tour::link::decode(fragment)?
+        }
         Err(_) => {
             let known: Vec<_> = labs::catalogue().tours.iter().map(|shelved| shelved.id).collect();
             let problem = format!("\"{what}\" is neither a file nor a tour; tours are {}", known.join(", "));
             return Err(Failure::Input(problem));
         }
     };
-    Ok(TourCall { from: what.to_owned(), text, check: options.check, link: options.link })
+    Ok(TourCall { from: from.to_owned(), text, check: options.check, link: options.link, source: options.text })
 }
 
 fn base(lab: &str, options: &Options) -> Result<Run, Failure> {

@@ -34,6 +34,7 @@ fn main() -> ExitCode {
         Call::Ring(call) => ring::ring(&call, &mut out),
         Call::Explore(call) => explore::explore(&call, &mut out),
         Call::Tour(call) => tour::tour(&call, &mut out),
+        Call::TourSchema => tour::schema(&mut out),
     });
     let result = result.and_then(|code| match out.flush() {
         // Whoever read our output has seen enough; what we found stays what we found.

@@ -19,9 +19,18 @@ pub fn tour(call: &TourCall, out: &mut impl Write) -> Result<u8, Failure> {
     if call.link {
         writeln!(out, "{}", link::encode(&call.text).map_err(wrong)?)?;
     }
-    if !call.check && !call.link {
+    if call.source {
+        out.write_all(call.text.as_bytes())?;
+    }
+    if !(call.check || call.link || call.source) {
         read_out(&tour, out)?;
     }
+    Ok(0)
+}
+
+/// Prints the format as a JSON Schema, for editors.
+pub fn schema(out: &mut impl Write) -> Result<u8, Failure> {
+    out.write_all(include_bytes!("../../../docs/tour.schema.json"))?;
     Ok(0)
 }
 

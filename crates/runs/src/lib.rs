@@ -13,6 +13,7 @@ pub mod command;
 pub mod comparison;
 pub mod entry;
 pub mod error;
+pub mod export;
 pub mod goal;
 pub mod history;
 pub mod info;

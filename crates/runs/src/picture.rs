@@ -23,9 +23,28 @@ const PANE_WIDTH: f64 = 480.0;
 /// where the lab has one, or the network.
 #[must_use]
 pub fn stage(session: &Session, time_us: f64, theme: Theme) -> String {
-    if session.run_as_opened().entry.info.picture == Picture::SpaceTime {
-        return diagram(session, time_us, theme);
+    of(session.run_as_opened().entry.info.picture, session, time_us, theme)
+}
+
+/// The same for any stage.
+#[must_use]
+pub fn of(stage: Picture, session: &Session, time_us: f64, theme: Theme) -> String {
+    match stage {
+        Picture::Network => network(session, time_us, theme),
+        Picture::Ring => ring(session, time_us, theme),
+        Picture::SpaceTime => diagram(session, time_us, theme),
     }
+}
+
+/// Machines, links and messages.
+#[must_use]
+pub fn network(session: &Session, time_us: f64, theme: Theme) -> String {
+    seated(session, time_us, theme, &[])
+}
+
+/// The nodes around their ring.
+#[must_use]
+pub fn ring(session: &Session, time_us: f64, theme: Theme) -> String {
     let seats = session.ask(&ring::Ask::default()).map(|ring| ring.seats(&ring.anchors(ring.newest(), &[], None)));
     seated(session, time_us, theme, &seats.unwrap_or_default())
 }
@@ -46,7 +65,8 @@ pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
 }
 
 /// Everything up to the present moment as a space-time diagram; of very many steps the last ones.
-fn diagram(session: &Session, time_us: f64, theme: Theme) -> String {
+#[must_use]
+pub fn diagram(session: &Session, time_us: f64, theme: Theme) -> String {
     let diagram = session.space_time(Window { from_us: 0, until_us: u64::MAX });
     let index = diagram.index();
     let aside = vec![false; diagram.processes.len()];

@@ -4,9 +4,11 @@
 
 use labs::InputError;
 use labs::tour::words::{Paragraph, Span};
-use labs::tour::{Player, Prediction, Progress, Scene, Standing, Tour, link};
+use labs::tour::{Player, Prediction, Progress, Scene, Standing, Tour, TourError, link};
 use leptos::prelude::*;
+use serde_json::Value;
 
+use crate::platform::api::{Settle, TourCall};
 use crate::platform::page;
 use crate::reactive::{Memo, RwSignal};
 
@@ -38,11 +40,22 @@ pub struct Guide {
     pub look: fn(Tours),
     /// Takes a key; the last says whether somebody presents.
     pub key: fn(Tours, &str, bool) -> bool,
+    /// Opens a tour for a script, at a step.
+    pub open: fn(Tours, String, usize, Settle),
+    /// Answers a script.
+    pub answer: fn(Tours, TourCall) -> Result<Value, InputError>,
 }
 
 impl Guide {
-    pub const HERE: Self =
-        Self { decode: link::decode, begin: Tours::begin, take: Tours::take, look: Tours::look, key: Tours::take_key };
+    pub const HERE: Self = Self {
+        decode: link::decode,
+        begin: Tours::begin,
+        take: Tours::take,
+        look: Tours::look,
+        key: Tours::take_key,
+        open: Tours::open,
+        answer: Tours::answer,
+    };
 }
 
 impl Tours {
@@ -58,17 +71,22 @@ impl Tours {
 
     /// Starts a tour whose lab's code is there; `plays` says whether somebody has chosen it on the page.
     fn take(self, name: &str, text: &str, plays: bool) {
-        match Tour::read(labs::catalogue(), text).and_then(Player::new) {
-            Ok(player) => {
-                self.player.set_value(Some(player));
-                self.ending.set(None);
-                self.show(|player| player.enter(0).into(), plays);
-                if plays {
-                    page::focus_soon(NEXT);
-                }
-            }
+        match self.lead(text, 0, plays) {
+            Ok(()) if plays => page::focus_soon(NEXT),
+            Ok(()) => {}
             Err(error) => self.desk.notices.report(format!("{name}: {error}")),
         }
+    }
+
+    /// Reads a tour and shows a step of it, or its last one. A wrong text changes nothing.
+    pub(super) fn lead(self, text: &str, step: usize, plays: bool) -> Result<(), TourError> {
+        let player = Player::new(Tour::read(labs::catalogue(), text)?)?;
+        let step = step.min(player.tour().steps.len() - 1);
+        self.player.set_value(Some(player));
+        self.text.set_value(text.to_owned());
+        self.ending.set(None);
+        self.show(|player| player.enter(step).into(), plays);
+        Ok(())
     }
 
     /// Shows a scene of the player, and the step it belongs to.
@@ -161,15 +179,23 @@ impl Tours {
         if !(self.present.get_untracked() && self.has_open_question()) {
             return self.next();
         }
-        if self.standing.get_untracked() == Standing::Asking {
-            self.say(None);
-        }
-        if self.standing.get_untracked() == Standing::Inviting {
-            self.accept(Offer::Attempt);
-        }
+        self.reveal();
     }
 
-    fn index(self) -> usize {
+    /// Does what the step asks of the reader; false when it asks nothing.
+    pub(super) fn reveal(self) -> bool {
+        let asks = self.standing.get_untracked() == Standing::Asking;
+        if asks {
+            self.say(None);
+        }
+        let invites = self.standing.get_untracked() == Standing::Inviting;
+        if invites {
+            self.show(|player| player.attempt().into(), true);
+        }
+        asks || invites
+    }
+
+    pub(super) fn index(self) -> usize {
         self.shown.with_untracked(|shown| shown.as_ref().map_or(0, |shown| shown.index))
     }
 
@@ -185,7 +211,7 @@ impl Tours {
         }
     }
 
-    fn enter(self, index: usize) {
+    pub(super) fn enter(self, index: usize) {
         self.show(|player| player.enter(index).into(), true);
     }
 

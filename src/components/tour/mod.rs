@@ -2,6 +2,7 @@
 //! published page it comes with the first tour.
 
 pub mod guide;
+mod remote;
 
 use labs::tour::words::Paragraph;
 use labs::tour::{Player, Prediction, Progress, Standing, link};
@@ -28,6 +29,8 @@ pub struct Tours {
     /// What leads through tours, once there was one.
     guide: StoredValue<Option<Guide>>,
     player: StoredValue<Option<Player>>,
+    /// What the tour was read from.
+    text: StoredValue<String>,
     /// What the card shows.
     shown: RwSignal<Option<Shown>>,
     /// How the step stands.
@@ -68,6 +71,7 @@ impl Tours {
             present,
             guide: StoredValue::new(None),
             player: StoredValue::new(None),
+            text: StoredValue::new(String::new()),
             shown: desk.signals.signal(None),
             standing: desk.signals.signal(Standing::Reading),
             progress: desk.signals.signal(Progress::default()),
@@ -118,15 +122,18 @@ impl Tours {
 
     fn begin_linked(self, fragment: &str) {
         let fragment = fragment.to_owned();
-        self.desk.fetch_guide(move |guide| match (guide.decode)(&fragment) {
-            Ok(text) => self.follow(guide, "tour", text),
-            Err(error) => self.desk.notices.report(error.to_string()),
-        });
+        self.desk.fetch_guide(
+            move |guide| match (guide.decode)(&fragment) {
+                Ok(text) => self.follow(guide, "tour", text),
+                Err(error) => self.desk.notices.report(error.to_string()),
+            },
+            drop,
+        );
     }
 
     /// Starts the tour of a text.
     fn lead_through(self, name: String, text: String) {
-        self.desk.fetch_guide(move |guide| self.follow(guide, &name, text));
+        self.desk.fetch_guide(move |guide| self.follow(guide, &name, text), drop);
     }
 
     fn follow(self, guide: Guide, name: &str, text: String) {
@@ -143,10 +150,14 @@ impl Tours {
     /// Starts one of netsplit's own tours.
     fn start(self, id: &str, plays: bool) {
         match labs::catalogue().find_tour(id) {
-            Ok(shelved) => self.desk.fetch_tour(shelved, move |guide| {
-                self.guide.set_value(Some(guide));
-                (guide.take)(self, shelved.id, shelved.text().unwrap_or_default(), plays);
-            }),
+            Ok(shelved) => self.desk.fetch_tour(
+                shelved,
+                move |guide| {
+                    self.guide.set_value(Some(guide));
+                    (guide.take)(self, shelved.id, shelved.text().unwrap_or_default(), plays);
+                },
+                drop,
+            ),
             Err(error) => self.desk.notices.report(error.to_string()),
         }
     }

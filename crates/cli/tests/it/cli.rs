@@ -737,11 +737,11 @@ fn render_says_what_is_wrong() {
         ("render raft-election --at 1s --theme blue", "--theme: there is no theme \"blue\"; there are light and dark"),
         (
             "render raft-election --at 1s --lens ring",
-            "--lens: \"ring\" cannot be drawn here; stage, states, log, history can",
+            "--lens: \"ring\" cannot be drawn here; stage, network, space-time, states, log, history can",
         ),
         (
             "render raft-log --at 1s --lens ring",
-            "--lens: \"ring\" cannot be drawn here; stage, log, progress, states, history can",
+            "--lens: \"ring\" cannot be drawn here; stage, network, space-time, log, progress, states, history can",
         ),
         ("render raft-election --at 1s --json", "--json: prints a pane as data; --lens says which"),
         ("render raft-election --at 1s --at 2s", "--at is given twice"),
@@ -783,4 +783,31 @@ fn tours_are_read_checked_and_made_links() {
     refused(binary().arg("tour"), "tour needs a file");
     refused(binary().args(["tour", "cut-the-leader-off", "--json"]), "tour does not take --json");
     refused(binary().args(["list", "--check"]), "list does not take --check");
+}
+
+#[test]
+fn frames_are_the_pictures_of_their_moments() {
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("frames");
+    let _ = std::fs::remove_dir_all(&folder);
+    let frames = |range: &str| finish(binary().args(["render", "raft-election", "--frames", range, "-o"]).arg(&folder));
+    assert_eq!(frames("100ms..300ms@30").code, 0);
+    assert_eq!(std::fs::read_dir(&folder).unwrap().count(), 6);
+    let frame = |name| std::fs::read_to_string(folder.join(name)).unwrap();
+    assert_eq!(frame("0000.svg"), good("render raft-election --at 100ms").out);
+    assert_eq!(frame("0003.svg"), good("render raft-election --at 200ms").out);
+    for wrong in ["1s..1s@30", "0s..1s@0", "0s..1s", "@"] {
+        complained(&frames(wrong), 2, "--frames: takes A..B@FPS");
+    }
+    complained(&frames("0s..60m@30"), 2, "108000 frames");
+    complained(&call("render raft-election --frames 0s..1s@30"), 2, "-o: is missing");
+}
+
+#[test]
+fn a_tour_comes_back_from_its_link() {
+    let link = good("tour cut-the-leader-off --link").out;
+    let text = good(&format!("tour https://example.org/{link} --text")).out;
+    assert!(text.contains("[[step]]"));
+    assert_eq!(text, good("tour cut-the-leader-off --text").out);
+    let schema: Value = serde_json::from_str(&good("tour --schema").out).unwrap();
+    assert!(schema["properties"]["step"].is_object());
 }

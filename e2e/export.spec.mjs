@@ -1,0 +1,112 @@
+// Pictures, clips and traces: the page makes the same files as the command line, and its pixels are those of its SVG.
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+
+const cli = (...args) => execFileSync(process.env.NETSPLIT_CLI, args, { encoding: "utf8", maxBuffer: 64 << 20 });
+const exported = (page, options) => page.evaluate((options) => netsplit.export(options), options);
+
+/** Opens a lab with a crashed node, and says its link. */
+async function broken(page, lab) {
+  await open(page, `?lab=${lab}&t=600ms`);
+  return page.evaluate(() => {
+    netsplit.apply({ do: "crash", node: "n2" });
+    netsplit.seek(900_000);
+    return netsplit.shareUrl();
+  });
+}
+
+async function openDialog(page) {
+  await page.getByRole("button", { name: "Share", exact: true }).press("Enter");
+  await page.getByRole("button", { name: "Export…" }).press("Enter");
+  const dialog = page.getByRole("dialog", { name: "Export" });
+  await expect(dialog.locator("canvas")).toBeVisible();
+  return dialog;
+}
+
+async function saved(dialog, name) {
+  const [download] = await Promise.all([dialog.page().waitForEvent("download"), dialog.getByRole("button", { name, exact: true }).press("Enter")]);
+  return readFileSync(await download.path());
+}
+
+for (const lab of ["raft-log", "hash-ring", "two-phase-commit"]) {
+  test(`${lab}: page and command line export the same bytes, and the run stays where it is`, async ({ page }) => {
+    const link = await broken(page, lab);
+    for (const { id } of await page.evaluate(() => netsplit.exportable())) {
+      const [first, , again] = await exported(page, { lens: id, theme: "dark", at_us: [1_200_000, 300_000, 1_200_000] });
+      expect(first, id).toBe(cli("render", link, "--at", "1.2s", "--lens", id, "--theme", "dark"));
+      expect(again, id).toBe(first);
+    }
+    for (const format of ["jsonl", "shiviz", "mermaid"]) {
+      expect(await exported(page, { format }), format).toBe(cli("trace", link, "--for", "900ms", "--format", format));
+    }
+    expect(await page.evaluate(() => netsplit.shareUrl())).toBe(link);
+  });
+}
+
+test("wrong options are refused by name", async ({ page }) => {
+  await open(page, "?lab=raft-election&paused=1");
+  for (const [options, problem] of [
+    [{ lens: "ring" }, 'lens: "ring" cannot be drawn here'],
+    [{ format: "pdf" }, "format: is svg"],
+    [{ theme: "blue" }, "theme: is light"],
+    [{ at_us: -1 }, "at_us: "],
+    [{ format: "jsonl", at_us: [] }, "at_us: "],
+    [{ colour: 1 }, "colour"],
+    [7, "options: "],
+  ]) {
+    await expect(exported(page, options)).rejects.toThrow(problem);
+  }
+});
+
+test("a PNG is twice the size, and looks as the browser draws the SVG", async ({ page, context }) => {
+  await broken(page, "raft-log");
+  const dialog = await openDialog(page);
+  await expectAccessible(page);
+  const files = [];
+  for (const lens of ["stage", "space-time", "log"]) {
+    await dialog.getByRole("combobox", { name: "Show" }).selectOption(lens);
+    files.push([lens, await saved(dialog, "SVG"), await saved(dialog, "PNG")]);
+  }
+  // A page without a policy.
+  const free = await context.newPage();
+  for (const [lens, svg, png] of files) {
+    const { scale, wrong } = await free.evaluate(
+      async (sources) => {
+        const images = sources.map((src) => Object.assign(new Image(), { src }));
+        await Promise.all(images.map((image) => image.decode()));
+        const { width, height } = images[1];
+        const [wanted, got] = images.map((image) => {
+          const context = new OffscreenCanvas(width, height).getContext("2d");
+          context.drawImage(image, 0, 0, width, height);
+          return context.getImageData(0, 0, width, height).data;
+        });
+        const inked = wanted.filter((value, at) => Math.abs(value - wanted[at % 4]) > 64 && Math.abs(value - got[at]) <= 64).length;
+        const all = wanted.filter((value, at) => Math.abs(value - wanted[at % 4]) > 64).length;
+        return { scale: width / images[0].width, wrong: 1 - inked / all };
+      },
+      // Without texts: an image cannot use the page's font.
+      [`data:image/svg+xml,${encodeURIComponent(`${svg}`.replace(/<text[^]*?<\/text>/g, ""))}`, `data:image/png;base64,${png.toString("base64")}`],
+    );
+    expect(scale, lens).toBeCloseTo(2, 1);
+    expect(wrong, `${lens}: the share of ink that is missing`).toBeLessThan(0.15);
+  }
+});
+
+test("clips are files that a browser plays", async ({ page, context }) => {
+  await broken(page, "raft-election");
+  const dialog = await openDialog(page);
+  await dialog.getByRole("spinbutton", { name: "Clip length" }).fill("0.8");
+  const [gif, webm] = [await saved(dialog, "GIF"), await saved(dialog, "WebM")];
+  const frames = await page.evaluate(async (text) => {
+    const decoder = new ImageDecoder({ type: "image/gif", data: Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0)) });
+    await Promise.all([decoder.tracks.ready, decoder.completed]);
+    return decoder.tracks.selectedTrack.frameCount;
+  }, gif.toString("base64"));
+  expect(frames).toBe(20);
+  await page.keyboard.press("Escape");
+  await expect(page.getByRole("button", { name: "Share", exact: true })).toBeFocused();
+  const free = await context.newPage();
+  await free.setContent(`<video muted autoplay src="data:video/webm;base64,${webm.toString("base64")}"></video>`);
+  await expect(free.locator("video")).toHaveJSProperty("videoWidth", 1280);
+});

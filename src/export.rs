@@ -1,0 +1,129 @@
+//! `netsplit.export`: pictures and traces of the open run. They are made from a replay, as the command line makes them, so the run on the
+//! page stays where it is. Each kind is drawn by code that lies beside what shows it on the page, and is fetched when it is wanted.
+
+use labs::command::TIME_US_MAX;
+use labs::export::{self, FRAMES_MAX, Subject, TraceFormat};
+use labs::json::{self, Fields};
+use labs::{InputError, LoadError, Run, Session, picture};
+use serde_json::Value;
+use view::{PaneAsk, PaneInfo, Picture, Theme};
+
+use crate::components::parts;
+use crate::platform::page;
+use crate::playground::Playground;
+
+/// Most bytes of one export.
+const BYTES_MAX: usize = 64 << 20;
+
+/// Draws a stage at a time, in µs.
+pub type DrawStage = fn(&Session, f64, Theme) -> String;
+/// Draws a pane, unless it needs the code of other labs.
+pub type DrawPane = fn(&Session, &PaneInfo, &PaneAsk, Theme) -> Option<String>;
+/// Writes a run up to a time, in µs.
+pub type Trace = fn(&Run, u64, TraceFormat) -> Result<String, InputError>;
+
+/// The [`DrawPane`] that there is.
+pub fn draw_pane(session: &Session, info: &PaneInfo, ask: &PaneAsk, theme: Theme) -> Option<String> {
+    Some(picture::pane(session, info, &session.whole_pane(labs::catalogue(), info.id, ask)?, theme))
+}
+
+/// The [`Trace`] that there is.
+pub fn trace(run: &Run, horizon_us: u64, format: TraceFormat) -> Result<String, InputError> {
+    let mut all = String::new();
+    export::trace(run, horizon_us, format, |text| {
+        all.push_str(text);
+        check_size(all.len())
+    })?;
+    Ok(all)
+}
+
+fn check_size(bytes: usize) -> Result<(), InputError> {
+    let problem = || format!("makes more than {} MiB; the command line has no such limit", BYTES_MAX >> 20);
+    if bytes <= BYTES_MAX { Ok(()) } else { Err(InputError::new("at_us", problem())) }
+}
+
+/// The theme of a name; `auto` is none.
+pub fn theme(name: &str) -> Result<Option<Theme>, InputError> {
+    match Theme::parse(name) {
+        None if name != "auto" => Err(InputError::new("theme", "is light, dark or auto")),
+        theme => Ok(theme),
+    }
+}
+
+/// What a script has asked for, and of which run.
+pub struct Order {
+    run: Run,
+    /// None for pictures.
+    format: Option<TraceFormat>,
+    subject: Subject,
+    ask: PaneAsk,
+    theme: Theme,
+    times_us: Vec<u64>,
+    /// Whether the times were a list, so that the answer is one.
+    listed: bool,
+}
+
+impl Order {
+    /// Reads `{format, lens, theme, at_us}`; what is left out is as the page has it now.
+    pub fn read(options: &Value, playground: Playground) -> Result<Self, InputError> {
+        let (run, now_us) = playground.read(|session| (session.run(), session.time_us()));
+        let mut fields = Fields::of(options, "a set of options")?;
+        let mut text = |key, otherwise| match fields.get(key) {
+            None | Some(Value::Null) => Ok(otherwise),
+            Some(value) => value.as_str().ok_or_else(|| InputError::new(key, "is a text")),
+        };
+        let unknown = || InputError::new("format", "is svg, jsonl, shiviz or mermaid");
+        let format = match text("format", "svg")? {
+            "svg" => None,
+            other => Some(TraceFormat::parse(other).ok_or_else(unknown)?),
+        };
+        let lens = text("lens", "stage")?;
+        let subject = Subject::find(run.entry.info, lens).map_err(|error| error.within("lens"))?;
+        let ask = playground.asks.with_untracked(|asks| asks.get(lens).cloned()).unwrap_or_default();
+        let theme = theme(text("theme", "auto")?)?.unwrap_or(if page::is_dark() { Theme::Dark } else { Theme::Light });
+        let time = |value: &Value| json::whole(value, TIME_US_MAX).map_err(|error| error.within("at_us"));
+        let (times_us, listed) = match fields.get("at_us") {
+            None | Some(Value::Null) => (vec![now_us], false),
+            Some(Value::Array(list)) if list.len() > FRAMES_MAX => {
+                return Err(InputError::new("at_us", format!("has more than {FRAMES_MAX} times")));
+            }
+            Some(Value::Array(list)) if format.is_none() => (list.iter().map(time).collect::<Result<_, _>>()?, true),
+            Some(one) => (vec![time(one)?], false),
+        };
+        fields.finish()?;
+        Ok(Self { run, format, subject, ask, theme, times_us, listed })
+    }
+
+    /// The text, or one for each time.
+    pub async fn make(self) -> Result<Value, InputError> {
+        let missing =
+            |LoadError(problem)| InputError::new("export", format!("its code could not be loaded: {problem}"));
+        if let Some(format) = self.format {
+            let (_, trace) = parts::diagram_exports().await.map_err(missing)?;
+            return trace(&self.run, self.times_us[0], format).map(Value::from);
+        }
+        let draw: DrawStage = match self.subject {
+            Subject::Stage(Picture::Network) => picture::network,
+            Subject::Stage(Picture::Ring) => picture::ring,
+            Subject::Stage(Picture::SpaceTime) => parts::diagram_exports().await.map_err(missing)?.0,
+            Subject::Pane(info) => {
+                let draw = parts::pane_export().await.map_err(missing)?;
+                return self.frames(&|session| draw(session, info, &self.ask, self.theme));
+            }
+        };
+        self.frames(&|session| Some(draw(session, session.time_us() as f64, self.theme)))
+    }
+
+    fn frames(&self, draw: &dyn Fn(&Session) -> Option<String>) -> Result<Value, InputError> {
+        let mut session = self.run.open()?;
+        let (mut frames, mut bytes) = (Vec::new(), 0);
+        for &at_us in &self.times_us {
+            session.seek(at_us);
+            let frame = draw(&session).ok_or_else(|| InputError::new("lens", "needs other labs: open it first"))?;
+            bytes += frame.len();
+            check_size(bytes)?;
+            frames.push(Value::from(frame));
+        }
+        Ok(if self.listed { Value::Array(frames) } else { frames.swap_remove(0) })
+    }
+}
