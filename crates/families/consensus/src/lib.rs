@@ -10,3 +10,5 @@ pub mod raft_election;
 pub mod raft_log;
 
 pub mod paxos;
+
+pub mod lease_election;

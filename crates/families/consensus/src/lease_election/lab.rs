@@ -1,0 +1,289 @@
+//! Leader election with leases, as a lab.
+
+use runs::prelude::*;
+
+use super::oracle::{ElectionOracle, METRICS, VACANT_TTLS};
+use super::{Bugs, Config, DRIFT_PPM_MAX, Msg, Node, Note, Op, Place, Timer, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<ElectionLab>(&INFO);
+
+/// What stands in its panes.
+pub static PANES: Panes = Panes::of::<ElectionLab>(&INFO);
+
+static INFO: LabInfo = LabInfo {
+    id: "lease-election",
+    title: "Election with leases",
+    aliases: &["zookeeper-election", "etcd-election"],
+    family: "Consensus and leadership",
+    summary: "Candidates queue up at a registry, and the first in line leads. Then an old leader wakes up and writes.",
+    topics: &[
+        "leader election",
+        "lease",
+        "session",
+        "ephemeral node",
+        "watch",
+        "herd effect",
+        "fencing token",
+        "zombie leader",
+        "split brain",
+        "GC pause",
+        "ZooKeeper",
+        "etcd",
+        "Consul",
+        "Chubby",
+    ],
+    invitation: (
+        "Pause the leader.",
+        "It leads only while it renews its session. Freeze it, like a long garbage collection would.",
+    ),
+    offers: &[act("Pause the leader", r#"[{"do": "pause", "node": "{new}"}]"#)],
+    beats: &[
+        beat(
+            Cue::Given("pause"),
+            "No more keep-alives.",
+            "When the session expires, the registry wakes the next in line.",
+        ),
+        beat(
+            Cue::Note("takeover"),
+            "{new} takes over.",
+            "{old} has no idea. It still has token {old#}, and was just about to write.",
+        )
+        .offers(&[act("Wake it up", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        beat(
+            Cue::Note("fenced"),
+            "The old leader writes.",
+            "The database has seen token {new#} and rejects the write. Now try a planned handover.",
+        )
+        .offers(&[act("Let the leader resign", r#"[{"do": "request", "node": "{new}", "op": "resign"}]"#)]),
+        beat(
+            Cue::Note("elected"),
+            "{who} was next in line.",
+            "When a leader resigns, nobody has to wait for its session to expire.",
+        )
+        .leads_to("the-old-leader-wakes-up"),
+    ],
+    variants: &[
+        correct("A leader steps down before its session can expire, and the database rejects old tokens."),
+        bug(Bugs::NO_FENCING),
+        bug(Bugs::TRUSTS_LOCAL_CLOCK),
+        bug(Bugs::IGNORES_SESSION_LOSS),
+    ],
+    params: &[
+        params::number("nodes", "Candidates", 3, (2, 4), ""),
+        params::number("ttl-ms", "Session TTL", 2_000, (500, 60_000), "ms"),
+        live(switch("fencing", "Fencing", true)),
+        live(switch("watch-all", "Watch the whole queue", false)),
+        LATENCY.by_default_range(30, 50),
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[
+        op("resign", "Resign", "A leader or candidate closes its session and leaves the queue."),
+        op("campaign", "Campaign", "A node that has resigned opens a new session and joins the back of the queue."),
+    ],
+    metrics: &METRICS,
+    speed: 0.3,
+    roles: Some(&Roles {
+        holder: "leader",
+        holds: "",
+        seeker: "candidate",
+        seeks: "waits",
+        number: "token",
+        turning: "Election",
+    }),
+    showcase: Showcase {
+        commands: r#"[{"at_us": 600000, "do": "pause", "node": "n1"}, {"at_us": 3000000, "do": "resume", "node": "n1"}]"#,
+        from_us: 400_000,
+        until_us: 3_800_000,
+        still_us: 2_600_000,
+        speed: 0.4,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS)],
+    opening_lenses: &[LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+pub(super) struct ElectionLab;
+
+/// The usual faults are too short to outlast a session, so sweeps add open-ended ones, and let candidates come and go.
+fn disturb(stream: &mut Stream, nodes: u32) -> Command<Op> {
+    let registry = NodeId(nodes - 2);
+    let node = NodeId(stream.range(0, u64::from(registry.0) - 1) as u32);
+    match stream.range(0, 9) {
+        0 => Command::Pause(node),
+        1 | 2 => Command::Resume(node),
+        3 => Command::Cut { from: node, to: registry, both: true },
+        4 => Command::Heal { from: node, to: registry, both: true },
+        5 => Command::Clock { node, offset_us: stream.range(0, 4_000_000) as i64 - 2_000_000, drift_ppm: 0 },
+        6 => Command::Request { node, op: Op::Resign },
+        _ => Command::Request { node, op: Op::Campaign },
+    }
+}
+
+impl Lab for ElectionLab {
+    type Protocol = Node;
+    type Oracle = ElectionOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let names = check::Names::servers(config.candidates).and("reg").and("db");
+        let last = config.candidates as i32 - 1;
+        let places = (0..=last).map(|place| (100 + 440 * place / last, 310)).chain([(320, 130), (320, 490)]);
+        let layout = places.map(|(x, y)| layout::Point { x, y }).collect();
+        let (ttl_us, oracle) = (config.ttl_us, ElectionOracle::new(names.clone()));
+        let chaos_us = 5 * ttl_us;
+        Setup {
+            fault_model: FaultModel {
+                interval_us: ttl_us / 3,
+                drift_ppm_max: DRIFT_PPM_MAX,
+                ..FaultModel::of(&FaultKind::ALL, chaos_us, (VACANT_TTLS + 1) * ttl_us)
+            },
+            planned_ops: vec![PlannedOps {
+                interval_us: ttl_us / 16,
+                until_us: chaos_us,
+                swarm: false,
+                next: |stream, nodes| Some(disturb(stream, nodes)),
+            }],
+            ..Setup::new(names, config, oracle, layout)
+        }
+    }
+
+    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+        let (config, ids) = (world.config(), world.node_ids().collect::<Vec<_>>());
+        for (&id, node) in ids.iter().zip(&mut stage.nodes) {
+            let (role, remark) = match world.node(id) {
+                None => continue,
+                Some(Node::Registry(registry)) => {
+                    let first = registry.queue.first();
+                    node.hue = first.and_then(|key| hue(key.token));
+                    let first = first.map(|key| format!("registry: {} first", names.of(key.owner)));
+                    ("registry", first.unwrap_or_else(|| "registry: empty".into()))
+                }
+                Some(Node::Database(data)) if data.written == 0 => ("resource", "database".into()),
+                Some(Node::Database(data)) => {
+                    node.hue = hue(data.written);
+                    ("resource", format!("database: token {}", data.written))
+                }
+                Some(Node::Candidate(candidate)) => {
+                    node.hue = candidate.session.and_then(|session| hue(session.place?.token));
+                    let expiry = world.timers(id).find(|it| it.timer == Timer::Expiry && it.due_us > world.time_us());
+                    node.timer_us = expiry.map(|it| (it.set_us, it.due_us));
+                    match candidate.session.map(|session| session.place) {
+                        None => ("idle", "not campaigning".into()),
+                        Some(None) => ("candidate", "joining the queue".into()),
+                        Some(Some(Place { token, behind: None })) => ("leader", format!("leader, token {token}")),
+                        Some(Some(Place { behind: Some(ahead), .. })) => {
+                            ("candidate", format!("waits behind {}", names.of(ahead)))
+                        }
+                    }
+                }
+            };
+            (node.in_charge, node.contends) = (role == "leader", role == "candidate");
+            (node.role, node.remark) = (role.into(), Some(shortened(&remark)));
+        }
+        stage.links.retain_mut(|link| {
+            let leads = stage.nodes[link.a].in_charge || stage.nodes[link.b].in_charge;
+            link.quiet = !leads && [ids[link.a], ids[link.b]].contains(&config.database());
+            config.is_candidate(ids[link.a]) != config.is_candidate(ids[link.b])
+        });
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match *msg {
+            Msg::KeepAlive { .. } => (MessageShape::Triangle, None),
+            Msg::Renewed { place, .. } => (MessageShape::Ring, hue(place.token)),
+            Msg::WatchFired => (MessageShape::Diamond, None),
+            Msg::Write(token) => (MessageShape::Circle, hue(token)),
+            Msg::SessionGone(_) | Msg::Resign(_) | Msg::Rejected(_) => (MessageShape::Square, None),
+        }
+    }
+
+    /// For a candidate: its `token`, and whom it waits `behind`. For the registry: the `queue`. For the database: the `token` of
+    /// its data, and the `highest` that it has seen.
+    fn detail(node: &Node, names: &Names) -> Value {
+        match node {
+            Node::Candidate(candidate) => {
+                let place = candidate.session.and_then(|session| session.place);
+                let behind = place.and_then(|place| place.behind).map(|ahead| names.of(ahead));
+                json!({"token": place.map(|place| place.token), "behind": behind})
+            }
+            Node::Registry(registry) => {
+                json!({"queue": registry.queue.iter().map(|key| names.of(key.owner)).collect::<Vec<_>>()})
+            }
+            Node::Database(data) => json!({"token": data.written, "highest": data.highest}),
+        }
+    }
+
+    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
+            Event::Timer { timer: Timer::Write(token), .. } => {
+                format!("{me} sends a write it began with token {token}")
+            }
+            Event::Timer { timer: Timer::Expiry, .. } => format!("{me} lets a session timer run out and carries on"),
+            Event::Timer { .. } => format!("{me} sends a keep-alive"),
+            _ => format!("{me} ignores the request: only a candidate can resign, and only an idle one can campaign"),
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(*note, me, names));
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+    }
+
+    fn role_change(note: &Note) -> Option<RoleChange> {
+        match *note {
+            Note::Elected(token) => Some(RoleChange::Holds(token)),
+            Note::Resigned | Note::SteppedDown => Some(RoleChange::Ends),
+            _ => None,
+        }
+    }
+
+    fn metrics(oracle: &ElectionOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    /// By then there is a leader, and it has written.
+    fn opening_us(_: &World<Node>) -> u64 {
+        400_000
+    }
+
+    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::QUEUE.id { panes::queue(look) } else { panes::leaders(look) }
+    }
+}
+
+fn heard(msg: &Msg, me: &str, from: &str) -> String {
+    match msg {
+        Msg::KeepAlive { .. } => format!("{me} gets a keep-alive from {from}"),
+        Msg::Renewed { place, .. } => format!("{me} hears that its session with token {} was renewed", place.token),
+        Msg::SessionGone(_) => format!("{me} hears that an old session is gone"),
+        Msg::Resign(_) => format!("{from} asks {me} to close a session that is not in the queue"),
+        Msg::WatchFired => format!("{me} ignores a watch event: it has left the queue"),
+        Msg::Write(_) => format!("{me} gets a write from {from}"),
+        Msg::Rejected(token) => format!("{me} hears that token {token} is too old"),
+    }
+}
+
+fn tell_note(note: Note, me: &str, names: &Names) -> (String, Weight) {
+    use Weight::{Event, Milestone, Routine};
+    let about = |what: &str, node, token: u64| format!("{me} {what} {} with token {token}", names.of(node));
+    match note {
+        Note::Campaigning => (format!("{me} opens a session and campaigns"), Event),
+        Note::Queued(node, token) => (about("queues", node, token), Event),
+        Note::Woken => (format!("{me} gets a watch event and checks its place in the queue"), Event),
+        Note::Elected(token) => (format!("{me} is first in line and leads with token {token}"), Milestone),
+        Note::Working(token) => (format!("{me} sends a write with token {token} and starts the next one"), Routine),
+        Note::Resigned => (format!("{me} resigns"), Milestone),
+        Note::SteppedDown => (format!("{me} has lost its lease, steps down and campaigns again"), Milestone),
+        Note::SessionLost => (format!("{me} gives up on its session and opens a new one"), Event),
+        Note::Closed(node, token) => (about("closes the session of", node, token), Event),
+        Note::Expired(node, token) => (about("expires the session of", node, token), Milestone),
+        Note::Applied(node, token) => (about("applies a write from", node, token), Routine),
+        Note::Takeover(node, token) => (about("applies the first write from", node, token), Event),
+        Note::Overwritten(node, token) => (about("applies a stale write from", node, token), Milestone),
+        Note::Fenced(node, token) => (about("rejects a stale write from", node, token), Milestone),
+    }
+}
+
+#[cfg(test)]
+mod tests;
