@@ -12,3 +12,5 @@ pub mod raft_log;
 pub mod paxos;
 
 pub mod lease_election;
+
+pub mod state_machine;

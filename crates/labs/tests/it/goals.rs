@@ -25,6 +25,7 @@ fn way(lab: &str) -> Vec<Try> {
         "raft-log" => vec![Press(0), Press(0), Watch],
         "paxos" => vec![Press(0), Press(0), Press(0)],
         "lease-election" => vec![Press(0), Watch, Press(0), Press(0)],
+        "state-machine" => vec![Press(0), Press(0), Press(0), Watch],
         "clocks" | "physical-clocks" => vec![Press(0), Watch],
         "hash-ring" => vec![Press(0), Watch, Press(0)],
         "vector-clocks" => vec![Press(0), Watch],

@@ -1,0 +1,141 @@
+//! A replica submits commands to the log one at a time, and applies the log in order.
+
+use sim::{Actor, Disk, Fx, NodeId, RequestId};
+
+use super::{Input, Machine, Msg, Node, Note, Op, Snapshot, State, Timer};
+
+/// How often it asks for entries that it may have missed, and retries its command.
+pub(super) const POLL_US: u64 = 700_000;
+
+/// When the workload begins.
+const FIRST_COMMAND_US: u64 = 100_000;
+
+const PENDING_MAX: usize = 16;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Replica {
+    pub machine: Machine,
+    /// How far it has got in the log.
+    pub index: u64,
+    /// Its commands that it has not seen in the log yet. The first is under way.
+    pub pending: Vec<Input>,
+    /// Whether it has applied that one already: only in `own-order`.
+    pub ahead: bool,
+    taken: u64,
+}
+
+impl Replica {
+    fn take(&mut self, op: Op, fx: &mut Fx<'_, Node>) {
+        self.taken += 1;
+        let serial = (fx.incarnation(), self.taken);
+        self.pending.push(Input { origin: fx.me(), serial, op, time_ms: fx.wall_us() / 1_000 });
+        fx.note(Note::Submitted(op));
+        if self.pending.len() == 1 {
+            self.submit(fx);
+        }
+    }
+
+    fn submit(&mut self, fx: &mut Fx<'_, Node>) {
+        let Some(&input) = self.pending.first() else { return };
+        fx.send(fx.config().log(), Msg::Submit(input));
+        if fx.config().bugs.own_order && !self.ahead {
+            self.apply(input, fx);
+            self.ahead = true;
+        }
+    }
+
+    fn apply(&mut self, input: Input, fx: &mut Fx<'_, Node>) {
+        let reads_clock = fx.config().local_clock || fx.config().bugs.reads_the_clock;
+        let time_ms = if reads_clock { fx.wall_us() / 1_000 } else { input.time_ms };
+        let from = self.machine.state;
+        self.machine.apply(input.op, time_ms);
+        let to = self.machine.state;
+        fx.note(Note::Applied { position: self.index + u64::from(self.ahead) + 1, input, from, to });
+        if reads_clock && from != to {
+            fx.note(Note::ReadClock { op: input.op, time_ms });
+        }
+    }
+
+    fn next_entry(&mut self, input: Input, fx: &mut Fx<'_, Node>) {
+        let own = self.pending.first() == Some(&input);
+        if !(own && self.ahead) {
+            self.apply(input, fx);
+        }
+        self.index += 1;
+        if own {
+            self.pending.remove(0);
+            self.ahead = false;
+        }
+        if !self.ahead {
+            fx.note(Note::Reached(self.index, self.machine));
+        }
+    }
+
+    fn restore(&mut self, snapshot: &Snapshot, fx: &mut Fx<'_, Node>) {
+        (self.index, self.machine, self.ahead) = (snapshot.index, snapshot.machine, false);
+        self.pending.retain(|input| !snapshot.covers(input));
+        fx.note(Note::Restored(self.index));
+    }
+
+    fn fetch(&self, fx: &mut Fx<'_, Node>) {
+        fx.send(fx.config().log(), Msg::Fetch(self.index));
+    }
+}
+
+impl Actor<Node> for Replica {
+    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
+        let (replica, config) = (Self::default(), fx.config());
+        replica.fetch(fx);
+        fx.set_timer(Timer::Poll, POLL_US);
+        if config.command_every_us > 0 && fx.me() < config.log() {
+            fx.set_timer(Timer::Workload, FIRST_COMMAND_US + config.command_every_us * u64::from(fx.me().0));
+        }
+        replica
+    }
+
+    fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        let Msg::Entries { after, snapshot, entries } = msg else { return };
+        let (recovering, waiting) = (self.index == 0 && fx.incarnation() > 0, self.pending.len());
+        if after > self.index {
+            let Some(snapshot) = snapshot else {
+                fx.note(Note::Gap(self.index + 1));
+                return self.fetch(fx);
+            };
+            self.restore(&snapshot, fx);
+        }
+        for &input in entries.iter().skip((self.index - after) as usize) {
+            self.next_entry(input, fx);
+        }
+        if recovering {
+            fx.note(Note::Replayed(self.index));
+        }
+        if self.pending.len() < waiting {
+            self.submit(fx);
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
+        match timer {
+            Timer::Poll => {
+                self.fetch(fx);
+                self.submit(fx);
+                fx.set_timer(timer, POLL_US);
+            }
+            // Replicas take turns to start and stop the job.
+            Timer::Workload => {
+                if self.pending.is_empty() {
+                    self.take(if self.machine.state == State::Started { Op::Stop } else { Op::Start }, fx);
+                }
+                fx.set_timer(timer, fx.config().command_every_us * u64::from(fx.config().replicas));
+            }
+        }
+    }
+
+    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
+        let has_room = self.pending.len() < PENDING_MAX;
+        if has_room {
+            self.take(op, fx);
+        }
+        fx.reply(id, has_room);
+    }
+}
