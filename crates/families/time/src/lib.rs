@@ -8,3 +8,5 @@ pub mod clocks;
 pub mod vector_clocks;
 
 pub mod physical_clocks;
+
+pub mod global_transaction_clock;

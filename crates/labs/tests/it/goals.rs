@@ -27,6 +27,7 @@ fn way(lab: &str) -> Vec<Try> {
         "clocks" | "physical-clocks" => vec![Press(0), Watch],
         "hash-ring" => vec![Press(0), Watch, Press(0)],
         "vector-clocks" => vec![Press(0), Watch],
+        "global-transaction-clock" => vec![Press(0), Press(0), Press(0), Press(0)],
         "two-phase-commit" => vec![Do(crash_between_vote_and_outcome), Watch, Press(0)],
         "three-phase-commit" => vec![Do(crash_between_vote_and_outcome), Press(0)],
         "saga" => vec![Press(0), Watch, Press(0), Watch],

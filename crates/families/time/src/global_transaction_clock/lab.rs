@@ -1,0 +1,228 @@
+//! The global transaction clock, as a lab.
+
+#[cfg(test)]
+mod tests;
+
+use runs::prelude::*;
+
+use super::oracle::{METRICS, OrderOracle};
+use super::{Bugs, Config, Msg, Node, Note, Numbered, Store, Timer, Tx, panes};
+
+/// The lab's line in the catalogue.
+pub static ENTRY: Entry = Entry::of::<SequencerLab>(&INFO);
+
+/// Its panes.
+pub static PANES: Panes = Panes::of::<SequencerLab>(&INFO);
+
+static INFO: LabInfo = LabInfo {
+    id: "global-transaction-clock",
+    title: "Global transaction clock",
+    aliases: &["sequencer", "global-sequencer", "total-order-broadcast"],
+    family: "Time and order",
+    summary: "One sequencer numbers every transaction, so all replicas agree on the order. When it stops, they all stop.",
+    topics: &[
+        "total order",
+        "atomic broadcast",
+        "sequence numbers",
+        "hold-back queue",
+        "log replay",
+        "single point of failure",
+        "timestamp oracle",
+        "FoundationDB",
+        "CORFU",
+        "Défago",
+    ],
+    invitation: (
+        "Crash the sequencer.",
+        "Every transaction gets its number from seq. What can the replicas do without it?",
+    ),
+    offers: &[act(
+        "Crash seq",
+        r#"[{"do": "crash", "node": "seq"}, {"do": "request", "node": "n1", "op": {"deposit": 100}}]"#,
+    )],
+    beats: &[
+        beat(
+            Cue::Note("stalled"),
+            "{who} is stuck.",
+            "Without a number, a replica cannot even apply its own transaction.",
+        )
+        .offers(&[act("Restart seq", r#"[{"do": "restart", "node": "seq"}]"#)]),
+        beat(
+            Cue::Note("recovered"),
+            "seq picks up where it left off.",
+            "Its log is on disk, so no number is used twice. Now lose a replica instead.",
+        )
+        .offers(&[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)]),
+        beat(Cue::Given("crash"), "Nobody waits for a replica.", "Let it miss a few transactions, then bring it back.")
+            .offers(&[act("Restart n2", r#"[{"do": "restart", "node": "n2"}]"#)]),
+        beat(Cue::Note("caught-up"), "{who} has caught up.", "Its last number told seq exactly what it had missed.")
+            .leads_to("take-a-number"),
+    ],
+    variants: &[
+        correct(
+            "The sequencer logs each number before it broadcasts it. Replicas apply in order and replay what they miss.",
+        ),
+        bug(Bugs::LAMPORT_AS_SEQUENCER),
+        bug(Bugs::SENDS_BEFORE_FSYNC),
+        bug(Bugs::SKIPS_GAPS),
+        bug(Bugs::RENUMBERS_RETRIES),
+        bug(Bugs::NO_REPLAY),
+    ],
+    params: &[
+        params::number("replicas", "Replicas", 3, (2, 5), ""),
+        live(params::number("transaction-every-ms", "Transaction interval (0 = off)", 600, (0, 60_000), "ms")),
+        params::number("retry-ms", "Retry and heartbeat interval", 250, (20, 10_000), "ms"),
+        LATENCY.by_default_range(30, 50),
+        DISK_SYNC,
+        DISTANCE,
+    ],
+    ops: &[
+        op("deposit", "Deposit", "This replica submits a deposit.").with(&[ops::number("Amount", 100, (1, 999))]),
+        op("interest", "Add interest", "This replica submits an interest payment on the whole balance.")
+            .with(&[ops::number("Percent", 10, (1, 99))]),
+        op("withdraw", "Withdraw", "This replica submits a withdrawal. It has no effect if the balance is too low.")
+            .with(&[ops::number("Amount", 500, (1, 999))]),
+    ],
+    metrics: &METRICS,
+    speed: 0.08,
+    showcase: Showcase {
+        commands: r#"[{"at_us": 1100000, "do": "request", "node": "n1", "op": {"deposit": 100}}]"#,
+        from_us: 1_000_000,
+        until_us: 1_700_000,
+        still_us: 1_162_000,
+        speed: 0.08,
+    },
+    lenses: runs::lenses![LensKind::Pane(&panes::ORDER)],
+    opening_lenses: &[LensKind::Pane(&panes::ORDER), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+/// How long sweeps inject faults, and how long they wait after that, in µs.
+const CHAOS_US: u64 = 3_000_000;
+const CALM_US: u64 = 5_000_000;
+
+pub(super) struct SequencerLab;
+
+impl Lab for SequencerLab {
+    type Protocol = Node;
+    type Oracle = OrderOracle;
+
+    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let names = check::Names::servers(config.replicas).and("seq");
+        let places: &[_] = match config.replicas {
+            2 => &[(430, 200), (430, 440)],
+            3 => &[(390, 165), (500, 320), (390, 475)],
+            4 => &[(310, 135), (480, 240), (480, 400), (310, 495)],
+            _ => &[(260, 125), (430, 175), (510, 320), (430, 460), (260, 500)],
+        };
+        let layout = places.iter().chain(&[(130, 320)]).map(|&(x, y)| layout::Point { x, y }).collect();
+        Setup {
+            fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
+            ..Setup::new(names.clone(), config, OrderOracle::new(names), layout)
+        }
+    }
+
+    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+        let (hub, bypassed) = (world.config().sequencer(), world.config().bugs.lamport_as_sequencer);
+        for (id, node) in world.node_ids().zip(&mut stage.nodes).filter(|(id, _)| *id <= hub) {
+            let role = if id == hub { "sequencer" } else { "replica" };
+            let Some(Store { ledger, queue, .. }) = world.node(id).map(Node::store) else {
+                node.remark = Some(role.into());
+                continue;
+            };
+            node.role = role.into();
+            node.label = format!("#{}", ledger.number);
+            node.hue = hue(u64::from(id.0) + 1).filter(|_| id != hub);
+            node.remark = Some(match queue.len() {
+                _ if id == hub && bypassed => "sequencer, unused".into(),
+                _ if id == hub => format!("sequencer at #{}", ledger.number),
+                0 => format!("replica: ${}", ledger.balance),
+                waiting => format!("${}, {waiting} waiting", ledger.balance),
+            });
+        }
+        let ids: Vec<_> = world.node_ids().collect();
+        stage.links.retain(|link| {
+            let higher = ids[link.a.max(link.b)];
+            if bypassed { higher < hub } else { higher == hub }
+        });
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        match msg {
+            Msg::Submit(tx) => (MessageShape::Triangle, hue_of(*tx)),
+            Msg::Ordered(entry) => (MessageShape::Circle, hue_of(entry.tx)),
+            Msg::Heartbeat(_) => (MessageShape::Ring, None),
+            Msg::Fetch(_) => (MessageShape::Diamond, None),
+            Msg::Replay(_) | Msg::Snapshot(_) => (MessageShape::Square, None),
+        }
+    }
+
+    /// The `balance`, the highest `number` applied, and how many transactions are `waiting` for a number or `held` back.
+    fn detail(node: &Node, _: &Names) -> Value {
+        let Store { ledger, queue, .. } = node.store();
+        let held = node.replica().map_or(0, |replica| replica.held.len());
+        json!({"balance": ledger.balance, "number": ledger.number, "waiting": queue.len(), "held": held})
+    }
+
+    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+        let otherwise = |me: &str| match &record.event {
+            Event::Boot(_) => format!("{me} starts"),
+            Event::Deliver { id, msg } => match msg {
+                Msg::Submit(_) => format!("{me} ignores a retry from {}: it already has a number", names.of(id.from)),
+                Msg::Ordered(entry) => format!("{me} discards #{}", entry.number),
+                Msg::Heartbeat(number) => format!("{me} hears that seq is at #{number}"),
+                Msg::Fetch(number) => format!("{me} sends {} everything after #{number}", names.of(id.from)),
+                Msg::Replay(_) | Msg::Snapshot(_) => format!("{me} is already up to date"),
+            },
+            Event::Timer { timer: Timer::Heartbeat, .. } => format!("{me} announces its latest number"),
+            Event::Timer { timer: Timer::Retry, .. } => format!("{me} asks for a number again"),
+            Event::Timer { .. } => format!("{me} has no new transaction"),
+            _ => format!("{me} is not a replica: start transactions at n1"),
+        };
+        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
+        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(OTHER)
+    }
+
+    fn metrics(oracle: &OrderOracle) -> Vec<u64> {
+        oracle.metrics()
+    }
+
+    fn opening_us(world: &World<Node>) -> u64 {
+        before_first(world, 20_000, |_, timer| timer == Timer::Workload && world.config().workload_us > 0)
+    }
+
+    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        panes::order(look)
+    }
+}
+
+/// A transaction has the hue of the replica where it started.
+pub(super) fn hue_of(tx: Tx) -> Option<u32> {
+    hue(u64::from(tx.origin.0) + 1)
+}
+
+fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+    match *note {
+        Note::Submitted(tx) => (format!("{me} gets a request for {}", tx.op.phrase()), Weight::Event),
+        Note::Rejected => (format!("{me} rejects a transaction: its queue is full"), Weight::Event),
+        Note::Stalled(tx) => (format!("{me} still cannot apply {} and retries", tx.op.phrase()), Weight::Milestone),
+        Note::Sequenced(Numbered { number, tx }) => {
+            (format!("{me} gives #{number} to {} from {}", tx.op.phrase(), names.of(tx.origin)), Weight::Event)
+        }
+        Note::Recovered(number) => {
+            (format!("{me} reads its log: the next number is #{}", number + 1), Weight::Milestone)
+        }
+        Note::HeldBack { number, missing } => {
+            (format!("{me} holds #{number} back until it has #{missing}"), Weight::Event)
+        }
+        Note::Applied { entry: Numbered { number, tx }, balance, .. } => {
+            (format!("{me} applies #{number}, {}, and has ${balance}", tx.op.phrase()), Weight::Event)
+        }
+        Note::CaughtUp { to, snapshot: true, .. } => {
+            (format!("{me} is too far behind for the log and installs a snapshot at #{to}"), Weight::Milestone)
+        }
+        Note::CaughtUp { from, to, .. } if from == to => (format!("{me} has nothing to replay"), Weight::Routine),
+        Note::CaughtUp { to, .. } => (format!("{me} replays the log up to #{to}"), Weight::Milestone),
+    }
+}
