@@ -18,9 +18,10 @@ pub static ENTRY: Entry = Entry::of::<SagaLab>(&INFO);
 pub static PANES: Panes = Panes::of::<SagaLab>(&INFO);
 
 const EFFECTS: PaneInfo = PaneInfo { id: "orders", title: "Orders", heading: "What each service has done" };
-const LOG: PaneInfo = PaneInfo { id: "saga-log", title: "Saga log", heading: "What n1 has on disk" };
+const LOG: PaneInfo = PaneInfo { id: "saga-log", title: "Saga log", heading: "What is on disk" };
 
 const STYLES: [(&str, &str); 2] = [("orchestrated", "Orchestrated"), ("choreographed", "Choreographed")];
+const ROUTES: [(&str, &str); 2] = [("charge-first", "Charge first"), ("reserve-first", "Reserve first")];
 const FAILURES: [(&str, &str); 4] =
     [("none", "None"), ("payment", "Payment"), ("inventory", "Inventory"), ("shipping", "Shipping")];
 
@@ -84,6 +85,7 @@ static INFO: LabInfo = LabInfo {
     ],
     params: &[
         choice("style", "Style", &STYLES),
+        choice("step-order", "Order of steps", &ROUTES),
         live(choice("fail-at", "Step that fails", &FAILURES)),
         params::number("sagas", "Automatic orders", 1, (0, 10_000), ""),
         params::number("timeout-ms", "Retry timeout", 200, (20, 10_000), "ms"),
@@ -92,7 +94,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     ops: &[
-        op("order", "Place order", "n1 starts a saga: payment, inventory, shipping."),
+        op("order", "Place order", "n1 starts a saga across payment, inventory and shipping."),
         op("failing-order", "Failing order", "An order that one step declines: 1 payment, 2 inventory, 3 shipping.")
             .with(&[ops::number("Step", 3, (1, 3))]),
         op("hanging-order", "Hanging payment", "An order whose payment goes through but never replies."),
@@ -134,10 +136,11 @@ impl Lab for SagaLab {
         let names = check::Names::servers_and_clients(config.nodes(), 0);
         let places = [(110, 325), (400, 170), (490, 325), (400, 480), (290, 325)];
         let layout = places[..config.nodes() as usize].iter().map(|&(x, y)| layout::Point { x, y }).collect();
+        let oracle = SagaOracle::new(names.clone(), config.route);
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![PLANNED],
-            ..Setup::new(names.clone(), config, SagaOracle::new(names), layout)
+            ..Setup::new(names, config, oracle, layout)
         }
     }
 
@@ -218,11 +221,12 @@ fn order(id: u64) -> Item {
 
 fn effects(oracle: &SagaOracle, now_us: u64) -> Pane {
     const WINDOW_US: u64 = 1_500_000;
+    let steps = [1, 2, 3].map(|place| oracle.route.place(place) as usize - 1);
     let table = Table {
         caption: "Newest first".into(),
         corner: "Order".into(),
-        columns: ["Payment", "Inventory", "Shipping"].map(Column::of_words).into(),
-        rows: oracle.orders.iter().rev().take(6).map(|(id, seen)| row(*id, seen)).collect(),
+        columns: steps.map(|index| Column::of_words(["Payment", "Inventory", "Shipping"][index])).into(),
+        rows: oracle.orders.iter().rev().take(6).map(|(id, seen)| row(*id, seen, steps)).collect(),
     };
     let Some((id, seen)) = oracle.orders.last_key_value() else { return Pane::of([Block::Table(table)]) };
     let lane = |index: usize| {
@@ -231,11 +235,11 @@ fn effects(oracle: &SagaOracle, now_us: u64) -> Pane {
         let span = shown.then(|| Span { item: Item::new(VERBS[index][1]).hue(hue(*id)), from, until });
         Lane { head: Item::new(SERVICES[index + 1]), spans: span.into_iter().collect(), ..Lane::default() }
     };
-    let lanes = Lanes::recent("Steps in effect for the newest order", now_us, WINDOW_US, [0, 1, 2].map(lane).into());
+    let lanes = Lanes::recent("Steps in effect for the newest order", now_us, WINDOW_US, steps.map(lane).into());
     Pane::of([Block::Table(table), Block::Lanes(lanes)])
 }
 
-fn row(id: u64, seen: &Seen) -> Row {
+fn row(id: u64, seen: &Seen, steps: [usize; 3]) -> Row {
     let cell = |index: usize| {
         let (work, [_, done, undone]) = (seen.steps[index], VERBS[index]);
         vec![match (work.status, work.compensated) {
@@ -253,7 +257,7 @@ fn row(id: u64, seen: &Seen) -> Row {
         Some(Phase::Completed) => (Mark::Yes, "completed"),
         Some(_) => (Mark::No, "aborted"),
     };
-    Row::new(order(id).mark(Some(mark)).full(format!("order {id}, {state}")), [0, 1, 2].map(cell).into())
+    Row::new(order(id).mark(Some(mark)).full(format!("order {id}, {state}")), steps.map(cell).into())
 }
 
 fn log(world: &World<Node>) -> Pane {
@@ -269,12 +273,34 @@ fn log(world: &World<Node>) -> Pane {
     };
     let rows =
         world.disk(ORDERS).cell("database").map(|Cell::Database(db)| db.log.values().rev().take(8).map(row).collect());
-    Pane::of([Block::Table(Table {
+    let log = Table {
         caption: "After a crash, n1 resumes from here".into(),
         corner: "Order".into(),
         columns: vec![Column::of_words("Latest record")],
         rows: rows.unwrap_or_default(),
-    })])
+    };
+    if world.config().has_broker() {
+        Pane::of([log, outboxes(world)].map(Block::Table))
+    } else {
+        Pane::of([Block::Table(log)])
+    }
+}
+
+fn outboxes(world: &World<Node>) -> Table {
+    let row = |(id, service): (u32, &str)| {
+        let outbox = world.disk(NodeId(id)).cell("database").map(|Cell::Database(db)| &db.outbox);
+        let oldest = match outbox.and_then(|events| events.iter().next()) {
+            Some(event) => Item::new(headline(*event)).hue(hue(event.order.id)),
+            None => Item::new("empty").pattern(Pattern::Faint),
+        };
+        Row::new(Item::new(service), vec![vec![oldest]])
+    };
+    Table {
+        caption: "Events are resent until they are acknowledged".into(),
+        corner: "Outbox".into(),
+        columns: vec![Column::of_words("First event")],
+        rows: (0..).zip(SERVICES).map(row).collect(),
+    }
 }
 
 fn headline(Report { order, step, status }: Report) -> String {

@@ -19,8 +19,9 @@ use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protoco
 
 pub use lab::{ENTRY, PANES};
 
-/// The order service. Step k runs on node k, and the broker comes last.
+/// The order service. Step k runs on node k, whatever its place in the [`Route`], and the broker comes last.
 const ORDERS: NodeId = NodeId(0);
+const PAYMENT: u32 = 1;
 const STEPS: u32 = 3;
 const BROKER: NodeId = NodeId(STEPS + 1);
 const SERVICES: [&str; 5] = ["orders", "payment", "inventory", "shipping", "broker"];
@@ -34,6 +35,8 @@ const KEPT: u64 = 2 * WINDOW;
 struct Config {
     #[param]
     style: Style,
+    #[param("step-order")]
+    route: Route,
     #[param("fail-at")]
     fail_at: FailAt,
     /// Orders arrive automatically until there have been this many.
@@ -59,6 +62,32 @@ enum Style {
     #[default]
     Orchestrated,
     Choreographed,
+}
+
+/// The order in which the steps run. Shipping is always last.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
+enum Route {
+    #[default]
+    ChargeFirst,
+    ReserveFirst,
+}
+
+impl Route {
+    /// The place of a step. It only ever swaps two, so this is also the step at a place.
+    const fn place(self, step: u32) -> u32 {
+        match (self, step) {
+            (Self::ReserveFirst, 1 | 2) => 3 - step,
+            _ => step,
+        }
+    }
+
+    const fn after(self, step: u32) -> u32 {
+        self.place(self.place(step) + 1)
+    }
+
+    const fn before(self, step: u32) -> u32 {
+        self.place(self.place(step) - 1)
+    }
 }
 
 /// The step that declines new orders, by its number.
@@ -119,8 +148,8 @@ struct Report {
 
 impl Report {
     /// Success travels forwards and failure backwards. Both end at the order service.
-    fn subscriber(self) -> NodeId {
-        NodeId(if self.status == Status::Done { (self.step + 1) % (STEPS + 1) } else { self.step - 1 })
+    fn subscriber(self, route: Route) -> NodeId {
+        NodeId(if self.status == Status::Done { route.after(self.step) % (STEPS + 1) } else { route.before(self.step) })
     }
 }
 
@@ -261,7 +290,7 @@ impl Node {
     }
 
     fn deliver(&mut self, event: Report, fx: &mut Fx<'_, Self>) {
-        let to = if fx.me() == BROKER { event.subscriber() } else { BROKER };
+        let to = if fx.me() == BROKER { event.subscriber(fx.config().route) } else { BROKER };
         self.staged.push((to, Msg::Event(event)));
         if fx.config().bugs.stops_at_first_failed_compensation && event.status != Status::Done {
             self.db.outbox.remove(&event);
@@ -296,7 +325,7 @@ impl Node {
         };
         work.status = Some(status);
         fx.note(note);
-        if forward && order.hangs {
+        if forward && order.hangs && step == PAYMENT {
             return;
         }
         let report = Report { order, step, status };

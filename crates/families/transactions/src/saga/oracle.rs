@@ -5,7 +5,7 @@ use check::{At, Board, Names, Oracle, Property, Verdict};
 use sim::{Map, NodeId, Observer, Record, World};
 
 use super::orders::DEADLINE_TIMEOUTS;
-use super::{Cell, KEPT, Node, ORDERS, Phase, SERVICES, STEPS, Work};
+use super::{Cell, KEPT, Node, ORDERS, Phase, Route, SERVICES, STEPS, Work};
 
 const ATOMICITY: Property =
     Property::always("semantic-atomicity", "Semantic Atomicity", "A saga ends with all its steps in effect, or none");
@@ -39,6 +39,7 @@ pub(super) struct Seen {
 pub(super) struct SagaOracle {
     board: Board,
     backlogs: Backlogs,
+    pub route: Route,
     pub orders: Map<u64, Seen>,
     /// The oldest saga that has not ended.
     awaited: Option<u64>,
@@ -50,10 +51,11 @@ pub(super) struct SagaOracle {
 }
 
 impl SagaOracle {
-    pub fn new(names: Names) -> Self {
+    pub fn new(names: Names, route: Route) -> Self {
         Self {
             board: Board::new(&[ATOMICITY, ONCE, REVERSE, TERMINATION, UNKNOWN], names),
             backlogs: Backlogs::default(),
+            route,
             orders: Map::new(),
             awaited: None,
             started: 0,
@@ -87,7 +89,8 @@ impl SagaOracle {
         if work.compensated > before.compensated {
             self.compensated += work.compensated - before.compensated;
             seen.times_us[step - 1].1 = Some(at.time_us);
-            if seen.steps[step..].iter().any(|later| later.in_effect()) {
+            let is_later = |other| self.route.place(other) > self.route.place(step as u32);
+            if (1..).zip(seen.steps).any(|(other, work)| is_later(other) && work.in_effect()) {
                 self.board.violate(&REVERSE, at, |_| format!("{service} compensates order {id} before a later step"));
             }
         }
@@ -182,7 +185,7 @@ mod tests {
 
     /// Order 1, after each of these: a step, how often it was executed, and how often compensated.
     fn after(trace: &[(usize, u64, u64)]) -> SagaOracle {
-        let mut oracle = SagaOracle::new(Names::servers_and_clients(4, 0));
+        let mut oracle = SagaOracle::new(Names::servers_and_clients(4, 0), Route::ChargeFirst);
         oracle.start_up_to(1);
         for &(step, executed, compensated) in trace {
             oracle.worked(at(0), 1, step, Work { status: None, executed, compensated });
@@ -211,6 +214,9 @@ mod tests {
     fn compensating_out_of_order_is_rejected() {
         assert!(!after(&[(1, 1, 0), (2, 1, 0), (2, 1, 1), (1, 1, 1)]).violated());
         assert!(after(&[(1, 1, 0), (2, 1, 0), (1, 1, 1)]).board.evidence(&REVERSE).is_some());
+        let mut oracle = SagaOracle { route: Route::ReserveFirst, ..after(&[(2, 1, 0), (1, 1, 0)]) };
+        oracle.worked(at(0), 1, 2, Work { status: None, executed: 1, compensated: 1 });
+        assert!(oracle.board.evidence(&REVERSE).is_some());
     }
 
     #[test]

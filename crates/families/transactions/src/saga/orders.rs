@@ -2,7 +2,7 @@
 
 use sim::{Fx, NodeId};
 
-use super::{Msg, Node, Note, Op, Order, Phase, Report, STEPS, Saga, Status, Timer, WINDOW};
+use super::{Msg, Node, Note, Op, Order, Phase, Report, Route, STEPS, Saga, Status, Timer, WINDOW};
 
 /// An orchestrator tries a step this often. Compensations have no limit.
 const TRIES: u32 = 3;
@@ -13,8 +13,8 @@ const FIRST_ORDER_US: u64 = 50_000;
 const ORDER_EVERY_US: u64 = 500_000;
 
 /// What comes next once `step` is known to have no effect.
-const fn back_from(step: u32) -> Phase {
-    if step > 1 { Phase::Compensating(step - 1) } else { Phase::Aborted }
+const fn back_from(step: u32, route: Route) -> Phase {
+    if route.place(step) > 1 { Phase::Compensating(route.before(step)) } else { Phase::Aborted }
 }
 
 impl Node {
@@ -44,7 +44,8 @@ impl Node {
             Op::FailingOrder(step) => step,
             Op::HangingOrder => 0,
         };
-        let (order, phase) = (Order { id, fails_at, hangs: op == Op::HangingOrder }, Phase::Running(1));
+        let order = Order { id, fails_at, hangs: op == Op::HangingOrder };
+        let phase = Phase::Running(fx.config().route.after(0));
         fx.note(Note::Started(id));
         self.enter(Saga { order, phase, tries: 0, timed_out: false }, phase, fx);
     }
@@ -89,8 +90,8 @@ impl Node {
             // Too late: the decision to abort is final.
             (Phase::Compensating(_), Status::Done) => return,
             (_, Status::Done) if step == STEPS => Phase::Completed,
-            (_, Status::Done) => Phase::Running(step + 1),
-            _ => back_from(step),
+            (_, Status::Done) => Phase::Running(fx.config().route.after(step)),
+            _ => back_from(step, fx.config().route),
         };
         self.enter(saga, next, fx);
     }
@@ -105,7 +106,7 @@ impl Node {
                 if bugs.cancelled_context {
                     Phase::Aborted
                 } else if bugs.failed_means_not_done {
-                    back_from(step)
+                    back_from(step, fx.config().route)
                 } else {
                     Phase::Compensating(step)
                 }

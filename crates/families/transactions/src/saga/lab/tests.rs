@@ -38,6 +38,22 @@ fn the_steps_before_a_failure_are_compensated_in_reverse() {
 }
 
 #[test]
+fn reserve_charge_and_a_failed_shipment_end_in_refund_then_release() {
+    for (style, _) in STYLES {
+        let failing = |step| play(style, &format!("step-order=reserve-first fail-at={step}"), &[]);
+        assert_eq!(failing("none").metrics(), [1, 1, 0, 3, 0, 3]);
+        assert_eq!(failing("inventory").metrics(), [1, 0, 1, 0, 0, 0]);
+        assert_eq!(failing("payment").metrics(), [1, 0, 1, 1, 1, 0]);
+        let oracle = failing("shipping");
+        assert_eq!(oracle.metrics(), [1, 0, 1, 2, 2, 0]);
+        let [(charged, refunded), (reserved, released), _] = oracle.orders[&1].times_us;
+        assert!(reserved < charged && Some(charged) < refunded && refunded < released);
+        let hanging = [(10, Command::Request { node: ORDERS, op: Op::HangingOrder })];
+        assert_eq!(play(style, "step-order=reserve-first sagas=0", &hanging).metrics(), [1, 0, 1, 2, 2, 0]);
+    }
+}
+
+#[test]
 fn a_payment_that_timed_out_is_refunded() {
     for (style, _) in STYLES {
         let order = Command::Request { node: ORDERS, op: Op::HangingOrder };
