@@ -86,7 +86,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 100_000,
         speed: 0.03,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN)],
+    lenses: runs::lenses![LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Pane(&panes::DISKS)],
     opening_lenses: &[LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -219,7 +219,13 @@ impl Lab for PaxosLab {
     }
 
     fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
-        if id == panes::ACCEPTORS.id { panes::acceptors(look) } else { panes::chosen(look) }
+        if id == panes::ACCEPTORS.id {
+            panes::acceptors(look)
+        } else if id == panes::DISKS.id {
+            panes::disks(look)
+        } else {
+            panes::chosen(look)
+        }
     }
 }
 

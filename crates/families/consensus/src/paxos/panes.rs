@@ -5,11 +5,12 @@ use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 
 use super::lab::{PaxosLab, ballot_hue};
 use super::oracle::Slot;
-use super::{Acceptor, Ballot, Node};
+use super::{Acceptor, Ballot, Cell, Node};
 
 pub(super) const ACCEPTORS: PaneInfo =
     PaneInfo { id: "acceptors", title: "Acceptors", heading: "What each acceptor remembers" };
 pub(super) const CHOSEN: PaneInfo = PaneInfo { id: "chosen", title: "Chosen", heading: "What is chosen" };
+pub(super) const DISKS: PaneInfo = PaneInfo { id: "disks", title: "Disks", heading: "What each node has on disk" };
 
 const SLOTS_SHOWN: usize = 6;
 
@@ -54,5 +55,29 @@ pub(super) fn chosen(look: Look<'_, PaxosLab>) -> Pane {
         corner: "Slot".into(),
         columns: vec![Column::of_words("Value"), Column::of_words("From")],
         rows: look.oracle.slots.iter().rev().take(SLOTS_SHOWN).map(row).collect(),
+    })])
+}
+
+pub(super) fn disks(Look { world, names, .. }: Look<'_, PaxosLab>) -> Pane {
+    let row = |id: NodeId| {
+        let records = match world.disk(id).cells().first() {
+            Some(Cell::Acceptor(Acceptor { promised, accepted })) => {
+                let promise = Item::new(format!("promised {promised}")).hue(ballot_hue(*promised));
+                let vote = accepted.iter().map(|last| {
+                    Item::new(format!("accepted {} in {}", last.decree.value, last.ballot)).hue(ballot_hue(last.ballot))
+                });
+                [promise].into_iter().chain(vote).collect()
+            }
+            Some(Cell::Reserved(round)) => vec![Item::new(format!("reserved rounds up to {round}"))],
+            None => vec![Item::new("empty").pattern(Pattern::Faint)],
+        };
+        let head = Item::node(names.of(id)).pattern(if world.is_up(id) { Pattern::Plain } else { Pattern::Down });
+        Row::new(head, vec![records])
+    };
+    Pane::of([Block::Table(Table {
+        caption: "What would survive a crash".into(),
+        corner: "Node".into(),
+        columns: vec![Column::of_words("Records")],
+        rows: world.node_ids().map(row).collect(),
     })])
 }

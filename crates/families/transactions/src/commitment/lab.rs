@@ -29,7 +29,11 @@ pub(crate) const BASE: LabInfo =
             number: "transaction",
             turning: "Vote",
         }),
-        lenses: runs::lenses![LensKind::Pane(&panes::TRANSACTIONS), LensKind::Pane(&panes::LOCKS)],
+        lenses: runs::lenses![
+            LensKind::Pane(&panes::TRANSACTIONS),
+            LensKind::Pane(&panes::LOCKS),
+            LensKind::Pane(&panes::DISKS)
+        ],
         opening_lenses: &[LensKind::Pane(&panes::TRANSACTIONS), LensKind::Pane(&panes::LOCKS), LensKind::Checks],
         ..LabInfo::BASE
     };
@@ -156,7 +160,13 @@ impl<P: Staged> Lab for CommitLab<P> {
     }
 
     fn pane(id: &str, look: Look<'_, Self>, _ask: &PaneAsk) -> Pane {
-        if id == panes::TRANSACTIONS.id { panes::transactions(look) } else { panes::locks(look) }
+        if id == panes::TRANSACTIONS.id {
+            panes::transactions(look)
+        } else if id == panes::DISKS.id {
+            panes::disks(look)
+        } else {
+            panes::locks(look)
+        }
     }
 }
 

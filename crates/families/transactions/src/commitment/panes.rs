@@ -1,4 +1,4 @@
-//! Who has voted what, and who holds which lock.
+//! Who has voted what, who holds which lock, and what is on each disk.
 
 use runs::kit::hue;
 use runs::lab::Look;
@@ -7,7 +7,7 @@ use view::pane::{Block, Column, Id, Item, Lane, Lanes, Mark, Pane, PaneInfo, Pat
 
 use super::lab::{CommitLab, Staged};
 use super::witness::{Lock, Said};
-use super::{COORDINATOR, Tx, words};
+use super::{COORDINATOR, Cell, Tx, words};
 
 /// The newest transactions: votes and decisions.
 pub(crate) const TRANSACTIONS: PaneInfo =
@@ -16,9 +16,14 @@ pub(crate) const TRANSACTIONS: PaneInfo =
 /// Who holds its lock how long.
 pub(crate) const LOCKS: PaneInfo = PaneInfo { id: "locks", title: "Locks", heading: "Account locks" };
 
+/// What would survive a crash.
+pub(crate) const DISKS: PaneInfo = PaneInfo { id: "disks", title: "Disks", heading: "What each node has logged" };
+
 /// So many transactions are shown, and so much time.
 const SHOWN: usize = 6;
 const WINDOW_US: u64 = 500_000;
+/// How many records of each kind a disk shows.
+const RECORDS_SHOWN: usize = 2;
 
 /// The pane [`TRANSACTIONS`]: the newest, and those in doubt.
 pub(crate) fn transactions<P: Staged>(look: Look<'_, CommitLab<P>>) -> Pane {
@@ -78,11 +83,61 @@ pub(crate) fn locks<P: Staged>(look: Look<'_, CommitLab<P>>) -> Pane {
     };
     let line = |Lock { node, tx, from_us, .. }: Lock| {
         let held_ms = now.saturating_sub(from_us) / 1_000;
-        let text = format!("{} has been locked by T{tx} for {held_ms} ms.", names.of(node));
+        let cause = if oracle.is_blocked(tx, node) { " Blocked: it cannot reach n1." } else { "" };
+        let text = format!("{} has been locked by T{tx} for {held_ms} ms.{cause}", names.of(node));
         Item::new(text).mark(Some(Mark::Waits))
     };
     let lanes = world.config().nodes()[1..].iter().map(lane).collect();
     let lanes = Lanes::recent("From a yes vote to the outcome", now, WINDOW_US, lanes);
     let held = oracle.locks().filter(|lock| lock.until_us.is_none());
     Pane::of([Block::Lanes(lanes), Block::text(held.map(line))])
+}
+
+/// The pane [`DISKS`]. It reads the disks, so it also shows nodes that are down, and nothing that still waits for a sync.
+pub(crate) fn disks<P: Staged>(Look { world, names, .. }: Look<'_, CommitLab<P>>) -> Pane {
+    let row = |node: NodeId| {
+        let down = if world.is_up(node) { Pattern::Plain } else { Pattern::Down };
+        Row::new(Item::node(names.of(node)).pattern(down), logged(world.disk(node).cells()))
+    };
+    let table = Table {
+        caption: "The newest records that would survive a crash".into(),
+        corner: "Node".into(),
+        columns: ["Undecided", "Decided"].map(Column::of_words).into(),
+        rows: world.config().nodes().into_iter().map(row).collect(),
+    };
+    let hint = Item::new("n1 drops a record once every participant has acknowledged the outcome.");
+    Pane::of([Block::Table(table), Block::text([hint])])
+}
+
+/// The newest undecided and decided transactions on a disk.
+fn logged(cells: &[Cell]) -> Vec<Vec<Item>> {
+    let record = |tx: Tx, state: &str| Item { text: format!("T{tx} {state}"), ..transaction(tx) };
+    let outcome = |tx, commit| record(tx, if commit { "commit" } else { "abort" });
+    let (mut undecided, mut decided) = (Vec::new(), Vec::new());
+    for cell in cells {
+        match cell {
+            Cell::Transactions(records) => {
+                for (&tx, open) in &records.open {
+                    match open.outcome {
+                        Some(commit) => decided.push(outcome(tx, commit)),
+                        None => undecided.push(record(tx, "begun").pattern(Pattern::Tentative)),
+                    }
+                }
+            }
+            Cell::Account(account) => {
+                let state = |tx| if cells.contains(&Cell::PreCommitted(tx)) { "pre-commit" } else { "prepared" };
+                undecided.extend(account.prepared.keys().map(|&tx| record(tx, state(tx)).pattern(Pattern::Tentative)));
+                decided.extend(account.outcomes.iter().map(|(&tx, &commit)| outcome(tx, commit)));
+            }
+            Cell::PreCommitted(_) => {}
+        }
+    }
+    let newest = |records: Vec<Item>| {
+        if records.is_empty() {
+            vec![Item::new("none").pattern(Pattern::Faint)]
+        } else {
+            records.into_iter().rev().take(RECORDS_SHOWN).collect()
+        }
+    };
+    vec![newest(undecided), newest(decided)]
 }

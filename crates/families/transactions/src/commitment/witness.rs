@@ -141,6 +141,11 @@ impl Witness {
         self.counts.into_iter().chain([blocked_ms]).collect()
     }
 
+    /// Whether a participant is blocked right now; see [`Witness::METRICS`].
+    pub fn is_blocked(&self, tx: Tx, node: NodeId) -> bool {
+        self.blocked.contains_key(&(tx, node))
+    }
+
     /// The newest locks, those that are held behind those that are not.
     pub fn locks(&self) -> impl Iterator<Item = Lock> {
         let held = self.held.iter().map(|(&(tx, node), &from_us)| Lock { node, tx, from_us, until_us: None });
@@ -174,7 +179,7 @@ impl Witness {
                 _ => {}
             }
         }
-        if let Event::Command(Command::Crash(node)) = record.event {
+        if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
             self.release(at, |(_, holder)| holder == node);
         }
         if changed {

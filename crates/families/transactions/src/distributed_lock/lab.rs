@@ -102,7 +102,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 6_000_000,
         speed: 0.6,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::LEASES)],
+    lenses: runs::lenses![LensKind::Pane(&panes::LEASES), LensKind::Pane(&panes::DISKS)],
     opening_lenses: &[LensKind::Pane(&panes::LEASES), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -264,8 +264,8 @@ impl Lab for LockLab {
         300_000
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
-        panes::leases(look)
+    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::DISKS.id { panes::disks(look) } else { panes::leases(look) }
     }
 }
 

@@ -1,13 +1,15 @@
 //! Who believed when that it held the lock, and what the database made of it.
 
 use runs::prelude::*;
-use view::pane::{Block, Fact, Facts, Group, Item, Lane, Lanes, Mark, Pattern, Point, Span};
+use view::pane::{Block, Column, Fact, Facts, Group, Item, Lane, Lanes, Mark, Pattern, Point, Row, Span, Table};
 
 use super::lab::LockLab;
 use super::oracle::StaleWrite;
-use super::{DATABASE, PRIMARY};
+use super::{Cell, DATABASE, Node, PRIMARY};
 
 pub(super) const LEASES: PaneInfo = PaneInfo { id: "leases", title: "Leases", heading: "Who thinks it holds the lock" };
+pub(super) const DISKS: PaneInfo =
+    PaneInfo { id: "disks", title: "Disks", heading: "What the stores and db have on disk" };
 
 /// The pane [`LEASES`].
 pub(super) fn leases(Look { world, oracle, names }: Look<'_, LockLab>) -> Pane {
@@ -29,6 +31,12 @@ pub(super) fn leases(Look { world, oracle, names }: Look<'_, LockLab>) -> Pane {
                 spans.push(Span { item, from: hold.expires_us, until: hold.until_us });
             }
         }
+        if let Some(since_us) = world.node(id).and_then(Node::client).and_then(|client| client.waiting_since_us) {
+            // By the client's own clock, which may drift.
+            let waited_us = world.clock(id).monotonic_us(now_us).saturating_sub(since_us);
+            let item = Item::new("waiting").pattern(Pattern::Tentative);
+            spans.push(Span { item, from: now_us.saturating_sub(waited_us), until: None });
+        }
         spans.retain(|span| span.until.is_none_or(|until| until > from_us));
         let point = |write: &StaleWrite| {
             let (what, pattern) =
@@ -48,4 +56,26 @@ pub(super) fn leases(Look { world, oracle, names }: Look<'_, LockLab>) -> Pane {
         Fact::new("Stale writes applied", Item::new(oracle.counts.stale.to_string()).pattern(damage)),
     ];
     Pane::of([Block::Lanes(lanes), Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })])
+}
+
+/// The pane [`DISKS`].
+pub(super) fn disks(Look { world, names, .. }: Look<'_, LockLab>) -> Pane {
+    let row = |id: NodeId| {
+        let (record, token) = match world.disk(id).cells().first() {
+            Some(Cell::Lock(lock)) => (
+                lock.owner.map_or_else(|| "unlocked".into(), |it| format!("locked by {}", names.of(it.client))),
+                lock.token,
+            ),
+            Some(Cell::Data(data)) => ("last write".into(), data.written),
+            None => ("empty".into(), 0),
+        };
+        let head = Item::node(names.of(id)).pattern(if world.is_up(id) { Pattern::Plain } else { Pattern::Down });
+        Row::new(head, vec![vec![Item::new(record)], vec![Item::new(token.to_string()).hue(hue(token))]])
+    };
+    Pane::of([Block::Table(Table {
+        caption: "What would survive a crash".into(),
+        corner: "Node".into(),
+        columns: vec![Column::of_words("Record"), Column::of_numbers("Token")],
+        rows: world.config().stores().chain([DATABASE]).map(row).collect(),
+    })])
 }
