@@ -26,6 +26,8 @@ netsplit: distributed systems that run, break and explain themselves
   netsplit tour ID|FILE [--check] [--link]
   netsplit compare-clocks CLOCK CLOCK
   netsplit import FILE [--regex R] [--delimiter R] [--lenient] [--json]
+  netsplit check-history FILE --model register|cas-register|kv|mutex|queue|set [--init V] [--states N] [--json]
+                [--format jsonl|jepsen-edn|jepsen-log|porcupine-kv]
   netsplit ring [--algorithm ring|modulo|rendezvous|maglev|bounded|ketama] [--hash sha1|crc32|fnv1a|murmur3] [--vnodes N]
                 --node NAME[:WEIGHT]… [--remove NAME]… [--replicas R] [--key K]… [--keys-prefix P --count N] [--json]
   netsplit ring --algorithm jump --buckets N --key-u64 K… [--json]
@@ -41,6 +43,9 @@ call them (?<trace>…). --lenient leaves out what cannot be read, and says how 
 tour prints a tour's words and notes; --check plays it to its end, --link prints it as the end of an address.
 ring says who owns which key, how evenly, and how many keys --remove moves. --vnodes is for ring and bounded; --hash for
 all but ketama, which goes by MD5.
+check-history says whether a Jepsen history is linearizable, and which line is the first that nothing explains. An operation that
+ends in info may take effect later or never; one that fails never did, but in jepsen-log a failed cas is the answer false. V is
+the initial value, as JSON. Past a budget of N states (10000000; large ones count for more) the verdict is unknown, with exit code 0.
 
 Exit codes: 0 nothing violated, 1 something violated, 2 wrong usage or input, 3 a replay that differs.
 ";
@@ -49,7 +54,7 @@ Exit codes: 0 nothing violated, 1 something violated, 2 wrong usage or input, 3 
 const FILE_BYTES_MAX: u64 = 1024 * 1024;
 
 /// Most bytes of a log that is read.
-const LOG_BYTES_MAX: u64 = 64 * 1024 * 1024;
+pub const LOG_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 /// How long a run lasts when nothing else is said, in µs.
 const HORIZON_US: u64 = 10_000_000;
@@ -124,6 +129,8 @@ pub enum Call {
     Render(RenderCall),
     /// Sweep.
     Explore(ExploreCall),
+    /// Check a history of another system.
+    CheckHistory(crate::history::HistoryCall),
     /// Place keys.
     Ring(RingCall),
     /// Read a tour.
@@ -253,6 +260,9 @@ pub fn parse() -> Result<Call, Failure> {
             Value(word) if word == "ring" && words.is_empty() && options.given.is_empty() => {
                 return Ok(ring::parse(&mut parser)?.map_or(Call::Help, Call::Ring));
             }
+            Value(word) if word == "check-history" && words.is_empty() && options.given.is_empty() => {
+                return crate::history::parse(&mut parser);
+            }
             Value(word) => words.push(text(word)?),
             Long(name) => {
                 let flag: (&'static str, &mut bool) = match name {
@@ -317,7 +327,7 @@ pub fn parse() -> Result<Call, Failure> {
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match words.as_slice() {
         [] => Err(Failure::input(
-            "a command is missing: list, run, replay, trace, render, explore, tour, compare-clocks, import or ring; try netsplit --help",
+            "a command is missing: list, run, replay, trace, render, explore, tour, compare-clocks, check-history, import or ring; try netsplit --help",
         )),
         ["help"] => Ok(Call::Help),
         ["list"] => {
@@ -356,10 +366,12 @@ pub fn parse() -> Result<Call, Failure> {
             ..,
             extra,
         ] => Err(Failure::input(format!("{call} does not know what to do with \"{extra}\""))),
-        ["ring", ..] => Err(Failure::input("ring comes first; its options follow")),
+        [call @ ("ring" | "check-history"), ..] => {
+            Err(Failure::input(format!("{call} comes first; its options follow")))
+        }
         [other, ..] => Err(Failure::input(format!(
             "there is no command \"{other}\"; there are list, run, replay, trace, render, explore, tour, \
-             compare-clocks, import and ring; try netsplit --help"
+             compare-clocks, check-history, import and ring; try netsplit --help"
         ))),
     }
 }
@@ -530,7 +542,8 @@ fn read_file(path: &str) -> Result<String, Failure> {
     read_at_most(path, FILE_BYTES_MAX)
 }
 
-fn read_at_most(path: &str, bytes_max: u64) -> Result<String, Failure> {
+/// The text of a file.
+pub fn read_at_most(path: &str, bytes_max: u64) -> Result<String, Failure> {
     let problem = |error: io::Error| Failure::input(format!("{path}: {error}"));
     let mut bytes = Vec::new();
     let file = File::open(path).map_err(problem)?;
@@ -544,6 +557,14 @@ fn read_at_most(path: &str, bytes_max: u64) -> Result<String, Failure> {
 /// A word of the command line, which has to be text.
 pub fn text(word: std::ffi::OsString) -> Result<String, Failure> {
     word.into_string().map_err(|word| Failure::input(format!("\"{}\" is not valid text", word.to_string_lossy())))
+}
+
+/// Reads the value of an option that may be given once.
+pub fn once(option: &str, slot: &mut Option<String>, parser: &mut lexopt::Parser) -> Result<(), Failure> {
+    match slot.replace(text(parser.value()?)?) {
+        None => Ok(()),
+        Some(_) => Err(Failure::input(format!("{option} is given twice"))),
+    }
 }
 
 /// The whole number that an option takes.

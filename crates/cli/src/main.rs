@@ -6,6 +6,7 @@
 mod args;
 mod clocks;
 mod explore;
+mod history;
 mod list;
 mod render;
 mod ring;
@@ -29,6 +30,7 @@ fn main() -> ExitCode {
         Call::Replay { run, json } => run::replay(&run, json, &mut out),
         Call::Trace { run, horizon_us, format } => trace::trace(&run, horizon_us, format, &mut out),
         Call::CompareClocks(first, second) => clocks::compare(&first, &second, &mut out),
+        Call::CheckHistory(call) => history::check(&call, &mut out),
         Call::Import(call) => clocks::import(&call, &mut out),
         Call::Render(call) => render::render(&call, &mut out),
         Call::Ring(call) => ring::ring(&call, &mut out),

@@ -16,6 +16,8 @@ pub mod error;
 pub mod goal;
 pub mod history;
 pub mod info;
+#[cfg(not(target_family = "wasm"))]
+pub mod jepsen;
 pub mod json;
 pub mod kit;
 pub mod lab;

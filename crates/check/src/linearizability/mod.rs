@@ -13,6 +13,8 @@
 //!   linearization, §5). The past needs no second look, so an answer costs what is open, not what
 //!   has been; and what is settled is forgotten, so that memory does not grow with the run.
 //!
+//! [`decide`] uses both for histories from outside, where one budget has to bound all the work.
+//!
 //! A history is linearizable only if each of its prefixes is, so a violation belongs to the answer
 //! at which it shows first. It is explained by a [`Witness`].
 //!
@@ -25,6 +27,7 @@
 //! What is left out: weaker conditions (sequential consistency, k-atomicity), and operations on
 //! more than one key, which a model has to give one common key.
 
+mod decision;
 mod explanation;
 mod frontier;
 mod incremental;
@@ -39,6 +42,7 @@ use self::search::{Ending, Search};
 use crate::operations::{History, OpId};
 use crate::verdict::At;
 
+pub use decision::{Decision, decide};
 pub use incremental::{Incremental, Limits};
 
 /// What an object does when nobody else is there: the sequential semantics.

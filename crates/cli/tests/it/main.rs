@@ -1,5 +1,7 @@
 //! The command line as people call it, in one binary.
 
+mod calls;
 mod cli;
 mod clocks;
+mod history;
 mod ring;

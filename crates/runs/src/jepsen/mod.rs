@@ -1,0 +1,129 @@
+//! Histories of other systems, as Jepsen records them: are they linearizable?
+//!
+//! An operation is an `invoke` and, later, a completion by the same process. After `ok` it took effect between the two.
+//! After `fail` it never did, and is left out. After `info`, or without a completion, it may take effect at any later
+//! time or never. One exception: in [`Format::JepsenLog`], the format of the etcd logs, a `cas` that fails without an error
+//! is the answer "false". The nemesis and additional fields, such as `time`, are ignored.
+
+mod edn;
+mod models;
+mod objects;
+mod read;
+#[cfg(test)]
+mod tests;
+
+use serde_json::Value;
+
+use crate::error::InputError;
+
+/// The default budget, in states.
+pub const STATES_MAX: u64 = 10_000_000;
+
+/// What the history is a history of. Values are any JSON.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Object {
+    /// `read` and `write`; it starts as null.
+    Register,
+    /// The same, with `cas` of `[from, to]`.
+    CasRegister,
+    /// `get`, `put` and `append` of `[key, value]`. Appends build a string or a list; null counts as an empty one.
+    Kv,
+    /// `acquire` when it is free and `release` when it is held, by any process.
+    Mutex,
+    /// `enqueue` and `dequeue`, first in, first out; an empty queue returns null.
+    Queue,
+    /// `add`, and `read`, which returns each member once, in any order.
+    Set,
+}
+
+impl Object {
+    /// All of them, by name.
+    pub const ALL: [(&str, Self); 6] = [
+        ("register", Self::Register),
+        ("cas-register", Self::CasRegister),
+        ("kv", Self::Kv),
+        ("mutex", Self::Mutex),
+        ("queue", Self::Queue),
+        ("set", Self::Set),
+    ];
+
+    const fn functions(self) -> &'static [&'static str] {
+        match self {
+            Self::Register => &["read", "write"],
+            Self::CasRegister => &["read", "write", "cas"],
+            Self::Kv => &["get", "put", "append"],
+            Self::Mutex => &["acquire", "release"],
+            Self::Queue => &["enqueue", "dequeue"],
+            Self::Set => &["read", "add"],
+        }
+    }
+}
+
+/// How a history is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    /// `{"process":3,"type":"invoke","f":"write","value":5}`, one a line.
+    Jsonl,
+    /// `{:process 3, :type :invoke, :f :write, :value 5}`, one after the other or in one vector.
+    JepsenEdn,
+    /// `INFO jepsen.util - 3 :invoke :write 5`, among other lines.
+    JepsenLog,
+    /// EDN with the key in a field of its own: `:key "x", :value "y"`.
+    PorcupineKv,
+}
+
+impl Format {
+    /// All of them, by name.
+    pub const ALL: [(&str, Self); 4] = [
+        ("jsonl", Self::Jsonl),
+        ("jepsen-edn", Self::JepsenEdn),
+        ("jepsen-log", Self::JepsenLog),
+        ("porcupine-kv", Self::PorcupineKv),
+    ];
+
+    /// The format that a text appears to have.
+    #[must_use]
+    pub fn of(text: &str) -> Self {
+        let text = text.trim_start_matches('\u{feff}').trim_start();
+        if text.starts_with("{\"") || !text.contains(":invoke") {
+            Self::Jsonl
+        } else if text.starts_with(['{', '[', '(', '#', ';']) {
+            Self::JepsenEdn
+        } else {
+            Self::JepsenLog
+        }
+    }
+}
+
+/// What a check found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Report {
+    /// None when the budget ran out first.
+    pub linearizable: Option<bool>,
+    /// Invocations, however they ended.
+    pub operations: usize,
+    /// States explored.
+    pub states: u64,
+    /// The line, from 1, of the first completion that nothing explains.
+    pub first_unexplained: Option<usize>,
+    /// False when the budget ran out. A violation is certain even then, but there may be an earlier one.
+    pub complete: bool,
+}
+
+/// Checks a history. `init` is the first value of a register or of every key, whether a mutex is held, or a list of
+/// what is in a queue or set; null for an object that starts empty.
+pub fn check(text: &str, format: Format, object: Object, init: &Value, states_max: u64) -> Result<Report, InputError> {
+    let mut operations = read::operations(text.trim_start_matches('\u{feff}'), format, object)?;
+    objects::drop_unseen(&mut operations);
+    match object {
+        Object::Register | Object::CasRegister => objects::register(&operations, init, states_max),
+        Object::Kv => objects::kv(&operations, init, states_max),
+        Object::Mutex => objects::mutex(&operations, init, states_max),
+        Object::Queue => objects::queue(&operations, init, states_max),
+        Object::Set => objects::set(&operations, init, states_max),
+    }
+}
+
+fn at_line(line: usize, problem: impl Into<String>) -> InputError {
+    InputError::new(format!("line {line}"), problem)
+}

@@ -1,0 +1,157 @@
+//! Sequential models with small states, for long histories. Values are numbered before they get here.
+
+use std::rc::Rc;
+
+use check::linearizability::Model;
+
+/// First in, first out. An operation enqueues a value or, without one, dequeues.
+pub(super) struct Queue;
+
+impl Model for Queue {
+    type Op = Option<u32>;
+    type Ret = Option<u32>;
+    type State = Vec<u32>;
+    type Key = ();
+
+    fn key(_: &Self::Op) {}
+
+    fn init((): &()) -> Vec<u32> {
+        Vec::new()
+    }
+
+    fn step(state: &Vec<u32>, op: &Self::Op) -> (Vec<u32>, Self::Ret) {
+        match *op {
+            Some(value) => ([state.as_slice(), &[value]].concat(), None),
+            None => (state.get(1..).unwrap_or_default().to_vec(), state.first().copied()),
+        }
+    }
+
+    fn op_words(op: &Self::Op) -> String {
+        if op.is_some() { "enqueue" } else { "dequeue" }.to_owned()
+    }
+
+    fn ret_words(_: &Self::Ret) -> String {
+        String::new()
+    }
+}
+
+/// A set, with a bit for each member.
+pub(super) struct Set;
+
+#[derive(Clone)]
+pub(super) enum SetOp {
+    Add(u32),
+    /// Asks whether these, in ascending order, are the members.
+    Read(Rc<[u32]>),
+}
+
+impl Model for Set {
+    type Op = SetOp;
+    type Ret = bool;
+    type State = Vec<u32>;
+    type Key = ();
+
+    fn key(_: &SetOp) {}
+
+    fn init((): &()) -> Vec<u32> {
+        Vec::new()
+    }
+
+    fn step(state: &Vec<u32>, op: &SetOp) -> (Vec<u32>, bool) {
+        let mut bits = state.clone();
+        let fits = match op {
+            SetOp::Add(member) => {
+                let word = *member as usize / 32;
+                bits.resize(bits.len().max(word + 1), 0);
+                bits[word] |= 1 << (member % 32);
+                true
+            }
+            SetOp::Read(members) => {
+                let has =
+                    |member: &u32| bits.get(*member as usize / 32).is_some_and(|word| word & (1 << (member % 32)) != 0);
+                let count: u32 = bits.iter().map(|word| word.count_ones()).sum();
+                count as usize == members.len() && members.iter().rev().all(has) && members.is_sorted_by(|a, b| a < b)
+            }
+        };
+        (bits, fits)
+    }
+
+    fn reads_only(op: &SetOp) -> bool {
+        matches!(op, SetOp::Read(_))
+    }
+
+    fn op_words(op: &SetOp) -> String {
+        if Self::reads_only(op) { "read" } else { "add" }.to_owned()
+    }
+
+    fn ret_words(_: &bool) -> String {
+        String::new()
+    }
+}
+
+/// Byte strings under keys. A string matters only as the start of something that was read, so a state is a [`Prefix`]:
+/// its size is fixed, and all orders of appends that nobody saw are one state.
+pub(super) struct Kv;
+
+#[derive(Clone)]
+pub(super) struct KvOp {
+    pub(super) key: u32,
+    /// `get`, `put` or `append`.
+    pub(super) f: &'static str,
+    /// What is written, or what a `get` asks to be confirmed.
+    pub(super) bytes: Rc<[u8]>,
+    /// Everything that was read of this key, sorted.
+    pub(super) reads: Rc<[Vec<u8>]>,
+}
+
+/// The first `length` bytes of the reads `from..to`. The default stands for a string with which no read starts.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub(super) struct Prefix {
+    from: usize,
+    to: usize,
+    length: usize,
+}
+
+impl Prefix {
+    fn append(self, KvOp { bytes, reads, .. }: &KvOp) -> Self {
+        let from = self.from + reads[self.from..self.to].partition_point(|read| read[self.length..] < bytes[..]);
+        let to = from + reads[from..self.to].partition_point(|read| read[self.length..].starts_with(bytes));
+        if from == to { Self::default() } else { Self { from, to, length: self.length + bytes.len() } }
+    }
+}
+
+impl Model for Kv {
+    type Op = KvOp;
+    type Ret = bool;
+    type State = Prefix;
+    type Key = u32;
+
+    fn key(op: &KvOp) -> u32 {
+        op.key
+    }
+
+    /// Every key's history starts with a `put`.
+    fn init(_: &u32) -> Prefix {
+        Prefix::default()
+    }
+
+    fn step(state: &Prefix, op: &KvOp) -> (Prefix, bool) {
+        match op.f {
+            "put" => (Prefix { from: 0, to: op.reads.len(), length: 0 }.append(op), true),
+            "append" => (state.append(op), true),
+            _ => (*state, state.from < state.to && op.reads[state.from][..state.length] == op.bytes[..]),
+        }
+    }
+
+    fn reads_only(op: &KvOp) -> bool {
+        op.f == "get"
+    }
+
+    fn op_words(op: &KvOp) -> String {
+        op.f.to_owned()
+    }
+
+    fn ret_words(_: &bool) -> String {
+        String::new()
+    }
+}

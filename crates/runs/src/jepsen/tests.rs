@@ -1,0 +1,251 @@
+//! Histories by hand, random ones against brute force, and damaged ones.
+
+use serde_json::{Value, json};
+use sim::hash::mix;
+
+use super::{Format, Object, STATES_MAX, check};
+
+struct Dice(u64);
+
+impl Dice {
+    fn below(&mut self, bound: usize) -> usize {
+        self.0 = mix(self.0.wrapping_add(0x9e37_79b9_7f4a_7c15));
+        (self.0 % bound as u64) as usize
+    }
+}
+
+/// An operation of a random history. `start` and `end` are lines.
+#[derive(Clone)]
+struct Op {
+    f: &'static str,
+    argument: Value,
+    result: Value,
+    kind: &'static str,
+    start: usize,
+    end: usize,
+}
+
+/// The objects once more, as plainly as possible. None where the operation cannot succeed.
+fn apply(state: &mut Value, f: &str, argument: &Value) -> Option<Value> {
+    let mut list = state.as_array().cloned().unwrap_or_default();
+    let key = argument[0].as_str().unwrap_or_default();
+    let text = state[key].as_str().unwrap_or_default().to_owned();
+    match f {
+        "read" => return Some(state.clone()),
+        "get" => return Some(json!([key, text])),
+        "write" => *state = argument.clone(),
+        "cas" if *state == argument[0] => *state = argument[1].clone(),
+        "put" => state[key] = argument[1].clone(),
+        "append" => state[key] = (text + argument[1].as_str()?).into(),
+        "acquire" if state.is_null() => *state = true.into(),
+        "release" if !state.is_null() => *state = Value::Null,
+        "dequeue" => {
+            *state = list.iter().skip(1).cloned().collect();
+            return Some(list.first().cloned().unwrap_or_default());
+        }
+        "enqueue" | "add" => {
+            list.push(argument.clone());
+            if f == "add" {
+                list.sort_by_key(Value::as_u64);
+                list.dedup();
+            }
+            *state = list.into();
+        }
+        _ => return None,
+    }
+    Some(argument.clone())
+}
+
+/// Tries every order of the operations that started by line `until`.
+fn brute_force(state: &Value, left: &[&Op], until: usize) -> bool {
+    let answered = |op: &Op| op.kind == "ok" && op.end <= until;
+    let Some(deadline) = left.iter().filter(|op| answered(op)).map(|op| op.end).min() else { return true };
+    (0..left.len()).filter(|&next| left[next].start < deadline).any(|next| {
+        let (mut state, mut left) = (state.clone(), left.to_vec());
+        let op = left.remove(next);
+        let fits = apply(&mut state, op.f, &op.argument).is_some_and(|result| !answered(op) || result == op.result);
+        fits && brute_force(&state, &left, until)
+    })
+}
+
+/// What clients see of an object which, if it is `faulty`, loses its state now and then.
+fn random(dice: &mut Dice, object: Object, clients: usize, lines: usize, faulty: bool) -> (Vec<Op>, String) {
+    let (mut ops, mut written, mut state) = (Vec::<Op>::new(), Vec::new(), Value::Null);
+    let mut open = vec![None; clients];
+    while written.len() < lines {
+        let (process, line) = (dice.below(clients), written.len() + 1);
+        let mut write = |kind: &str, f: &str, value: &Value| {
+            written.push(json!({"process": process, "type": kind, "f": f, "value": value}).to_string());
+        };
+        match open[process].and_then(|index: usize| ops.get_mut(index)) {
+            None => {
+                let f = object.functions()[dice.below(object.functions().len())];
+                let argument = match f {
+                    "cas" => json!([dice.below(3), dice.below(3)]),
+                    "get" | "put" | "append" => vec![["x", "y"][dice.below(2)], ["a", "b", "ab"][dice.below(3)]].into(),
+                    _ => dice.below(3).into(),
+                };
+                write("invoke", f, &argument);
+                open[process] = Some(ops.len());
+                ops.push(Op { f, argument, result: Value::Null, kind: "new", start: line, end: usize::MAX });
+            }
+            Some(op) if op.kind == "new" => {
+                if faulty && dice.below(3) == 0 {
+                    state = Value::Null;
+                }
+                let result = if dice.below(10) == 0 { None } else { apply(&mut state, op.f, &op.argument) };
+                (op.kind, op.result) = result.map_or(("fail", Value::Null), |result| ("ok", result));
+            }
+            Some(op) => {
+                if dice.below(10) == 0 {
+                    op.kind = "info";
+                }
+                (op.end, open[process]) = (line, None);
+                write(op.kind, op.f, &op.result);
+            }
+        }
+    }
+    (ops, written.join("\n"))
+}
+
+fn unexplained(text: &str, object: Object, init: &Value) -> Option<usize> {
+    let report = check(text, Format::of(text), object, init, STATES_MAX).unwrap();
+    assert!(
+        report.complete && report.linearizable == Some(report.first_unexplained.is_none()),
+        "{object:?} {report:?}"
+    );
+    report.first_unexplained
+}
+
+#[test]
+fn verdict_and_line_are_those_of_brute_force_and_no_budget_makes_them_wrong() {
+    const LINES: usize = 24;
+    for (name, object) in Object::ALL {
+        let (mut dice, mut violated, mut unknown) = (Dice(1), 0, 0);
+        for round in 0..500 {
+            let (ops, text) = random(&mut dice, object, 2 + round % 3, LINES, true);
+            let kept: Vec<&Op> = ops.iter().filter(|op| op.kind != "fail" || op.end > LINES).collect();
+            let wanted = (1..=LINES).find(|&until| !brute_force(&Value::Null, &kept, until));
+            assert_eq!(unexplained(&text, object, &Value::Null), wanted, "{name}\n{text}");
+            let hurried = check(&text, Format::Jsonl, object, &Value::Null, dice.below(60) as u64).unwrap();
+            assert_ne!(hurried.linearizable, Some(wanted.is_some()), "{name}\n{text}");
+            assert!(!hurried.complete || hurried.first_unexplained == wanted, "{name}\n{text}");
+            violated += usize::from(wanted.is_some());
+            unknown += usize::from(hurried.linearizable.is_none());
+        }
+        assert!((40..460).contains(&violated) && unknown > 20, "{name}: {violated} violated, {unknown} unknown");
+    }
+}
+
+#[test]
+fn longer_histories_of_correct_objects_are_linearizable() {
+    for (_, object) in Object::ALL {
+        let lines = if object == Object::Queue { 100 } else { 400 };
+        assert_eq!(unexplained(&random(&mut Dice(2), object, 5, lines, false).1, object, &Value::Null), None);
+    }
+}
+
+/// A log of operations that succeed one after the other.
+fn in_turn(operations: &[&str]) -> String {
+    operations.iter().map(|op| format!("0 :invoke :{op}\n0 :ok :{op}\n")).collect()
+}
+
+#[test]
+fn objects_start_as_they_are_told() {
+    for (object, init, op) in [
+        (Object::Register, json!(0), "read 0"),
+        (Object::CasRegister, json!("a"), "cas [:a nil]"),
+        (Object::Kv, json!(7), "get [1 7]"),
+        (Object::Mutex, json!(true), "release nil"),
+        (Object::Queue, json!([4, 5]), "dequeue 4"),
+        (Object::Set, json!([4, 5]), "read #{5 4}"),
+    ] {
+        assert_eq!(unexplained(&in_turn(&[op]), object, &init), None, "{op}");
+        assert_eq!(unexplained(&in_turn(&[op]), object, &Value::Null), Some(2), "{op}");
+    }
+}
+
+#[test]
+fn appends_build_lists_too_and_a_set_has_nothing_twice() {
+    let list = in_turn(&["get [:x nil]", "append [:x 1]", "append [:x :a]", "get [:x [1 :a]]", "get [:x [:a 1]]"]);
+    assert_eq!(unexplained(&list, Object::Kv, &Value::Null), Some(10));
+    assert_eq!(unexplained(&in_turn(&["read [1 1]"]), Object::Set, &json!([1, 2])), Some(2));
+}
+
+#[test]
+fn a_failed_cas_is_an_answer_only_in_a_log_and_without_an_error() {
+    let judged = |text| unexplained(text, Object::CasRegister, &json!(1));
+    assert_eq!(judged("0 :invoke :cas [1 2]\n0 :fail :cas [1 2]"), Some(2));
+    assert_eq!(judged("0 :invoke :cas [1 2]\n0 :fail :cas [1 2] :refused"), None);
+    assert_eq!(judged("0 :invoke :cas [1 2]\n0 :fail :cas :timed-out"), None);
+    assert_eq!(
+        judged("{:process 0 :type :invoke :f :cas :value [1 2]} {:process 0 :type :fail :f :cas :value [1 2]}"),
+        None
+    );
+}
+
+/// In each format, a read on line 3 of something that nobody wrote.
+const SAMPLES: [&str; 4] = [
+    r#"{"process":0,"type":"invoke","f":"get","value":null,"time":5}
+       {"process":"nemesis","type":"info","f":"start"}
+       {"process":0,"type":"ok","f":"get","value":["x","é"]}"#,
+    r#"[#jepsen.history.Op{:process 0, :type :invoke, :f :get, :value ["x" nil]} ; a comment
+        {:process :nemesis, :type :info, :f :start, :value {[1 2N] #{"n\"1\\" (1.5 ##Inf)}}}
+        {:process 0, :type :ok,
+         :f :get, :value ["x" "é"]}]"#,
+    "INFO  jepsen.util - 0\t:invoke\t:get\t[:x nil]\r\nINFO  jepsen.util - :nemesis :info :start Cut {\r\n\
+     2024-01-01 INFO [jepsen worker 0] jepsen.print: 0 :ok :get [:x \"é\"]",
+    "{:process 0, :type :invoke, :f :get, :key \"x\", :value nil}\n\n{:process 0, :type :ok, :f :get, :key \"x\", :value \"é\"}",
+];
+
+#[test]
+fn all_formats_are_read_and_recognized() {
+    for ((name, format), text) in Format::ALL.into_iter().zip(SAMPLES) {
+        let report = check(text, format, Object::Kv, &Value::Null, STATES_MAX).unwrap();
+        assert_eq!((report.operations, report.first_unexplained), (1, Some(3)), "{name}");
+        assert_eq!(unexplained(text, Object::Kv, &json!("é")), None, "{name}");
+        assert_eq!(check("", format, Object::Kv, &Value::Null, STATES_MAX).unwrap().linearizable, Some(true));
+    }
+}
+
+#[test]
+fn errors_name_the_line() {
+    let (deep, keys) = ("[".repeat(100_000), format!("{}1{}", "{".repeat(60), " 1}".repeat(60)));
+    for (format, text, wanted) in [
+        (Format::Jsonl, "\n{", "line 2: not JSON"),
+        (Format::Jsonl, "\n\n{\"process\":1}", "line 3: type: is missing"),
+        (Format::Jsonl, &deep, "line 1: not JSON"),
+        (Format::JepsenEdn, &deep, "line 1: is nested too deeply"),
+        (Format::JepsenEdn, &keys, "line 1: process: is missing"),
+        (Format::JepsenEdn, "\n{:f 1\n\n", "line 2: a closing } is missing"),
+        (Format::JepsenEdn, "{:f 1 :f 2}", "line 1: f is given twice"),
+        (Format::JepsenLog, "hello", "line 1: neither this nor"),
+        (Format::JepsenLog, "0 :ok :read 1", "line 1: process 0 completes an operation"),
+        (Format::JepsenLog, "0 :done :read 1", "line 1: type: must be"),
+        (Format::JepsenLog, "0 :invoke :add 1", "line 1: f: this model has no \"add\""),
+        (Format::JepsenLog, "0 :invoke :cas 1", "line 1: value: must be [from, to]"),
+        (Format::JepsenLog, "0 :invoke :read 1\n0 :invoke :read 1", "line 2: process 0 still waits"),
+        (Format::JepsenLog, "0 :invoke :read 1\n0 :ok :write 1", "line 2: process 0 completes write"),
+    ] {
+        let error = check(text, format, Object::CasRegister, &Value::Null, 100).unwrap_err().to_string();
+        assert!(error.starts_with(wanted), "{wanted}: {error}");
+    }
+}
+
+#[test]
+fn damaged_input_is_judged_or_refused() {
+    let (mut dice, marks) = (Dice(3), "{}[]()#\\\":;,\n 0-é\0".chars().collect::<Vec<_>>());
+    for ((_, format), sample) in Format::ALL.into_iter().zip(SAMPLES) {
+        for _ in 0..2_000 {
+            let mut text: Vec<char> = sample.chars().collect();
+            for _ in 0..=dice.below(3) {
+                let at = dice.below(text.len());
+                text[at] = marks[dice.below(marks.len())];
+            }
+            let text: String = text.iter().take(dice.below(4 * text.len())).collect();
+            if let Err(error) = check(&text, format, Object::Kv, &Value::Null, 1_000) {
+                assert!(error.place.starts_with("line "), "{error}");
+            }
+        }
+    }
+}
