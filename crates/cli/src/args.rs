@@ -1,5 +1,7 @@
 //! The command line: what was asked for, checked.
 
+pub mod run_options;
+
 use std::fs::File;
 use std::io::{self, Read};
 use std::ops::Range;
@@ -28,6 +30,8 @@ netsplit: distributed systems that run, break and explain themselves
   netsplit import FILE [--regex R] [--delimiter R] [--lenient] [--json]
   netsplit check-history FILE --model register|cas-register|kv|mutex|queue|set [--init V] [--states N] [--json]
                 [--format jsonl|jepsen-edn|jepsen-log|porcupine-kv]
+  netsplit sweep LAB --metric NAME [--seeds A..B] [--shard k/n] [--variant V] [--set k=v]… [--commands FILE] [--for D] [--json]
+  netsplit sweep --merge FILE… [--json]
   netsplit ring [--algorithm ring|modulo|rendezvous|maglev|bounded|ketama] [--hash sha1|crc32|fnv1a|murmur3] [--vnodes N]
                 --node NAME[:WEIGHT]… [--remove NAME]… [--replicas R] [--key K]… [--keys-prefix P --count N] [--json]
   netsplit ring --algorithm jump --buckets N --key-u64 K… [--json]
@@ -46,6 +50,8 @@ all but ketama, which goes by MD5.
 check-history says whether a Jepsen history is linearizable, and which line is the first that nothing explains. An operation that
 ends in info may take effect later or never; one that fails never did, but in jepsen-log a failed cas is the answer false. V is
 the initial value, as JSON. Past a budget of N states (10000000; large ones count for more) the verdict is unknown, with exit code 0.
+sweep reads a metric at the end of one run for each seed (0..1000), with no faults but those of --commands. --merge takes what all
+shards printed with --json, and prints what one sweep would have.
 
 Exit codes: 0 nothing violated, 1 something violated, 2 wrong usage or input, 3 a replay that differs.
 ";
@@ -131,6 +137,8 @@ pub enum Call {
     Explore(ExploreCall),
     /// Check a history of another system.
     CheckHistory(crate::history::HistoryCall),
+    /// Measure a metric over seeds.
+    Sweep(crate::sweep::SweepCall),
     /// Place keys.
     Ring(RingCall),
     /// Read a tour.
@@ -263,6 +271,9 @@ pub fn parse() -> Result<Call, Failure> {
             Value(word) if word == "check-history" && words.is_empty() && options.given.is_empty() => {
                 return crate::history::parse(&mut parser);
             }
+            Value(word) if word == "sweep" && words.is_empty() && options.given.is_empty() => {
+                return crate::sweep::parse(&mut parser);
+            }
             Value(word) => words.push(text(word)?),
             Long(name) => {
                 let flag: (&'static str, &mut bool) = match name {
@@ -327,7 +338,7 @@ pub fn parse() -> Result<Call, Failure> {
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match words.as_slice() {
         [] => Err(Failure::input(
-            "a command is missing: list, run, replay, trace, render, explore, tour, compare-clocks, check-history, import or ring; try netsplit --help",
+            "a command is missing: list, run, replay, trace, render, explore, tour, compare-clocks, check-history, sweep, import or ring; try netsplit --help",
         )),
         ["help"] => Ok(Call::Help),
         ["list"] => {
@@ -366,12 +377,12 @@ pub fn parse() -> Result<Call, Failure> {
             ..,
             extra,
         ] => Err(Failure::input(format!("{call} does not know what to do with \"{extra}\""))),
-        [call @ ("ring" | "check-history"), ..] => {
+        [call @ ("ring" | "check-history" | "sweep"), ..] => {
             Err(Failure::input(format!("{call} comes first; its options follow")))
         }
         [other, ..] => Err(Failure::input(format!(
             "there is no command \"{other}\"; there are list, run, replay, trace, render, explore, tour, \
-             compare-clocks, check-history, import and ring; try netsplit --help"
+             compare-clocks, check-history, sweep, import and ring; try netsplit --help"
         ))),
     }
 }

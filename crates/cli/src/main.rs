@@ -11,6 +11,7 @@ mod list;
 mod render;
 mod ring;
 mod run;
+mod sweep;
 mod tour;
 mod trace;
 
@@ -31,6 +32,7 @@ fn main() -> ExitCode {
         Call::Trace { run, horizon_us, format } => trace::trace(&run, horizon_us, format, &mut out),
         Call::CompareClocks(first, second) => clocks::compare(&first, &second, &mut out),
         Call::CheckHistory(call) => history::check(&call, &mut out),
+        Call::Sweep(call) => sweep::sweep(&call, &mut out),
         Call::Import(call) => clocks::import(&call, &mut out),
         Call::Render(call) => render::render(&call, &mut out),
         Call::Ring(call) => ring::ring(&call, &mut out),

@@ -42,6 +42,8 @@ pub mod shiviz;
 pub mod space_time;
 pub mod state;
 #[cfg(not(target_family = "wasm"))]
+pub mod statistics;
+#[cfg(not(target_family = "wasm"))]
 pub mod sweep;
 pub mod tour;
 pub mod trace;

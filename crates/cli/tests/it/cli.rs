@@ -129,7 +129,15 @@ fn a_run_has_the_fields_of_the_contract() {
     // Seven servers and a client.
     assert_eq!(run["state"]["nodes"].as_array().unwrap().len(), 8);
     has(&run["verdicts"][0], &["name", "property", "kind", "status", "step", "time_us", "reason"]);
-    let metrics = ["elections", "leaders", "entries-committed", "operations-answered", "operations"];
+    let metrics = [
+        "elections",
+        "leaders",
+        "entries-committed",
+        "operations-answered",
+        "operations",
+        "first-leader-ms",
+        "downtime-ms",
+    ];
     assert_eq!(keys(&run["metrics"]), metrics);
     let default = good("run raft-election --json").json();
     assert_eq!((&default["seed"], &default["time_us"], &default["set"]), (&json!(1), &json!(10_000_000), &json!({})));

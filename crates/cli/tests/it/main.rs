@@ -5,3 +5,4 @@ mod cli;
 mod clocks;
 mod history;
 mod ring;
+mod sweep;

@@ -304,12 +304,22 @@ fn server_detail(server: &Server, names: &Names) -> Value {
 }
 
 /// `elections`, `leaders`, `entries-committed`, `operations-answered`, `operations`.
-pub const METRICS: &[&str] = &["elections", "leaders", "entries-committed", "operations-answered", "operations"];
+pub const METRICS: &[&str] = &[
+    "elections",
+    "leaders",
+    "entries-committed",
+    "operations-answered",
+    "operations",
+    "first-leader-ms",
+    "downtime-ms",
+];
 
 /// The numbers of [`METRICS`].
 fn metrics(oracle: &RaftOracle) -> Vec<u64> {
     let (answered, asked) = oracle.operations();
-    vec![oracle.elections_started(), oracle.leaders_elected(), oracle.entries_committed(), answered, asked]
+    let (elections, leaders) = (oracle.elections_started(), oracle.leaders_elected());
+    let (first_us, latest_us) = oracle.outages_us();
+    vec![elections, leaders, oracle.entries_committed(), answered, asked, first_us / 1_000, latest_us / 1_000]
 }
 
 /// The labs about Raft. They differ in what their files say.

@@ -7,6 +7,7 @@ mod consistency;
 mod elections;
 mod liveness;
 mod logs;
+mod outages;
 mod stances;
 mod steady;
 
@@ -45,6 +46,7 @@ pub struct RaftOracle {
     logs: logs::Logs,
     liveness: liveness::Liveness,
     consistency: consistency::Consistency,
+    outages: outages::Outages,
     stances: stances::Stances,
 }
 
@@ -59,6 +61,7 @@ impl RaftOracle {
             liveness: liveness::Liveness::new(&mut board, config),
             board,
             consistency: consistency::Consistency::default(),
+            outages: outages::Outages::default(),
             stances: stances::Stances::default(),
         }
     }
@@ -78,6 +81,12 @@ impl RaftOracle {
     #[must_use]
     pub const fn elections_started(&self) -> u64 {
         self.elections.started()
+    }
+
+    /// How long the first and the latest time without a leader lasted, in µs. A leader that is cut off or paused still counts.
+    #[must_use]
+    pub const fn outages_us(&self) -> (u64, u64) {
+        (self.outages.first_us, self.outages.latest_us)
     }
 
     /// How many entries are known to be committed.
@@ -127,6 +136,7 @@ impl Observer<Raft> for RaftOracle {
             self.logs.saved(board, at, node, record);
         }
         self.consistency.observe(at, record);
+        self.outages.pass(record.time_us, self.stances.has_leader());
         self.stances.observe(record, world);
         self.liveness.observe(board, at, record, world);
     }

@@ -50,6 +50,10 @@ impl Stances {
         u64::from(self.counts[from as usize][to as usize])
     }
 
+    pub(super) fn has_leader(&self) -> bool {
+        self.now.contains(&Some(Stance::Leader))
+    }
+
     /// Where the notes say that a server is.
     #[cfg(test)]
     pub(super) fn now(&self, node: NodeId) -> Option<Stance> {

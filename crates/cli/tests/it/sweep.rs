@@ -1,0 +1,54 @@
+//! `netsplit sweep`: its figures are those of single runs, and its shards merge exactly.
+
+use serde_json::{Value, json};
+
+use crate::calls::{call, data, refused, write};
+
+const SWEEP: &str = "sweep raft-election --metric first-leader-ms --seeds 3..24 --for 600ms";
+
+#[test]
+fn the_figures_are_those_of_single_runs() {
+    let run = |seed| data(&format!("run raft-election --seed {seed} --for 600ms"), 0);
+    let mut values: Vec<u64> = (3..24).map(|seed| run(seed)["metrics"]["first-leader-ms"].as_u64().unwrap()).collect();
+    values.sort_unstable();
+    let report = data(SWEEP, 0);
+    for (name, rank) in [("min", 0), ("p5", 1), ("p50", 10), ("p95", 19), ("max", 20)] {
+        assert_eq!(report[name], values[rank], "{name}");
+    }
+    assert!((report["mean"].as_f64().unwrap() * 21.0 - values.iter().sum::<u64>() as f64).abs() < 1e-6);
+    let histogram: Value = values.chunk_by(u64::eq).map(|same| json!([same[0], same.len()])).collect();
+    assert_eq!([&report["histogram"], &report["n"], &report["seeds"]], [&histogram, &json!(21), &json!("3..24")]);
+    refused("sweep raft-election --metric speed", "has no metric \"speed\"; it has elections");
+    refused("sweep raft-election", "--metric: is missing");
+}
+
+#[test]
+fn merged_shards_equal_one_run() {
+    // Of 23 shards, two are empty.
+    for of in [4, 23] {
+        let shards: Vec<_> = (1..=of).rev().map(|k| call(&format!("{SWEEP} --shard {k}/{of} --json")).1).collect();
+        write("shard-last", &shards[0]);
+        write("shard-rest", &shards[1..].concat());
+        for form in ["", "--json"] {
+            assert_eq!(call(&format!("sweep --merge shard-last shard-rest {form}")), call(&format!("{SWEEP} {form}")));
+        }
+    }
+    refused("sweep --merge shard-rest", "shard 23/23 is missing");
+    refused("sweep --merge shard-last shard-rest shard-last", "shard 23/23 is given twice");
+    let other = call(&format!("{SWEEP} --shard 23/23 --set nodes=3 --json")).1;
+    write("shard-other", &other);
+    refused("sweep --merge shard-rest shard-other", "the run differs");
+    write("shard-other", &other.replace("\"histogram\":[]", "\"histogram\":[[1,18446744073709551615],[2,1]]"));
+    refused("sweep --merge shard-other", "shard-other: line 1: histogram: ");
+}
+
+#[test]
+fn rafts_downtime_runs_from_the_leaders_crash_to_the_next_election() {
+    write("sweep-crash.json", r#"[{"at": "500ms", "do": "crash", "node": "n3"}]"#);
+    let run = "raft-election --commands sweep-crash.json --for 2s";
+    let trace = call(&format!("trace {run} --format jsonl")).1;
+    let time_ms = |line| serde_json::from_str::<Value>(line).unwrap()["time_us"].as_u64().unwrap() / 1_000;
+    let elected: Vec<u64> = trace.lines().filter(|line| line.contains("became-leader")).map(time_ms).collect();
+    assert_eq!(data(&format!("sweep {run} --seeds 1..2 --metric first-leader-ms"), 0)["max"], elected[0]);
+    assert_eq!(data(&format!("sweep {run} --seeds 1..2 --metric downtime-ms"), 0)["max"], elected[1] - 500);
+}
