@@ -32,6 +32,7 @@ netsplit: distributed systems that run, break and explain themselves
                 [--format jsonl|jepsen-edn|jepsen-log|porcupine-kv]
   netsplit sweep LAB --metric NAME [--seeds A..B] [--shard k/n] [--variant V] [--set k=v]… [--commands FILE] [--for D] [--json]
   netsplit sweep --merge FILE… [--json]
+  netsplit diff RUN RUN [--json]
   netsplit ring [--algorithm ring|modulo|rendezvous|maglev|bounded|ketama] [--hash sha1|crc32|fnv1a|murmur3] [--vnodes N]
                 --node NAME[:WEIGHT]… [--remove NAME]… [--replicas R] [--key K]… [--keys-prefix P --count N] [--json]
   netsplit ring --algorithm jump --buckets N --key-u64 K… [--json]
@@ -52,6 +53,8 @@ ends in info may take effect later or never; one that fails never did, but in je
 the initial value, as JSON. Past a budget of N states (10000000; large ones count for more) the verdict is unknown, with exit code 0.
 sweep reads a metric at the end of one run for each seed (0..1000), with no faults but those of --commands. --merge takes what all
 shards printed with --json, and prints what one sweep would have.
+diff aligns two runs of a lab by cause, and prints the first step that differs and how the nodes differ at the end. Options
+belong to the run before them; --for is for both. A difference alone is exit code 0.
 
 Exit codes: 0 nothing violated, 1 something violated, 2 wrong usage or input, 3 a replay that differs.
 ";
@@ -139,6 +142,8 @@ pub enum Call {
     CheckHistory(crate::history::HistoryCall),
     /// Measure a metric over seeds.
     Sweep(crate::sweep::SweepCall),
+    /// Compare two runs.
+    Diff(crate::diff::DiffCall),
     /// Place keys.
     Ring(RingCall),
     /// Read a tour.
@@ -274,6 +279,9 @@ pub fn parse() -> Result<Call, Failure> {
             Value(word) if word == "sweep" && words.is_empty() && options.given.is_empty() => {
                 return crate::sweep::parse(&mut parser);
             }
+            Value(word) if word == "diff" && words.is_empty() && options.given.is_empty() => {
+                return crate::diff::parse(&mut parser);
+            }
             Value(word) => words.push(text(word)?),
             Long(name) => {
                 let flag: (&'static str, &mut bool) = match name {
@@ -338,7 +346,7 @@ pub fn parse() -> Result<Call, Failure> {
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match words.as_slice() {
         [] => Err(Failure::input(
-            "a command is missing: list, run, replay, trace, render, explore, tour, compare-clocks, check-history, sweep, import or ring; try netsplit --help",
+            "a command is missing: list, run, replay, trace, render, explore, tour, compare-clocks, check-history, sweep, diff, import or ring; try netsplit --help",
         )),
         ["help"] => Ok(Call::Help),
         ["list"] => {
@@ -377,12 +385,12 @@ pub fn parse() -> Result<Call, Failure> {
             ..,
             extra,
         ] => Err(Failure::input(format!("{call} does not know what to do with \"{extra}\""))),
-        [call @ ("ring" | "check-history" | "sweep"), ..] => {
+        [call @ ("ring" | "check-history" | "sweep" | "diff"), ..] => {
             Err(Failure::input(format!("{call} comes first; its options follow")))
         }
         [other, ..] => Err(Failure::input(format!(
             "there is no command \"{other}\"; there are list, run, replay, trace, render, explore, tour, \
-             compare-clocks, check-history, sweep, import and ring; try netsplit --help"
+             compare-clocks, check-history, sweep, diff, import and ring; try netsplit --help"
         ))),
     }
 }
@@ -583,7 +591,8 @@ pub fn number(option: &str, text: &str) -> Result<u64, Failure> {
     text.parse().map_err(|_| Failure::input(format!("{option}: takes a whole number, not \"{text}\"")))
 }
 
-fn duration(option: &str, text: &str) -> Result<u64, Failure> {
+/// The length of time that an option takes, in µs.
+pub fn duration(option: &str, text: &str) -> Result<u64, Failure> {
     match parse_duration(text) {
         None | Some(0) => Err(Failure::input(format!(
             "{option}: takes a time above zero such as 12us, 250ms, 3.2s or 1m, not \"{text}\""

@@ -5,6 +5,7 @@
 
 mod args;
 mod clocks;
+mod diff;
 mod explore;
 mod history;
 mod list;
@@ -33,6 +34,7 @@ fn main() -> ExitCode {
         Call::CompareClocks(first, second) => clocks::compare(&first, &second, &mut out),
         Call::CheckHistory(call) => history::check(&call, &mut out),
         Call::Sweep(call) => sweep::sweep(&call, &mut out),
+        Call::Diff(call) => diff::diff(&call, &mut out),
         Call::Import(call) => clocks::import(&call, &mut out),
         Call::Render(call) => render::render(&call, &mut out),
         Call::Ring(call) => ring::ring(&call, &mut out),

@@ -3,6 +3,7 @@
 mod calls;
 mod cli;
 mod clocks;
+mod diff;
 mod history;
 mod ring;
 mod sweep;

@@ -5,6 +5,8 @@
 //! can be changed.
 
 mod challenge;
+#[cfg(not(target_family = "wasm"))]
+pub mod diff;
 mod edits;
 mod look;
 
