@@ -5,11 +5,14 @@
 
 mod args;
 mod clocks;
+mod diff;
 mod explore;
+mod history;
 mod list;
 mod render;
 mod ring;
 mod run;
+mod sweep;
 mod tour;
 mod trace;
 
@@ -29,11 +32,15 @@ fn main() -> ExitCode {
         Call::Replay { run, json } => run::replay(&run, json, &mut out),
         Call::Trace { run, horizon_us, format } => trace::trace(&run, horizon_us, format, &mut out),
         Call::CompareClocks(first, second) => clocks::compare(&first, &second, &mut out),
+        Call::CheckHistory(call) => history::check(&call, &mut out),
+        Call::Sweep(call) => sweep::sweep(&call, &mut out),
+        Call::Diff(call) => diff::diff(&call, &mut out),
         Call::Import(call) => clocks::import(&call, &mut out),
         Call::Render(call) => render::render(&call, &mut out),
         Call::Ring(call) => ring::ring(&call, &mut out),
         Call::Explore(call) => explore::explore(&call, &mut out),
         Call::Tour(call) => tour::tour(&call, &mut out),
+        Call::TourSchema => tour::schema(&mut out),
     });
     let result = result.and_then(|code| match out.flush() {
         // Whoever read our output has seen enough; what we found stays what we found.

@@ -13,9 +13,12 @@ pub mod command;
 pub mod comparison;
 pub mod entry;
 pub mod error;
+pub mod export;
 pub mod goal;
 pub mod history;
 pub mod info;
+#[cfg(not(target_family = "wasm"))]
+pub mod jepsen;
 pub mod json;
 pub mod kit;
 pub mod lab;
@@ -39,6 +42,8 @@ pub mod session;
 pub mod shiviz;
 pub mod space_time;
 pub mod state;
+#[cfg(not(target_family = "wasm"))]
+pub mod statistics;
 #[cfg(not(target_family = "wasm"))]
 pub mod sweep;
 pub mod tour;

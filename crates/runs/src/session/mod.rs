@@ -5,6 +5,8 @@
 //! can be changed.
 
 mod challenge;
+#[cfg(not(target_family = "wasm"))]
+pub mod diff;
 mod edits;
 mod look;
 
@@ -194,6 +196,16 @@ impl Session {
             self.core.spans().fork(self.step_count(), self.time_us());
         }
         self.give(command)?;
+        self.arrive();
+        Ok(())
+    }
+
+    /// Pauses a node now, and plans that it resumes `length_us` later: two ordinary commands.
+    pub fn pause_for(&mut self, node: &str, length_us: u64) -> Result<(), InputError> {
+        let node = self.names.find(node)?;
+        self.check_room(2)?;
+        self.fork();
+        self.core.pause_for(node, length_us.min(command::TIME_US_MAX.saturating_sub(self.time_us())));
         self.arrive();
         Ok(())
     }
