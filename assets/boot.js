@@ -70,7 +70,8 @@
   const addon = async (name) => {
     try {
       const [module] = await Promise.all([import(inPage(fileOf(`${name}.js`))), style(fileOf(`${name}.css`)), parsed]);
-      await module.start({ addon });
+      const code = { js: inPage(js), wasm: inPage(wasm), chunks: chunks && inPage(chunks) };
+      await module.start({ addon, code, addressOf: (file) => inPage(fileOf(file)) });
     } catch (error) {
       const problem = Object.assign(document.createElement("div"), { className: "problem", role: "alert" });
       const dismiss = Object.assign(document.createElement("button"), { className: "quiet", textContent: "Dismiss" });

@@ -122,9 +122,10 @@ const isFirstVisit = () => {
 const query = new URLSearchParams(globalThis.location?.search ?? "");
 const isHome = !["lab", "tour", "embed", "present"].some((name) => query.has(name));
 const around = globalThis.location?.hash ? "shared" : isHome ? "home" : isFirstVisit() ? "" : "controls";
-if (CHUNKS[around]) load(around).catch(() => {});
+// A worker shows nothing.
+if (globalThis.document && CHUNKS[around]) load(around).catch(() => {});
 const [wanted, known] = [query.get("tour"), TOURS[query.get("tour")]];
-if (!globalThis.location?.hash && (known || wanted === null)) {
+if (globalThis.document && !location.hash && (known || wanted === null)) {
   const chunk = LABS[query.get("lab") ?? known?.[2] ?? LAB_DEFAULT];
   if (chunk) load(chunk).catch(() => {});
 }

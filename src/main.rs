@@ -16,5 +16,7 @@ use leptos::prelude::*;
 
 fn main() {
     platform::crash::install();
-    mount_to_body(components::app::App);
+    if !platform::worker::is_one() {
+        mount_to_body(components::app::App);
+    }
 }

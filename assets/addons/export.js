@@ -13,7 +13,7 @@ export async function start() {
   const { lab, seed, time_us, speed } = netsplit.getState();
   const lens = choice(netsplit.exportable());
   const theme = choice([
-    { id: "auto", title: "Same as the page" },
+    { id: "auto", title: "Current" },
     { id: "light", title: "Light" },
     { id: "dark", title: "Dark" },
   ]);
@@ -41,7 +41,7 @@ export async function start() {
     if (!time.checkValidity()) return;
     const turn = (asked += 1);
     const text = await picture();
-    if (turn === asked) preview.replaceChildren(rasterize(text, 1));
+    if (turn === asked) preview.replaceChildren(rasterize(text, 0.8 * devicePixelRatio));
   };
 
   let busy = false;

@@ -75,11 +75,12 @@ pub fn Header(help: RwSignal<bool>) -> impl IntoView {
                 <select on:change=move |event| playground.choose_variant(&event_target_value(&event))>{variants}</select>
             </label>
             <span class="space"></span>
+            <button class="if-wide" data-addon="search" aria-haspopup="dialog">"Find a bug"</button>
             <TourMenu />
             <button class="square" aria-label="Help" title="Keys and gestures (?)" on:click=move |_| help.set(true)>"?"</button>
             <ThemeSwitch />
             <Share />
-            <button class="embed-button" data-addon="snippet" aria-haspopup="dialog">"Embed"</button>
+            <button class="if-wide" data-addon="snippet" aria-haspopup="dialog">"Embed"</button>
             <button
                 class="primary present-button"
                 title="Presentation mode: large type, stage only (Esc to leave)"

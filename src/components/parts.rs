@@ -277,9 +277,15 @@ pub async fn diagram_exports() -> Result<(DrawStage, Trace), labs::LoadError> {
     Ok((labs::picture::diagram, export::trace))
 }
 
+/// What tries seeds.
+#[cfg(not(split))]
+pub async fn searcher() -> Result<crate::platform::worker::TrySeed, labs::LoadError> {
+    Ok(crate::platform::worker::try_seed)
+}
+
 /// What says which chunks are missing, for the page's notices.
 #[cfg(split)]
-pub use arriving::{Chunks, diagram_exports, guide, load_codec, missing, pane_export};
+pub use arriving::{Chunks, diagram_exports, guide, load_codec, missing, pane_export, searcher};
 
 #[cfg(split)]
 mod arriving {
@@ -296,6 +302,7 @@ mod arriving {
     use crate::desk::{Desk, use_desk};
     use crate::export::{self, DrawPane, DrawStage, Trace};
     use crate::platform::page;
+    use crate::platform::worker::{self, TrySeed};
     use crate::reactive::{Memo, RwSignal};
 
     type Loaded = Result<Make, SplitLoaderError>;
@@ -388,6 +395,16 @@ mod arriving {
     /// What exports diagrams and traces.
     pub async fn diagram_exports() -> Result<(DrawStage, Trace), LoadError> {
         load_traces().await.map_err(|error| why("traces", &error))
+    }
+
+    #[wasm_split(seeds_on_shared_on_controls, fallible)]
+    pub fn load_seeds() -> Result<TrySeed, SplitLoaderError> {
+        Ok(worker::try_seed)
+    }
+
+    /// What tries seeds.
+    pub async fn searcher() -> Result<TrySeed, LoadError> {
+        load_seeds().await.map_err(|error| why("seeds", &error))
     }
 
     /// Why a chunk has not come, in the words of who fetched it.

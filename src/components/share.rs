@@ -99,11 +99,9 @@ pub fn Links() -> impl IntoView {
                 on:focus=move |event| page::select_all(&event)
             />
         </label>
-        <div class="row">
+        <div class="row even">
             <button on:click=move |_| page::save_file(&name, &file)>"Save run…"</button>
             <button on:click=copy_line>"Copy as command line"</button>
-        </div>
-        <div class="row">
             <button data-addon="export">"Export…"</button>
             <button data-addon="editor">"Write a tour…"</button>
             <button data-addon="report">"Report a mistake…"</button>

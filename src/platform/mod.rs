@@ -7,3 +7,4 @@ pub mod crash;
 pub mod frame;
 pub mod page;
 pub mod sound;
+pub mod worker;

@@ -143,6 +143,24 @@ pub struct PlannedOps<Op> {
     pub next: fn(&mut Stream, u32) -> Option<Command<Op>>,
 }
 
+impl<Op> PlannedOps<Op> {
+    /// What `ops` plan for `seed` and a cluster of `nodes`, one after the other.
+    #[must_use]
+    pub fn draw(ops: &[Self], seed: u64, nodes: u32) -> Vec<Stamped<Op>> {
+        let mut plan = Vec::new();
+        for (index, planned) in (0u64..).zip(ops) {
+            let mut stream = Stream::new(seed, Domain::Workload, index);
+            if planned.swarm && stream.happens(500_000) {
+                continue;
+            }
+            each_moment(&mut stream, planned.interval_us, planned.until_us, |at_us, stream| {
+                plan.extend((planned.next)(stream, nodes).map(|command| Stamped::at(at_us, command)));
+            });
+        }
+        plan
+    }
+}
+
 impl FaultModel {
     /// The fault plan of `seed` for a cluster of `nodes`, ordered by time.
     #[must_use]
@@ -154,6 +172,12 @@ impl FaultModel {
     /// ordered by time. Leaving out one of `ops` changes none of the others' draws.
     #[must_use]
     pub fn plan_with<Op: Clone>(&self, seed: u64, nodes: u32, ops: &[PlannedOps<Op>]) -> Vec<Stamped<Op>> {
+        self.plan_around(seed, nodes, PlannedOps::draw(ops, seed, nodes))
+    }
+
+    /// The same where the operations are drawn already.
+    #[must_use]
+    pub fn plan_around<Op>(&self, seed: u64, nodes: u32, requests: Vec<Stamped<Op>>) -> Vec<Stamped<Op>> {
         let mut plan = Vec::new();
         for &kind in &self.kinds {
             let mut stream = Stream::new(seed, Domain::Faults, kind as u64);
@@ -168,15 +192,7 @@ impl FaultModel {
                 self.push_fault(kind, nodes, span_us, stream, &mut plan);
             });
         }
-        for (index, planned) in (0u64..).zip(ops) {
-            let mut stream = Stream::new(seed, Domain::Workload, index);
-            if planned.swarm && stream.happens(500_000) {
-                continue;
-            }
-            each_moment(&mut stream, planned.interval_us, planned.until_us, |at_us, stream| {
-                plan.extend((planned.next)(stream, nodes).map(|command| Stamped::at(at_us, command)));
-            });
-        }
+        plan.extend(requests);
         plan.push(Stamped::at(self.chaos_us, Command::HealAll));
         plan.sort_by_key(|stamped| stamped.at_us);
         plan

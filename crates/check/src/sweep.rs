@@ -30,6 +30,13 @@ pub struct Finding {
     pub digest: u64,
 }
 
+/// Which of so many messages in flight a command means that acts on any.
+#[must_use]
+pub fn pick(seed: u64, any: MessageId, flights: usize) -> Option<usize> {
+    let bits = random::keyed(seed, Domain::Pick, &[u64::from(any.copy)]);
+    flights.checked_sub(1).map(|last| random::in_range(bits, 0, last as u64) as usize)
+}
+
 /// Runs one seed under `commands` up to `horizon_us`; stops at the first violation. Commands that
 /// act on any message in flight ([`MessageId::any`]) then name what they have acted on, or none.
 pub fn run_seed<P: Protocol, O: Oracle<P>>(
@@ -49,11 +56,7 @@ pub fn run_seed<P: Protocol, O: Oracle<P>>(
             && let Command::Message { id, .. } = &mut commands[next].command
         {
             let flights = driver.world.flights();
-            let bits = random::keyed(seed, Domain::Pick, &[u64::from(id.copy)]);
-            *id = match flights.len().checked_sub(1) {
-                Some(last) => flights[random::in_range(bits, 0, last as u64) as usize].id,
-                None => MessageId::NONE,
-            };
+            *id = pick(seed, *id, flights.len()).map_or(MessageId::NONE, |place| flights[place].id);
         }
         if driver.observer.violated() || !driver.step(commands, horizon_us) {
             break;

@@ -18,7 +18,7 @@ pub struct Path {
 pub const PATHS: [Path; 8] = [
     Path {
         title: "New to consensus",
-        labs: &["raft-election", "raft-log", "paxos", "two-phase-commit", "three-phase-commit"],
+        labs: &["raft-election", "raft-log", "state-machine", "paxos", "lease-election"],
     },
     Path {
         title: "On call tonight",
@@ -31,8 +31,14 @@ pub const PATHS: [Path; 8] = [
         labs: &["single-leader", "primary-log-replication", "chain", "quorum", "raft-log"],
     },
     Path { title: "What a reader may see", labs: &["consistency-models", "cap", "multi-leader", "crdt", "mvcc"] },
-    Path { title: "Moving money safely", labs: &["idempotency", "saga", "lock-ordering", "distributed-lock"] },
-    Path { title: "Which clock to trust", labs: &["physical-clocks", "clocks", "vector-clocks"] },
+    Path {
+        title: "Moving money safely",
+        labs: &["idempotency", "two-phase-commit", "three-phase-commit", "saga", "lock-ordering", "distributed-lock"],
+    },
+    Path {
+        title: "Which clock to trust",
+        labs: &["physical-clocks", "clocks", "vector-clocks", "global-transaction-clock"],
+    },
 ];
 
 /// Products, and services, by names that labs have among their topics.

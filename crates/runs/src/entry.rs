@@ -1,6 +1,5 @@
 //! A lab's code, as everybody may use it: functions without the lab's types.
 
-#[cfg(not(target_family = "wasm"))]
 use check::FaultModel;
 use serde_json::Value;
 use sim::Stamped;
@@ -18,6 +17,9 @@ use crate::panes::Panes;
 /// Opens a run: what it has chosen, its seed and its commands.
 pub type Open = fn(Chosen<'_>, u64, &[Stamped<Value>]) -> Result<Opened, InputError>;
 
+/// The fault model, the number of nodes, and the requests that a seed plans.
+pub type Workload = fn(Chosen<'_>, u64) -> (FaultModel, u32, Vec<Stamped<Value>>);
+
 /// A lab and its code: how to use it without knowing its types.
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
@@ -34,9 +36,8 @@ pub struct Entry {
     /// What the algorithm claims to survive.
     #[cfg(not(target_family = "wasm"))]
     pub fault_model: fn(Chosen<'_>) -> FaultModel,
-    /// The fault plan of a seed, written out as commands.
-    #[cfg(not(target_family = "wasm"))]
-    pub planned: fn(Chosen<'_>, u64) -> Vec<Stamped<Value>>,
+    /// What the fault plan of a seed is made from.
+    pub workload: Workload,
     /// Runs one seed under its fault plan.
     #[cfg(not(target_family = "wasm"))]
     pub sweep_seed: fn(Chosen<'_>, u64, Sweep) -> Swept,
@@ -54,8 +55,7 @@ impl Entry {
             check_op: |op, names, known| read_op::<L>(op, names, known).map(|_| ()),
             #[cfg(not(target_family = "wasm"))]
             fault_model: |chosen| Setup::<L>::of(chosen).fault_model,
-            #[cfg(not(target_family = "wasm"))]
-            planned: sweeps::planned::<L>,
+            workload: lab_core::workload::<L>,
             #[cfg(not(target_family = "wasm"))]
             sweep_seed: sweeps::seed::<L>,
         }

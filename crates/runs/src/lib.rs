@@ -38,6 +38,7 @@ pub mod prelude;
 pub mod recent;
 pub mod retime;
 pub mod run;
+pub mod search;
 pub mod session;
 pub mod shiviz;
 pub mod space_time;

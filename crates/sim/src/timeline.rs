@@ -274,6 +274,17 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         true
     }
 
+    /// Where the next step, at or before `horizon_us`, is a command that acts on any message: the place to say which.
+    pub fn next_pick(&mut self, horizon_us: u64) -> Option<&mut crate::MessageId> {
+        let (commands, next) = (&mut self.branches[self.current.0 as usize].commands, self.driver.applied());
+        let is_any = matches!(commands.get(next)?.command, Command::Message { id, .. } if id.is_any());
+        let is_next = is_any && self.driver.command_is_next(commands, horizon_us);
+        match &mut commands[next].command {
+            Command::Message { id, .. } if is_next => Some(id),
+            _ => None,
+        }
+    }
+
     /// Executes everything due at or before `time_us` and lets time pass up to there; goes only
     /// forward.
     pub fn run_until(&mut self, time_us: u64) {

@@ -182,3 +182,20 @@ fn what_shrinking_leaves_is_needed_command_by_command() {
     }
     panic!("only {shrunk} hits");
 }
+
+#[test]
+fn the_search_of_the_page_finds_what_a_sweep_finds() {
+    let told = |hit: labs::search::Hit| (hit.verdict, hit.run.end);
+    for bug in bugs() {
+        let base = base(bug.lab, &bug.variant);
+        for seed in 0..3 {
+            let (swept, tried) = (sweep(&base, seed, false), base.try_seed(seed).unwrap());
+            let what = format!("{} {}, seed {seed}", bug.lab, bug.variant);
+            assert_eq!((tried.steps, tried.hit.map(told)), (swept.steps, swept.hit.map(told)), "{what}");
+        }
+    }
+    let base = base("raft-election", "majority-of-reachable");
+    let hit = (0..200).find_map(|seed| base.try_seed(seed).unwrap().hit).unwrap();
+    let swept = sweep(&base, hit.run.seed, true).hit.unwrap();
+    assert_eq!(hit.shrunk().run.to_json(), swept.run.to_json());
+}

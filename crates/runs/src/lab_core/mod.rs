@@ -16,12 +16,12 @@ use check::Verdict;
 use serde_json::Value;
 use sim::disk::DiskManners;
 use sim::timeline::Facts;
-use sim::{BranchId, Command, Flight, Net, NodeId, ParamKey, Presence, Stamped};
+use sim::{BranchId, Command, Flight, MessageId, Net, NodeId, ParamKey, Presence, Stamped};
 use view::MessageShape;
 use view::layout::Point;
 use view::stage::Stage;
 
-pub(crate) use of_lab::{open, pane, transcript};
+pub(crate) use of_lab::{open, pane, transcript, workload};
 pub(crate) use operations::read_op;
 
 use crate::bands::Spans;
@@ -108,6 +108,8 @@ pub(crate) trait Core {
     /// Lets time pass, if nothing is due.
     fn settle(&mut self, time_us: u64);
     fn next_us(&mut self) -> Option<u64>;
+    /// See [`sim::Timeline::next_pick`].
+    fn next_pick(&mut self, horizon_us: u64) -> Option<&mut MessageId>;
     fn seek_step(&mut self, step: u64);
     fn seek(&mut self, time_us: u64);
     /// Applies a command now; fails when its operation is none of the lab's.
@@ -130,6 +132,7 @@ pub(crate) trait Core {
     fn switch(&mut self, branch: BranchId);
 
     fn verdicts(&self) -> Vec<Verdict>;
+    fn violated(&self) -> bool;
     fn metrics(&self) -> Vec<u64>;
     /// Who was in charge when.
     fn spans(&self) -> &Spans;

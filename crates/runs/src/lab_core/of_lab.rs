@@ -2,12 +2,13 @@
 
 use std::any::Any;
 
+use check::fault_plan::PlannedOps;
 use check::transcript::Transcript;
-use check::{Oracle, Verdict};
+use check::{FaultModel, Oracle, Verdict};
 use serde_json::Value;
 use sim::disk::DiskManners;
 use sim::timeline::Facts;
-use sim::{BranchId, Command, Named, Net, NodeId, ParamKey, Stamped, Timeline, World};
+use sim::{BranchId, Command, MessageId, Named, Net, NodeId, ParamKey, Stamped, Timeline, World};
 use view::pane::{Pane, PaneAsk};
 use view::stage::Stage;
 
@@ -40,6 +41,14 @@ pub(crate) fn open<L: Lab>(chosen: Chosen<'_>, seed: u64, commands: &[Stamped<Va
     let timeline = Timeline::new(seed, setup.config, setup.cluster, (setup.oracle, watch), commands);
     let opening_us = L::opening_us(timeline.world());
     Ok(Opened { core: Box::new(OfLab::<L> { timeline }), names, layout: setup.layout, opening_us })
+}
+
+/// The fault model, the number of nodes, and the requests that a seed plans.
+pub(crate) fn workload<L: Lab>(chosen: Chosen<'_>, seed: u64) -> (FaultModel, u32, Vec<Stamped<Value>>) {
+    let setup = Setup::<L>::of(chosen);
+    let requests = PlannedOps::draw(&setup.planned_ops, seed, setup.cluster.nodes);
+    let requests = write_ops::<L>(&requests, &Names::from(setup.names).with_added(ADDED_MAX));
+    (setup.fault_model, setup.cluster.nodes, requests)
 }
 
 impl<L: Lab> OfLab<L> {
@@ -129,6 +138,10 @@ impl<L: Lab> Core for OfLab<L> {
         self.timeline.next_us()
     }
 
+    fn next_pick(&mut self, horizon_us: u64) -> Option<&mut MessageId> {
+        self.timeline.next_pick(horizon_us)
+    }
+
     fn seek_step(&mut self, step: u64) {
         self.timeline.seek_step(step);
     }
@@ -179,6 +192,10 @@ impl<L: Lab> Core for OfLab<L> {
 
     fn verdicts(&self) -> Vec<Verdict> {
         self.timeline.observer().0.verdicts(self.net().time_us())
+    }
+
+    fn violated(&self) -> bool {
+        self.timeline.observer().0.violated()
     }
 
     fn metrics(&self) -> Vec<u64> {

@@ -28,13 +28,6 @@ pub struct Swept {
     pub seen: Vec<&'static str>,
 }
 
-/// The fault plan that a seed makes, written out as commands.
-pub(crate) fn planned<L: Lab>(chosen: Chosen<'_>, seed: u64) -> Vec<Stamped<Value>> {
-    let setup = Setup::<L>::of(chosen);
-    let plan = setup.fault_model.plan_with(seed, setup.cluster.nodes, &setup.planned_ops);
-    write_ops::<L>(&plan, &Names::from(setup.names).with_added(ADDED_MAX))
-}
-
 /// Runs one seed under the fault plan that it makes.
 pub(crate) fn seed<L: Lab>(chosen: Chosen<'_>, seed: u64, sweep: Sweep) -> Swept {
     let setup = || Setup::<L>::of(chosen);

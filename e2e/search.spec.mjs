@@ -1,0 +1,55 @@
+// Find a bug: a worker finds the run that the command line finds, and it opens at its violation.
+import { spawnSync } from "node:child_process";
+import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+
+const cli = (...args) => JSON.parse(spawnSync(process.env.NETSPLIT_CLI, [...args, "--json"], { encoding: "utf8" }).stdout.split("\n")[0]);
+const button = (within, name) => within.getByRole("button", { name, exact: true });
+
+async function search(page, query) {
+  await open(page, `?${query}&paused=1`);
+  await button(page, "Find a bug").press("Enter");
+  return page.getByRole("dialog", { name: "Find a bug" });
+}
+
+for (const [lab, variant] of [
+  ["raft-election", "majority-of-reachable"],
+  ["paxos", "ignores-accepted-value"],
+  ["distributed-lock", "no-fencing"],
+]) {
+  test(`${lab}, ${variant}: found, shrunk and opened by keyboard`, async ({ page }) => {
+    const wanted = cli("explore", lab, "--variant", variant, "--shrink");
+    const dialog = await search(page, `lab=${lab}&variant=${variant}`);
+    await expect(button(dialog, "Open this run")).toBeFocused({ timeout: 60_000 });
+    await expect(dialog.getByRole("status")).toContainText(wanted.reason);
+    await expectAccessible(page, "dialog");
+    await page.keyboard.press("Enter");
+    await expect(dialog).toHaveCount(0);
+    const { seed, digest, playing } = await page.evaluate(() => netsplit.getState());
+    expect({ seed, digest, playing }).toEqual({ seed: wanted.seed, digest: cli("replay", wanted.run).digest, playing: false });
+    expect(cli("replay", await page.evaluate(() => netsplit.shareUrl())).digest).toBe(digest);
+  });
+}
+
+test("a search that finds nothing counts, stops, goes on, and leaves the run alone", async ({ page }) => {
+  const dialog = await search(page, "lab=paxos");
+  const before = await page.evaluate(() => netsplit.shareUrl());
+  await expect(dialog.locator("dd").first()).toHaveText(/\d\d/);
+  await button(dialog, "Stop").click();
+  await expect.poll(() => page.workers().length).toBe(0);
+  await button(dialog, "Keep searching").click();
+  await expect(dialog.locator("dd").first()).toHaveText(/\d\d/);
+  expect(page.workers()).toHaveLength(1);
+  await page.keyboard.press("Escape");
+  await expect.poll(() => page.workers().length).toBe(0);
+  expect(await page.evaluate(() => netsplit.shareUrl())).toBe(before);
+});
+
+test("a worker that does not come is said, and can be tried again", async ({ page, context, complaints }) => {
+  complaints.allow(/Failed to load/);
+  await context.route(/search-worker/, (route) => route.fulfill({ status: 404, body: "gone" }));
+  const dialog = await search(page, "lab=paxos&variant=reuses-ballot");
+  await expect(dialog.getByRole("status")).toContainText("The search failed");
+  await context.unrouteAll();
+  await button(dialog, "Try again").click();
+  await expect(button(dialog, "Open this run")).toBeVisible();
+});
