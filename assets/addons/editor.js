@@ -1,0 +1,232 @@
+// The tour editor: a text docked beside the page, which previews the step under the caret. See docs/TOURS.md.
+import { drafts, keep } from "./editor/drafts.js";
+import { textField } from "./editor/field.js";
+import { fromLink, openDialog } from "./editor/open.js";
+import { capture, continuation, newTour } from "./editor/record.js";
+import { peek } from "./editor/toml.js";
+import { dialog, make, save } from "./kit/dom.js";
+
+/** The pause in typing after which the preview follows. */
+const PAUSE_MS = 250;
+
+const root = document.documentElement;
+let netsplit;
+let draft;
+/** The text that was last previewed. The page may still show it when the editor is opened again. */
+let previewed;
+let timer;
+let queue = Promise.resolve();
+
+const field = textField({ onEdit: edited, onCaret: previewSoon });
+const verdict = make("div", { id: "editor-verdict", role: "status" });
+const message = make("p", { role: "status" });
+const warning = make("p", { role: "alert" });
+const flip = make("button", { class: "editor-flip", onclick: () => show(root.dataset.editor === "text" ? "preview" : "text") });
+const panel = make(
+  "section",
+  { class: "editor", "aria-label": "Tour editor", onkeydown: pressed },
+  make("div", { class: "editor-head" }, make("h2", {}, "Tour editor"), flip, make("button", { "aria-label": "Close the editor", onclick: close }, "Close")),
+  make(
+    "div",
+    { class: "editor-tools" },
+    make("button", { class: "primary", title: "Turn what you just did on the stage into steps", onclick: () => inTurn(record) }, "Record"),
+    make("button", { onclick: () => openDialog(netsplit, { current: draft, fresh, open }) }, "Open…"),
+    make("button", { onclick: download }, "Save"),
+    make("button", { onclick: () => inTurn(copyLink) }, "Copy link"),
+  ),
+  field.element,
+  make("div", { class: "editor-foot" }, warning, message, verdict),
+);
+
+export async function start() {
+  netsplit = await window.netsplit.ready;
+  await inTurn(async () => {
+    if (!draft) return begin();
+    show("text");
+    remember();
+    const tour = netsplit.getTour();
+    // Otherwise the stage is left alone: there may be something to record on it.
+    if (tour && tour.text !== previewed) open(tour.text, tour.index);
+  });
+  if (window === top || document.hasFocus()) field.focus();
+}
+
+async function begin() {
+  let problem;
+  const text = await firstText().catch((error) => void (problem = error.message));
+  open(text ?? fresh(), netsplit.getTour()?.index);
+  say(problem ?? (drafts().length > 1 ? "Your other drafts are under Open." : ""));
+  netsplit.on("tour", markStep);
+  addEventListener("beforeunload", (event) => draft.unsaved && event.preventDefault());
+}
+
+/** The draft from before a reload, the tour of the page or its address, or on the home page the latest draft. */
+async function firstText() {
+  const known = drafts();
+  const found = known.find(({ key }) => key === history.state?.draft) ?? netsplit.getTour();
+  if (found) return found.text;
+  if (new URLSearchParams(location.search).get("edit") !== "1") return undefined;
+  return (await fromLink(netsplit, location.href)) ?? (root.hasAttribute("data-home") ? known[0]?.text : undefined);
+}
+
+/** Runs the jobs that load tours one after the other. */
+function inTurn(job) {
+  return (queue = queue.then(job).catch((error) => say(error.message)));
+}
+
+function say(text) {
+  message.textContent = text;
+}
+
+function fresh() {
+  return newTour(capture(netsplit));
+}
+
+/** A narrow window has room for either the "text" or the "preview"; a wide one always shows both. */
+function show(side) {
+  if (!panel.isConnected) document.body.prepend(panel);
+  root.dataset.editor = side;
+  flip.textContent = side === "text" ? "Preview" : "Edit text";
+}
+
+function close() {
+  clearTimeout(timer);
+  panel.remove();
+  delete root.dataset.editor;
+  remember();
+  document.querySelector("header :is(a, button)")?.focus();
+}
+
+/** Makes a reload come back to this draft, rather than to the tour that it started from. */
+function remember() {
+  if (!draft.key) return;
+  const address = new URL(location.href);
+  address.hash = "";
+  address.searchParams.delete("tour");
+  if (panel.isConnected) address.searchParams.set("edit", "1");
+  else address.searchParams.delete("edit");
+  if (address.href !== location.href || history.state?.draft !== draft.key) history.replaceState({ draft: draft.key }, "", address);
+}
+
+function store(before) {
+  draft = keep(field.text(), before);
+  const text = draft.unsaved ? "This browser cannot store your draft. Save it as a file before you leave." : "";
+  if (warning.textContent !== text) warning.textContent = text;
+  say("");
+  remember();
+}
+
+/** Starts on another text, unless the author would rather keep one that could not be stored. */
+function open(text, step = 0) {
+  if (draft?.unsaved && !confirm("Your draft is not stored. Replace it anyway?")) return false;
+  show("text");
+  field.set(text);
+  if (step > 0) field.goToStep(step);
+  store();
+  inTurn(preview);
+  return true;
+}
+
+function edited() {
+  store(draft);
+  previewSoon();
+}
+
+function previewSoon() {
+  clearTimeout(timer);
+  timer = setTimeout(() => inTurn(preview), PAUSE_MS);
+}
+
+/** Shows the step under the caret, or else what is wrong. Returns whether the text is a valid tour. */
+async function preview() {
+  clearTimeout(timer);
+  const [text, step, shown] = [field.text(), field.step(), netsplit.getTour()];
+  try {
+    // Without a line break, a single word would be taken for the name of a built-in tour.
+    if (shown?.text !== text || shown.index !== step) await netsplit.loadTour(text.includes("\n") ? text : `${text}\n`, step);
+    previewed = text;
+    const count = netsplit.getTour().steps.length;
+    const summary = `No errors · ${count} ${count === 1 ? "step" : "steps"}`;
+    if (verdict.textContent !== summary) verdict.textContent = summary;
+    field.mark({ wrong: undefined });
+    markStep();
+    return true;
+  } catch (error) {
+    // The page may still have been opening the tour of its address.
+    if (error.message.startsWith("tour: is superseded")) previewSoon();
+    else complain(error.message.replace(/^tour: /, "").replace(/^line/, "Line"));
+    return false;
+  }
+}
+
+function markStep() {
+  const tour = netsplit.getTour();
+  field.mark({ step: tour && tour.text === previewed ? tour.index : undefined });
+}
+
+function complain(problem) {
+  const [, place, line, rest] = /^(Line (\d+)[^:]*:)(.*)/s.exec(problem) ?? [];
+  field.mark({ wrong: line && Number(line) });
+  if (verdict.textContent === problem) return;
+  const onclick = () => {
+    show("text");
+    field.focus();
+    field.goToLine(Number(line));
+  };
+  verdict.replaceChildren(line ? make("button", { onclick }, make("b", {}, place), rest) : problem);
+}
+
+async function record() {
+  clearTimeout(timer);
+  netsplit.pause();
+  show("text");
+  const [text, run, take] = [field.text(), netsplit.run(), capture(netsplit)];
+  let added;
+  try {
+    added = await continuation(netsplit, text, take);
+    await netsplit.loadTour(added ? text + added.text : newTour(take), added?.index ?? 0);
+  } catch (error) {
+    // What the author did stays on the stage, for another try.
+    if (JSON.stringify(netsplit.run()) !== JSON.stringify(run)) await netsplit.load(run);
+    return say(`Could not record: ${error.message.replace(/^tour: /, "")}`);
+  }
+  const caveat = take.shifted ? " An action that coincided with an event was moved 1 µs later; check the outcome." : "";
+  if (!added) {
+    if (open(newTour(take))) say(`This run has a different setup, so it became a new tour. Your previous draft is under Open.${caveat}`);
+    return;
+  }
+  if (added.text) {
+    field.append(added.text);
+    field.goToStep(added.index);
+  }
+  await preview();
+  if (!added.text) return say("Nothing to record yet. Do something on the stage first, such as crashing a node.");
+  const restart = added.restart ? " It restarts the run, because you did not continue from the last step." : "";
+  say(`Recorded, starting at step ${added.index + 1}.${restart}${caveat}`);
+}
+
+function download() {
+  const id = peek(field.text(), "id") ?? "";
+  save(`${/^[a-z0-9-]+$/.test(id) ? id : "tour"}.toml`, new Blob([field.text()], { type: "application/toml" }));
+}
+
+async function copyLink() {
+  if (!(await preview())) return say("Fix the error first: a link to this text would not open.");
+  const link = netsplit.tourUrl();
+  try {
+    await navigator.clipboard.writeText(link);
+    say("Link copied. The whole tour is in it.");
+  } catch {
+    const area = make("textarea", { rows: 5, readonly: true, autofocus: true }, link);
+    dialog("Link to this tour", make("label", {}, "Copy this link", area)).classList.add("addon-form");
+    area.select();
+  }
+}
+
+function pressed(event) {
+  // The page's shortcuts are plain letters.
+  event.stopPropagation();
+  if (event.key !== "s" || !(event.ctrlKey || event.metaKey)) return;
+  event.preventDefault();
+  download();
+}

@@ -1,0 +1,273 @@
+// The tour editor as an author uses it: preview, errors, drafts, Record, files and links. And reporting a mistake.
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+
+test.use({ permissions: ["clipboard-read", "clipboard-write"] });
+
+const TOUR = `format = 2
+id = "mine"
+title = "Mine"
+summary = "Two steps."
+lab = "raft-election"
+
+[[step]]
+words = """
+First words.
+[[step]]
+"""
+at = "100ms"
+
+[[step]]
+at = "400ms"
+try = { label = "Crash", do = [{ do = "crash", node = "n1" }] }
+words = "Second words."`;
+
+const fragment = (text) => `#tour1.${deflateRawSync(text).toString("base64url")}`;
+const editor = (page) => page.getByRole("region", { name: "Tour editor" });
+const field = (page) => page.getByRole("textbox", { name: "Tour text" });
+const card = (page) => page.getByRole("region", { name: "Tour", exact: true });
+const button = (within, name) => within.getByRole("button", { name, exact: true });
+const clipboard = (page) => page.evaluate(() => navigator.clipboard.readText());
+
+async function edit(page, query = `?edit=1${fragment(TOUR)}`) {
+  await open(page, query);
+  await expect(editor(page)).toContainText("No errors");
+}
+
+async function downloaded(page, action) {
+  const [file] = await Promise.all([page.waitForEvent("download"), action()]);
+  return [file.suggestedFilename(), readFileSync(await file.path(), "utf8")];
+}
+
+/** Goes to each time and applies each command; returns where the run ends up. */
+const act = (page, ...actions) =>
+  page.evaluate((actions) => {
+    for (const action of actions) window.netsplit[typeof action === "number" ? "seek" : "apply"](action);
+    const { time_us, step, digest } = window.netsplit.getState();
+    return { time_us, step, digest };
+  }, actions);
+
+/** The command line accepts the editor's text, and its last step ends exactly there. */
+async function expectReplay(page, end) {
+  const [text, file] = [await field(page).inputValue(), test.info().outputPath("recorded.toml")];
+  writeFileSync(file, text);
+  execFileSync(process.env.NETSPLIT_CLI, ["tour", file, "--check"]);
+  await page.evaluate((text) => window.netsplit.loadTour(text, 39), text);
+  expect(await act(page, await page.evaluate(() => window.netsplit.getTour().steps.at(-1).end_us))).toEqual(end);
+}
+
+async function record(page, says) {
+  await button(editor(page), "Record").press("Enter");
+  await expect(editor(page)).toContainText(says);
+}
+
+test("the preview follows the caret and the typing, and an error leads to its line", async ({ page }) => {
+  await edit(page);
+  await expect(field(page)).toBeFocused();
+  await page.keyboard.press("Control+End");
+  await expect(card(page)).toContainText("Second words.");
+  await page.keyboard.press("ArrowLeft");
+  await page.keyboard.type(" pb?");
+  await expect(card(page)).toContainText("Second words. pb?");
+  for (let line = 17; line > 12; line -= 1) await page.keyboard.press("ArrowUp");
+  await expect(card(page)).toContainText("First words.");
+
+  await field(page).fill(TOUR.replace("n1", "n9"));
+  const error = editor(page).getByRole("button", { name: 'Line 16, step 2: try.do[0].node: there is no node "n9"' });
+  await expect(error).toBeVisible();
+  await expect(card(page)).toContainText("First words.");
+  await page.keyboard.press("Tab");
+  await expect(error).toBeFocused();
+  await page.keyboard.press("Enter");
+  await expect(field(page)).toBeFocused();
+  expect(await field(page).evaluate((area) => area.selectionStart)).toBe(TOUR.indexOf("try ="));
+  await expectAccessible(page);
+  await button(editor(page), "Copy link").press("Enter");
+  await expect(editor(page)).toContainText("Fix the error first");
+});
+
+test("a draft survives a reload, a second tab and another tour", async ({ page, context }) => {
+  await edit(page, "?tour=cut-the-leader-off&edit=1");
+  await expect(field(page)).toHaveValue(/id = "cut-the-leader-off"/);
+  const broken = `${TOUR}\nhalf a line`;
+  await field(page).fill(broken);
+  await page.reload();
+  await expect(field(page)).toHaveValue(broken);
+  await expect(editor(page)).toContainText("Line 18");
+
+  const other = await context.newPage();
+  await open(other, "?edit=1&paused=1");
+  await expect(field(other)).toHaveValue(broken);
+  const theirs = TOUR.replace("Mine", "Theirs");
+  await field(other).fill(theirs);
+  await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).toContain("Theirs");
+  await other.close();
+  await field(page).fill(TOUR);
+  for (const [name, text] of [[/^Theirs/, theirs], [/^Mine/, TOUR]]) {
+    await button(editor(page), "Open…").click();
+    await page.getByRole("dialog").getByRole("button", { name }).click();
+    await expect(field(page)).toHaveValue(text);
+  }
+
+  await page.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new Error("full");
+    };
+  });
+  await field(page).fill(broken);
+  await expect(editor(page).getByRole("alert")).toContainText("cannot store your draft");
+});
+
+test("Record writes steps that replay the run: continued, branched, crowded, and with another seed", async ({ page }) => {
+  await edit(page);
+  await record(page, "Nothing to record");
+  const crash = (node) => ({ do: "crash", node });
+  const split = { do: "partition", groups: [["n1", "n2"], ["n3", "n4", "n5"]] };
+  let end = await act(page, 400_000, crash("n1"), 500_123, split, crash("n2"), 700_000, { do: "heal-all" }, 900_000);
+  await record(page, "starting at step 3.");
+  await expect(field(page)).not.toHaveValue(/variant/);
+  await expectReplay(page, end);
+
+  const requests = Array.from({ length: 45 }, (_, index) => [450_001 + index * 1001, { do: "request", node: "n4", op: "time-out" }]);
+  end = await act(page, ...requests.flat(), 600_000);
+  await record(page, "starting at step 5. It restarts the run");
+  await expectReplay(page, end);
+
+  await page.evaluate(() => window.netsplit.load({ lab: "raft-election", seed: 7, set: { nodes: 3 } }));
+  end = await act(page, 300_000, crash("n3"), 800_000);
+  await record(page, "it became a new tour");
+  await expect(editor(page)).toContainText("No errors · 2 steps");
+  await expectReplay(page, end);
+});
+
+test("Record says when it is not exact, can be undone, and keeps a run that it cannot record", async ({ page }) => {
+  await edit(page, "?lab=quorum&edit=1");
+  const before = await field(page).inputValue();
+  await page.evaluate(() => window.netsplit.step(20));
+  await act(page, { do: "crash", node: "n2" });
+  await record(page, "1 µs later");
+  await page.keyboard.press("Control+z");
+  await expect(field(page)).toHaveValue(before);
+  await expect(editor(page)).toContainText("No errors · 1 step");
+
+  const end = await act(page, 300_000, ...Array(401).fill({ do: "heal-all" }), 310_000);
+  await record(page, "Could not record");
+  await expect(field(page)).toHaveValue(before);
+  await expect.poll(() => act(page)).toEqual(end);
+});
+
+test("the editor is fetched on demand, and starts from what was done on the stage", async ({ page }) => {
+  const fetched = [];
+  page.on("request", (request) => /\/(editor|report)-/.test(request.url()) && fetched.push(request.url()));
+  await open(page, "?lab=raft-election&t=500ms");
+  await page.getByRole("button", { name: /^n2, / }).dblclick();
+  await expect(page.getByRole("button", { name: /^n2, .*crashed/ })).toBeVisible();
+  const end = await act(page, 900_000);
+  expect(fetched).toEqual([]);
+  const write = async () => {
+    await button(page, "Share").click();
+    await button(page, "Write a tour…").click();
+    await expect(editor(page)).toContainText("No errors");
+    await expect(field(page)).toHaveValue(/Crash n2\./);
+  };
+  await write();
+  await expectReplay(page, end);
+  await button(page, "Close the editor").click();
+  await expect(editor(page)).toBeHidden();
+  await expect(page).not.toHaveURL(/edit=1/);
+  await write();
+});
+
+test("tours come from files, text and links, leave as files and links, and are never markup", async ({ page }) => {
+  const script = "<img src=x onerror=window.hacked=1><script>window.hacked=1</script>";
+  const hostile = TOUR.replace("Mine", script).replace("First words.", script);
+  await open(page, `?edit=1&paused=1${fragment(hostile.replace("n1", script))}`);
+  await expect(editor(page).getByRole("button", { name: /^Line 16/ })).toContainText("<img src=x");
+  const dialog = page.getByRole("dialog", { name: "Open a tour" });
+  const ask = () => button(editor(page), "Open…").press("Enter");
+  const paste = async (text) => {
+    await dialog.getByRole("textbox").fill(text);
+    await button(dialog, "Open").press("Enter");
+  };
+  await ask();
+  await dialog.locator("input").setInputFiles({ name: "a.toml", mimeType: "text/plain", buffer: Buffer.from(hostile) });
+  await expect(card(page)).toContainText(script);
+  await ask();
+  await expect(dialog.getByRole("listitem")).toContainText(script);
+  expect(await page.evaluate(() => [window.hacked, document.querySelector('img[src="x"]')])).toEqual([undefined, null]);
+  for (const [text, problem] of [
+    [fragment(TOUR).slice(0, -12), "damaged"],
+    [fragment("#".repeat(300_000)), "too large"],
+    ["?tour=//example.org/a.toml", "another site"],
+    ["https://example.org/", "no tour"],
+  ]) {
+    await paste(text);
+    await expect(dialog.getByRole("alert")).toContainText(problem);
+  }
+  await expectAccessible(page, "dialog.addon");
+  await paste(`https://example.org/${fragment(`# ä\n${TOUR}`)}`);
+  await expect(field(page)).toHaveValue(`# ä\n${TOUR}`);
+  await ask();
+  await paste(TOUR);
+  await expect(field(page)).toHaveValue(TOUR);
+
+  expect(await downloaded(page, () => field(page).press("Control+s"))).toEqual(["mine.toml", TOUR]);
+  await button(editor(page), "Copy link").click();
+  await expect(editor(page)).toContainText("Link copied");
+  const [address, packed] = (await clipboard(page)).split("#tour1.");
+  expect(address).not.toContain("edit");
+  expect(String(inflateRawSync(Buffer.from(packed, "base64url")))).toBe(TOUR);
+});
+
+test.describe("on a phone", () => {
+  test.use({ viewport: { width: 375, height: 720 }, hasTouch: true, colorScheme: "dark" });
+
+  test("text and preview take turns", async ({ page }) => {
+    await edit(page);
+    await field(page).fill(TOUR.replace("Second", "Other"));
+    await expect(card(page)).toBeHidden();
+    await expectAccessible(page, ".editor");
+    await button(page, "Preview").tap();
+    await expect(card(page)).toContainText("Other words.");
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(375);
+    await button(page, "Edit text").tap();
+    await expect(field(page)).toBeInViewport();
+  });
+});
+
+test("a report carries the run, and prefills an issue where the page names a tracker", async ({ page }) => {
+  await open(page, "?lab=raft-election&paused=1");
+  const end = await act(page, 300_000, { do: "crash", node: "n3" }, 600_000);
+  const dialog = page.getByRole("dialog", { name: "Report a mistake" });
+  const words = dialog.getByRole("textbox", { name: "What is wrong" });
+  const report = async (content) => {
+    await page.evaluate((content) => document.head.prepend(Object.assign(document.createElement("meta"), { name: "netsplit-issues", content })), content);
+    await button(page, "Share").click();
+    await button(page, "Report a mistake…").click();
+    await expect(words).toBeFocused();
+  };
+  await report("javascript:alert(1)");
+  await expect(dialog.getByRole("link")).toHaveCount(0);
+  await words.fill("n3 & #4 <b>lead</b>");
+  await button(dialog, "Copy report").click();
+  await expect(dialog).toContainText("Report copied");
+  const text = await clipboard(page);
+  const version = await page.evaluate(() => window.netsplit.version);
+  for (const part of ["<b>lead</b>", `Step: ${end.step},`, `Digest: ${end.digest}`, `netsplit ${version}`]) expect(text).toContain(part);
+  expect(await downloaded(page, () => button(dialog, "Save as file").click())).toEqual(["netsplit-report-raft-election.md", text]);
+  await page.keyboard.press("Escape");
+  await expect(button(page, "Share")).toBeFocused();
+
+  await report("https://example.org/issues/new?labels=mistake");
+  const asked = async () => Object.fromEntries(new URL(await dialog.getByRole("link").getAttribute("href")).searchParams);
+  expect(await asked()).toEqual({ labels: "mistake", title: "raft-election: n3 & #4 <b>lead</b>", body: text });
+  await expectAccessible(page, "dialog.addon");
+  await words.fill("long ".repeat(2000));
+  await expect(dialog).toContainText("too long to prefill");
+  expect((await asked()).body).toMatch(/^Paste/);
+
+  await open(page, /#v1\.\S+/.exec(text)[0]);
+  await expect.poll(() => act(page)).toEqual(end);
+});
