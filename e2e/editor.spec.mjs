@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 
-test.use({ permissions: ["clipboard-read", "clipboard-write"] });
+test.use({ permissions: ["clipboard-read", "clipboard-write"], contextOptions: { reducedMotion: "reduce" } });
 
 const TOUR = `format = 2
 id = "mine"
@@ -71,7 +71,7 @@ test("the preview follows the caret and the typing, and an error leads to its li
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.type(" pb?");
   await expect(card(page)).toContainText("Second words. pb?");
-  for (let line = 17; line > 12; line -= 1) await page.keyboard.press("ArrowUp");
+  for (let line = 17; line > 10; line -= 1) await page.keyboard.press("ArrowUp");
   await expect(card(page)).toContainText("First words.");
 
   await field(page).fill(TOUR.replace("n1", "n9"));
@@ -86,6 +86,8 @@ test("the preview follows the caret and the typing, and an error leads to its li
   await expectAccessible(page);
   await button(editor(page), "Copy link").press("Enter");
   await expect(editor(page)).toContainText("Fix the error first");
+  await button(page, "Present").click();
+  await expect(editor(page)).toBeHidden();
 });
 
 test("a draft survives a reload, a second tab and another tour", async ({ page, context }) => {
@@ -225,7 +227,10 @@ test.describe("on a phone", () => {
   test.use({ viewport: { width: 375, height: 720 }, hasTouch: true, colorScheme: "dark" });
 
   test("text and preview take turns", async ({ page }) => {
-    await edit(page);
+    await page.route("**/lessons/mine.toml", (route) => route.fulfill({ body: TOUR }));
+    await open(page, "?tour=lessons/mine.toml&edit=1");
+    await expect(field(page)).toHaveValue(TOUR);
+    await page.waitForLoadState("networkidle");
     await field(page).fill(TOUR.replace("Second", "Other"));
     await expect(card(page)).toBeHidden();
     await expectAccessible(page, ".editor");
