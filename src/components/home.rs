@@ -325,7 +325,10 @@ fn Thumbnail(lab: &'static Listed) -> impl IntoView {
                 spawn_local(async move {
                     // Without its code a card stays as it is.
                     let there = desk.load(lab).await.is_ok() && parts::load_codec().await.is_ok();
-                    if there && !picture.is_disposed() {
+                    // Only a network can be played here; a ring or a diagram says more as a still, where there is one.
+                    let is_network = lab.entry().is_ok_and(|entry| entry.info.picture == view::Picture::Network);
+                    let plays = is_network || page::card_picture(lab.card.id).is_none();
+                    if there && plays && !picture.is_disposed() {
                         let painter = Painter::new(canvas);
                         painted.set(painter.is_some());
                         let frames = painter.and_then(|painter| perform(desk, lab, painter));

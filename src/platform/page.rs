@@ -103,8 +103,8 @@ pub fn is_by_keyboard(event: &web_sys::MouseEvent) -> bool {
 
 /// The page's address without parameters and fragment.
 pub fn base_address() -> String {
-    let location = window().location();
-    format!("{}{}", location.origin().unwrap_or_default(), location.pathname().unwrap_or_default())
+    // Not by its origin: a file has none.
+    window().location().href().unwrap_or_default().split(['?', '#']).next().unwrap_or_default().to_owned()
 }
 
 /// Whether the visitor asked for less motion.

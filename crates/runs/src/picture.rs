@@ -57,11 +57,11 @@ pub fn opening(entry: &'static Entry, theme: Theme) -> Result<String, InputError
     Ok(stage(&session, opening_us as f64, theme))
 }
 
-/// What a lab's card shows where nothing moves: the still of its showcase, as a network.
+/// What a lab's card shows where nothing moves: the still of its showcase.
 pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
     let mut session = Run::of_showcase(entry)?.open()?;
     session.seek(entry.info.showcase.still_us);
-    Ok(seated(&session, entry.info.showcase.still_us as f64, theme, &[]))
+    Ok(stage(&session, entry.info.showcase.still_us as f64, theme))
 }
 
 /// Everything up to the present moment as a space-time diagram; of very many steps the last ones.
