@@ -98,4 +98,7 @@
   for (const name of NEED_A_RUN) window.netsplit[name] = early;
   // The message is the report; a caller who awaits `ready` gets the rejection as well.
   opened.catch(explain);
+
+  const present = () => document.documentElement.hasAttribute("data-present") && !/[?&]embed=1(&|$)/.test(location.search) && addon("present");
+  opened.then(() => (present(), new MutationObserver(present).observe(document.documentElement, { attributeFilter: ["data-present"] })), () => {});
 })();

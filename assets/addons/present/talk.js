@@ -1,0 +1,81 @@
+// Reads a talk file and checks its shape. Whether its labs and tours work is for the page to say; see deck.js.
+import { parse } from "smol-toml";
+
+const BYTES_MAX = 1 << 20;
+const PARTS_MAX = 40;
+const MICROSECONDS = { us: 1, ms: 1e3, s: 1e6 };
+const TIME = /^(\d+(?:\.\d+)?)(us|ms|s)$/;
+
+const isTable = (value) => typeof value === "object" && !Array.isArray(value) && !(value instanceof Date);
+const matches = (pattern) => (value) => typeof value === "string" && pattern.test(value);
+const between = (min, max) => (value) => typeof value === "number" && value >= min && value <= max;
+
+// Each field has a test, and the words for what it expects.
+const TEXT = [matches(/\S/), "some text"];
+const TALK = {
+  format: [(value) => value === 1, "1"],
+  title: TEXT,
+  minutes: [between(1, 600), "a number from 1 to 600"],
+  audience: [matches(/^https?:\/\/[^\s?#]+$/), "an http or https address without ? or #"],
+  part: [(value) => Array.isArray(value) && between(1, PARTS_MAX)(value.length) && value.every(isTable), `1 to ${PARTS_MAX} [[part]] tables`],
+};
+const PART = { title: TEXT, notes: TEXT };
+const RUN = {
+  ...PART,
+  at: [(value) => matches(TIME)(value) && microseconds(value) <= 120e6, 'a time up to 120 s, such as "1.5s" or "300ms"'],
+  speed: [between(0.001, 1000), "a number from 0.001 to 1000"],
+};
+const KINDS = {
+  tour: { tour: [TEXT[0], "the id of a tour, or its text between ''' and '''"], ...PART },
+  lab: { lab: TEXT, variant: TEXT, seed: [(value) => Number.isSafeInteger(value) && value >= 0, "a whole number"], set: [isTable, "a table"], ...RUN },
+  link: { link: [matches(/#v1\./), "a link to a run, with #v1. in it"], ...RUN },
+};
+
+export function microseconds(time) {
+  const [, number, unit] = TIME.exec(time);
+  return Math.round(number * MICROSECONDS[unit]);
+}
+
+function check(table, fields, where) {
+  for (const [name, value] of Object.entries(table)) {
+    if (!Object.hasOwn(fields, name)) throw new Error(`${where}${name}: unknown field; expected one of ${Object.keys(fields).join(", ")}`);
+    const [accepts, expected] = fields[name];
+    if (!accepts(value)) throw new Error(`${where}${name}: expected ${expected}`);
+  }
+}
+
+/** The talk in a text. Errors name the line, or the part and field. */
+export function readTalk(text) {
+  let table;
+  try {
+    table = parse(text);
+  } catch (error) {
+    throw new Error(`line ${error.line}: ${error.message.split("\n")[0].replace("Invalid TOML document: ", "")}`);
+  }
+  // A tour file is a talk of one part.
+  if (table.lab && table.step && !table.part) return { parts: [{ tour: text }] };
+  check(table, TALK, "");
+  const missing = ["format", "title", "part"].find((name) => !(name in table));
+  if (missing) throw new Error(`${missing}: is missing`);
+  const { part: parts, ...about } = table;
+  parts.forEach((part, index) => {
+    const kinds = Object.keys(KINDS).filter((kind) => kind in part);
+    if (kinds.length !== 1) throw new Error(`part ${index + 1}: needs exactly one of tour, lab, link`);
+    check(part, KINDS[kinds[0]], `part ${index + 1}: `);
+  });
+  return { ...about, parts };
+}
+
+export function readFile(blob) {
+  if (blob.size > BYTES_MAX) throw new Error("is larger than 1 MiB");
+  return blob.text();
+}
+
+export async function fetchTalk(path) {
+  if (location.protocol === "file:") throw new Error("a page opened from disk cannot fetch a talk; use Open talk…");
+  const url = new URL(path, document.baseURI);
+  if (url.origin !== location.origin || !url.pathname.endsWith(".toml")) throw new Error("expected a .toml file on this site");
+  const response = await fetch(url, { mode: "same-origin", cache: "no-cache" }).catch(() => undefined);
+  if (!response?.ok) throw new Error(`could not be loaded (${response ? `HTTP ${response.status}` : "no connection"})`);
+  return readFile(await response.blob());
+}

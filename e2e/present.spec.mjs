@@ -1,0 +1,192 @@
+// A speaker's tools: talks, the notes window, pointers, the audience link, the toolbar. And the page on paper.
+import { readFileSync } from "node:fs";
+import jsQR from "jsqr";
+import { readTalk } from "../assets/addons/present/talk.js";
+import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expectPlace, openNotes, openTalk, runThrough, state, toolbar } from "./talk.mjs";
+
+const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
+const talkOf = (...parts) => `format = 1\ntitle = "T"\n${parts.map((part) => `[[part]]\n${part}\n`).join("")}`;
+
+async function present(page, query = "") {
+  await open(page, `?present=1&paused=1${query}`);
+  await expect(toolbar(page)).toBeVisible();
+}
+
+test("a talk runs by keyboard alone, from the page and from the notes", async ({ page }) => {
+  await present(page);
+  await runThrough(page);
+});
+
+test("the example opens from an address, keeps its place, and needs no network once it is open", async ({ page, context }) => {
+  await page.route("**/talks/example.toml", (route) => route.fulfill({ body: read("../docs/examples/talk.toml") }));
+  await present(page, "&talk=talks/example.toml");
+  await expectPlace(page, "Part 1 of 4 · Step 1 of 8");
+  await page.keyboard.press("o");
+  await expectAccessible(page, "dialog");
+  await page.getByRole("button", { name: /^2\.2/ }).click();
+  await expectPlace(page, "Part 2 of 4 · Step 2 of 2");
+  await page.reload();
+  await expectPlace(page, "Part 2 of 4 · Step 2 of 2");
+  await expect(page.locator(".tour")).toBeVisible();
+  // From here on no request is ever answered.
+  await context.route("**", () => {});
+  await page.getByRole("button", { name: "Finish" }).click();
+  await expectPlace(page, /^Part 3 of 4 · Step 1 /);
+  await toolbar(page).getByRole("button", { name: "Previous" }).click();
+  await expectPlace(page, "Part 2 of 4 · Step 2 of 2");
+  await page.getByRole("button", { name: "Leave the tour" }).click();
+  await expect(page.locator(".tour")).toHaveCount(0);
+  await page.keyboard.press("PageDown");
+  await expect(page.locator(".tour")).toContainText("Step 2 of 2");
+});
+
+test("two tabs have their own notes, with a timer", async ({ page, context }) => {
+  const other = await context.newPage();
+  const windows = [];
+  for (const tab of [page, other]) {
+    await present(tab, "&tour=cut-the-leader-off");
+    await expect(tab.locator(".tour")).toBeVisible();
+    await tab.evaluate(() => window.netsplit.goToStep(7));
+    windows.push(await openNotes(tab));
+  }
+  const [notes, otherNotes] = windows;
+  await notes.keyboard.press("p");
+  await expect(notes.getByRole("status")).toHaveText("Step 7 of 8");
+  await otherNotes.keyboard.press("b");
+  await expect(otherNotes.getByText("The screen is black.")).toBeVisible();
+  await expect(other.locator(".tour")).toContainText("Step 8 of 8");
+  await expect(page.locator(".black")).toHaveCount(0);
+
+  const timer = notes.getByRole("timer");
+  const setClock = (ms) => page.evaluate((ms) => void (Date.now = () => ms), ms);
+  await setClock(0);
+  await notes.getByRole("button", { name: "Reset timer" }).press("Enter");
+  await setClock(65_000);
+  await expect(timer).toHaveText("1:05");
+  await notes.getByRole("button", { name: "Pause timer" }).press("Enter");
+  await setClock(100_000);
+  await notes.getByRole("button", { name: "Resume timer" }).press("Enter");
+  await setClock(102_000);
+  await expect(timer).toHaveText("1:07");
+  await expectAccessible(notes);
+});
+
+test("mistakes in a talk file name the line, or the part and field", () => {
+  for (const [text, error] of [
+    ["format = 1\ntitle = ", /^line 2: /],
+    ["format = 2", "format: expected 1"],
+    [talkOf(), "part: is missing"],
+    ['audience = "javascript:alert(1)"', "audience: expected an http"],
+    [talkOf('lab = "a"\ntour = "b"'), "part 1: needs exactly one"],
+    [talkOf('lab = "a"', 'tour = "b"\nseed = 1'), "part 2: seed: unknown field"],
+    [talkOf('lab = "a"\nat = 3'), "part 1: at: expected a time"],
+    [talkOf('link = "https://example.org/"'), "part 1: link: expected a link"],
+  ]) {
+    expect(() => readTalk(text)).toThrow(error);
+  }
+  const example = (guide) => read(`../docs/${guide}.md`).match(/```toml\n(.*?)```/s)[1];
+  expect(readTalk(example("TALKS")).parts).toHaveLength(2);
+  expect(readTalk(example("TOURS")).parts).toHaveLength(1);
+});
+
+test("a talk that cannot be given is refused, and the run stays", async ({ page }) => {
+  await present(page, "&seed=5&t=1s&talk=//example.org/talk.toml");
+  await expect(page.getByRole("alert")).toContainText("expected a .toml file on this site");
+  const { digest, speed } = await state(page);
+  for (const [part, error] of [
+    ['lab = "raft-election"\nset = { nods = 3 }', "talk.toml: part 2: set.nods: "],
+    ['tour = "no-such-tour"', "talk.toml: part 2: tour: "],
+  ]) {
+    await openTalk(page, talkOf('tour = "cut-the-leader-off"', part));
+    await expect(page.getByRole("alert")).toContainText(error);
+    expect(await state(page)).toMatchObject({ digest, speed });
+    await expect(page.locator(".tour")).toHaveCount(0);
+  }
+});
+
+test("the QR code leads to the same run, and a link that is too long says so", async ({ page }) => {
+  await present(page, "&seed=5&t=1s&theme=dark");
+  await page.evaluate(() => window.netsplit.apply({ do: "crash", node: "n2" }));
+  const { digest } = await state(page);
+  await page.keyboard.press("a");
+  const code = page.getByRole("img", { name: "QR code" });
+  const { size, pixels } = await code.evaluate((canvas) => {
+    const size = canvas.width * 3;
+    const context = new OffscreenCanvas(size, size).getContext("2d");
+    context.imageSmoothingEnabled = false;
+    context.drawImage(canvas, 0, 0, size, size);
+    return { size, pixels: context.getImageData(0, 0, size, size).data.join() };
+  });
+  const link = jsQR(Uint8ClampedArray.from(pixels.split(",")), size, size, { inversionAttempts: "dontInvert" }).data;
+  expect(link).toBe(await page.evaluate(() => window.netsplit.shareUrl()));
+  await expect(page.getByText("only works on this computer")).toBeVisible();
+  await expectAccessible(page, "dialog");
+  await page.keyboard.press("Escape");
+  await expect(page.locator("dialog")).toHaveCount(0);
+
+  await openTalk(page, `audience = "https://example.org/${"x".repeat(2900)}/"\n${talkOf(`link = "${link}"`, 'lab = "raft-election"')}`);
+  await expectPlace(page, "Part 1 of 2");
+  expect((await state(page)).digest).toBe(digest);
+  await page.keyboard.press("a");
+  await expect(page.getByText("too long for a QR code")).toBeVisible();
+  await expect(code).toHaveCount(0);
+});
+
+test("the tools come and go with Present, never in an embed, and pointers let clicks through", async ({ page }) => {
+  const sheet = page.locator('link[href*="/present-"]');
+  for (const query of ["&embed=1&present=1", ""]) {
+    await open(page, `?lab=raft-election&paused=1${query}`);
+    await expect(sheet).toHaveCount(0);
+  }
+  const pointers = page.locator(".talk-laser, .talk-spotlight");
+  const centre = async () => {
+    const { x, y, width, height } = await pointers.boundingBox();
+    return [x + width / 2, y + height / 2].map(Math.round);
+  };
+  for (const [key, name, control] of [["l", "Laser", "Play"], ["h", "Spotlight", "Pause"]]) {
+    await page.getByRole("button", { name: "Present", exact: true }).click();
+    await expect(toolbar(page)).toBeVisible();
+    await expect(sheet).toHaveCount(1);
+    await page.keyboard.press(key);
+    await expect(toolbar(page).getByRole("button", { name, pressed: true })).toBeVisible();
+    await page.mouse.move(400, 300);
+    await expect.poll(centre).toEqual([400, 300]);
+    await page.keyboard.press("Shift+ArrowRight");
+    await expect.poll(centre).toEqual([432, 300]);
+    await page.getByRole("button", { name: control, exact: true }).click();
+    await toolbar(page).getByRole("button", { name: "Exit" }).click();
+    await expect(toolbar(page)).toHaveCount(0);
+    await page.keyboard.press(key);
+    await expect(pointers).toHaveCount(0);
+  }
+});
+
+test("the toolbar covers nothing in any window, and reaches the page's help and full screen", async ({ page }) => {
+  for (const query of ["", "&tour=cut-the-leader-off"]) {
+    await present(page, query);
+    for (const [width, height] of [[320, 480], [844, 390], [1024, 768], [1920, 1080], [1280, 800]]) {
+      await page.setViewportSize({ width, height });
+      const faults = (bar) => {
+        const box = (element) => element.getBoundingClientRect();
+        const covered = [...document.querySelectorAll("main, footer, .tour")].filter((part) => box(part).bottom > box(bar).top + 1);
+        return [...covered, ...[...bar.children].filter((child) => box(child).right > innerWidth)].map((part) => part.tagName);
+      };
+      await expect.poll(() => toolbar(page).evaluate(faults), `${width}x${height}${query}`).toEqual([]);
+    }
+    await expect(toolbar(page)).toBeInViewport({ ratio: 0.99 });
+  }
+  await expectAccessible(page);
+  await page.keyboard.press("f");
+  await expect(page.locator(":fullscreen")).toHaveCount(1);
+  await toolbar(page).getByRole("button", { name: "Keys" }).click();
+  await expect(page.getByRole("dialog", { name: "Help" })).toBeVisible();
+});
+
+test("a dark tour prints dark on white, without controls", async ({ page }) => {
+  await present(page, "&tour=cut-the-leader-off&theme=dark");
+  await page.emulateMedia({ media: "print" });
+  await expect(page.locator("body")).toHaveCSS("background-color", "rgb(255, 255, 255)");
+  await expect(page.locator(".tour-words")).toHaveCSS("color", "rgb(29, 36, 51)");
+  for (const control of [".talk-bar", ".tour-way", ".stage-bar"]) await expect(page.locator(control)).toBeHidden();
+});
