@@ -114,4 +114,7 @@
   // The message is the report; a caller who awaits `ready` gets the rejection as well.
   opened.catch(explain);
   if (new URLSearchParams(location.search).get("edit") === "1") addon("editor");
+
+  const present = () => document.documentElement.hasAttribute("data-present") && !/[?&]embed=1(&|$)/.test(location.search) && addon("present");
+  opened.then(() => (present(), new MutationObserver(present).observe(document.documentElement, { attributeFilter: ["data-present"] })), () => {});
 })();
