@@ -8,6 +8,7 @@ import { writeWorker } from "../xtask/src/site/offline.mjs";
 import { launchOptions } from "./browser.mjs";
 import { test as base, expect } from "./fixtures.mjs";
 import { systems } from "./systems.mjs";
+import { runThrough, toolbar } from "./talk.mjs";
 
 const TYPES = { html: "text/html", js: "text/javascript", css: "text/css", wasm: "application/wasm", svg: "image/svg+xml" };
 const LAB = "?lab=raft-election&paused=1";
@@ -50,7 +51,7 @@ const patiently = expect.configure({ timeout: 120_000 });
 const stored = (page) => patiently.poll(() => page.evaluate(() => navigator.serviceWorker.controller?.state)).toBe("activated");
 const get = (page, path) => page.evaluate((path) => fetch(path).then((response) => (response.ok ? response.text() : response.status)), path);
 
-test("after one visit, a restarted browser opens every lab with the server gone", async ({ playwright, site }, info) => {
+test("after one visit, a restarted browser opens every lab and gives a talk with the server gone", async ({ playwright, site }, info) => {
   const inBrowser = async (work) => {
     const context = await playwright.chromium.launchPersistentContext(info.outputPath("profile"), { ...launchOptions, serviceWorkers: "allow" });
     await work(await context.newPage()).finally(() => context.close());
@@ -74,6 +75,9 @@ test("after one visit, a restarted browser opens every lab with the server gone"
     expect(await page.evaluate(() => window.netsplit.run())).toMatchObject({ lab: "paxos", seed: 7 });
     for (const { id } of systems) expect(await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.run().lab), id)).toBe(id);
     for (const file of ["bugs/paxos/reuses-ballot.json", site.named("tour-dueling-proposers.toml")]) expect(await get(page, file)).toBe(site.text(file));
+    await visit(page, `${site.url}?present=1&paused=1`);
+    await expect(toolbar(page)).toBeVisible();
+    await runThrough(page);
   });
 });
 

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { expect, test as base } from "./fixtures.mjs";
 import { filesOf, runOf, systems } from "./systems.mjs";
+import { expectPlace, openNotes } from "./talk.mjs";
 
 const test = base.extend({
   /** Packs dist/ with these labs and files, and gives the file's address. Any other request fails the test. */
@@ -63,4 +64,16 @@ test("a file of chosen labs opens the first, carries the author's tour, and says
   await expect(page.locator("body")).toContainText("My own lesson");
   await visit(page, `${file}?tour=dueling-proposers`);
   await expect.poll(async () => (await state(page)).lab).toBe("paxos");
+});
+
+test("a talk that is packed into the file runs from disk, with its notes window", async ({ page, pack }, info) => {
+  const talk = info.outputPath("talk.toml");
+  writeFileSync(talk, 'format = 1\ntitle = "T"\n[[part]]\nlab = "paxos"\n[[part]]\ntour = "dueling-proposers"\n');
+  await visit(page, `${pack("paxos", talk)}?present=1&paused=1&talk=talk.toml`);
+  await expectPlace(page, "Part 1 of 2");
+  const notes = await openNotes(page);
+  await expect(notes.getByRole("status")).toHaveText("Part 1 of 2");
+  expect(await notes.evaluate(() => getComputedStyle(document.body).fontFamily)).toContain("Inter");
+  await notes.keyboard.press("b");
+  await expect(notes.getByText("The screen is black.")).toBeVisible();
 });

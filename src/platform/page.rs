@@ -129,7 +129,7 @@ pub fn on_system_theme_change(then: impl Fn() + 'static) {
 }
 
 /// Where the layout turns to that of phones; style/narrow.css has the same width.
-const NARROW: &str = "(width < 560px), (width < 760px) and (height >= 520px)";
+const NARROW: &str = "screen and (width < 560px), screen and (width < 760px) and (height >= 520px)";
 
 /// Whether the window is as narrow as a phone's.
 pub fn is_narrow() -> bool {

@@ -1,8 +1,16 @@
 // Bundles each add-on of the page, `assets/addons/NAME.js` with what it imports, and `NAME.css`, into the folder that it is told.
-import { readdirSync } from "node:fs";
+import { appendFileSync, readFileSync, readdirSync } from "node:fs";
 import { build } from "esbuild";
 
 const entryPoints = readdirSync("assets/addons")
   .filter((name) => /\.(js|css)$/.test(name))
   .map((name) => `assets/addons/${name}`);
-await build({ entryPoints, bundle: true, format: "esm", outdir: process.argv[2], logLevel: "warning" });
+const { metafile } = await build({ entryPoints, metafile: true, bundle: true, format: "esm", outdir: process.argv[2], logLevel: "warning" });
+
+// A library's licence goes where its code goes.
+for (const [file, { inputs }] of Object.entries(metafile.outputs)) {
+  for (const library of new Set(Object.keys(inputs).flatMap((input) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input) ?? []))) {
+    const licence = readdirSync(library).find((name) => /^licen[cs]e/i.test(name));
+    appendFileSync(file, `/*! ${library.replace("node_modules/", "")}\n${readFileSync(`${library}/${licence}`, "utf8")}*/\n`);
+  }
+}

@@ -72,7 +72,7 @@ export function readFile(blob) {
 }
 
 export async function fetchTalk(path) {
-  if (location.protocol === "file:") throw new Error("a page opened from disk cannot fetch a talk; use Open talk…");
+  if (location.protocol === "file:") return readFile(await (await fetch(window.netsplitFile(path))).blob());
   const url = new URL(path, document.baseURI);
   if (url.origin !== location.origin || !url.pathname.endsWith(".toml")) throw new Error("expected a .toml file on this site");
   const response = await fetch(url, { mode: "same-origin", cache: "no-cache" }).catch(() => undefined);

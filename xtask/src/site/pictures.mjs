@@ -30,12 +30,12 @@ const wrapped = (words, letters) => words.match(new RegExp(`\\S.{0,${letters - 1
 const text = (markup, y, size, ink, outline = 0) =>
   `<text x="64" y="${y}" font-size="${size}" fill="${colour(ink)}" stroke="${colour(ink)}" stroke-width="${outline}">${markup}</text>`;
 
-/** What a shared link shows: words on the left, a lab's card (SVG, 640 by 600) on the right. */
+/** What a shared link shows: words on the left, a lab's card (SVG) on the right. */
 export function preview({ title, summary }, card) {
   const [heading, words] = [wrapped(title, 19), wrapped(summary, 35)];
   const top = 375 - (heading.length * 60 + words.length * 38) / 2;
   const shapes = [
-    `<g transform="translate(570 30) scale(.95)">${card}</g>`,
+    `<g transform="translate(570 30) scale(.95)">${card.replace(/ width="[^"]*" height="[^"]*"/, ' width="640" height="600"')}</g>`,
     text(`net<tspan fill="${colour("fault")}" stroke="${colour("fault")}">/</tspan>split`, 92, 34, "ink", 1.2),
     ...heading.map((line, at) => text(escaped(line), top + at * 60, 50, "ink", 1.6)),
     ...words.map((line, at) => text(escaped(line), top + heading.length * 60 + at * 38, 26, "mute")),
