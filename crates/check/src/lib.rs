@@ -16,6 +16,8 @@ pub mod clients;
 pub mod collections;
 pub mod convergence;
 pub mod dependencies;
+#[cfg(not(target_family = "wasm"))]
+pub mod exhaustive;
 pub mod fault_plan;
 pub mod judge;
 pub mod linearizability;

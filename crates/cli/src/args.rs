@@ -9,6 +9,7 @@ use labs::{InputError, Run, link};
 use lexopt::prelude::*;
 use view::Theme;
 
+use crate::exhaustive::{self, ExhaustiveCall};
 use crate::render::RenderCall;
 
 use crate::ring::{self, RingCall};
@@ -23,6 +24,7 @@ netsplit: distributed systems that run, break and explain themselves
   netsplit trace RUN --format jsonl|shiviz|mermaid
   netsplit render RUN --at T [--theme light|dark] [--lens stage|PANE] [--ask k=v]… [--json] [-o FILE]
   netsplit explore LAB [--variant V] [--set k=v]… [--seeds A..B] [--shard k/n] [--keep-going] [--shrink] [--json]
+  netsplit explore LAB --exhaustive [--variant V] [--set k=v]… [--depth N] [--states N] [--shrink] [--json]
   netsplit tour ID|FILE [--check] [--link]
   netsplit compare-clocks CLOCK CLOCK
   netsplit import FILE [--regex R] [--delimiter R] [--lenient] [--json]
@@ -35,6 +37,8 @@ D is a time such as 12us, 250ms, 3.2s or 1m; by default 10s, or the end that a r
 trace prints one JSON object a step, or a log for ShiViz, or a sequence diagram for Mermaid. render writes SVG, to stdout without -o,
 or with --json a pane as data; T is a time as D is, or 0s. --ask does what a button of the pane does (its \"ask\" in the data).
 --seeds A..B leaves B out.
+--exhaustive checks safety in every state of a lab's small scopes (a few nodes, messages in any order, one crash), and prints their
+bounds and whether it finished. It gives up beyond --depth moves (no limit by default) or --states states (300000, several KB each).
 compare-clocks takes vector clocks such as '{\"A\":1,\"B\":2}' and prints before, after, equal or concurrent. import reads a
 log for ShiViz; R of --regex has groups (?<host>…), (?<clock>…) and (?<event>…), that of --delimiter separates executions and may
 call them (?<trace>…). --lenient leaves out what cannot be read, and says how much that is.
@@ -124,6 +128,8 @@ pub enum Call {
     Render(RenderCall),
     /// Sweep.
     Explore(ExploreCall),
+    /// Visit every state.
+    Exhaustive(ExhaustiveCall),
     /// Place keys.
     Ring(RingCall),
     /// Read a tour.
@@ -208,6 +214,7 @@ struct Options {
     explain: bool,
     keep_going: bool,
     shrink: bool,
+    exhaustive: bool,
     check: bool,
     link: bool,
     lenient: bool,
@@ -220,6 +227,8 @@ struct Options {
     digests: Option<String>,
     seeds: Option<String>,
     shard: Option<String>,
+    depth: Option<String>,
+    states: Option<String>,
     format: Option<String>,
     at: Option<String>,
     theme: Option<String>,
@@ -260,6 +269,7 @@ pub fn parse() -> Result<Call, Failure> {
                     "explain" => ("--explain", &mut options.explain),
                     "keep-going" => ("--keep-going", &mut options.keep_going),
                     "shrink" => ("--shrink", &mut options.shrink),
+                    "exhaustive" => ("--exhaustive", &mut options.exhaustive),
                     "check" => ("--check", &mut options.check),
                     "link" => ("--link", &mut options.link),
                     "lenient" => ("--lenient", &mut options.lenient),
@@ -285,6 +295,8 @@ pub fn parse() -> Result<Call, Failure> {
                             "digests" => ("--digests", &mut options.digests),
                             "seeds" => ("--seeds", &mut options.seeds),
                             "shard" => ("--shard", &mut options.shard),
+                            "depth" => ("--depth", &mut options.depth),
+                            "states" => ("--states", &mut options.states),
                             "format" => ("--format", &mut options.format),
                             "at" => ("--at", &mut options.at),
                             "theme" => ("--theme", &mut options.theme),
@@ -334,6 +346,7 @@ pub fn parse() -> Result<Call, Failure> {
         }
         ["trace", what] => trace_call(what, &options),
         ["render", what] => render_call(what, &options).map(Call::Render),
+        ["explore", lab] if options.exhaustive => exhaustive_call(lab, &options).map(Call::Exhaustive),
         ["explore", lab] => explore_call(lab, &options).map(Call::Explore),
         ["tour", what] => tour_call(what, &options).map(Call::Tour),
         ["import", path] => import_call(path, &options).map(Call::Import),
@@ -482,6 +495,13 @@ fn explore_call(lab: &str, options: &Options) -> Result<ExploreCall, Failure> {
         shrink: options.shrink,
         json: options.json,
     })
+}
+
+fn exhaustive_call(lab: &str, options: &Options) -> Result<ExhaustiveCall, Failure> {
+    let known = ["--exhaustive", "--json", "--variant", "--set", "--depth", "--states", "--shrink"];
+    options.allow("explore --exhaustive", &known)?;
+    let limits = exhaustive::limits(options.depth.as_deref(), options.states.as_deref())?;
+    Ok(ExhaustiveCall { base: Box::new(base(lab, options)?), limits, shrink: options.shrink, json: options.json })
 }
 
 fn tour_call(what: &str, options: &Options) -> Result<TourCall, Failure> {

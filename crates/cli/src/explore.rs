@@ -55,7 +55,8 @@ pub fn explore(call: &ExploreCall, out: &mut impl Write) -> Result<u8, Failure> 
     Ok(u8::from(violations > 0))
 }
 
-fn report(hit: &Hit, as_json: bool, out: &mut impl Write) -> Result<(), Failure> {
+/// Prints a violation, with its run as a link.
+pub fn report(hit: &Hit, as_json: bool, out: &mut impl Write) -> Result<(), Failure> {
     let Hit { verdict, run } = hit;
     let link = link::encode(run);
     if as_json {

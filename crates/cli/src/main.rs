@@ -5,6 +5,7 @@
 
 mod args;
 mod clocks;
+mod exhaustive;
 mod explore;
 mod list;
 mod render;
@@ -33,6 +34,7 @@ fn main() -> ExitCode {
         Call::Render(call) => render::render(&call, &mut out),
         Call::Ring(call) => ring::ring(&call, &mut out),
         Call::Explore(call) => explore::explore(&call, &mut out),
+        Call::Exhaustive(call) => exhaustive::search(&call, &mut out),
         Call::Tour(call) => tour::tour(&call, &mut out),
     });
     let result = result.and_then(|code| match out.flush() {

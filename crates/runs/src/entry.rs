@@ -9,6 +9,8 @@ use crate::error::InputError;
 use crate::info::LabInfo;
 use crate::lab::{Chosen, Lab, Setup};
 #[cfg(not(target_family = "wasm"))]
+use crate::lab_core::scopes::Scopes;
+#[cfg(not(target_family = "wasm"))]
 use crate::lab_core::sweeps::{self, Sweep, Swept};
 use crate::lab_core::{self, Opened, read_op};
 use crate::names::Names;
@@ -40,6 +42,9 @@ pub struct Entry {
     /// Runs one seed under its fault plan.
     #[cfg(not(target_family = "wasm"))]
     pub sweep_seed: fn(Chosen<'_>, u64, Sweep) -> Swept,
+    /// Its small scopes, if it can be searched exhaustively.
+    #[cfg(not(target_family = "wasm"))]
+    pub scopes: Option<Scopes>,
 }
 
 impl Entry {
@@ -58,6 +63,8 @@ impl Entry {
             planned: sweeps::planned::<L>,
             #[cfg(not(target_family = "wasm"))]
             sweep_seed: sweeps::seed::<L>,
+            #[cfg(not(target_family = "wasm"))]
+            scopes: None,
         }
     }
 }

@@ -13,6 +13,8 @@ pub mod command;
 pub mod comparison;
 pub mod entry;
 pub mod error;
+#[cfg(not(target_family = "wasm"))]
+pub mod exhaustive;
 pub mod goal;
 pub mod history;
 pub mod info;

@@ -37,6 +37,9 @@
 //!
 //! In a cluster that makes no mistake ([`Setup::sound`]) nothing may be violated at any line.
 
+#[cfg(not(target_family = "wasm"))]
+pub mod exhaustive;
+
 use std::fmt::Debug;
 use std::marker::PhantomData;
 use std::path::{Path, PathBuf};

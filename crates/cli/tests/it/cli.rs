@@ -86,6 +86,43 @@ fn has(value: &Value, wanted: &[&str]) {
 }
 
 #[test]
+fn an_exhaustive_search_says_how_far_it_got() {
+    let search = |more: &str| good(&format!("explore distributed-lock --exhaustive {more}"));
+    let all = search("--json").json();
+    assert_eq!(
+        json!([all["kind"], all["complete"], all["cut"], all["states"]]),
+        json!(["summary", true, null, 46_667])
+    );
+    assert_eq!(all["scopes"][1]["bounds"]["crashes"], 1);
+    let few = search("--states 50 --set ttl-ms=900 --json").json();
+    assert_eq!(json!([few["complete"], few["cut"], few["states"]]), json!([false, "states", 50]));
+    assert_eq!(few["scopes"][0]["set"]["ttl-ms"], 900);
+    assert!(search("--depth 3").out.contains("depth 3, cut short by --depth 3"));
+    for (line, wanted) in [
+        ("raft-log --exhaustive", "these do: paxos, two-phase-commit, three-phase-commit, distributed-lock"),
+        ("paxos --exhaustive --seeds 0..9", "does not take --seeds"),
+        ("paxos --exhaustive --states 0", "above zero"),
+        ("paxos --exhaustive --set disk-sync-ms=4", "cannot be set"),
+        ("paxos --depth 3", "does not take --depth"),
+    ] {
+        complained(&call(&format!("explore {line}")), 2, wanted);
+    }
+}
+
+#[test]
+fn a_violation_from_an_exhaustive_search_replays() {
+    for what in ["two-phase-commit --variant forgets-decision", "distributed-lock --set fencing=off --shrink"] {
+        let found = call(&format!("explore {what} --exhaustive --json"));
+        let [hit, summary] = &found.lines()[..] else { panic!("{}", found.out) };
+        assert_eq!(json!([found.code, hit["kind"], summary["cut"]]), json!([1, "violation", "violation"]));
+        let replay = call(&format!("replay {}", hit["run"].as_str().unwrap()));
+        assert_eq!(replay.code, 1, "{}", replay.err);
+        assert!(replay.out.starts_with(&format!("reproduced: step {},", hit["step"])), "{}", replay.out);
+        assert!(replay.out.contains(hit["reason"].as_str().unwrap()), "{}", replay.out);
+    }
+}
+
+#[test]
 fn list_describes_every_lab() {
     let list = good("list --json").json();
     for lab in list.as_array().unwrap() {

@@ -7,6 +7,8 @@ mod of_lab;
 mod operations;
 mod records;
 #[cfg(not(target_family = "wasm"))]
+pub mod scopes;
+#[cfg(not(target_family = "wasm"))]
 pub mod sweeps;
 mod watch;
 

@@ -71,6 +71,24 @@ impl<P: Protocol> World<P> {
         self.net.hash_places(&mut hasher);
         hasher.finish()
     }
+
+    /// A hash of a machine without its process's memory: whether it runs, what is synced on its disk, its clock, its count of
+    /// draws, and its timers in the order in which they will fire. Unlike the digest, it ignores how they came about.
+    #[cfg(not(target_family = "wasm"))]
+    #[must_use]
+    pub fn machine_fingerprint(&self, id: NodeId) -> u64 {
+        let (node, machine) = (&self.nodes[id.index()], &self.machines[id.index()]);
+        let mut hasher = StableHasher::new(machine.up.into());
+        machine.paused.hash(&mut hasher);
+        machine.hash_clock(&mut hasher);
+        node.drive.durable.hash(&mut hasher);
+        let timers = node.timers.iter().map(|slot| {
+            let ahead =
+                node.timers.iter().filter(|other| other.due_us == slot.due_us && other.sequence < slot.sequence);
+            StableHasher::of(&(slot.timer, slot.due_us, ahead.count()))
+        });
+        timers.fold(hasher.finish(), u64::wrapping_add)
+    }
 }
 
 impl Machine {

@@ -10,7 +10,11 @@ use super::proposer::Phase;
 use super::{Ballot, Bugs, Config, Msg, Node, Note, Op, Proposer, Timer, panes, words};
 
 /// The lab's line in the catalogue.
-pub static ENTRY: Entry = Entry::of::<PaxosLab>(&INFO);
+pub static ENTRY: Entry = Entry {
+    #[cfg(not(target_family = "wasm"))]
+    scopes: Some(runs::exhaustive::Scopes::of::<PaxosLab>()),
+    ..Entry::of::<PaxosLab>(&INFO)
+};
 
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<PaxosLab>(&INFO);

@@ -16,6 +16,8 @@ mod lab;
 mod oracle;
 mod panes;
 mod proposer;
+#[cfg(not(target_family = "wasm"))]
+mod scope;
 #[cfg(test)]
 mod tests;
 mod words;

@@ -11,7 +11,7 @@ const ROUNDS_AHEAD: u64 = 2;
 /// Proposers start this far apart, in µs: half of what a failed ballot takes by default.
 const STAGGER_US: u64 = 22_500;
 /// The wait before a retry without backoff, in µs.
-const RETRY_US: u64 = 1_000;
+pub(super) const RETRY_US: u64 = 1_000;
 const ANNOUNCE_US: u64 = 500_000;
 const DRAW_BACKOFF: u32 = 1;
 

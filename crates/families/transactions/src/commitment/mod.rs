@@ -21,6 +21,8 @@ mod account;
 pub(crate) mod lab;
 mod ledger;
 mod panes;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) mod scope;
 mod witness;
 mod words;
 

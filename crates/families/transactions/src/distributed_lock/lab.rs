@@ -7,7 +7,11 @@ use super::store::Duty;
 use super::{Answer, Bugs, Config, DATABASE, Msg, Node, Note, Op, PRIMARY, Timer, Topology, panes};
 
 /// The lab's line in the catalogue.
-pub static ENTRY: Entry = Entry::of::<LockLab>(&INFO);
+pub static ENTRY: Entry = Entry {
+    #[cfg(not(target_family = "wasm"))]
+    scopes: Some(runs::exhaustive::Scopes::of::<LockLab>()),
+    ..Entry::of::<LockLab>(&INFO)
+};
 
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<LockLab>(&INFO);

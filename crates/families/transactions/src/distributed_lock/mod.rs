@@ -15,6 +15,8 @@ mod client;
 mod lab;
 mod oracle;
 mod panes;
+#[cfg(not(target_family = "wasm"))]
+mod scope;
 mod store;
 
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants};

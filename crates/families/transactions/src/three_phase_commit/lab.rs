@@ -11,7 +11,11 @@ use crate::commitment::Tx;
 use crate::commitment::lab::{BASE, CommitLab, PARTICIPANTS, Staged, TIMEOUT, TRANSFERS, title};
 
 /// The lab's line in the catalogue.
-pub static ENTRY: Entry = Entry::of::<CommitLab<Node>>(&INFO);
+pub static ENTRY: Entry = Entry {
+    #[cfg(not(target_family = "wasm"))]
+    scopes: Some(runs::exhaustive::Scopes::of::<CommitLab<Node>>()),
+    ..Entry::of::<CommitLab<Node>>(&INFO)
+};
 
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<CommitLab<Node>>(&INFO);

@@ -55,6 +55,8 @@ mod coordinator;
 mod lab;
 mod oracle;
 mod participant;
+#[cfg(not(target_family = "wasm"))]
+mod scope;
 #[cfg(test)]
 mod tests;
 

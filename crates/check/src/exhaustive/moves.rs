@@ -1,0 +1,244 @@
+//! What can happen next: a request, a delivery, a crash or restart, a pause or resume, a partition, or time passing.
+//!
+//! No message arrives by itself: its link is held, or time stops short of its arrival. Only a `deliver` command moves it. A move
+//! includes everything that is then due at the same instant: disk syncs, and all timers that run out together.
+
+use std::rc::Rc;
+
+use sim::{ClusterConfig, Command, DiskMode, InFlight, LinkChange, MessageAct, NodeId, Protocol, Stamped, World};
+
+use super::{Bounds, Fault, Network, Requests, Scope, Searchable};
+
+/// How much of its scope's allowance a run has used.
+#[derive(Clone, Copy, Default, Hash)]
+pub(super) struct Used {
+    requests: usize,
+    late: u32,
+    fault: bool,
+    isolated: Option<NodeId>,
+}
+
+/// The commands so far, newest first. States share their common past.
+struct Trail<Op> {
+    last: Stamped<Op>,
+    before: Option<Rc<Self>>,
+}
+
+/// A cluster between two moves, and one way to get there.
+#[derive(Clone)]
+pub struct State<P: Protocol, O> {
+    pub(super) world: World<P>,
+    pub(super) oracle: O,
+    pub(super) used: Used,
+    trail: Option<Rc<Trail<P::Op>>>,
+}
+
+impl<P: Protocol, O: Searchable<P>> State<P, O> {
+    /// Whether a property was violated on the way here.
+    #[must_use]
+    pub fn violated(&self) -> bool {
+        self.oracle.violated()
+    }
+
+    /// See [`Searchable::landmarks`].
+    #[must_use]
+    pub fn landmarks(&self) -> Vec<(&'static str, bool)> {
+        self.oracle.landmarks(&self.world)
+    }
+
+    /// The cluster.
+    #[must_use]
+    pub const fn world(&self) -> &World<P> {
+        &self.world
+    }
+
+    /// The commands that lead here.
+    #[must_use]
+    pub fn commands(&self) -> Vec<Stamped<P::Op>> {
+        let trail = std::iter::successors(self.trail.as_deref(), |trail| trail.before.as_deref());
+        let mut commands: Vec<_> = trail.map(|trail| trail.last.clone()).collect();
+        commands.reverse();
+        commands
+    }
+
+    /// The states after delivering each obsolete message. A search skips these, and tests check that it may.
+    #[must_use]
+    pub fn skipped(&self) -> Vec<Self> {
+        let deliver = |flight: InFlight<'_, P::Msg>| {
+            let mut state = self.after(Command::Message { id: flight.id, act: MessageAct::Deliver });
+            state.world.step(&mut state.oracle);
+            state
+        };
+        self.world.flights().into_iter().filter(|flight| self.is_obsolete(flight)).map(deliver).collect()
+    }
+
+    fn without_obsolete(&self) -> Self {
+        let mut state = self.clone();
+        for flight in self.world.flights().iter().filter(|flight| self.is_obsolete(flight)) {
+            state.apply(Command::Message { id: flight.id, act: MessageAct::Drop });
+        }
+        state
+    }
+
+    fn is_obsolete(&self, flight: &InFlight<'_, P::Msg>) -> bool {
+        flight.held()
+            && self
+                .world
+                .node(flight.id.to)
+                .is_some_and(|receiver| O::is_obsolete(self.world.config(), flight.id.from, flight.msg, receiver))
+    }
+
+    pub(super) fn relevant_flights(&self) -> Vec<InFlight<'_, P::Msg>> {
+        let mut flights = self.world.flights();
+        flights.retain(|flight| !self.is_obsolete(flight));
+        flights
+    }
+
+    fn apply(&mut self, command: Command<P::Op>) {
+        let at_us = self.world.time_us();
+        let last = Stamped { at_us, after: self.world.events_at(at_us), command };
+        self.world.command(&last.command, &mut self.oracle);
+        self.trail = Some(Rc::new(Trail { last, before: self.trail.take() }));
+    }
+
+    fn after(&self, command: Command<P::Op>) -> Self {
+        let mut next = self.clone();
+        next.apply(command);
+        next
+    }
+}
+
+/// All states of a scope: the first one, and the moves from each to the next.
+pub struct Space<P: Protocol, O> {
+    start: State<P, O>,
+    requests: Requests<P>,
+    bounds: Bounds,
+}
+
+impl<P: Protocol, O: Searchable<P>> Space<P, O> {
+    /// The seed decides the protocol's own random draws; the search does not branch on those.
+    ///
+    /// # Panics
+    ///
+    /// When disks take time to sync, or the nodes send messages or have something due as they first boot.
+    pub fn new(scope: &Scope<P>, seed: u64, config: P::Config, cluster: ClusterConfig, mut oracle: O) -> Self {
+        assert_eq!(cluster.disk_sync_us, (0, 0), "a move ends with all disks synced");
+        let (requests, bounds, nodes) = ((scope.requests)(&config), (scope.bounds)(&config), cluster.nodes);
+        let mut world = World::new(seed, config, cluster, &mut oracle);
+        assert!(world.flights().is_empty() && world.next_event_us() != Some(0), "a search starts at rest");
+        let mut start = State { world, oracle, used: Used::default(), trail: None };
+        for (from, to) in (0..nodes).flat_map(|from| (from + 1..nodes).map(move |to| (NodeId(from), NodeId(to)))) {
+            start.apply(match bounds.network {
+                Network::Lossy { .. } => Command::Hold { from, to, both: true },
+                Network::Timely { latency_us, .. } => {
+                    let change = LinkChange { latency_us: Some((latency_us, latency_us)), ..LinkChange::default() };
+                    Command::Link { from, to, both: true, change }
+                }
+            });
+        }
+        Self { start, requests, bounds }
+    }
+
+    /// The state before the first move.
+    #[must_use]
+    pub fn start(&self) -> State<P, O> {
+        self.start.clone()
+    }
+
+    /// The states that are one move away.
+    #[must_use]
+    pub fn successors(&self, state: &State<P, O>) -> Vec<State<P, O>> {
+        // Only a running receiver can say that a message is obsolete, so those have to go before one may stay down.
+        let pruned = (self.bounds.fault == Fault::Outage && self.may_crash(state)).then(|| state.without_obsolete());
+        let state = pruned.as_ref().unwrap_or(state);
+        let (world, mut found) = (&state.world, Vec::new());
+        match self.requests.get(state.used.requests).cloned() {
+            Some((node, op)) if world.is_up(node) && !world.is_paused(node) => {
+                let mut next = state.after(Command::Request { node, op });
+                next.used.requests += 1;
+                self.settle(next, &mut found);
+            }
+            Some(_) => {}
+            None => self.wait(state, &mut found),
+        }
+        for flight in state.relevant_flights().iter().filter(|flight| !world.is_paused(flight.id.to)) {
+            self.settle(state.after(Command::Message { id: flight.id, act: MessageAct::Deliver }), &mut found);
+        }
+        for node in world.node_ids() {
+            if !world.is_up(node) {
+                self.settle(state.after(Command::Restart(node)), &mut found);
+            } else if world.is_paused(node) {
+                self.settle(state.after(Command::Resume(node)), &mut found);
+            } else if self.bounds.fault == Fault::Pause && !state.used.fault {
+                let mut next = state.after(Command::Pause(node));
+                next.used.fault = true;
+                found.push(next);
+            } else if self.may_crash(state) {
+                self.crash(state.clone(), node, &mut found);
+            }
+            if matches!(self.bounds.network, Network::Timely { partition: true, .. }) && state.used.isolated.is_none() {
+                let rest = world.node_ids().filter(|&other| other != node).collect();
+                let mut next = state.after(Command::Partition(vec![vec![node], rest]));
+                next.used.isolated = Some(node);
+                found.push(next);
+            }
+        }
+        found
+    }
+
+    /// Lets time pass until the next timer or tick, if the bounds allow it.
+    fn wait(&self, state: &State<P, O>, found: &mut Vec<State<P, O>>) {
+        let (world, now_us, flights) = (&state.world, state.world.time_us(), state.relevant_flights());
+        let timers = world.node_ids().filter(|&node| !world.is_paused(node)).flat_map(|node| world.timers(node));
+        let timer_us = timers.map(|timer| timer.due_us).min().unwrap_or(u64::MAX);
+        let (mut until_us, mut used) = (timer_us, state.used);
+        match self.bounds.network {
+            Network::Lossy { late } => {
+                used.late += flights.iter().filter(|flight| flight.sent_us == now_us).count() as u32;
+                if used.late > late {
+                    return;
+                }
+            }
+            Network::Timely { tick_us, .. } => until_us = until_us.min((now_us + 1).next_multiple_of(tick_us)),
+        }
+        let overdue = flights.iter().any(|flight| !flight.held() && flight.due_us <= until_us);
+        if overdue || until_us > self.bounds.horizon_us {
+            return;
+        }
+        let mut next = State { used, ..state.clone() };
+        if until_us == timer_us {
+            next.world.step(&mut next.oracle);
+        } else {
+            next.world.idle_until(until_us);
+        }
+        self.settle(next, found);
+    }
+
+    fn may_crash(&self, state: &State<P, O>) -> bool {
+        matches!(self.bounds.fault, Fault::Reboot | Fault::Outage) && !state.used.fault
+    }
+
+    fn crash(&self, mut state: State<P, O>, node: NodeId, found: &mut Vec<State<P, O>>) {
+        state.used.fault = true;
+        state.apply(Command::Crash(node));
+        if self.bounds.fault == Fault::Reboot {
+            state.apply(Command::Restart(node));
+        }
+        self.settle(state, found);
+    }
+
+    /// Finishes a move by running what is due now. A crash branches off before each sync, so every prefix of the writes
+    /// survives in some state.
+    fn settle(&self, mut state: State<P, O>, found: &mut Vec<State<P, O>>) {
+        while !state.violated() && state.world.next_event_us() == Some(state.world.time_us()) {
+            if self.may_crash(&state) {
+                for node in state.world.node_ids().filter(|&node| state.world.unsynced_writes(node) > 0) {
+                    let lose = Command::Disk { node, mode: DiskMode::LoseUnsynced, sync_us: None };
+                    self.crash(state.after(lose), node, found);
+                }
+            }
+            state.world.step(&mut state.oracle);
+        }
+        found.push(state);
+    }
+}

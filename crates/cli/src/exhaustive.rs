@@ -1,0 +1,145 @@
+//! `netsplit explore --exhaustive`: every state of a lab's small scopes, and a summary of what that covers.
+
+use std::io::Write;
+
+use labs::Run;
+use labs::exhaustive::{Bounds, Cut, Fault, Limits, Network, ScopeResult};
+use labs::sweep::Sweep;
+use serde_json::{Map, Value, json};
+
+use crate::args::{Failure, number};
+use crate::explore::report;
+
+/// An exhaustive search.
+pub struct ExhaustiveCall {
+    /// Lab, variant and settings.
+    pub base: Box<Run>,
+    /// Where to give up.
+    pub limits: Limits,
+    /// Shrink a hit.
+    pub shrink: bool,
+    /// As JSON.
+    pub json: bool,
+}
+
+/// Reads `--depth` and `--states`.
+pub fn limits(depth: Option<&str>, states: Option<&str>) -> Result<Limits, Failure> {
+    let depth = depth.map(|text| number("--depth", text)).transpose()?;
+    match states.map_or(Ok(Limits::default().states), |text| number("--states", text))? {
+        0 => Err(Failure::Input("--states: takes a whole number above zero".into())),
+        states => Ok(Limits { depth, states }),
+    }
+}
+
+/// Searches up to the first violation.
+pub fn search(call: &ExhaustiveCall, out: &mut impl Write) -> Result<u8, Failure> {
+    let (lab, variant) = (call.base.entry.info.id, call.base.variant.id);
+    if call.base.entry.scopes.is_none() {
+        let scoped = labs::catalogue().iter().filter(|lab| lab.entry().is_ok_and(|entry| entry.scopes.is_some()));
+        let scoped = scoped.map(|lab| lab.card.id).collect::<Vec<_>>().join(", ");
+        return Err(Failure::Input(format!("--exhaustive: {lab} has no small scope to search; these do: {scoped}")));
+    }
+    let results = call.base.search(call.limits, Sweep { shrink: call.shrink })?;
+    let hit = results.iter().find_map(|result| result.hit.as_ref());
+    if let Some(hit) = hit {
+        report(hit, call.json, out)?;
+    }
+    let violations = u8::from(hit.is_some());
+    let states: usize = results.iter().map(|result| result.coverage.states.len()).sum();
+    let cut = results.iter().rev().find_map(|result| result.coverage.cut);
+    if call.json {
+        let summary = json!({
+            "kind": "summary", "lab": lab, "variant": variant, "exhaustive": true, "states": states,
+            "violations": violations, "complete": cut.is_none(), "cut": cut.map(cut_name),
+            "limits": {"depth": call.limits.depth, "states": call.limits.states},
+            "scopes": results.iter().map(scope_json).collect::<Vec<_>>(),
+        });
+        writeln!(out, "{summary}")?;
+    } else {
+        let ending = ending(cut, call.limits);
+        writeln!(out, "{lab} ({variant}), safety only: {}, {violations} violated, {ending}", count(states))?;
+        for result in &results {
+            write_scope(result, call.limits, out)?;
+        }
+    }
+    Ok(violations)
+}
+
+fn count(states: usize) -> String {
+    format!("{states} state{}", if states == 1 { "" } else { "s" })
+}
+
+const fn cut_name(cut: Cut) -> &'static str {
+    match cut {
+        Cut::Depth => "depth",
+        Cut::States => "states",
+        Cut::Violation => "violation",
+    }
+}
+
+fn ending(cut: Option<Cut>, limits: Limits) -> String {
+    match cut {
+        None => "complete within the bounds".into(),
+        Some(Cut::Depth) => format!("cut short by --depth {}", limits.depth.unwrap_or_default()),
+        Some(Cut::States) => format!("cut short by --states {}", limits.states),
+        Some(Cut::Violation) => "stopped at the first violation".into(),
+    }
+}
+
+fn scope_json(result: &ScopeResult) -> Value {
+    let ScopeResult { name, base, requests, bounds, coverage, .. } = result;
+    let (crashes, restart) = match bounds.fault {
+        Fault::None | Fault::Pause => (0, None),
+        Fault::Reboot => (1, Some("immediate")),
+        Fault::Outage => (1, Some("any-time")),
+    };
+    let network = match bounds.network {
+        Network::Lossy { late } => json!({"kind": "lossy", "late": late}),
+        Network::Timely { latency_us, tick_us, partition } => {
+            json!({"kind": "timely", "latency_us": latency_us, "tick_us": tick_us, "partition": partition})
+        }
+    };
+    let reached: Map<_, _> = coverage.reached.iter().map(|(&name, &count)| (name.to_owned(), count.into())).collect();
+    json!({
+        "name": name, "set": base.settings.to_json(base.entry.info.params),
+        "bounds": {
+            "requests": requests, "horizon_us": bounds.horizon_us, "crashes": crashes, "restart": restart,
+            "pauses": u8::from(bounds.fault == Fault::Pause), "network": network,
+        },
+        "states": coverage.states.len(), "transitions": coverage.transitions, "depth": coverage.depth,
+        "complete": coverage.cut.is_none(), "cut": coverage.cut.map(cut_name), "reached": reached,
+    })
+}
+
+fn write_scope(result: &ScopeResult, limits: Limits, out: &mut impl Write) -> Result<(), Failure> {
+    let ScopeResult { name, base, bounds, coverage, .. } = result;
+    let (states, ending) = (count(coverage.states.len()), ending(coverage.cut, limits));
+    writeln!(out, "  {name}: {states}, depth {}, {ending}", coverage.depth)?;
+    writeln!(out, "    settings: {}", base.settings.to_json(base.entry.info.params))?;
+    writeln!(out, "    bounds: {}", describe(*bounds))?;
+    for (landmark, &states) in &coverage.reached {
+        writeln!(out, "    {landmark}: in {}", count(states as usize))?;
+    }
+    Ok(())
+}
+
+fn describe(Bounds { horizon_us, fault, network }: Bounds) -> String {
+    let ms = |us: u64| format!("{} ms", us as f64 / 1e3);
+    let time = if horizon_us == 0 { "no timer fires".into() } else { format!("the first {}", ms(horizon_us)) };
+    let fault = match fault {
+        Fault::None => "no crash",
+        Fault::Reboot => "one crash, with an immediate restart",
+        Fault::Outage => "one crash, with a restart at any point or never",
+        Fault::Pause => "one pause",
+    };
+    let messages = match network {
+        Network::Lossy { .. } if horizon_us == 0 => "any number lost".into(),
+        Network::Lossy { late: 0 } => "none lost or delayed past a timer".into(),
+        Network::Lossy { late } => format!("up to {late} lost or delayed past a timer"),
+        Network::Timely { latency_us, tick_us, partition } => {
+            let loss = if partition { "one node may be cut off" } else { "none lost" };
+            format!("each in under {}, in steps of {}; {loss}", ms(latency_us), ms(tick_us))
+        }
+    };
+    format!("{time}; {fault}; messages in any order, {messages}")
+}
