@@ -6,6 +6,7 @@
 mod args;
 mod clocks;
 mod diff;
+mod exhaustive;
 mod explore;
 mod history;
 mod list;
@@ -39,6 +40,7 @@ fn main() -> ExitCode {
         Call::Render(call) => render::render(&call, &mut out),
         Call::Ring(call) => ring::ring(&call, &mut out),
         Call::Explore(call) => explore::explore(&call, &mut out),
+        Call::Exhaustive(call) => exhaustive::search(&call, &mut out),
         Call::Tour(call) => tour::tour(&call, &mut out),
         Call::TourSchema => tour::schema(&mut out),
     });
