@@ -98,4 +98,5 @@
   for (const name of NEED_A_RUN) window.netsplit[name] = early;
   // The message is the report; a caller who awaits `ready` gets the rejection as well.
   opened.catch(explain);
+  if (parent !== window && new URLSearchParams(location.search).get("embed") === "1") addon("bridge");
 })();

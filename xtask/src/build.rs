@@ -17,6 +17,7 @@ const INPUTS: &[&str] = &[
     "crates",
     "index.html",
     "package-lock.json",
+    "packages/embed/index.js",
     "rust-toolchain.toml",
     "src",
     "style",
@@ -24,6 +25,7 @@ const INPUTS: &[&str] = &[
     "xtask/src/addons.mjs",
     "xtask/src/build.rs",
     "xtask/src/bundle.rs",
+    "xtask/src/embed.mjs",
     "xtask/src/shrink.mjs",
     "xtask/src/systems.rs",
 ];

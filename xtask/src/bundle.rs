@@ -46,6 +46,9 @@ pub fn make(care: Care) -> Result<PathBuf, String> {
         Care::Draft => None,
     };
     page.html(&code, first.as_deref())?;
+    let mut embed = proc::command("node");
+    embed.arg("xtask/src/embed.mjs").arg(&page.fresh);
+    proc::show(embed, "making the embed loader and posters")?;
     systems::gather(&page.fresh)?;
     page.keep_older_builds(&paths::dist(), care)?;
     Ok(page.fresh)

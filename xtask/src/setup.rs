@@ -1,4 +1,4 @@
-//! Sets the machine up: the wasm target, the page's binder in a per-user cache, npm's packages, a Chromium.
+//! Sets the machine up: the wasm target, the page's binder in a per-user cache, npm's packages, a Chromium, mdBook.
 //!
 //! The binder compiles for minutes on a fresh machine, so it builds in the background while tests already run.
 //! What is missing and cannot be installed is named in one line.
@@ -20,15 +20,18 @@ const NODE_MAJOR_MIN: u32 = 20;
 pub struct Needs {
     binder: bool,
     browser: bool,
+    /// What builds the sites in `docs/examples/`.
+    examples: bool,
 }
 
 impl Needs {
-    pub const BUILD: Self = Self { binder: true, browser: false };
-    pub const PAGE: Self = Self { binder: true, browser: true };
+    pub const BUILD: Self = Self { binder: true, browser: false, examples: false };
+    pub const PAGE: Self = Self { binder: true, browser: true, examples: false };
+    pub const TESTS: Self = Self { examples: true, ..Self::PAGE };
 
     /// For a draft, which wasm-bindgen can bind where it is at hand.
     pub fn draft() -> Self {
-        Self { binder: wasm_bindgen().is_none(), browser: false }
+        Self { binder: wasm_bindgen().is_none(), ..Self::BUILD }
     }
 }
 
@@ -50,9 +53,13 @@ impl Tools {
             thread::spawn(move || tool.install())
         });
         wasm_target()?;
-        npm_packages()?;
+        npm_packages(&paths::root())?;
         if needs.browser {
             chromium()?;
+        }
+        if needs.examples {
+            npm_packages(&paths::root().join("docs/examples"))?;
+            mdbook()?;
         }
         Ok(Self { build })
     }
@@ -254,8 +261,7 @@ fn wasm_target() -> Result<(), String> {
 }
 
 /// `npm ci` when the lock file has changed since the last time.
-fn npm_packages() -> Result<(), String> {
-    let root = paths::root();
+fn npm_packages(root: &Path) -> Result<(), String> {
     let wanted = Fnv::new().tree(&root.join("package.json"))?.tree(&root.join("package-lock.json"))?.hex();
     let stamp = root.join("node_modules").join(".netsplit-stamp");
     if fs::read_to_string(&stamp).is_ok_and(|found| found == wanted) {
@@ -263,9 +269,65 @@ fn npm_packages() -> Result<(), String> {
     }
     println!("setup: npm ci");
     let mut npm = proc::command(proc::npm_program("npm"));
-    npm.args(["ci", "--no-audit", "--no-fund"]);
+    npm.args(["ci", "--no-audit", "--no-fund"]).current_dir(root);
     proc::show(npm, "npm ci")?;
     fs::write(&stamp, wanted).map_err(|error| format!("{} cannot be written: {error}", stamp.display()))
+}
+
+/// The mdBook that is installed where there is none.
+const MDBOOK_VERSION: &str = "0.5.2";
+
+/// mdBook, for the example that embeds a lab in a book: from the PATH, or else installed into the cache, prebuilt if a
+/// package manager is at hand and compiled if not.
+pub fn mdbook() -> Result<PathBuf, String> {
+    let home = paths::cache()?.join("tools").join(format!("mdbook-{MDBOOK_VERSION}"));
+    let cached = home.join("bin").join(format!("mdbook{}", std::env::consts::EXE_SUFFIX));
+    let works = |program: &Path| {
+        let mut ask = proc::command(program);
+        ask.arg("--version");
+        proc::quiet(ask).is_some()
+    };
+    if works(Path::new("mdbook")) {
+        return Ok("mdbook".into());
+    }
+    // Two clones may set up at once. The second one waits here, and then finds the program.
+    let cannot = |error: std::io::Error| format!("{} cannot be used: {error}", home.display());
+    fs::create_dir_all(paths::cache()?.join("tools")).map_err(cannot)?;
+    let lock = File::create(home.with_file_name("mdbook.lock")).map_err(cannot)?;
+    lock.lock().map_err(cannot)?;
+    if works(&cached) {
+        return Ok(cached);
+    }
+    for mut install in mdbook_installers() {
+        println!("setup: installing mdBook {MDBOOK_VERSION} with {}", files::name(Path::new(install.get_program())));
+        files::remove_dir(&home)?;
+        install.arg(&home);
+        match proc::show(install, "installing mdBook") {
+            Ok(()) if works(&cached) => return Ok(cached),
+            Ok(()) => println!("setup: that mdBook does not run"),
+            Err(message) => println!("setup: {message}"),
+        }
+    }
+    Err("mdBook is missing and could not be installed: put `mdbook` on the PATH".into())
+}
+
+/// The ways to install mdBook on this machine, quickest first. Each takes the folder as its last argument.
+fn mdbook_installers() -> Vec<Command> {
+    let mut ways = Vec::new();
+    if let Some(program) = on_path(&["micromamba", "mamba", "conda"]) {
+        let mut conda = proc::command(program);
+        conda.args(["create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]);
+        conda.args([&format!("mdbook={MDBOOK_VERSION}"), "--prefix"]);
+        ways.push(conda);
+    }
+    let package = format!("mdbook@{MDBOOK_VERSION}");
+    if proc::quiet(proc::cargo(&["binstall", "-V"])).is_some() {
+        ways.push(proc::cargo(&["binstall", &package, "--no-confirm", "--disable-strategies", "compile", "--root"]));
+    }
+    let mut compile = proc::cargo(&["install", &package, "--locked", "--debug", "--no-default-features", "--root"]);
+    compile.env("CARGO_PROFILE_DEV_DEBUG", "false").env_remove("RUSTFLAGS");
+    ways.push(compile);
+    ways
 }
 
 /// Chromium without its windows, as Debian calls it. Tests take half as long in it.

@@ -37,7 +37,7 @@ pub fn command(args: &[String]) -> Result<bool, String> {
         [one, id] if one == "lab" => lab(&mut report, id)?,
         [one] if one == "lab" => return Err("`test lab` takes the identifier of a lab".into()),
         [one] if one == "page" => {
-            setup::Tools::start(setup::Needs::PAGE)?.wait()?;
+            setup::Tools::start(setup::Needs::TESTS)?.wait()?;
             page(&mut report);
         }
         [other] => return Err(format!("there is no test suite `{other}`: fast, sim, page, lab ID, or none for all")),
@@ -49,7 +49,7 @@ pub fn command(args: &[String]) -> Result<bool, String> {
 
 fn everything(report: &mut Report) {
     // The tools take minutes on a fresh machine; the native suites run meanwhile.
-    let tools = setup::Tools::start(setup::Needs::PAGE);
+    let tools = setup::Tools::start(setup::Needs::TESTS);
     lints(report);
     let mut build = native_tests();
     build.arg("--no-run");
@@ -122,7 +122,11 @@ fn page(report: &mut Report) -> bool {
     report.step("lints, wasm", proc::cargo(&clippy));
     if built {
         let args = ["node_modules/@playwright/test/cli.js", "test", "--config", "e2e/playwright.config.mjs"];
-        report.suite("page tests", browser::node(&args), count_playwright);
+        let tests = browser::node(&args).and_then(|mut node| {
+            node.env("NETSPLIT_MDBOOK", setup::mdbook()?);
+            Ok(node)
+        });
+        report.suite("page tests", tests, count_playwright);
     }
     built
 }

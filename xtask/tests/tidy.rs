@@ -489,7 +489,7 @@ fn modules_build_on_each_other_in_one_direction() {
 #[test]
 fn every_source_file_opens_with_its_purpose() {
     each(&["src/", "crates/", "xtask/"], &["rs"], opening);
-    each(&["e2e/", "assets/"], &["js", "mjs"], opening);
+    each(&["e2e/", "assets/", "packages/", "docs/examples/"], &["js", "mjs"], opening);
 }
 
 #[test]
@@ -545,7 +545,7 @@ fn replaced_words_stay_away() {
 
 #[test]
 fn the_lock_file_of_npm_names_no_host() {
-    each(&["package-lock.json"], &["json"], registry_hosts);
+    each(&["package-lock.json", "docs/examples/package-lock.json"], &["json"], registry_hosts);
 }
 
 #[test]

@@ -1,0 +1,94 @@
+// Answers a connected host: checks each message, runs calls in order against `window.netsplit`, and sends the events it asked for.
+import { png } from "../kit/image.js";
+import { onHeight, onNavigate, shownProblem, tourOpened } from "./watch.js";
+
+export const ENVELOPE = { ns: "netsplit", v: 1 };
+
+/** Four times the largest run that a link can hold. The methods themselves limit how deeply arguments are nested. */
+const ARGS_LENGTH_MAX = 1024 * 1024;
+const ARGS_MAX = 2;
+const WAITING_MAX = 1000;
+const EVENTS = ["step", "note", "verdict", "branch", "tour", "error", "navigate"];
+const PASSED_ON =
+  "load play pause step seek setSpeed apply undo setBranch getState shareUrl setTheme export " +
+  "loadTour getTour tourUrl goToStep nextStep previousStep endTour";
+
+/** Everything a host can call. */
+const METHODS = new Map([
+  ...PASSED_ON.split(" ").map((name) => [name, (...args) => netsplit[name](...args)]),
+  ["getRun", () => netsplit.run()],
+  ["exportImage", exportImage],
+]);
+
+async function exportImage({ format = "svg", ...view } = {}) {
+  if (format !== "svg" && format !== "png") throw new Error("format: is svg or png");
+  const svg = await netsplit.export(view);
+  return format === "png" ? png(svg) : new Blob([svg], { type: "image/svg+xml" });
+}
+
+function readArguments(text) {
+  const malformed = new Error(`args: is JSON text with a list of at most ${ARGS_MAX} values`);
+  if (typeof text !== "string") throw malformed;
+  if (text.length > ARGS_LENGTH_MAX) throw new Error(`args: is longer than ${ARGS_LENGTH_MAX} characters`);
+  let args;
+  try {
+    args = JSON.parse(text);
+  } catch {
+    throw malformed;
+  }
+  if (!Array.isArray(args) || args.length > ARGS_MAX) throw malformed;
+  // JSON turns an omitted argument into null.
+  return args.map((value) => value ?? undefined);
+}
+
+/** Serves a host for as long as the page lives. Rejects if the page cannot start. */
+export async function serve(port) {
+  await netsplit.ready;
+  await tourOpened();
+
+  const send = (type, fields) => port.postMessage({ ...ENVELOPE, type, ...fields });
+  const encode = (value) => (value instanceof Blob ? value : JSON.stringify(value));
+  const tell = (event) => (value) => send("event", { event, value: encode(value) });
+
+  let subscriptions = [];
+  const listen = ({ events }) => {
+    if (!Array.isArray(events) || events.length > EVENTS.length || ![...events].every((event) => EVENTS.includes(event))) {
+      throw new Error(`events: is a list of ${EVENTS.join(", ")}`);
+    }
+    subscriptions.forEach((off) => off());
+    subscriptions = events.map((event) => (event === "navigate" ? onNavigate(tell(event)) : netsplit.on(event, tell(event))));
+  };
+
+  let queue = Promise.resolve();
+  let waiting = 0;
+  const call = (id, { method, args }) => {
+    if (id === undefined) throw new Error("id: is a whole number");
+    if (!METHODS.has(method)) throw new Error(`method: is one of ${[...METHODS.keys()].join(", ")}`);
+    if (waiting >= WAITING_MAX) throw new Error(`call: ${WAITING_MAX} calls are already waiting`);
+    const values = readArguments(args);
+    waiting += 1;
+    queue = queue
+      .then(async () => send("result", { id, value: encode(await METHODS.get(method)(...values)) }))
+      .catch(({ message }) => send("error", { id, message }))
+      .finally(() => (waiting -= 1));
+  };
+
+  port.onmessageerror = () => send("error", { message: "message: cannot be read" });
+  port.onmessage = ({ data }) => {
+    const id = Number.isSafeInteger(data?.id) ? data.id : undefined;
+    try {
+      if (data?.ns !== ENVELOPE.ns) throw new Error(`ns: is "${ENVELOPE.ns}"`);
+      if (data.v !== ENVELOPE.v) throw new Error(`version: this channel speaks version ${ENVELOPE.v}`);
+      if (data.type === "call") call(id, data);
+      else if (data.type === "listen") listen(data);
+      else throw new Error("type: is call or listen");
+    } catch ({ message }) {
+      send("error", { id, message });
+    }
+  };
+
+  // A mistake in the URL was reported before the host could listen.
+  if (shownProblem()) send("error", { message: shownProblem() });
+  send("ready");
+  onHeight((value) => send("height", { value }));
+}

@@ -1,0 +1,155 @@
+// Types of <netsplit-lab> and createLab. Times that end in `_us` are simulated microseconds.
+
+export type Theme = "light" | "dark" | "auto";
+export type Settings = Record<string, string | number | boolean>;
+
+/** The element's attributes, in camel case. */
+export interface LabOptions {
+  /** Where the netsplit app is hosted. Required unless the script is that app's own `embed.js`. */
+  appUrl?: string;
+  lab?: string;
+  variant?: string;
+  seed?: number;
+  /** Parameters of the lab. */
+  set?: Settings;
+  /** A shared link or its `#v1.…` fragment. Overrides `lab`, `variant`, `seed` and `set`. */
+  run?: string;
+  /** The id of a built-in tour, a `.toml` path next to the app, or a `#tour1.…` link. */
+  tour?: string;
+  /** Opens paused at this time, such as `"3.2s"`. */
+  t?: string;
+  paused?: boolean;
+  /** Simulated seconds per real second. */
+  speed?: number;
+  /** `auto`, the default, matches the surrounding site. */
+  theme?: Theme;
+  /** Open lenses, separated by commas. They are visible with `controls: "full"`. */
+  lens?: string;
+  stage?: "network" | "ring" | "space-time";
+  /** A second run beside the first: a variant, or `set.KEY:VALUE`. */
+  compare?: string;
+  controls?: "full" | "minimal" | "none";
+  /** When the app is fetched: on scrolling into view (the default), on a click, or at once. */
+  loading?: "lazy" | "click" | "eager";
+  /** The name that screen readers announce. */
+  label?: string;
+  /** The URL of an image to show instead of the lab's own poster. */
+  poster?: string;
+  /** Grows when the content does not fit. */
+  autoHeight?: boolean;
+  /** The iframe's `sandbox` attribute; needs at least `allow-scripts`. */
+  sandbox?: string;
+}
+
+/** Such as `{ do: "crash", node: "n1" }`. */
+export interface Command {
+  do: string;
+  [field: string]: unknown;
+}
+
+export interface Run {
+  lab: string;
+  variant?: string;
+  seed?: number;
+  set?: Settings;
+  commands?: (Command & { at_us: number })[];
+  [field: string]: unknown;
+}
+
+export type Verdict = Record<string, unknown>;
+
+export interface State {
+  lab: string;
+  variant: string;
+  seed: number;
+  set: Settings;
+  time_us: number;
+  step: number;
+  digest: string;
+  playing: boolean;
+  speed: number;
+  nodes: { id: string; role: string; up: boolean; paused: boolean; x: number; y: number; label: string; detail: Record<string, unknown> }[];
+  links: { from: string; to: string; up: boolean; held: boolean }[];
+  in_flight: { id: string; from: string; to: string; kind: string; sent_us: number; due_us: number; held: boolean }[];
+  verdicts: Verdict[];
+  panes: Record<string, unknown>;
+  branch: string;
+  branches: { id: string; parent: string | null; at_us: number }[];
+}
+
+export type Standing = "asking" | "reading" | "inviting" | "waiting" | "reached" | "missed" | "away";
+
+export interface Tour {
+  id: string;
+  title: string;
+  text: string;
+  index: number;
+  standing: Standing;
+  steps: { words: string; notes: string; question: string | null; start_us: number; end_us: number }[];
+}
+
+export interface LabEvents {
+  /** The run moved. At most ten a second. */
+  step: { step: number; time_us: number };
+  /** A node reported something, such as `became-leader`, while the run was playing or being stepped. */
+  note: { node: string; note: string; [field: string]: unknown };
+  verdict: Verdict[];
+  branch: { branch: string };
+  /** `null` when the tour ends. */
+  tour: { index: number; count: number; standing: Standing } | null;
+  error: { message: string };
+  /** A next or previous key was pressed inside the lab. While you listen, the lab leaves these keys to you. */
+  navigate: { direction: 1 | -1 };
+}
+
+export interface View {
+  /** `stage`, `network`, `ring`, `space-time`, or the id of a pane. */
+  lens?: string;
+  theme?: "light" | "dark";
+  at_us?: number;
+}
+
+/** Methods that return a promise load the lab if necessary, run in order, and reject with an error that names the bad field. */
+export interface Lab extends HTMLElement {
+  /** Resolves once the lab is live. Waiting for it does not load the lab. */
+  readonly ready: Promise<void>;
+  readonly status: "detached" | "poster" | "loading" | "ready" | "failed" | "removed";
+  /** Opens a run, given as data or as a link. */
+  load(run: Run | string): Promise<void>;
+  play(): Promise<void>;
+  pause(): Promise<void>;
+  step(count?: number): Promise<void>;
+  seek(time_us: number): Promise<void>;
+  setSpeed(speed: number): Promise<void>;
+  apply(command: Command): Promise<void>;
+  undo(): Promise<boolean>;
+  setBranch(id: string): Promise<void>;
+  getState(): Promise<State>;
+  getRun(): Promise<Run>;
+  shareUrl(): Promise<string>;
+  export(options?: View & { format?: "svg" | "jsonl" | "shiviz" | "mermaid" }): Promise<string>;
+  /** SVG by default; a PNG has twice the resolution. */
+  exportImage(options?: View & { format?: "svg" | "png" }): Promise<Blob>;
+  loadTour(textOrId: string, step?: number): Promise<void>;
+  getTour(): Promise<Tour | null>;
+  tourUrl(): Promise<string>;
+  goToStep(index: number): Promise<void>;
+  /** False at the end of the tour, or without one. */
+  nextStep(): Promise<boolean>;
+  previousStep(): Promise<boolean>;
+  endTour(): Promise<void>;
+  setTheme(theme: Theme): void;
+  /** Returns a function that stops listening. */
+  on<Name extends keyof LabEvents>(event: Name, listener: (value: LabEvents[Name]) => void): () => void;
+  /** Removes the element, its iframe and its listeners. */
+  destroy(): void;
+}
+
+/** Appends a lab to an element, given as such or by a selector. */
+export function createLab(target: Element | string, options?: LabOptions): Lab;
+
+declare global {
+  interface HTMLElementTagNameMap {
+    "netsplit-lab": Lab;
+  }
+}

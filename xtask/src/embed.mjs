@@ -1,0 +1,22 @@
+// Adds what other sites link to, under names that never change, to the built page in the given folder: the loader `embed.js`
+// and `posters/LAB-THEME.svg`. It must run before the files of older builds are added. A draft has no pictures, so no posters.
+import { cpSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+
+const dist = process.argv[2];
+
+// A classic script: unlike a module, it loads from another origin without CORS headers.
+await build({
+  stdin: { contents: 'import { createLab } from "./index.js"; window.netsplitEmbed = { createLab };', resolveDir: "packages/embed" },
+  bundle: true,
+  minify: true,
+  format: "iife",
+  outfile: join(dist, "embed.js"),
+  logLevel: "warning",
+});
+
+for (const file of readdirSync(dist)) {
+  const [, lab, theme] = file.match(/^(.+)-opening-(light|dark)-[0-9a-f]{16}\.svg$/) ?? [];
+  if (lab) cpSync(join(dist, file), join(dist, "posters", `${lab}-${theme}.svg`));
+}
