@@ -49,7 +49,8 @@
   /** The file of a lab's picture: `opening` or `card`. */
   const picture = (id, what, isDark) => {
     const name = `${id}-${what}-${isDark ? "dark" : "light"}`;
-    return PICTURES[name] && `./${name}-${PICTURES[name]}.svg`;
+    const file = `./${name}-${PICTURES[name]}.svg`;
+    return PICTURES[name] && (window.netsplitFile?.(file) ?? file);
   };
   // The cards of the page itself show the same files; see `card_picture` in `src/platform/page.rs`.
   window.netsplitCard = (id, isDark) => picture(id, "card", isDark);
@@ -70,8 +71,13 @@
   // The picture comes while the rest of the document does.
   const stage = lab && !other && image({ class: "layer", fetchpriority: "high", src: picture(lab.id, "opening", isDark) });
 
+  // A browser's own lazy loading fetches what is screens away, ahead of the code.
+  const stills = new IntersectionObserver((entries) => {
+    for (const { target, isIntersecting } of entries) if (isIntersecting) target.src ||= target.dataset.src;
+  });
   const card = ({ id, title, summary, bugs }) => {
-    const still = image({ loading: "lazy", fetchpriority: "low", src: picture(id, "card", isDark) });
+    const still = image({ fetchpriority: "low", "data-src": picture(id, "card", isDark) });
+    stills.observe(still);
     return make(
       "li",
       {},

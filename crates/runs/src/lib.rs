@@ -13,9 +13,12 @@ pub mod command;
 pub mod comparison;
 pub mod entry;
 pub mod error;
+pub mod export;
 pub mod goal;
 pub mod history;
 pub mod info;
+#[cfg(not(target_family = "wasm"))]
+pub mod jepsen;
 pub mod json;
 pub mod kit;
 pub mod lab;
@@ -35,10 +38,13 @@ pub mod prelude;
 pub mod recent;
 pub mod retime;
 pub mod run;
+pub mod search;
 pub mod session;
 pub mod shiviz;
 pub mod space_time;
 pub mod state;
+#[cfg(not(target_family = "wasm"))]
+pub mod statistics;
 #[cfg(not(target_family = "wasm"))]
 pub mod sweep;
 pub mod tour;

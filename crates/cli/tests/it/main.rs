@@ -1,5 +1,9 @@
 //! The command line as people call it, in one binary.
 
+mod calls;
 mod cli;
 mod clocks;
+mod diff;
+mod history;
 mod ring;
+mod sweep;
