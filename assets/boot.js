@@ -113,6 +113,7 @@
   for (const name of NEED_A_RUN) window.netsplit[name] = early;
   // The message is the report; a caller who awaits `ready` gets the rejection as well.
   opened.catch(explain);
+  if (parent !== window && new URLSearchParams(location.search).get("embed") === "1") addon("bridge");
   if (new URLSearchParams(location.search).get("edit") === "1") addon("editor");
 
   const present = () => document.documentElement.hasAttribute("data-present") && !/[?&]embed=1(&|$)/.test(location.search) && addon("present");
