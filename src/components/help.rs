@@ -16,7 +16,7 @@ use super::stage::shape_view;
 use super::words::TIMER;
 
 /// Keys and what they do.
-const KEYS: [(&str, &str); 11] = [
+const KEYS: [(&str, &str); 12] = [
     ("Space", "play or pause"),
     ("← →", "step back, step forward"),
     ("[ ]", "previous, next turning point"),
@@ -25,6 +25,7 @@ const KEYS: [(&str, &str); 11] = [
     ("N, P", "next, previous step of a tour"),
     ("F", "full screen"),
     ("B", "black screen, while presenting"),
+    ("S, O, L", "notes, list of steps, laser pointer, while presenting"),
     ("?", "this help"),
     ("on a node: Enter", "show its actions"),
     ("on a node: X, arrows", "crash or restart it, move it"),

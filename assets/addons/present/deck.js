@@ -1,8 +1,6 @@
 // Where the speaker is, and how they move: through the parts of a talk or, without one, through the open tour.
 import { microseconds, readTalk } from "./talk.js";
 
-const emptyTour = (lab) => `format = 2\nid = "lab"\ntitle = "Lab"\nsummary = "Lab"\nlab = "${lab}"\n[[step]]\nwords = "Lab"`;
-
 export class Deck {
   /** The open talk, if any. Each of its parts has a `title` and `steps`; a lab or link has one step. */
   talk;
@@ -188,15 +186,10 @@ export class Deck {
     }
     const run = link ?? { lab, variant, seed, set: { ...set } };
     await api.load(run);
-    if (speed === undefined) {
-      // `load` keeps the speed of the part before. Only a tour tells a script the lab's own.
-      await api.loadTour(emptyTour(api.getState().lab));
-      speed = api.getState().speed;
-      await api.load(run);
-    }
     api.endTour();
     const state = api.getState();
     const info = api.labs().find(({ id }) => id === state.lab);
+    speed ??= info.speed;
     api.setSpeed(speed);
     if (at) api.seek(microseconds(at));
     return { title: info.title, speed, steps: [{ words: `${info.title} (${state.variant}, seed ${state.seed})` }] };

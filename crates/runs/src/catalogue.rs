@@ -236,6 +236,7 @@ impl Catalogue {
             "params": lab.params.iter().map(param).collect::<Vec<_>>(),
             "ops": lab.ops.iter().map(op).collect::<Vec<_>>(),
             "metrics": lab.metrics,
+            "speed": lab.speed,
             "lenses": lab.lenses.iter().map(|lens| lens.id()).collect::<Vec<_>>(),
             "tours": self.describe_tours(lab.id),
         })
