@@ -45,8 +45,13 @@ test("one file has all labs, with pictures, font, recorded bugs, tours and add-o
   await page.evaluate((run) => window.netsplit.load(run), run);
   expect((await state(page)).digest).toBe(run.end.digest);
 
-  const addons = (await page.locator("script[data-addons]").getAttribute("data-addons")).split(" ").filter((name) => name.endsWith(".js"));
+  const addons = (await page.locator("script[data-addons]").getAttribute("data-addons")).split(" ").filter((name) => name.endsWith(".js") && !name.includes("-worker-"));
   for (const name of addons) expect(await page.evaluate(async (name) => typeof (await import(window.netsplitFile(name))).start, name), name).toBe("function");
+
+  // A file cannot start a worker.
+  await visit(page, `${file}?lab=paxos&variant=reuses-ballot`);
+  await page.getByRole("button", { name: "Find a bug" }).click();
+  await expect(page.getByRole("button", { name: "Open this run" })).toBeVisible();
 });
 
 test("a file of chosen labs opens the first, carries the author's tour, and says what was left out", async ({ page, pack }, info) => {

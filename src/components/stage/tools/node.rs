@@ -85,7 +85,8 @@ pub fn NodeTools(id: String) -> impl IntoView {
             disabled=move || matches!(condition.get(), Some(Condition::Paused | Condition::Crashed))
             on:click=move |_| playground.pause_for(&paused, pause_s * 1_000_000)
         >
-            {format!("Pause {pause_s} s")}
+            <span>"Pause "</span>
+            {format!("{pause_s}\u{a0}s")}
         </button>
         {links}
         <RingTools id=id.clone() />
