@@ -599,9 +599,21 @@ const FOCUS_FRAMES_MAX: u32 = 600;
 /// Moves focus to the element with this identifier, once what is to come has been drawn, unless the reader has gone
 /// elsewhere by then.
 pub fn focus_soon(id: &'static str) {
+    let from = active();
     leptos::prelude::request_animation_frame(move || {
-        focus_when_there(move || window().document()?.get_element_by_id(id));
+        if has_stayed(from.as_ref()) {
+            focus_when_there(move || window().document()?.get_element_by_id(id));
+        }
     });
+}
+
+fn active() -> Option<web_sys::Element> {
+    window().document().and_then(|document| document.active_element())
+}
+
+/// Whether the focus is where it was, or nowhere.
+fn has_stayed(from: Option<&web_sys::Element>) -> bool {
+    active().is_none_or(|now| now.tag_name() == "BODY" || Some(&now) == from)
 }
 
 /// Scrolls what an element holds to its end or back to its beginning, once that is laid out.
@@ -615,9 +627,6 @@ pub fn scroll_within(id: &'static str, to_end: bool) {
 
 /// Moves focus to what `find` finds, now or in one of the next frames, unless the reader has gone elsewhere by then.
 fn focus_when_there(find: impl Fn() -> Option<web_sys::Element> + 'static) {
-    fn active() -> Option<web_sys::Element> {
-        window().document().and_then(|document| document.active_element())
-    }
     fn again(find: Box<dyn Fn() -> Option<web_sys::Element>>, from: Option<web_sys::Element>, left: u32) {
         if let Some(element) = find() {
             if let Some(element) = element.dyn_ref::<web_sys::HtmlElement>() {
@@ -626,9 +635,7 @@ fn focus_when_there(find: impl Fn() -> Option<web_sys::Element> + 'static) {
             return;
         }
         leptos::prelude::request_animation_frame(move || {
-            let now = active();
-            let lost = now.as_ref().is_some_and(|now| now.tag_name() == "BODY");
-            if left > 0 && (lost || now == from) {
+            if left > 0 && has_stayed(from.as_ref()) {
                 again(find, from, left - 1);
             }
         });
