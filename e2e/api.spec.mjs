@@ -378,6 +378,7 @@ test("notes are told while it plays and steps, and not for going back", async ({
   const plain = (events) => events.filter((event) => event.step <= step).map(({ at, ...rest }) => rest);
   expect(plain(await heard(page))).toEqual(plain(stepped));
   // A command that makes a node speak is told of at once.
+  await value(page, "seek", stepped.at(-1).time_us);
   await page.evaluate(() => (window.heard.length = 0));
   await value(page, "apply", { do: "request", node: "n1", op: "time-out" });
   await value(page, "step", 40);

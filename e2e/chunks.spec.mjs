@@ -1,7 +1,7 @@
 // The published page comes in chunks. One that does not come, or not as it should, is said where it is missed; the run
 // that is open stays as it is, and trying again works.
 import { readFileSync } from "node:fs";
-import { expect, open, test } from "./fixtures.mjs";
+import { expect, open, settled, test } from "./fixtures.mjs";
 import { builtFile } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
@@ -114,6 +114,7 @@ test("a slow tour is waited for, and a newer wish takes its place", async ({ pag
   await choose(page, "hash-ring");
   await expect.poll(async () => (await state(page)).lab).toBe("hash-ring");
   release();
+  await settled(page);
   await expect(page.getByRole("region", { name: "Tour" })).toHaveCount(0);
   expect((await state(page)).lab).toBe("hash-ring");
 });
@@ -276,10 +277,12 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
   asked.length = 0;
   await choose(page, "raft-log");
   await expect(page.getByRole("region", { name: "Replicated log" })).toBeVisible();
+  await settled(page);
   expect(asked.filter((file) => file !== chunk("shared")).sort()).toEqual([chunk("panes"), chunk("raft-log"), chunk("raft-log-panes")].sort());
   asked.length = 0;
   await choose(page, "hash-ring");
   await expect.poll(async () => (await state(page)).lab).toBe("hash-ring");
   await expect(page.locator(".ring-base")).toBeVisible();
+  await settled(page);
   expect(asked.sort()).toEqual([chunk("hash-ring"), chunk("hash-ring-panes"), chunk("ring")].sort());
 });

@@ -1,6 +1,6 @@
 // What there is to see before the page's code has come: a frame with the lab's picture, at home with cards that are links.
 // What comes later takes the same places.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { builtFile } from "./sizes.mjs";
 
 const MAIN = new RegExp(builtFile("netsplit", "wasm"));
@@ -17,7 +17,7 @@ async function hold(page, files) {
   });
   return release;
 }
-const ready = (page) => page.evaluate(() => window.netsplit.ready.then(() => undefined));
+const ready = (page) => page.evaluate(() => window.netsplit.ready.then(() => undefined)).then(() => settled(page));
 const isDrawn = (image) => image.evaluate((image) => image.decode().then(() => image.naturalWidth > 100));
 const box = async (part) => Object.fromEntries(Object.entries(await part.boundingBox()).map(([name, at]) => [name, Math.round(at)]));
 /** Two boxes at the same place, to a pixel: large type leaves fractions. */
@@ -36,6 +36,7 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
       await page.goto(`./${query}paused=1`);
       const picture = page.locator(".opening img");
       expect(await isDrawn(picture)).toBe(true);
+      await settled(page);
       const before = { stage: await box(picture), main: await box(page.locator("main")) };
       const words = await page.locator(".invitation h1").evaluateAll((found) => found.map((words) => words.textContent));
       release();

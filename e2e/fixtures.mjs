@@ -3,11 +3,29 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { test as base, expect } from "@playwright/test";
-import { open } from "./browser.mjs";
+import { open as openUntilReady } from "./browser.mjs";
 
-export { expect, open };
+export { expect };
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+
+/** Counts in `window.underWay` what the page fetches and compiles, but for its main file, for which `ready` stands. */
+function countUnderWay() {
+  if ("underWay" in window) return;
+  window.underWay = 0;
+  const done = () => (window.underWay -= 1);
+  for (const [owner, ...names] of [[window, "fetch"], [Response.prototype, "arrayBuffer", "text"], [WebAssembly, "compile", "instantiate"]]) {
+    for (const name of names) {
+      const call = owner[name];
+      owner[name] = function (...given) {
+        const promise = call.apply(this, given);
+        if (name === "fetch" && /\/netsplit-\w+\.wasm$/.test(given[0])) return promise;
+        window.underWay += 1;
+        return promise.finally(done);
+      };
+    }
+  }
+}
 
 export const test = base.extend({
   /** Patterns of complaints that a test causes on purpose: `complaints.allow(/Failed to load/)`. */
@@ -29,6 +47,7 @@ export const test = base.extend({
         const local = address.protocol === "data:" || address.protocol === "blob:";
         if (!local && address.origin !== origin) seen.push(`request to another origin: ${request.url()}`);
       });
+      await context.addInitScript(countUnderWay);
       await context.addInitScript(() => {
         // In the console it meets the check for errors, also when the browser keeps quiet about a report-only policy.
         addEventListener("securitypolicyviolation", (event) => {
@@ -43,11 +62,39 @@ export const test = base.extend({
   ],
 });
 
+/**
+ * Waits until what has been set off is drawn: chunks and the font have come, sizes are observed, the focus has moved, transitions
+ * are at their ends. It belongs before whatever is read only once. `held` is how many fetches the test keeps waiting.
+ */
+export const settled = (page, held = 0) =>
+  page.evaluate(async (held) => {
+    // An observer is told after the browser's next frame, also while the test holds the clock.
+    const frame = () =>
+      new Promise((done) => new IntersectionObserver((_, observer) => done(observer.disconnect())).observe(document.documentElement));
+    const busy = () => window.underWay > held || document.fonts.status === "loading";
+    // Observers of sizes are heard once a frame, and what they change is drawn in the next one.
+    for (let quiet = 0; quiet < 2; ) {
+      const was = busy();
+      await frame();
+      for (const animation of document.getAnimations()) animation.finish();
+      quiet = was || busy() ? 0 : quiet + 1;
+    }
+  }, held);
+
+/** Opens the page and waits until all of it is there: `ready` does not wait for lenses, pictures and the font. */
+export async function open(page, query) {
+  // For a page in a context that the test has made itself.
+  await page.addInitScript(countUnderWay);
+  await openUntilReady(page, query);
+  await settled(page);
+}
+
 /** Fails upon an accessibility violation, and says which element and why. `within` is a
  * selector or a context of axe's, by default the page. */
 export async function expectAccessible(page, within) {
   // The source is evaluated by the debugger, which a content security policy does not stop.
   await page.evaluate(axeSource);
+  await settled(page);
   const violations = await page.evaluate(async (selector) => {
     const result = await window.axe.run(selector ?? document, {
       runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
@@ -62,4 +109,10 @@ export async function openWithClock(page, query) {
   await page.clock.install({ time: 0 });
   await open(page, query);
   await page.clock.pauseAt(600_000);
+}
+
+/** Drives the clock in strides of `stride` ms until there is something, and fails if that takes more than `most` ms. */
+export async function runUntil(page, locator, { stride = 160, most = 10_000 } = {}) {
+  for (let ms = stride; ms <= most && (await locator.count()) === 0; ms += stride) await page.clock.runFor(stride);
+  await expect(locator).toBeVisible();
 }

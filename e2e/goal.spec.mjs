@@ -1,5 +1,5 @@
 // The first ten seconds, and the moment after something broke: the card says what has just happened, and what broke says why.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, openWithClock, runUntil, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, time_us) => page.evaluate((time_us) => window.netsplit.seek(time_us), time_us);
@@ -8,17 +8,22 @@ const done = (page) => page.getByRole("list", { name: "Done" }).getByRole("listi
 const leaders = async (page) => (await state(page)).nodes.filter((node) => node.role === "leader").map((node) => node.id);
 
 test("at home one click splits the cluster, and within ten seconds the page says that two lead", async ({ page }) => {
-  await open(page, "");
+  await openWithClock(page, "?paused=1");
+  await page.evaluate(() => window.netsplit.play());
   const cut = page.getByRole("button", { name: /^Cut off n\d/ });
+  await runUntil(page, cut);
   await expect(cut).toBeEnabled();
   await cut.click();
   await expect(card(page).getByRole("heading")).toHaveText(/^n\d is cut off\.$/);
-  await expect(card(page).getByRole("heading")).toHaveText("Two leaders.", { timeout: 10_000 });
+  await runUntil(page, card(page).getByRole("heading", { name: "Two leaders.", exact: true }), { most: 10_000 });
   const [one, other] = await leaders(page);
   const said = await card(page).getByRole("paragraph").textContent();
   expect(said).toContain(`${one} leads term`);
   expect(said).toContain(`${other} leads term`);
   await expect(done(page)).toHaveText(["Cut the leader off.", /is cut off/]);
+  // Axe needs timers, and a page that stands still.
+  await page.evaluate(() => window.netsplit.pause());
+  await page.clock.resume();
   await expectAccessible(page);
 });
 
@@ -70,13 +75,15 @@ test("a card that asks for a weaker store goes on while checks fail", async ({ p
 for (const [name, viewport] of Object.entries({ desk: { width: 1280, height: 800 }, phone: { width: 390, height: 844 }, tablet: { width: 1024, height: 768 } })) {
   test(`no card covers a node: ${name}`, async ({ page }) => {
     await page.setViewportSize(viewport);
-    const clear = () =>
-      page.evaluate(() => {
+    const clear = async () => {
+      await settled(page);
+      return page.evaluate(() => {
         const boxes = (selector) => [...document.querySelectorAll(selector)].map((part) => part.getBoundingClientRect()).filter((box) => box.width > 0);
         const nodes = boxes(".stage .node .reach");
         const meets = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
         return boxes(".invitation, .broken").every((card) => nodes.every((node) => !meets(card, node)));
       });
+    };
     await open(page, "?lab=raft-election&paused=1&t=300ms");
     expect(await clear()).toBe(true);
     await page.getByRole("button", { name: /^Cut off/ }).click();

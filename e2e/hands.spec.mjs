@@ -1,5 +1,5 @@
 // What hands do on the stage: by mouse, by touch, and the same by keyboard. Every gesture ends in ordinary commands.
-import { expect, expectAccessible, open, openWithClock, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, openWithClock, runUntil, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
@@ -242,8 +242,8 @@ test("play slows while the pointer is near a message, says so, and goes on when 
   await page.evaluate(() => window.netsplit.play());
   await page.mouse.move(...map([from.x + (to.x - from.x) * 0.62, from.y + (to.y - from.y) * 0.62]));
   const words = page.locator(".hover-words");
-  while ((await words.count()) === 0) await page.clock.runFor(48);
-  await page.clock.runFor(160);
+  await page.clock.runFor(16);
+  await runUntil(page, words, { stride: 16, most: 4_000 });
   await expect(words).toHaveText(/^n\d → n\d · [a-z ]+ · lands in [\d.]+ ms$/);
   await expect(page.getByText("1/200×, was 1/20")).toBeVisible();
   expect((await state(page)).speed, "what was chosen stays chosen").toBe(0.05);
@@ -317,7 +317,8 @@ test.describe("by touch", () => {
   });
 
   test("a finger splits, cuts, drags and catches", async ({ page }) => {
-    await open(page, LAB);
+    // However slowly a stroke begins, it is no long press.
+    await openWithClock(page, LAB);
     await seek(page, 1_000_000);
     await drawByTouch(page, loopAround(await place(page, "n2"), 75));
     await expectSplitOff(page, "n2");
@@ -331,6 +332,7 @@ test.describe("by touch", () => {
     await page.getByRole("button", { name: "Crash", exact: true }).tap();
     expect((await state(page)).nodes[0].up).toBe(false);
     // What people press is large enough for a finger.
+    await settled(page);
     const small = await page.evaluate(() =>
       [...document.querySelectorAll("button:not(:disabled)")]
         .filter((button) => button.checkVisibility() && button.getClientRects().length > 0)
@@ -341,7 +343,7 @@ test.describe("by touch", () => {
   });
 
   test("a finger that stays near a message stops the run and picks it", async ({ page }) => {
-    await open(page, "?lab=raft-election&t=1s&paused=1");
+    await openWithClock(page, "?lab=raft-election&t=1s&paused=1");
     const { in_flight: flights, nodes } = await state(page);
     const [from, to] = [flights[0].from, flights[0].to].map((id) => nodes.find((node) => node.id === id));
     // Beside its way, further than a touch would reach.
@@ -351,6 +353,7 @@ test.describe("by touch", () => {
     await page.evaluate(() => window.netsplit.play());
     const session = await page.context().newCDPSession(page);
     await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }] });
+    await page.clock.runFor(480);
     await expect(letGo(page)).toBeVisible();
     await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
     await expect(letGo(page), "it stays when the finger goes").toBeVisible();
@@ -442,6 +445,7 @@ test("the whole journey by keyboard alone", async ({ page, browser, baseURL }) =
   const press = async (target) => {
     await tabTo(target);
     await page.keyboard.press("Enter");
+    await settled(page);
   };
   await wholeJourney({
     page,
@@ -469,7 +473,7 @@ test.describe("by touch", () => {
   test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 
   test("the whole journey by touch", async ({ page, browser, baseURL }) => {
-    await open(page, LAB);
+    await openWithClock(page, LAB);
     await wholeJourney({
       page,
       browser,

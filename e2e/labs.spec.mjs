@@ -30,6 +30,7 @@ async function journey(page, press) {
   await wait(page, 1_500_000);
   const node = await page.evaluate(() => window.netsplit.getState().nodes.find((node) => node.up).id);
   await press(page.locator(`.node[aria-label^="${node},"]`));
+  if (press === enter) await expect(button(page, `Deselect ${node}`)).toBeFocused();
   await press(button(page.locator(".tools"), "Crash"));
   expect((await commands(page)).at(-1)).toMatchObject({ do: "crash", node });
   await wait(page, 500_000);

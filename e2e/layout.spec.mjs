@@ -1,6 +1,6 @@
 // The page at every size that somebody has, measured in real boxes: nothing runs over, nothing lies on anything else, the stage
 // can be seen and read, and nothing moves by itself. Each lab is opened once and resized.
-import { expect, open, test } from "./fixtures.mjs";
+import { expect, open, settled, test } from "./fixtures.mjs";
 import { filesOf, systems } from "./systems.mjs";
 
 /** Phones upright and held sideways, a laptop at 200 %, tablets, desks, a hall. */
@@ -87,8 +87,7 @@ async function measure(page, sizes, stageMin = STAGE_HEIGHT_MIN) {
   for (const size of sizes) {
     const [width, height] = size.split("x").map(Number);
     await page.setViewportSize({ width, height });
-    // Observers of sizes are heard once a frame, and what they change is drawn in the next one.
-    await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => requestAnimationFrame(done)))));
+    await settled(page);
     const found = await page.evaluate(faults, [stageMin, LETTERS_MIN]);
     if (found.length > 0) wrong[size] = found;
   }
@@ -124,6 +123,7 @@ test("the ring around what is picked is open at a crown, and stands free of word
   for (const size of ["1280x800", "390x844"]) {
     const [width, height] = size.split("x").map(Number);
     await page.setViewportSize({ width, height });
+    await settled(page);
     const words = await page.locator(".picture .text-remark").boundingBox();
     const { y, height: high } = await ring.boundingBox();
     // Capitals reach four fifths of a line.
@@ -135,6 +135,7 @@ test("the ring around what is picked is open at a crown, and stands free of word
 test("nothing moves when a leader comes, when words grow, or with the first branches", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
   const boxes = async () => {
+    await settled(page);
     const all = [page.getByRole("button", { name: /^n2,/ }), page.getByRole("button", { name: "Heal all" }), page.getByRole("slider", { name: "Time" })];
     return Promise.all(all.map((one) => one.boundingBox()));
   };

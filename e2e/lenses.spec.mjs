@@ -1,6 +1,6 @@
 // The panel's lenses as people use them: by mouse, by keyboard alone, on a phone. What they show is held against
 // `window.netsplit`, which tells of the same moment.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { runOf } from "./systems.mjs";
 
 const TITLES = ["Log", "Checks", "States", "Inspector", "Operations", "Wire", "Story"];
@@ -298,6 +298,7 @@ test.describe("on a phone", () => {
       const sheet = region(page, name);
       await expect(sheet).toBeVisible();
       await expect(sheet.getByRole("button", { name: "Close" })).toBeFocused();
+      await settled(page);
       const { top, stage } = await page.evaluate(() => ({
         top: document.querySelector(".lens-list").getBoundingClientRect().top,
         stage: document.querySelector("canvas").getBoundingClientRect().bottom,
@@ -323,6 +324,7 @@ test.describe("on a phone", () => {
     await seek(page, 2_400_000);
     for (const title of TITLES) {
       await button(page, title).tap();
+      await settled(page);
       const small = await page.evaluate(() =>
         [...document.querySelectorAll(".panel :is(button, select):not(.unseen *)")]
           .map((element) => [element.textContent || element.ariaLabel, element.getBoundingClientRect()])

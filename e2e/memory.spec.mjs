@@ -1,5 +1,5 @@
 // What is made anew for each place of the page is released again: two hundred of them, labs and home in turn, leave memory flat.
-import { expect, open, test } from "./fixtures.mjs";
+import { expect, open, settled, test } from "./fixtures.mjs";
 
 const ROUNDS = 100;
 
@@ -10,13 +10,15 @@ test("two hundred mounts and unmounts leave memory flat", async ({ page }) => {
   await session.send("Performance.enable");
   const measure = async () => {
     await page.waitForTimeout(1_100);
-    // Last, and with nothing going on: garbage is no leak.
-    await page.evaluate(() => window.netsplit.pause());
+    // Before the heap is read: the first locator brings Playwright's own script into the page, 0.8 MB and 13 listeners.
+    const said = await page.getByRole("status", { name: "Engine" }).textContent();
+    // Last, and with the run standing at the same moment: garbage is no leak.
+    await page.evaluate(() => window.netsplit.seek(1_000_000));
+    await settled(page);
     await session.send("HeapProfiler.collectGarbage");
     await session.send("HeapProfiler.collectGarbage");
     const { metrics } = await session.send("Performance.getMetrics");
     const value = (name) => metrics.find((metric) => metric.name === name).value;
-    const said = await page.getByRole("status", { name: "Engine" }).textContent();
     return { wasm: Number(/all ([\d.]+) MB/.exec(said)[1]), heap: value("JSHeapUsedSize") / 1e6, nodes: value("Nodes"), listeners: value("JSEventListeners") };
   };
   const rounds = (count) =>
@@ -36,7 +38,7 @@ test("two hundred mounts and unmounts leave memory flat", async ({ page }) => {
   const after = await measure();
   console.log(JSON.stringify({ before, after }));
   expect(after.wasm - before.wasm, "MB of wasm memory").toBeLessThan(0.5);
-  expect(after.heap - before.heap, "MB of JavaScript's heap").toBeLessThan(1);
+  expect(after.heap - before.heap, "MB of JavaScript's heap").toBeLessThan(0.5);
   expect(after.nodes - before.nodes, "nodes of the document").toBeLessThan(100);
   expect(after.listeners - before.listeners, "listeners").toBeLessThan(25);
 });

@@ -1,5 +1,5 @@
 // Two runs side by side: `compare=` puts a second one beside the first, on one clock, with the same commands.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, openWithClock, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, time_us) => page.evaluate((time_us) => window.netsplit.seek(time_us), time_us);
@@ -47,14 +47,16 @@ test("two stages stand side by side, and one time bar drives both", async ({ pag
 });
 
 test("both play, and what is done on either stage is done to both", async ({ page }) => {
-  await open(page, "?lab=raft-election&compare=set.latency-ms:40..60&paused=1&t=800ms");
+  await openWithClock(page, "?lab=raft-election&compare=set.latency-ms:40..60&paused=1&t=800ms");
   const [first, second] = stages(page);
   await page.evaluate(() => {
     window.netsplit.setSpeed(0.5);
     window.netsplit.play();
   });
-  await expect.poll(async () => (await state(page)).time_us).toBeGreaterThan(1_100_000);
+  await page.clock.runFor(720);
+  expect((await state(page)).time_us).toBeGreaterThan(1_100_000);
   await page.evaluate(() => window.netsplit.pause());
+  await page.clock.resume();
   const played = (await state(page)).time_us;
   expect(await nodes(second)).toEqual(await alone(page, "?lab=raft-election&set.latency-ms=40..60&paused=1", null, played));
   // By hand on the second stage.

@@ -1,5 +1,5 @@
 // Panes as people use them: the table that a lab gives as data, on the page, in `getState()`, and by keyboard.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
@@ -64,6 +64,7 @@ test("on a phone a pane fits and can be touched", async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 700 });
   await open(page, "?lab=raft-log&paused=1&t=2s");
   await page.getByRole("group", { name: "Lenses" }).getByRole("button", { name: "Progress" }).click();
+  await settled(page);
   const box = await pane(page).getByRole("table").first().boundingBox();
   expect(box.width).toBeLessThanOrEqual(320);
   const button = await pane(page).getByRole("button", { name: "n2", exact: true }).boundingBox();

@@ -1,6 +1,6 @@
 // Clocks that are set, as people see them: a chart of what is true and what is believed, at every moment.
 import { devices } from "@playwright/test";
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
 const apply = (page, command) => page.evaluate((command) => window.netsplit.apply(command), command);
@@ -14,10 +14,6 @@ const row = (page, name) => rows(page).filter({ has: page.getByRole("rowheader",
 
 /** Clocks that are right, do not drift, and a network without jitter. */
 const EXACT = "set.skew-ms=0&set.drift-ppm=0&set.wait-us=0&set.latency-ms=10&paused=1";
-
-/** Waits until the panel shows the present moment: two frames. */
-const settled = (page) =>
-  page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done, 120)))));
 
 /** A row of the table: its offset in ms, its estimate, and the uncertainty of that. */
 async function stands(page, name) {
@@ -148,6 +144,7 @@ test.describe("on a phone", () => {
   test("the chart comes up as a sheet, with room for fingers", async ({ page }) => {
     await open(page, "?lab=physical-clocks&paused=1&t=3s");
     await page.getByRole("button", { name: "Error", exact: true }).tap();
+    await settled(page);
     await expect(rows(page)).toHaveCount(5);
     for (const button of await chart(page).getByRole("button").all()) {
       const box = await button.boundingBox();

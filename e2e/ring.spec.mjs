@@ -1,7 +1,7 @@
 // The hash ring as people use it: by mouse, by touch, by keyboard. What the page shows is held against
 // `window.netsplit`, which tells of the same moment.
 import { devices } from "@playwright/test";
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
@@ -371,23 +371,24 @@ test("dragging stays smooth with nine servers and two hundred virtual nodes", as
   const client = await page.context().newCDPSession(page);
   // Time on the processor: what other processes take meanwhile is not the page's.
   await client.send("Performance.enable", { timeDomain: "threadTicks" });
-  const script = async () => {
+  const spent = async (name) => {
     const { metrics } = await client.send("Performance.getMetrics");
-    return metrics.find((metric) => metric.name === "ScriptDuration").value * 1_000;
+    return metrics.find((metric) => metric.name === name).value * 1_000;
   };
   // What this machine does at this moment, in ms: a fixed piece of work in the same page.
-  const yardstick = () =>
-    page.evaluate(() => {
-      const began = performance.now();
+  const yardstick = async () => {
+    const began = await spent("ThreadTime");
+    await page.evaluate(() => {
       for (let step = 0, x = 1; step < 20_000_000; step += 1) x = (Math.imul(x, 1664525) + 1013904223) | 0;
-      return performance.now() - began;
     });
+    return (await spent("ThreadTime")) - began;
+  };
   const first = await yardstick();
-  const before = await script();
+  const before = await spent("ScriptDuration");
   for (let step = 1; step <= 60; step += 1) await page.mouse.move(...turned(from, around, step * 0.002));
   await expect(middle(page)).toContainText("would move");
   // Time of our own code: the rest is the browser's, and tells more about the machine.
-  const move = ((await script()) - before) / 60;
+  const move = ((await spent("ScriptDuration")) - before) / 60;
   const machine = (first + (await yardstick())) / 2;
   expect(move / machine).toBeLessThan(0.35);
   await page.mouse.up();
@@ -430,10 +431,12 @@ test.describe("on a phone", () => {
     const [given] = await commands(page);
     expect(given.op.token[0]).toBe("n1");
     await page.getByRole("group", { name: "Lenses" }).getByRole("button", { name: "Shares" }).click();
+    await settled(page);
     // A key is looked up without scrolling, and the ring stays in sight.
     await shares(page).getByRole("textbox", { name: "Key" }).fill("k7");
     await expect(shares(page).getByText("Stored by")).toBeInViewport({ ratio: 1 });
     await expect(page.locator(".ring-art .replica")).toHaveCount(3);
+    await settled(page);
     const ring = await page.locator(".ring-art .edge").nth(1).boundingBox();
     const sheet = await shares(page).boundingBox();
     expect(ring.width).toBeGreaterThan(90);

@@ -1,12 +1,13 @@
 // Sound: off until somebody switches it on, quiet before anybody has done something, and never a rattle.
-import { expect, expectAccessible, test } from "./fixtures.mjs";
+import { expect, expectAccessible, settled, test } from "./fixtures.mjs";
 
 const heard = (page) => page.evaluate(() => window.heard);
 
 /** The page, with an audio device that only writes down when each tone begins, and how high it is. */
-async function visit(page, query = "?lab=raft-election&variant=forgets-vote") {
+async function visit(page, query = "?lab=raft-election&variant=forgets-vote&paused=1") {
   await page.goto(`./${query}`);
   await expect(page.getByRole("button", { name: /^n3, / })).toBeVisible({ timeout: 20_000 });
+  await settled(page);
 }
 
 test.beforeEach(({ page }) =>

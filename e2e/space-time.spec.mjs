@@ -1,7 +1,7 @@
 // The space-time diagram as people use it: by mouse, by touch, by keyboard. The run is one of a few events that the
 // test asks for itself, so that it knows what happened before what.
 import { devices } from "@playwright/test";
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
@@ -26,6 +26,7 @@ async function small(page, query = "") {
 
 /** Moves to the newest event and from there as the keys say. */
 async function go(page, ...keys) {
+  await settled(page);
   await area(page).focus();
   await page.keyboard.press("Escape");
   await page.keyboard.press("End");
@@ -34,6 +35,7 @@ async function go(page, ...keys) {
 
 /** Where the event is that the keyboard has reached. */
 async function spot(page) {
+  await settled(page);
   const box = await shape(page, "Focus").boundingBox();
   return [box.x + box.width / 2, box.y + box.height / 2];
 }
@@ -170,7 +172,7 @@ test.describe("by touch", () => {
     const [x, y] = await spot(page);
     await page.keyboard.press("Escape");
     await page.touchscreen.tap(x, y);
-    expect(await count(page, "Picked")).toBe(1);
+    await expect.poll(() => count(page, "Picked")).toBe(1);
     const client = await page.context().newCDPSession(page);
     const touch = (type, spots) =>
       client.send("Input.dispatchTouchEvent", { type, touchPoints: spots.map(([x, y]) => ({ x, y })) });
@@ -244,6 +246,7 @@ test("every lab has it: in the panel, on the stage, with its routine folded, and
   const lens = page.getByRole("region", { name: "Space-time diagram", exact: true });
   await expect(lens.locator(".st.upright")).toBeVisible();
   await lens.getByRole("button", { name: "On the stage" }).click();
+  await settled(page);
   await expect(area(page)).toBeVisible();
   expect(await count(page, "Fold")).toBeGreaterThan(2);
   await page.getByRole("button", { name: "Collapse routine events" }).click();

@@ -1,7 +1,7 @@
 // The run in one's hands: its story by what matters, its commands as a list that can be changed, other futures as ghosts and side
 // by side, the way back to earlier runs, files, reloads, and a first visit.
 import { readFileSync, writeFileSync } from "node:fs";
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, runUntil, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
@@ -206,13 +206,14 @@ test("the stage comes nearer by wheel, buttons and keys, and hands still hit wha
   await page.keyboard.down("Control");
   for (let turns = 0; turns < 4; turns += 1) await page.mouse.wheel(0, -100);
   await page.keyboard.up("Control");
+  await settled(page);
   const near = await node.boundingBox();
   expect(near.width).toBeGreaterThan(2 * far.width);
   expect(Math.abs(near.x + near.width / 2 - x)).toBeLessThan(3);
   await node.dblclick();
   expect((await state(page)).nodes.find(({ id }) => id === "n2").up).toBe(false);
   await page.mouse.wheel(0, 60);
-  expect((await node.boundingBox()).y).toBeLessThan(near.y - 30);
+  await expect.poll(async () => (await node.boundingBox()).y).toBeLessThan(near.y - 30);
   // What gets the focus comes into sight.
   await page.getByRole("button", { name: /^n5, / }).focus();
   const [stage, n5] = [await page.locator(".layers").boundingBox(), await page.getByRole("button", { name: /^n5, / }).boundingBox()];
@@ -230,6 +231,8 @@ test.describe("a first visit", () => {
   const visit = async (page, query) => {
     await page.goto(`./${query}`);
     await expect(page.getByRole("button", { name: /^n3, leader/ })).toBeVisible({ timeout: 20_000 });
+    await expect(page.locator(".axis")).toHaveCount(1);
+    await settled(page);
   };
   const opacity = (locator) => locator.evaluate((element) => Number(getComputedStyle(element).opacity));
 
@@ -254,8 +257,16 @@ test.describe("a first visit", () => {
   for (const [width, height] of [[1280, 800], [390, 844], [640, 400]]) {
     test(`says once what three signs mean: ${width}×${height}`, async ({ page }) => {
       await page.setViewportSize({ width, height });
-      await visit(page, "?lab=raft-election");
+      // The words pass, and where they stand depends on the moment at which their code comes.
+      await page.clock.install({ time: 0 });
+      await page.clock.pauseAt(600_000);
+      await page.goto("./?lab=raft-election");
+      await expect(page.getByRole("button", { name: /^n3, / })).toBeVisible();
+      await settled(page);
+      await page.clock.runFor(160);
+      await settled(page);
       const told = page.locator(".signs-told");
+      await runUntil(page, told.locator("g").nth(2));
       await expect(told.locator("g")).toHaveCount(3);
       await expect(told).toContainText("leader");
       await expect(told).toContainText(/time left on\s*its timer/);
@@ -273,9 +284,10 @@ test.describe("a first visit", () => {
       });
       expect(covered).toBe(0);
       await page.keyboard.press("Shift");
+      await page.clock.runFor(480);
       await expect(told).toHaveCount(0);
+      await page.clock.resume();
       await visit(page, "?lab=raft-election");
-      await expect(page.locator(".axis")).toHaveCount(1);
       await expect(told).toHaveCount(0);
     });
   }

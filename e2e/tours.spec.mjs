@@ -2,7 +2,7 @@
 // and returning; from addresses, good and bad.
 import { readFileSync } from "node:fs";
 import { deflateRawSync } from "node:zlib";
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { filesOf, systems } from "./systems.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
@@ -135,6 +135,7 @@ for (const id of TOURS) {
     for (let step = 1; step <= count; step += 1) {
       await expect(card(page)).toContainText(`Step ${step} of ${count}`);
       const press = async (asked) => {
+        await settled(page);
         await asked.focus();
         await page.keyboard.press("Enter");
         // The button is gone or says something else; focus is where one goes on.
@@ -160,6 +161,7 @@ for (const id of wanted ?? ["cut-the-leader-off"]) {
     for (let step = 1; step <= count; step += 1) {
       await expect(card(page)).toContainText(`Step ${step} of ${count}`);
       await through(page, (asked) => asked.tap());
+      await settled(page);
       // The sheet covers no node, and every target has the size of a thumb.
       const top = (await card(page).boundingBox()).y;
       for (const node of await page.locator("g.picture").all()) {
@@ -343,6 +345,7 @@ test("a tour is fine for everybody, in both themes", async ({ page }) => {
   await expectAccessible(page);
   await button(page, "Leave the tour").click();
   await page.getByRole("combobox", { name: "Lab" }).selectOption("raft-election");
+  await settled(page);
   await page.getByRole("button", { name: "Tours" }).click();
   // The whole page, but for the row of lenses: the open menu covers half of its first button, which counts as too small.
   await expectAccessible(page, { exclude: [[".lens-bar"]] });

@@ -1,5 +1,5 @@
 // What a screen asks for until it can be played with: how many requests, and how many bytes after brotli.
-import { expect, open, test } from "./fixtures.mjs";
+import { expect, open, settled, test } from "./fixtures.mjs";
 import { builtFile, builtFiles, held as budgeted, weight } from "./sizes.mjs";
 
 const SCREENS = { home: "", "raft-election": "?lab=raft-election", "hash-ring": "?lab=hash-ring" };
@@ -33,7 +33,7 @@ test("screens keep to their budgets, and play without what they fetch ahead", as
     await expect(page.getByRole("button", { name: "Pause" }).first()).toBeVisible();
     await expect(page.locator("output.time").first()).not.toHaveText(/^0\.0/);
     await expect.poll(() => held.length, screen).toBe(ahead.length);
-    await page.evaluate(() => document.fonts.ready.then(() => undefined));
+    await settled(page, held.length);
     expect([...asked].filter((file) => !known.includes(file)), screen).toEqual([]);
     bytes[screen] = [...asked].reduce((sum, file) => sum + weight(file), 0);
     requests[screen] = asked.size;
@@ -52,7 +52,7 @@ test("opening another lab takes four requests at most", async ({ page }) => {
     page.on("request", note);
     await page.getByRole("combobox", { name: "Lab" }).selectOption(lab);
     await expect.poll(() => page.evaluate(() => window.netsplit.getState().lab)).toBe(lab);
-    await page.waitForLoadState("networkidle");
+    await settled(page);
     page.off("request", note);
     expect(asked.length, lab).toBeLessThanOrEqual(4);
     expect(asked.length, lab).toBeGreaterThanOrEqual(1);
