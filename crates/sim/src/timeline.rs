@@ -102,6 +102,8 @@ pub struct Timeline<P: Protocol, O> {
     /// The boots at the beginning, which happen before there is a keyframe.
     boots: Newest<P>,
     reader: RefCell<Option<Reader<P>>>,
+    /// Pauses that were given together with their end: the node, from when and until when, in µs.
+    timed: Vec<(NodeId, u64, u64)>,
 }
 
 impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
@@ -126,7 +128,14 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
             explored_step: driver.world.step_count(),
             explored_commands: 0,
         };
-        Self { branches: vec![branch], current: BranchId(0), driver, boots, reader: RefCell::new(None) }
+        Self {
+            branches: vec![branch],
+            current: BranchId(0),
+            driver,
+            boots,
+            reader: RefCell::new(None),
+            timed: Vec::new(),
+        }
     }
 
     /// The cluster as it is at the present moment.
@@ -344,6 +353,7 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     pub fn pause_for(&mut self, node: NodeId, length_us: u64) {
         self.apply(Command::Pause(node));
         let at_us = self.world().time_us() + length_us.max(1);
+        self.timed.push((node, self.world().time_us(), at_us));
         let commands = &mut self.branches[self.current.0 as usize].commands;
         let later = commands.iter().position(|stamped| stamped.at_us > at_us).unwrap_or(commands.len());
         commands.insert(later, Stamped { at_us, after: 0, command: Command::Resume(node) });
@@ -421,10 +431,12 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         let now_us = self.world().time_us();
         let index = self.current.0 as usize;
         let branch = &mut self.branches[index];
-        if let Command::Pause(node) = branch.commands[position].command {
+        if let Stamped { at_us, command: Command::Pause(node), .. } = branch.commands[position] {
             // What was planned to end this pause would end the next one.
-            let ends =
-                |stamped: &Stamped<P::Op>| matches!(stamped.command, Command::Resume(resumed) if resumed == node);
+            let ends = |stamped: &Stamped<P::Op>| {
+                matches!(stamped.command, Command::Resume(resumed) if resumed == node)
+                    && self.timed.contains(&(node, at_us, stamped.at_us))
+            };
             let end = branch.commands[position..].iter().position(ends).map(|behind| position + behind);
             if let Some(end) = end.filter(|&end| end >= branch.explored_commands) {
                 branch.commands.remove(end);

@@ -212,7 +212,8 @@ pub fn flags(strip: &Strip, window: Window, sizes: Sizes) -> Vec<Flag> {
                     flag.text.push_str(&format!(" · {} {}", seconds(mark.at_us), mark.text));
                 }
                 // The worst gives it its shape, its word and the place to go to.
-                if mark.kind > flag.kind {
+                let weight = |kind| (kind != MarkKind::Request, kind);
+                if weight(mark.kind) > weight(flag.kind) {
                     (flag.kind, flag.word, flag.target) = (mark.kind, Some(mark.short.clone()), target);
                 }
             }
@@ -325,6 +326,13 @@ mod tests {
 
     fn mark(at_us: u64, kind: MarkKind) -> Mark {
         Mark { kind, short: "cut".into(), text: "n1–n2 cut".into(), step: Some(at_us), at_us }
+    }
+
+    #[test]
+    fn a_request_hides_no_fault() {
+        let strip = Strip { marks: vec![mark(5, MarkKind::Fault), mark(5, MarkKind::Request)], ..Strip::default() };
+        let drawn = flags(&strip, Window { from_us: 0, to_us: 1_000 }, Sizes::of(800.0));
+        assert_eq!(drawn[0].kind, MarkKind::Fault);
     }
 
     #[test]

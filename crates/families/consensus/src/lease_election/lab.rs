@@ -49,7 +49,7 @@ static INFO: LabInfo = LabInfo {
             "{new} takes over.",
             "{old} has no idea. It still has token {old#}, and was just about to write.",
         )
-        .offers(&[act("Wake it up", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        .offers(&[act("Wake the old leader", r#"[{"do": "resume", "node": "{old}"}]"#)]),
         beat(
             Cue::Note("fenced"),
             "The old leader writes.",
@@ -129,8 +129,12 @@ impl Lab for ElectionLab {
         let config = Config { bugs: chosen.bugs(), ..chosen.config() };
         let names = check::Names::servers(config.candidates).and("reg").and("db");
         let last = config.candidates as i32 - 1;
-        let places = (0..=last).map(|place| (100 + 440 * place / last, 310)).chain([(320, 130), (320, 490)]);
-        let layout = places.map(|(x, y)| layout::Point { x, y }).collect();
+        let places = match config.candidates {
+            // In a row, the link from the middle one would cross the words below it.
+            3 => vec![(320, 140), (320, 310), (320, 490), (100, 310), (540, 310)],
+            _ => (0..=last).map(|place| (100 + 440 * place / last, 310)).chain([(320, 130), (320, 490)]).collect(),
+        };
+        let layout = places.into_iter().map(|(x, y)| layout::Point { x, y }).collect();
         let (ttl_us, oracle) = (config.ttl_us, ElectionOracle::new(names.clone()));
         let chaos_us = 5 * ttl_us;
         Setup {

@@ -50,7 +50,7 @@ static INFO: LabInfo = LabInfo {
             "Both hold the lock.",
             "{new} has token {new#}. {old} still has token {old#}, and was just about to write.",
         )
-        .offers(&[act("Wake it up", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        .offers(&[act("Wake the old holder", r#"[{"do": "resume", "node": "{old}"}]"#)]),
         beat(
             Cue::Note("fenced"),
             "The write is rejected.",
