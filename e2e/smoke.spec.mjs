@@ -70,7 +70,7 @@ test("the search finds a lab by its other names, by its topics and by its mistak
     ["2pc", "Two-phase commit"],
     ["consistent hashing", "A hash ring"],
     ["no virtual nodes", "A hash ring"],
-    ["split brain", "Raft: leader election", "Single-leader replication"],
+    ["split brain", "Raft: leader election", "Election with leases", "Single-leader replication"],
     ["quorum", "Raft: leader election", "Raft: the replicated log", "Paxos", "A hash ring", "Quorums", "Primary log replication", "The CAP theorem"],
     ["dynamo", "Vector clocks", "A hash ring", "Multi-leader replication", "Quorums", "The CAP theorem"],
   ]) {
@@ -95,5 +95,5 @@ test("labs stand under the question that they answer, and those that were opened
   await labs.getByRole("group", { name: "Suggestions" }).getByRole("button", { name: "split brain" }).click();
   await expect(labs.getByRole("searchbox")).toHaveValue("split brain");
   await expect(labs.getByRole("heading", { level: 3 })).toHaveText(["Who decides?", "Which copy is right?"]);
-  await expect(labs.getByRole("link")).toHaveCount(2);
+  await expect(labs.getByRole("link")).toHaveCount(3);
 });

@@ -33,7 +33,7 @@ cargo xtask COMMAND
        fast                  formatting, lints and native tests, in under two minutes once warm
        sim                   the tests of the simulator and the labs, with their seed sweeps
        page                  the page in a real browser
-       lab ID                what one lab needs after a change: its family's tests, and its own of the common ones
+       lab ID                what one lab needs after a change: its own tests, and its part of the common ones
   build [--draft]            build the page into dist/ and hold its sizes to the budgets; --draft is for looking at it while at work
   bundle [LAB…] [-o FILE]    write netsplit.html, one file that opens from disk: all labs or these, and any .toml files named
   serve [--port N]           serve dist/ as it is, under the strict content security policy

@@ -94,8 +94,8 @@ fn sim(report: &mut Report) {
     report.suite("sim", tests, count_cargo);
 }
 
-/// What somebody who works on one lab wants to know after each change: its family's tests, and what is tested of every lab
-/// for this one, with fewer seeds.
+/// What somebody who works on one lab wants to know after each change: its tests, those of what its family shares, and what is
+/// tested of every lab for this one, with fewer seeds.
 fn lab(report: &mut Report, id: &str) -> Result<(), String> {
     let all = systems::all()?;
     let system = all.iter().find(|system| system.id == id).ok_or_else(|| {
@@ -103,8 +103,19 @@ fn lab(report: &mut Report, id: &str) -> Result<(), String> {
         format!("there is no lab `{id}`; there are {known}")
     })?;
     let family = system.family().file_name().unwrap_or_default().to_string_lossy();
-    report.suite("family", Ok(proc::cargo(&["test", "-p", &format!("netsplit-{family}"), "--lib"])), count_cargo);
-    let mut tests = proc::cargo(&["test", "-p", "netsplit-labs", "--test", "it", "--"]);
+    let package = format!("netsplit-{family}");
+    let test = |what: &[&str]| proc::cargo(&[&["test", "-p", &package, "-p", "netsplit-labs"], what].concat());
+    // Both at once, so that they compile side by side.
+    if !report.step("build", test(&["--lib", "--test", "it", "--no-run"])) {
+        return Ok(());
+    }
+    let mut own = test(&["--lib", "--"]);
+    let others = all.iter().filter(|other| other.family() == system.family() && !id.ends_with(&other.id));
+    for other in others {
+        own.arg("--skip").arg(other.id.replace('-', "_") + "::");
+    }
+    report.suite("family", Ok(own), count_cargo);
+    let mut tests = test(&["--test", "it", "--"]);
     tests.args(OF_ONE_LAB).env("NETSPLIT_LAB", id);
     report.suite("lab", Ok(tests), count_cargo);
     Ok(())
