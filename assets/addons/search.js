@@ -78,7 +78,8 @@ export async function start(page) {
       // A hit counts once it has been shown.
       if (!hit || shrunk) nextSeeds.set(key, first + seeds);
       if (shrunk) {
-        const size = `Seed ${hit.run.seed}: ${figure(shrunk.run.commands.length)} of its ${counted(hit.run.commands.length, "command")} needed.`;
+        const needed = shrunk.run.commands.length;
+        const size = needed ? `Seed ${hit.run.seed}, shrunk from ${counted(hit.run.commands.length, "command")} to ${needed}.` : `Seed ${hit.run.seed}. It needs no fault at all.`;
         const words = [make("b", {}, `${shrunk.name} violated: `), `${shrunk.reason}. `, make("small", {}, size)];
         return end(words, ["Open this run", () => show(shrunk.run), "primary"], ["Find another", begin]);
       }

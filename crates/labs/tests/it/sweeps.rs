@@ -21,6 +21,15 @@ fn base(lab: &str, variant: &str) -> Run {
     run
 }
 
+/// `correct` under settings such as `nodes=3 clients=0`.
+fn with(lab: &str, settings: &str) -> Run {
+    let mut base = base(lab, "correct");
+    for (key, value) in settings.split(' ').map(|set| set.split_once('=').expect("key=value")) {
+        base.settings.set(base.entry.info.params, key, value).unwrap();
+    }
+    base
+}
+
 fn sweep(base: &Run, seed: u64, shrink: bool) -> SeedResult {
     base.sweep_seed(seed, Sweep { shrink })
 }
@@ -90,10 +99,7 @@ fn correct_survives_and_no_sweep_is_vacuous() {
 fn correct_survives_with_other_settings() {
     each_lab(|lab, expected| {
         for settings in expected["settings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-            let mut base = base(lab, "correct");
-            for (key, value) in settings.split(' ').map(|set| set.split_once('=').expect("key=value")) {
-                base.settings.set(base.entry.info.params, key, value).unwrap();
-            }
+            let base = with(lab, settings);
             for seed in 0..120 {
                 let hit = sweep(&base, seed, false).hit;
                 assert!(hit.is_none(), "{lab} {settings}, seed {seed}: {:?}", hit.unwrap().verdict);
@@ -198,4 +204,23 @@ fn the_search_of_the_page_finds_what_a_sweep_finds() {
     let hit = (0..200).find_map(|seed| base.try_seed(seed).unwrap().hit).unwrap();
     let swept = sweep(&base, hit.run.seed, true).hit.unwrap();
     assert_eq!(hit.shrunk().run.to_json(), swept.run.to_json());
+}
+
+/// Otherwise a hit would be a link that nobody can open.
+#[test]
+fn whatever_a_sweep_plans_can_be_read_back() {
+    let mut wrong = Vec::new();
+    for entry in entries() {
+        let (lab, expected) = (entry.info.id, expectations(entry.info.id));
+        let mut bases: Vec<Run> = entry.info.variants.iter().map(|variant| base(lab, variant.id)).collect();
+        bases.extend(
+            expected["settings"].as_array().into_iter().flatten().filter_map(Value::as_str).map(|set| with(lab, set)),
+        );
+        for base in bases {
+            wrong.extend(
+                (0..40).find_map(|seed| Some(format!("{lab}, seed {seed}: {}", base.planned(seed).open().err()?))),
+            );
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

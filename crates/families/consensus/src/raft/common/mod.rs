@@ -93,13 +93,15 @@ const MEMBERSHIP_CHANGES: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// Somebody asks some server to make two to four of the first five nodes the members.
+/// Somebody asks some server to make up to four of the first five nodes the members.
 const JOINT_CHANGES: PlannedOps<Op> = PlannedOps {
     interval_us: 60_000,
     until_us: ASK_UNTIL_US,
     swarm: true,
     next: |stream, nodes| {
-        let members = (0..stream.range(2, 4)).map(|_| draw_node(stream, nodes.min(5))).collect();
+        let mut members: Vec<_> = (0..stream.range(2, 4)).map(|_| draw_node(stream, nodes.min(5))).collect();
+        // A run that names a node twice in a row could not be read back.
+        members.dedup();
         Some(Command::Request { node: draw_node(stream, nodes), op: Op::ChangeMembers(members) })
     },
 };
