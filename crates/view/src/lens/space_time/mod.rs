@@ -142,6 +142,8 @@ pub struct Folded {
 pub struct Index {
     /// The events of each process, in their order.
     pub lines: Vec<Vec<u32>>,
+    /// Those of them at which it goes down or comes up, so that drawing its line takes no look at the others.
+    turns: Vec<Vec<u32>>,
     /// Where the causes of each event begin in `causes`; one more at the end.
     begins: Vec<u32>,
     causes: Vec<u32>,
@@ -229,6 +231,7 @@ impl SpaceTime {
     #[must_use]
     pub fn index(&self) -> Index {
         let mut lines: Vec<Vec<u32>> = vec![Vec::new(); self.processes.len()];
+        let mut turns = lines.clone();
         // The sends of what each event received, in one row: counted first, then filled in.
         let sends = |message: &Message| message.from.zip(message.to).filter(|(from, to)| from < to);
         let mut received = vec![0u32; self.events.len() + 1];
@@ -243,6 +246,7 @@ impl SpaceTime {
             if let Some(line) = lines.get_mut(event.process as usize) {
                 causes.extend(line.last().copied().filter(|_| event.standing != Standing::Anew));
                 line.push(number);
+                turns[event.process as usize].extend((event.standing != Standing::Same).then_some(number));
             }
             // Room for the sends; the count becomes the place of the next one.
             let room = received[number as usize];
@@ -257,7 +261,7 @@ impl SpaceTime {
                 *place += 1;
             }
         }
-        Index { lines, begins, causes }
+        Index { lines, turns, begins, causes }
     }
 
     /// What directly precedes an event.

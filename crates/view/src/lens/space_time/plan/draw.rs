@@ -33,7 +33,7 @@ impl Scene<'_> {
     fn draw_lines(&self, viewport: &Viewport, paths: &mut [String]) {
         let (begin, end) = (viewport.head() - 8.0, viewport.along - 8.0);
         let now = viewport.place(self.now.0).max(begin).min(end);
-        for (process, line) in self.index.lines.iter().enumerate() {
+        for (process, turns) in self.index.turns.iter().enumerate() {
             let lane = self.lane(process as u32);
             // Downs and ups are few; where there are none the line is one piece.
             let mut from = Some(begin);
@@ -43,7 +43,7 @@ impl Scene<'_> {
                     let _ = write!(paths[Class::Line as usize], "M{x:.1} {y:.1}L{x2:.1} {y2:.1}");
                 }
             };
-            for &event in line {
+            for &event in turns {
                 let place = viewport.place(self.moment(event)).max(begin).min(end);
                 match self.event(event).standing {
                     Standing::Same => {}
