@@ -10,7 +10,7 @@ use crate::reactive::{Effect, Memo, RwSignal};
 
 use super::super::icons::{Glyph, Icon};
 
-/// The name under which the browser keeps what is done: words such as `raft-log/lose-a-write`.
+/// The name under which the browser keeps what is done: words of the form `LAB/CHALLENGE`.
 const KEPT: &str = "netsplit.challenges";
 
 /// The challenges of the lab.
