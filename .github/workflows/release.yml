@@ -83,11 +83,13 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 22
-          registry-url: https://registry.npmjs.org
       - uses: actions/download-artifact@v5
         with:
           name: release
-      - run: npm publish ./*.tgz --access public
+      - run: |
+          registry=$(npm config get registry)
+          npm config set "${registry#*:}:_authToken" "$NODE_AUTH_TOKEN"
+          npm publish ./*.tgz --access public
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
 
