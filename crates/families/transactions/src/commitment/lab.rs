@@ -85,7 +85,9 @@ impl<P: Staged> Lab for CommitLab<P> {
     fn setup(chosen: Chosen<'_>) -> Setup<Self> {
         let config = super::Config { bugs: chosen.bugs(), ..chosen.config() };
         let names = check::Names::servers(config.participants + 1);
-        let (oracle, layout) = (P::oracle(names.clone()), layout::fan(config.participants as usize + 1));
+        let (oracle, mut layout) = (P::oracle(names.clone()), layout::fan(config.participants as usize + 1));
+        // Room above the coordinator for its crown and its decision.
+        layout[0].y += 20;
         let fault_model = P::fault_model(&config);
         Setup { fault_model, ..Setup::new(names, config, oracle, layout) }
     }

@@ -28,7 +28,7 @@ static INFO: LabInfo = LabInfo {
     topics: &["distributed transactions", "non-blocking", "termination protocol", "network partition"],
     summary: "Nobody waits for a machine that has crashed. But a cut link looks like a crash, and then half of them commit.",
     invitation: (
-        "Stop the coordinator: the others go on without it.",
+        "Crash the coordinator.",
         "Wait until everybody who takes part has voted yes, and crash n1. Then try the same with a cut instead of a crash.",
     ),
     offers: &[

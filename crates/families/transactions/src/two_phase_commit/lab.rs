@@ -24,7 +24,7 @@ static INFO: LabInfo = LabInfo {
     summary: "All commit or all abort. After a yes vote a participant waits for the outcome with its lock held, however long that takes.",
     topics: &["distributed transactions", "XA", "blocking", "Spanner"],
     invitation: (
-        "Stop the coordinator between vote and outcome.",
+        "Crash the coordinator.",
         "Wait until everybody who takes part has voted yes, and crash n1. Who may still decide?",
     ),
     offers: &[
