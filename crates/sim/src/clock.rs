@@ -34,7 +34,12 @@ impl Clock {
     /// The monotonic reading at the true time `now_us`.
     #[must_use]
     pub fn monotonic_us(&self, now_us: u64) -> u64 {
-        self.anchor_monotonic_us + scale(now_us - self.anchor_us, self.rate(), MILLION)
+        let elapsed_us = now_us - self.anchor_us;
+        if self.drift_ppm == 0 {
+            return self.anchor_monotonic_us + elapsed_us;
+        }
+        std::hint::cold_path();
+        self.anchor_monotonic_us + scale(elapsed_us, self.rate(), MILLION)
     }
 
     /// The wall reading at the true time `now_us`, not below zero.
@@ -50,7 +55,7 @@ impl Clock {
         let ahead = monotonic_us.saturating_sub(self.anchor_monotonic_us);
         let elapsed = match self.rate() {
             MILLION => ahead,
-            rate => (u128::from(ahead) * u128::from(MILLION)).div_ceil(rate.into()).min(u64::MAX.into()) as u64,
+            rate => scale_up(ahead, MILLION, rate),
         };
         now_us.max(self.anchor_us.saturating_add(elapsed))
     }
@@ -76,17 +81,54 @@ impl Clock {
     }
 }
 
-fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
-    if numerator == denominator {
-        return value;
+/// `value × numerator / denominator`, rounded down and saturating. It avoids 128 bits where it can: wasm has to emulate them.
+///
+/// # Panics
+///
+/// When the denominator is 0.
+#[inline]
+#[must_use]
+pub fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
+    if value.leading_zeros() + numerator.leading_zeros() >= u64::BITS {
+        value * numerator / denominator
+    } else {
+        scale_wide(value, numerator, 0, denominator)
     }
-    std::hint::cold_path();
-    (u128::from(value) * u128::from(numerator) / u128::from(denominator)) as u64
+}
+
+/// The same as [`scale`], rounded up.
+#[inline]
+#[must_use]
+pub fn scale_up(value: u64, numerator: u64, denominator: u64) -> u64 {
+    if value.leading_zeros() + numerator.leading_zeros() >= u64::BITS {
+        (value * numerator).div_ceil(denominator)
+    } else {
+        scale_wide(value, numerator, denominator - 1, denominator)
+    }
+}
+
+#[cold]
+fn scale_wide(value: u64, numerator: u64, rounding: u64, denominator: u64) -> u64 {
+    let product = u128::from(value) * u128::from(numerator) + u128::from(rounding);
+    u64::try_from(product / u128::from(denominator)).unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn scaling_is_exact_on_both_sides_of_64_bits() {
+        let edges: Vec<u64> = (0..64).flat_map(|bit| [(1 << bit) - 1, 1 << bit]).chain([u64::MAX]).collect();
+        let narrow = |wide: u128| u64::try_from(wide).unwrap_or(u64::MAX);
+        for (&value, &numerator) in edges.iter().flat_map(|value| edges.iter().map(move |other| (value, other))) {
+            for denominator in [1, 3, 500, MILLION, u64::MAX] {
+                let (product, by) = (u128::from(value) * u128::from(numerator), u128::from(denominator));
+                assert_eq!(scale(value, numerator, denominator), narrow(product / by));
+                assert_eq!(scale_up(value, numerator, denominator), narrow(product.div_ceil(by)));
+            }
+        }
+    }
 
     #[test]
     fn drift_bends_and_never_jumps() {

@@ -78,15 +78,16 @@ impl Placement for Rendezvous {
 pub(crate) fn minus_log2(score: u64) -> u64 {
     let odd = u128::from(score) * 2 + 1;
     let whole = 127 - odd.leading_zeros();
-    let mut mantissa = if whole >= 63 { odd >> (whole - 63) } else { odd << (63 - whole) };
+    let mut mantissa = if whole >= 63 { odd >> (whole - 63) } else { odd << (63 - whole) } as u64;
     let mut log = u64::from(whole);
     for _ in 0..LOG_BITS {
-        mantissa = (mantissa * mantissa) >> 63;
-        log <<= 1;
-        if mantissa >> 64 != 0 {
-            mantissa >>= 1;
-            log |= 1;
-        }
+        // The square by halves, because wasm has no 128-bit product: bits 64 and up are `top`, bit 63 is bit 30 of `middle`.
+        let (high, low) = (mantissa >> 32, mantissa & 0xffff_ffff);
+        let middle = high * low + ((low * low) >> 33);
+        let top = high * high + (middle >> 31);
+        let bit = top >> 63;
+        mantissa = std::hint::select_unpredictable(bit == 1, top, top << 1 | middle >> 30 & 1);
+        log = log << 1 | bit;
     }
     // The logarithm was cut off downwards, so its complement is taken one unit lower to stay below as well.
     (65 << LOG_BITS) - log - 1

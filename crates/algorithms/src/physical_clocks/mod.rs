@@ -12,6 +12,8 @@
 //!
 //! The lab `physical-clocks` runs all this. Left out: peer selection, the discipline of frequency.
 
+use sim::clock::{scale, scale_up};
+
 /// How many measurements NTP's filter keeps (RFC 5905 §10).
 pub const FILTER_STAGES: usize = 8;
 
@@ -165,15 +167,12 @@ impl Slewed {
 
     /// What it shows while the raw clock shows `raw_us`, which must not go back.
     pub fn read(&mut self, raw_us: u64) -> u64 {
-        let elapsed_us = raw_us.saturating_sub(self.raw_us);
-        let room_us = i64::try_from(u128::from(elapsed_us) * u128::from(self.rate_ppm) / 1_000_000).unwrap_or(i64::MAX);
-        let step_us = self.left_us.clamp(-room_us, room_us);
+        let (elapsed_us, step_us) = (raw_us.saturating_sub(self.raw_us), self.due_us(raw_us));
         self.left_us -= step_us;
         self.added_us = self.added_us.saturating_add(step_us);
         // What is too little for a whole microsecond counts at the next reading. Rounded up, or time that has been
         // made use of would count again.
-        let used_us = (u128::from(step_us.unsigned_abs()) * 1_000_000).div_ceil(u128::from(self.rate_ppm.max(1)));
-        let used_us = u64::try_from(used_us).unwrap_or(elapsed_us).min(elapsed_us);
+        let used_us = scale_up(step_us.unsigned_abs(), 1_000_000, self.rate_ppm.max(1)).min(elapsed_us);
         self.raw_us = if self.left_us == 0 { raw_us } else { self.raw_us.saturating_add(used_us) };
         raw_us.saturating_add_signed(self.added_us)
     }
@@ -181,9 +180,15 @@ impl Slewed {
     /// What has been added while the raw clock shows `raw_us`, and what is still to be added, in µs.
     #[must_use]
     pub fn added_and_left(&self, raw_us: u64) -> (i64, i64) {
-        let mut then = *self;
-        then.read(raw_us);
-        (then.added_us, then.left_us)
+        let step_us = self.due_us(raw_us);
+        (self.added_us.saturating_add(step_us), self.left_us - step_us)
+    }
+
+    /// What is added between the last reading and one at `raw_us`.
+    fn due_us(&self, raw_us: u64) -> i64 {
+        let room_us = scale(raw_us.saturating_sub(self.raw_us), self.rate_ppm, 1_000_000);
+        let room_us = i64::try_from(room_us).unwrap_or(i64::MAX);
+        self.left_us.clamp(-room_us, room_us)
     }
 }
 

@@ -34,7 +34,7 @@ mod tests;
 mod words;
 
 pub use lab::{ENTRY, PANES};
-use sim::clock::Clock;
+use sim::clock::{Clock, scale};
 use sim::{Disk, Flags, Fx, LinkProfile, Named, NodeId, Operation, Param, ParamKey, Params, Protocol, RequestId};
 
 use algorithms::physical_clocks::{Filter, Measured, Slewed, berkeley, cristian, ntp, ptp};
@@ -180,10 +180,9 @@ impl Config {
     #[must_use]
     pub fn hardware_clock(&self, node: NodeId, monotonic_us: u64, wall_us: u64) -> HardwareClock {
         let (offset_us, drift_ppm) = self.initial_offset(node);
-        let counter_us = i128::from(monotonic_us) * i128::from(1_000_000 + drift_ppm) / 1_000_000;
         let set_us = i128::from(wall_us) - i128::from(monotonic_us);
         HardwareClock {
-            counter_us: u64::try_from(counter_us).unwrap_or(u64::MAX),
+            counter_us: scale(monotonic_us, 1_000_000_u64.saturating_add_signed(drift_ppm), 1_000_000),
             base_us: (WALL_AT_START_US as i64)
                 .saturating_add(offset_us)
                 .saturating_add(i64::try_from(set_us).unwrap_or(0)),
@@ -456,8 +455,8 @@ impl Node {
         let Counting { error_max_us, counter_us, slack_us, delay_us: _ } = self.counting?;
         let age_us = hardware.counter_us.saturating_sub(counter_us);
         // A clock that is slow by that much has counted too little.
-        let (age_us, phi_ppm) = (u128::from(age_us), u128::from(phi_ppm.min(900_000)));
-        let drifted_us = u64::try_from(age_us * phi_ppm / (1_000_000 - phi_ppm)).unwrap_or(u64::MAX);
+        let phi_ppm = phi_ppm.min(900_000);
+        let drifted_us = scale(age_us, phi_ppm, 1_000_000 - phi_ppm);
         Some(Claim {
             error_us: -self.added(hardware).left_us,
             bound_us: error_max_us.saturating_add(drifted_us).saturating_add(slack_us),

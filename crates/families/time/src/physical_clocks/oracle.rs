@@ -1,6 +1,7 @@
 //! What must hold of clocks that are set, against the true time and the true clocks, which no node sees.
 
 use check::{At, Board, Names, Oracle, Property, Verdict, span};
+use sim::clock::scale;
 use sim::{Command, Event, LinkProfile, NodeId, Observer, Record, World};
 
 use super::samples::{CHARTED_MAX, Point, Sample, Samples};
@@ -202,10 +203,10 @@ impl PhysicalOracle {
         truly_us: i64,
         drift_ppm: u64,
     ) {
-        let drift_ppm = u128::from(drift_ppm.min(900_000));
-        let drifted_us = u128::from(elapsed_us) * 3 * drift_ppm / (1_000_000 - drift_ppm);
+        let drift_ppm = drift_ppm.min(900_000);
+        let drifted_us = scale(elapsed_us, 3 * drift_ppm, 1_000_000 - drift_ppm);
         let bound_us = if self.quicker { measured.delay_us.div_ceil(2) } else { measured.error_max_us() };
-        let allowed_us = bound_us.saturating_add(u64::try_from(drifted_us).unwrap_or(u64::MAX)) + 4;
+        let allowed_us = bound_us.saturating_add(drifted_us) + 4;
         let wrong_us = measured.offset_us.abs_diff(truly_us);
         if wrong_us > allowed_us {
             self.board.violate(&WITHIN_HALF, at, |names| {
@@ -408,9 +409,9 @@ fn spread(world: &World<Node>) -> u64 {
 
 /// How long clocks may take to agree that are so far apart, in µs: some questions, and slewing.
 fn room(config: &Config, spread_us: u64) -> u64 {
-    let slewing_us = u128::from(spread_us) * 1_000_000 / u128::from(config.slew_ppm.max(1));
+    let slewing_us = scale(spread_us, 1_000_000, config.slew_ppm.max(1));
     let asking_us = (FILTER_STAGES as u64 + 6) * config.poll_us + 4 * TIMEOUT_US;
-    u64::try_from(2 * slewing_us).unwrap_or(u64::MAX).saturating_add(asking_us)
+    slewing_us.saturating_mul(2).saturating_add(asking_us)
 }
 
 /// Whether clocks and ways are such that anything is promised.
