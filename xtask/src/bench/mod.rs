@@ -11,7 +11,7 @@ use std::process::{Command, Stdio};
 use crate::{browser, build, files, paths, proc};
 use table::Table;
 
-const PARTS: [&str; 6] = ["engine", "peers", "wasm", "scrub", "checker", "memory"];
+const PARTS: [&str; 7] = ["engine", "peers", "wasm", "scrub", "checker", "memory", "load"];
 
 pub fn command(args: &[String]) -> Result<(), String> {
     let named: Vec<&str> = args.iter().map(String::as_str).filter(|&arg| arg != "--json").collect();
@@ -26,8 +26,10 @@ pub fn command(args: &[String]) -> Result<(), String> {
     let mut result = Ok(());
     for part in PARTS.into_iter().filter(wanted) {
         eprintln!("bench: {part}");
+        // Native and wasm take turns, so that a busy minute of the machine does not decide their ratio.
+        let passes = if part == "wasm" { 3 } else { 1 };
         // The other parts are still worth having.
-        if let Err(message) = measure(part, &mut table) {
+        if let Err(message) = (0..passes).try_for_each(|_| measure(part, &mut table)) {
             table.note(&format!("`{part}` is incomplete: {message}."));
             result = Err(message);
         }
@@ -49,6 +51,11 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
             peers.env_remove("RUSTFLAGS");
             table.read(&output(peers, "the peers' benchmark")?)
         }
+        "load" if !build::is_current(build::Care::Publish)? => {
+            table.note("The loading times are left out: run `cargo xtask build` first.");
+            Ok(())
+        }
+        "load" => table.read(&output(browser::node(&["e2e/load.mjs"])?, "the benchmark of loading")?),
         _ => {
             let inputs = paths::target().join(format!("bench/{part}.json"));
             files::write(&inputs, b"")?;

@@ -24,7 +24,7 @@ impl Table {
         }
     }
 
-    /// Adds a benchmark's output. Rows of one case stay together.
+    /// Adds a benchmark's output. Rows of one case stay together; of a time that is measured again the best counts.
     pub fn read(&mut self, output: &str) -> Result<(), String> {
         for line in output.lines() {
             let bad = || format!("`{line}` is not a benchmark result");
@@ -32,6 +32,11 @@ impl Table {
                 ["note", text] => self.note(text),
                 ["row", case, name, value, unit, baseline] => {
                     let value = value.parse().ok().filter(|value: &f64| value.is_finite()).ok_or_else(bad)?;
+                    let is_same = |row: &&mut Row| (&*row.case, &*row.name, unit) == (case, name, "ms");
+                    if let Some(row) = self.rows.iter_mut().find(is_same) {
+                        row.value = row.value.min(value);
+                        continue;
+                    }
                     let at = self.rows.iter().rposition(|row| row.case == case).map_or(self.rows.len(), |at| at + 1);
                     let [case, name, unit, baseline] = [case, name, unit, baseline].map(String::from);
                     self.rows.insert(at, Row { case, name, value, unit, baseline });

@@ -14,12 +14,13 @@ use serde_json::{Value, json};
 use view::narration::Weight;
 
 const SECOND_US: u64 = 1_000_000;
+const FEW_EVENTS: u64 = 2_000;
 
 fn main() {
     let args: Vec<String> = std::env::args().skip(1).filter(|arg| arg != "--bench").collect();
     let [part, path] = &args[..] else { return eprintln!("run this with `cargo xtask bench`") };
     let inputs: Value = match part.as_str() {
-        "wasm" => labs::catalogue().iter().map(|lab| seek(lab.card.id)).collect(),
+        "wasm" => labs::catalogue().iter().flat_map(|lab| seeks(lab.card.id)).collect(),
         "scrub" => [10_000, 100_000, 1_000_000].into_iter().map(scrub).collect(),
         "checker" => checker::bench(),
         "memory" => json!([memory()]),
@@ -46,18 +47,25 @@ fn seek_and_read(session: &mut Session, time_us: u64) {
     black_box((session.stage(), session.verdicts()));
 }
 
-/// The first 300 s of a lab.
-fn seek(lab: &str) -> Value {
+/// The first 300 s of a lab, and its first hour too if so little happens that the page's fixed costs decide the ratio.
+fn seeks(lab: &str) -> Vec<Value> {
+    let short = seek(lab, 300);
+    let long = (short["events"].as_u64() < Some(FEW_EVENTS)).then(|| seek(lab, 3_600));
+    [short].into_iter().chain(long).collect()
+}
+
+fn seek(lab: &str, seconds: u64) -> Value {
     let run = Run::of_lab(labs::catalogue(), lab).expect("a listed lab");
-    let end_us = 300 * SECOND_US;
+    let end_us = seconds * SECOND_US;
     let time = |session: &mut Session| cpu_ms(|| seek_and_read(session, end_us));
     let mut session = open(&run);
     let first_ms = time(&mut session);
     // Short seeks need more rounds, above all for the browser to optimize the code.
-    let rounds = ((300.0 / first_ms) as usize).clamp(2, 6);
-    let case = format!("300 s of {lab}, {} events", session.step_count());
+    let rounds = ((60.0 / first_ms) as usize).clamp(4, 60);
+    let events = session.step_count();
+    let case = format!("{seconds} s of {lab}, {events} events");
     row(&case, "native", first_ms.min(best_of(rounds - 1, || time(&mut open(&run)))), "ms", "");
-    json!({"name": case, "run": run.to_json(), "end_us": end_us, "rounds": rounds, "digest": session.digest()})
+    json!({"name": case, "run": run.to_json(), "end_us": end_us, "events": events, "rounds": rounds, "digest": session.digest()})
 }
 
 /// An hour of `raft-log` in which the servers take turns to crash, one every two minutes.
