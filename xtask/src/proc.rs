@@ -82,7 +82,7 @@ pub fn compile(mut cargo: Command, what: &str, mut on_line: impl FnMut(&str)) ->
             let part = part.strip_prefix("\x1b[K").unwrap_or(part);
             if let Some(share) = share_of(part) {
                 far = Some(share);
-            } else if !(part.is_empty() || part.trim_start().starts_with("Compiling ")) {
+            } else if !(part.is_empty() || is_about_one_crate(part)) {
                 on_line(part);
                 text.push_str(part);
                 text.push('\n');
@@ -98,6 +98,17 @@ pub fn compile(mut cargo: Command, what: &str, mut on_line: impl FnMut(&str)) ->
         }
     })?;
     Ok(Finished { text, ..finished })
+}
+
+/// Whether this is one of the lines that cargo prints for each crate, hundreds in all.
+fn is_about_one_crate(part: &str) -> bool {
+    let mut words = part.split_whitespace();
+    match words.next() {
+        Some("Compiling" | "Downloading" | "Fetch") => true,
+        // The sum at the end is worth a line.
+        Some("Downloaded") => words.nth(1).is_some_and(|word| word.starts_with('v')),
+        _ => false,
+    }
 }
 
 /// How many parts are done, and how many there are, in a part of cargo's progress bar.
