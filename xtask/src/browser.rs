@@ -1,5 +1,6 @@
 //! Runs scripts that drive the page in Chromium, with our own server behind them.
 
+use std::path::Path;
 use std::process::Command;
 
 use crate::serve::Server;
@@ -7,7 +8,12 @@ use crate::{paths, proc, setup};
 
 /// A node command that knows where the page and the browser are. The server ends with this process.
 pub fn node(args: &[&str]) -> Result<Command, String> {
-    let server = Server::bind_anywhere(&paths::dist())?;
+    node_serving(&paths::dist(), args)
+}
+
+/// The same for a page in another folder than dist/.
+pub fn node_serving(page: &Path, args: &[&str]) -> Result<Command, String> {
+    let server = Server::bind_anywhere(page)?;
     let mut node = proc::command("node");
     node.args(args)
         .env("NETSPLIT_URL", server.url())

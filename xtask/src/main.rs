@@ -32,10 +32,12 @@ const HELP: &str = "\
 cargo xtask COMMAND
 
   run [--port N] [--watch]   set up, build, and serve the page; --watch rebuilds when a source changes
-  test [SUITE]               run the tests; without an argument, every test there is
+  test [SUITE]               run the tests; without an argument, all but `unsplit`
        fast                  formatting, lints and native tests, in under two minutes once warm
        sim                   the tests of the simulator and the labs, with their seed sweeps
        page                  the page in a real browser
+       unsplit               the same journeys, and parity, on a draft; only when asked for
+       trunk                 the smoke journeys on a page that Trunk builds; a part of all where Trunk is on the PATH
        recipes               the GNU parallel and Dask commands of docs/SWEEPS.md
        lab ID                what one lab needs after a change: its own tests, and its part of the common ones
   build [--draft]            build the page into dist/ and hold its sizes to the budgets; --draft is for looking at it while at work
@@ -48,7 +50,7 @@ cargo xtask COMMAND
   remove-lab ID              take a system away again
   shots [LAB…]               take screenshots into shots/: of named states, or of these labs, embedded and presented too
   frames                     what a frame costs, beside a calibration loop in the same page
-  bench [PART…] [--json]     the table of docs/BENCHMARKS.md; parts: engine, peers, wasm, scrub, checker, memory
+  bench [PART…] [--json]     the table of docs/BENCHMARKS.md; parts: engine, peers, wasm, scrub, checker, memory, load
   help                       this text
 
 Environment:

@@ -1,12 +1,13 @@
 //! Runs the test suites, shows their output as it comes, counts, and prints a table.
 
+use std::path::Path;
 use std::process::Command;
 use std::thread;
 use std::time::Instant;
 
 use std::collections::BTreeMap;
 
-use crate::{browser, build, parity, proc, recipes, setup, systems};
+use crate::{browser, build, parity, paths, proc, recipes, setup, systems};
 
 /// All but the page's own crate, which takes its framework along and is tested in a browser. What can be computed without
 /// one is elsewhere.
@@ -46,8 +47,18 @@ pub fn command(args: &[String]) -> Result<bool, String> {
             setup::Tools::start(setup::Needs::TESTS)?.wait()?;
             page(&mut report);
         }
+        [one] if one == "unsplit" => {
+            setup::Tools::start(setup::Needs::TESTS)?.wait()?;
+            unsplit(&mut report);
+        }
+        [one] if one == "trunk" => {
+            setup::Tools::start(setup::Needs::PAGE)?.wait()?;
+            trunk(&mut report);
+        }
         [other] => {
-            return Err(format!("there is no test suite `{other}`: fast, sim, page, recipes, lab ID, or none for all"));
+            return Err(format!(
+                "there is no test suite `{other}`: fast, sim, page, unsplit, trunk, recipes, lab ID, or none for all"
+            ));
         }
         [_, other, ..] => return Err(format!("`test` takes one suite, and got `{other}` as well")),
     }
@@ -76,6 +87,9 @@ fn everything(report: &mut Report) {
     let ready = report.act("setup", || tools.and_then(setup::Tools::wait));
     if ready && page(report) && report.step("native build", parity::native()) {
         report.suite("parity", parity::compare(), count_plain);
+    }
+    if ready && setup::on_path(&["trunk"]).is_some() {
+        trunk(report);
     }
 }
 
@@ -150,15 +164,36 @@ fn page(report: &mut Report) -> bool {
     let clippy = [&["clippy", "--locked", "-p", "netsplit-app"], &target[..], &["--", "-D", "warnings"]].concat();
     report.step("lints, wasm", proc::cargo(&clippy));
     if built {
-        let args = ["node_modules/@playwright/test/cli.js", "test", "--config", "e2e/playwright.config.mjs"];
-        let tests = browser::node(&args).and_then(|mut node| {
-            node.env("NETSPLIT_MDBOOK", setup::mdbook()?);
-            Ok(node)
-        });
+        let tests = journeys(&paths::dist(), &["--config", "e2e/playwright.config.mjs"]);
         report.suite("page tests", tests, count_playwright);
         firefox(report);
     }
     built
+}
+
+/// Playwright, for the page in a folder.
+fn journeys(page: &Path, args: &[&str]) -> Result<Command, String> {
+    let mut node = browser::node_serving(page, &[&["node_modules/@playwright/test/cli.js", "test"], args].concat())?;
+    node.env("NETSPLIT_MDBOOK", setup::mdbook()?);
+    Ok(node)
+}
+
+/// The journeys and parity once more, on a draft, which is one wasm file.
+fn unsplit(report: &mut Report) {
+    if report.act("draft build", || build::page(build::Care::Draft)) && report.step("native build", parity::native()) {
+        report.suite("page tests", journeys(&paths::dist(), &["--config", "e2e/unsplit.config.mjs"]), count_playwright);
+        report.suite("parity", parity::compare(), count_plain);
+    }
+}
+
+/// Has Trunk build the page by `Trunk.toml`, with the profile of drafts, and takes the smoke journeys on it.
+fn trunk(report: &mut Report) {
+    let page = paths::page_work().join("trunk");
+    let mut build = proc::command("trunk");
+    build.args(["build", "--locked", "--cargo-profile", "draft", "--dist"]).arg(&page);
+    if report.step("trunk build", build) {
+        report.suite("trunk", journeys(&page, &["--config", "e2e/unsplit.config.mjs", "smoke.spec"]), count_playwright);
+    }
 }
 
 /// The smoke journeys in Firefox. Without one, the report says that they did not run.

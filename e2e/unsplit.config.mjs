@@ -1,0 +1,11 @@
+// The journeys on a page that is one wasm file: a draft, or what Trunk builds.
+import { defineConfig } from "@playwright/test";
+import config from "./playwright.config.mjs";
+
+export default defineConfig({
+  ...config,
+  // These test files that only a published build has.
+  testIgnore: /\/(chunks|weight|first|offline|single|site|engines)\.spec\.mjs$/,
+  // A draft is not optimized.
+  timeout: 4 * config.timeout,
+});
