@@ -16,6 +16,8 @@ const LAB_DEFAULT = "raft-election";
 
 /** The chunks that nobody waits for yet and somebody will soon: what can be done to what is picked, and by scripts. */
 const SOON = ["actions"];
+/** What most labs need beside their own code. An embed stays with one lab, and does without. */
+const LIKELY = ["panes", "lenses"];
 
 /** How long a chunk may take. */
 const PATIENCE_MS = 60_000;
@@ -119,26 +121,30 @@ const isFirstVisit = () => {
   }
 };
 
-// The lab that the address names opens as soon as the main file runs, so its chunk comes beside, and so does what stands around
-// its stage, which at home is something else. What a link says is read by what several chunks share. Which lab a link is about, a tour that is a file of somebody's, or a lab's second name,
-// the main file has to find out.
+// The lab that the address names opens as soon as the main file runs, so its chunk comes beside, and so does what stands around its
+// stage, or what reads a link. At home the catalogue comes first, and the main file asks for the hero's lab. It also has to find out
+// the lab of a link, of somebody's own tour, or of an alias.
 const query = new URLSearchParams(globalThis.location?.search ?? "");
 const isHome = !["lab", "tour", "embed", "present"].some((name) => query.has(name));
 const around = globalThis.location?.hash ? "shared" : isHome ? "home" : isFirstVisit() ? "" : "controls";
 // A worker shows nothing.
 if (globalThis.document && CHUNKS[around]) load(around).catch(() => {});
 const [wanted, known] = [query.get("tour"), TOURS[query.get("tour")]];
-if (globalThis.document && !location.hash && (known || wanted === null)) {
+if (globalThis.document && !location.hash && !isHome && (known || wanted === null)) {
   const chunk = LABS[query.get("lab") ?? known?.[2] ?? LAB_DEFAULT];
   if (chunk) load(chunk).catch(() => {});
 }
 
 /** Fetches what will be wanted soon, the panes of the labs that are there included, and says whether all of it has come. */
-const prepare = () =>
-  Promise.all([...SOON, ...[...loads.keys()].map((name) => `${name}_panes`)].map((name) => CHUNKS[name] && load(name))).then(
+const prepare = () => {
+  const soon = [...SOON, ...[...loads.keys()].map((name) => `${name}_panes`)].filter((name) => CHUNKS[name]);
+  const all = Promise.all(soon.map(load));
+  if (!query.has("embed")) all.then(() => Promise.all(LIKELY.map(load))).catch(() => {});
+  return all.then(
     () => true,
     () => false,
   );
+};
 
 // The two tables and `panesOf` are for `xtask/src/single.mjs`.
 export { CHUNKS, LABS, attach, panesOf, prepare, problem, tour };

@@ -267,22 +267,48 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
   const asked = [];
   page.on("request", (request) => {
     const file = new URL(request.url()).pathname.split("/").at(-1);
-    // What can be done to a node is fetched ahead, sooner or later.
-    if (file.endsWith(".wasm") && file !== chunk("actions")) asked.push(file);
+    // These are fetched ahead, sooner or later.
+    if (file.endsWith(".wasm") && !["actions", "panes"].map(chunk).includes(file)) asked.push(file);
   });
   await open(page, QUERY);
   const ofLabs = ["raft", ...systems.map((system) => system.id)].filter((name) => asked.includes(chunk(name)));
   expect(ofLabs).toEqual(["raft", "raft-election"]);
-  // Another lab of the same family needs what is its own, and what its screen has, such as panes.
+  // Another lab of the same family needs what is its own.
   asked.length = 0;
   await choose(page, "raft-log");
   await expect(page.getByRole("region", { name: "Replicated log" })).toBeVisible();
   await settled(page);
-  expect(asked.filter((file) => file !== chunk("shared")).sort()).toEqual([chunk("panes"), chunk("raft-log")].sort());
+  expect(asked).toEqual([chunk("raft-log")]);
   asked.length = 0;
   await choose(page, "hash-ring");
   await expect.poll(async () => (await state(page)).lab).toBe("hash-ring");
   await expect(page.locator(".ring-base")).toBeVisible();
   await settled(page);
   expect(asked.sort()).toEqual([chunk("hash-ring"), chunk("hash-ring-panes"), chunk("ring")].sort());
+});
+
+test("without the engine's chunk the home page says so, can be searched, and plays after Try again", async ({ page, complaints }) => {
+  complaints.allow(/Failed to load resource/);
+  const engine = new RegExp(chunk("engine"));
+  await page.route(engine, (route) => route.fulfill({ status: 503, body: "later" }));
+  await page.goto("./");
+  const alert = page.getByRole("alert");
+  await expect(alert).toContainText("could not be loaded: the server answers 503");
+  await page.getByRole("searchbox", { name: "Search labs" }).fill("no such thing");
+  await expect(page.getByText("No matching labs.")).toBeVisible();
+  await page.unroute(engine);
+  await alert.getByRole("button", { name: "Try again" }).click();
+  await expect(page.getByRole("button", { name: /^n1,/ })).toBeVisible();
+  await expect(alert).toHaveCount(0);
+});
+
+test("a lab that was left before anybody looked into it has its nodes' state when one goes back", async ({ page }) => {
+  await page.addInitScript(() => (window.requestIdleCallback = () => {}));
+  await page.goto("./?lab=raft-election&embed=1&chrome=full&lens=story&t=1s");
+  await page.getByRole("toolbar", { name: "Actions" }).getByRole("button", { name: /^Cut off n/ }).click();
+  await choose(page, "gossip");
+  await expect(page).toHaveTitle(/Gossip/);
+  await page.evaluate(() => window.netsplit.ready.then(() => undefined));
+  await page.getByRole("button", { name: /^Back to the run before/ }).click();
+  expect((await state(page)).nodes[0].detail).toHaveProperty("term");
 });

@@ -28,15 +28,6 @@ function countUnderWay() {
 }
 
 export const test = base.extend({
-  // Chromium can collect the promise of an evaluation that settles amid the microtasks that draw a new run ("Resulting promise was
-  // garbage collected"). So evaluations that open a run return from a task of their own.
-  page: ({ page }, use) => {
-    const evaluate = page.evaluate.bind(page);
-    const opensRun = (code) => typeof code === "function" && /netsplit\.(load|loadTour|explain)\(/.test(code);
-    const deferred = (code) => new Function("arg", `return (async () => (${code})(arg))().finally(() => scheduler.postTask(() => {}));`);
-    page.evaluate = (code, arg) => evaluate(opensRun(code) ? deferred(code) : code, arg);
-    return use(page);
-  },
   /** Patterns of complaints that a test causes on purpose: `complaints.allow(/Failed to load/)`. */
   complaints: [
     async ({ context, baseURL }, use) => {

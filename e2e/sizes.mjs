@@ -1,6 +1,6 @@
 // What the published page weighs, after brotli, against the committed figures in `budgets.json`: `cargo xtask build` runs
 // it after each build, and fails when something has grown by more than a twentieth. `UPDATE_EXPECT=1` commits the figures
-// as they are now; the aims stay, and are somebody's decision.
+// as they are now; the aims and the limits stay, and are somebody's decision.
 import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { brotliCompressSync } from "node:zlib";
@@ -8,6 +8,9 @@ import { brotliCompressSync } from "node:zlib";
 const dist = (name) => new URL(`../dist/${name}`, import.meta.url);
 const BUDGETS = new URL("budgets.json", import.meta.url);
 const GROWTH_MAX = 1.05;
+
+/** What no commit may exceed, in bytes. A screen that shows one of the `stages` may weigh that much more. */
+export const LIMITS = { screen: 450_000, home: 340_000, lab: 75_000, medianLab: 40_000, stages: { ring: 50_000, "space-time": 100_000 } };
 
 /** The files of the newest build, and those whose names never change. */
 export function builtFiles() {
@@ -53,6 +56,13 @@ export function held(group, figures) {
   return [...wrong, ...gone.map((name) => `${group}: budgets.json has ${name}, which the page has not`)];
 }
 
+/** What each lab weighs: its chunk, and those it builds on up to its family's. */
+async function labWeights() {
+  const { CHUNKS, LABS } = await import(dist(builtFile("chunks", "js")));
+  const own = (chunk) => (["engine", "kit", "ring"].includes(chunk) ? 0 : weight(CHUNKS[chunk][0].slice(2)) + own(CHUNKS[chunk][2]));
+  return Object.entries(LABS).map(([lab, chunk]) => [lab, own(chunk)]);
+}
+
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const bare = (file) => file.replace(/-[0-9a-f]{16}/, "");
   const figures = {};
@@ -67,7 +77,18 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   row("together", Object.values(figures).reduce((sum, now) => sum + now, 0));
   const kept = readdirSync(dist("")).length;
   console.log(`${kept} files lie in dist/, those of earlier builds among them`);
+  const labs = (await labWeights()).sort(([, a], [, b]) => a - b);
+  const limited = [
+    ["the median lab", labs[labs.length >> 1][1], LIMITS.medianLab],
+    [`the largest lab, ${labs.at(-1)[0]},`, labs.at(-1)[1], LIMITS.lab],
+    ...Object.entries(LIMITS.stages).map(([stage, limit]) => [`the stage ${stage}`, figures[`${stage}.wasm`], limit]),
+  ];
   const wrong = held("files", figures);
+  for (const [name, now, limit] of limited) {
+    const line = `${name} is ${now}, and the limit ${limit}`;
+    if (now <= limit) console.log(line);
+    else wrong.push(line);
+  }
   for (const line of wrong) console.error(`budget: ${line}`);
   process.exitCode = wrong.length > 0 ? 1 : 0;
 }

@@ -1,60 +1,80 @@
 // What a screen asks for until it can be played with: how many requests, and how many bytes after brotli.
 import { expect, open, settled, test } from "./fixtures.mjs";
-import { builtFile, builtFiles, held as budgeted, weight } from "./sizes.mjs";
+import { LIMITS, builtFile, builtFiles, held as budgeted, weight } from "./sizes.mjs";
+import { systems } from "./systems.mjs";
 
-const SCREENS = { home: "", "raft-election": "?lab=raft-election", "hash-ring": "?lab=hash-ring" };
+/** The screens whose figures are committed; the others only have their limit. */
+const COMMITTED = ["home, without its hero", "home", "raft-election", "hash-ring", "vector-clocks"];
+const stemOf = (file) => file.replace(/-[0-9a-f]{16}\.wasm$/, "");
 
-/** What each screen goes without and fetches ahead all the same, once it is there: for what will be wanted next. */
-const AHEAD = {
-  home: ["actions", "shared", "controls", "kit", "raft-panes"],
-  "raft-election": ["actions", "shared", "controls", "kit", "raft-panes"],
-  "hash-ring": ["actions"],
-};
+/** Opens a screen as on a first visit, on a page that is never idle and so fetches nothing ahead. Returns the files that it asks for. */
+async function visit(page, query, works, isWithheld = () => false) {
+  const [asked, withheld] = [new Set(), []];
+  await page.route("**/*", (route) => {
+    const file = new URL(route.request().url()).pathname.slice(1) || "index.html";
+    if (isWithheld(file)) return withheld.push(route);
+    // The browser asks for the icon when it likes.
+    if (!file.startsWith("icon-")) asked.add(file);
+    return route.continue();
+  });
+  await page.goto(`./${query}`);
+  await works(withheld);
+  await settled(page, withheld.length);
+  await page.evaluate(() => localStorage.clear());
+  const files = [...asked];
+  await page.goto("about:blank");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  expect(builtFiles()).toEqual(expect.arrayContaining(files));
+  return files;
+}
 
-test("screens keep to their budgets, and play without what they fetch ahead", async ({ page }) => {
+test("the first screen of the home page and of every lab keeps to its budget", async ({ page }) => {
   // All files are weighed once, which takes its time.
-  test.setTimeout(120_000);
-  const known = builtFiles();
-  const [bytes, requests] = [{}, {}];
-  for (const [screen, query] of Object.entries(SCREENS)) {
-    const asked = new Set();
-    const ahead = AHEAD[screen].map((chunk) => builtFile(chunk, "wasm"));
-    const held = [];
-    await page.route("**/*", (route) => {
-      const file = new URL(route.request().url()).pathname.slice(1) || "index.html";
-      if (ahead.includes(file)) return held.push(route);
-      // The browser asks for the icon when it likes.
-      if (!file.startsWith("icon-")) asked.add(file);
-      return route.continue();
-    });
-    // As on a first visit: nobody asks for what scripts use.
-    await page.goto(`./${query}`);
-    await page.evaluate(() => localStorage.clear());
-    await expect(page.getByRole("button", { name: "Pause" }).first()).toBeVisible();
-    await expect(page.locator("output.time").first()).not.toHaveText(/^0\.0/);
-    await expect.poll(() => held.length, screen).toBe(ahead.length);
-    await settled(page, held.length);
-    expect([...asked].filter((file) => !known.includes(file)), screen).toEqual([]);
-    bytes[screen] = [...asked].reduce((sum, file) => sum + weight(file), 0);
-    requests[screen] = asked.size;
-    await page.unrouteAll({ behavior: "ignoreErrors" });
-    await page.goto("about:blank");
+  test.setTimeout(400_000);
+  await page.addInitScript(() => (window.requestIdleCallback = () => {}));
+  const plays = async () => {
+    await expect(page.getByRole("button", { name: "Pause", exact: true }).first()).toBeVisible();
+    const time = page.locator("output.time").first();
+    await expect(time).not.toHaveText(await time.textContent());
+  };
+  const hero = ["engine", "consensus", "raft", "raft-election"].map((chunk) => builtFile(chunk, "wasm"));
+  const searches = async (withheld) => {
+    await page.getByRole("searchbox", { name: "Search labs" }).fill("no such thing");
+    await expect(page.getByText("No matching labs.")).toBeVisible();
+    await expect.poll(() => withheld.length).toBe(hero.length);
+  };
+  const screens = {
+    [COMMITTED[0]]: await visit(page, "", searches, (file) => hero.includes(file)),
+    home: await visit(page, "", plays),
+  };
+  for (const { id } of systems) screens[id] = await visit(page, `?lab=${id}`, plays);
+
+  const bytes = (files) => files.reduce((sum, file) => sum + weight(file), 0);
+  for (const [screen, files] of Object.entries(screens)) {
+    const ownStage = files.reduce((sum, file) => sum + (LIMITS.stages[stemOf(file)] ?? 0), 0);
+    const limit = screen === COMMITTED[0] ? LIMITS.home : LIMITS.screen + ownStage;
+    expect.soft(bytes(files), `${screen}: ${files.map(stemOf).join(" ")}`).toBeLessThanOrEqual(limit);
   }
-  expect([...budgeted("bytes of a screen", bytes), ...budgeted("requests of a screen", requests)]).toEqual([]);
+  const figures = (of) => Object.fromEntries(COMMITTED.map((screen) => [screen, of(screens[screen])]));
+  const grown = [...budgeted("bytes of a screen", figures(bytes)), ...budgeted("requests of a screen", figures((files) => files.length))];
+  expect(grown).toEqual([]);
 });
 
-test("opening another lab takes four requests at most", async ({ page }) => {
-  await open(page, "?lab=raft-election&paused=1");
-  for (const lab of ["hash-ring", "vector-clocks", "two-phase-commit"]) {
+test("opening any other lab takes four requests at most", async ({ page }) => {
+  test.setTimeout(400_000);
+  for (const { id } of systems.filter(({ id }) => id !== "raft-election")) {
+    // A fresh page, so that no lab finds what another one has fetched.
+    const ahead = page.waitForResponse(new RegExp(`/${builtFile("panes", "wasm")}`));
+    await open(page, "?lab=raft-election&paused=1");
+    await ahead;
     const asked = [];
-    // The browser asks for the icon when it likes.
     const note = (request) => !request.url().includes("/icon-") && asked.push(request.url());
     page.on("request", note);
-    await page.getByRole("combobox", { name: "Lab" }).selectOption(lab);
-    await expect.poll(() => page.evaluate(() => window.netsplit.getState().lab)).toBe(lab);
+    await page.getByRole("combobox", { name: "Lab" }).selectOption(id);
+    await expect.poll(() => page.evaluate(() => window.netsplit.getState().lab)).toBe(id);
     await settled(page);
     page.off("request", note);
-    expect(asked.length, lab).toBeLessThanOrEqual(4);
-    expect(asked.length, lab).toBeGreaterThanOrEqual(1);
+    expect.soft(asked.length, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
+    expect(asked.length, id).toBeGreaterThanOrEqual(1);
   }
 });

@@ -7,7 +7,7 @@
 //! read without its lab's code, so whoever has the text of one asks which lab it is about, fetches, and reads then.
 
 use labs::address::{Chrome, Opening};
-use labs::{Entry, InputError, Listed, LoadError, Run, Shelved};
+use labs::{InputError, Listed, LoadError, Run, Shelved};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use serde_json::Value;
@@ -107,6 +107,8 @@ pub struct Desk {
     owner: StoredValue<Option<Owner>>,
     /// Whether somebody looks at panes, so that what stands there comes with each lab.
     panes: StoredValue<bool>,
+    /// The labs that were opened before that; one can go back to their runs.
+    without_panes: StoredValue<Vec<&'static Listed>>,
     /// Whether somebody works on netsplit itself.
     debug: bool,
 }
@@ -127,6 +129,7 @@ impl Desk {
             returning: StoredValue::new(None),
             owner: StoredValue::new(Owner::current()),
             panes: StoredValue::new(false),
+            without_panes: StoredValue::new(Vec::new()),
             debug,
         }
     }
@@ -223,28 +226,31 @@ impl Desk {
                 parts::load_codec().await?;
                 None
             }
-            Wanted::Tour(..) | Wanted::Guide => Some(parts::guide().await?),
+            Wanted::Tour(..) | Wanted::Guide => {
+                let guide = parts::guide().await?;
+                // A tour's conditions read the state of nodes.
+                self.show_panes().await?;
+                Some(guide)
+            }
         };
         if let Wanted::Lab(lab) | Wanted::Tour(_, lab) = wanted {
             self.load(lab).await?;
-            let opens_with_one =
-                |entry: &Entry| entry.info.opening_lenses.iter().any(|lens| matches!(lens, LensKind::Pane(_)));
-            if self.panes.get_value() || lab.entry().is_ok_and(opens_with_one) {
+            if self.panes.get_value() {
                 Self::load_panes(lab).await?;
+            } else {
+                self.without_panes.update_value(|labs| labs.push(lab));
             }
         }
         Ok(guide)
     }
 
-    /// Sees to it that panes have what stands in them, in the lab that is open and in those that will be.
-    #[cfg(split)]
+    /// Fetches the panes of the labs that were opened so far, and from now on with each lab.
     pub async fn show_panes(self) -> Result<(), LoadError> {
         self.panes.set_value(true);
-        let open = self.open_run().map(|playground| playground.lab.get_untracked().id);
-        match open.and_then(|id| labs::catalogue().find(id).ok()) {
-            Some(lab) => Self::load_panes(lab).await,
-            None => Ok(()),
+        for lab in self.without_panes.get_value() {
+            Self::load_panes(lab).await?;
         }
+        Ok(())
     }
 
     async fn load_panes(lab: &'static Listed) -> Result<(), LoadError> {

@@ -16,6 +16,10 @@ mod statistics;
 
 use leptos::prelude::*;
 
+#[cfg(target_family = "wasm")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
+
 fn main() {
     platform::crash::install();
     if !platform::worker::is_one() {

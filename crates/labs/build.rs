@@ -80,8 +80,13 @@ fn main() {
 /// The split points of a system and of its panes, each named with the chunks that it builds on. What several systems of a family need is
 /// the family's, and what a lab takes from the `lab` or `common` of another folder is that folder's, so that Paxos comes without Raft.
 fn chunks_of(family: &str, system: &str, source: &Path) -> (String, String) {
-    // What families share is in `kit`. The first family is on the home page, and plays without it.
-    let family = if family == FAMILIES[0].0 { family.to_owned() } else { format!("{family}_on_kit") };
+    let family = match family {
+        // It is on the home page, and plays without what the other families share.
+        "consensus" => format!("{family}_on_engine"),
+        // Its labs and their stage share the code of placements.
+        "partitioning" => format!("{family}_on_ring_on_kit_on_engine"),
+        _ => format!("{family}_on_kit_on_engine"),
+    };
     let file = source.join(system).join("lab.rs");
     let lab = read(&if file.exists() { file } else { source.join(system).join("lab/mod.rs") });
     let mut used = lab.lines().filter_map(|line| line.strip_prefix("use crate::")?.split_once("::"));

@@ -9,7 +9,6 @@ use crate::platform::{api, page};
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
-use super::debug::Debug;
 use super::first_visit::{self, FirstVisit, ShowAll, Shown};
 use super::header::Header;
 #[cfg(split)]
@@ -70,7 +69,7 @@ pub fn App() -> impl IntoView {
         </div>
         // Whatever belongs to one place is made anew in another, and what it held on to is let go.
         {move || if mode.home.get() { view! { <Home open=open /> }.into_any() } else { view! { <Lab open=open idle=has_asked /> }.into_any() }}
-        {move || (open.get() && mode.debug).then(|| view! { <Debug /> })}
+        {move || (open.get() && mode.debug).then(|| Part::Debug.show())}
         <p class="unseen" role="status" aria-live="polite">{announcement}</p>
         {move || help_wanted.get().then(|| Part::Help(help).show())}
         {move || (open.get() && sound.on.get()).then(|| Part::Tones.show())}

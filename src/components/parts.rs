@@ -1,9 +1,8 @@
-//! Parts of the page whose code is a file of its own on a published page, fetched when they are first shown: what is around the
-//! stage at home (introduction, bar, catalogue), what is around the stage of a lab (timeline, panel), checks and inspector, panes, the space-time diagram, logs for it, the ring, what can be done
-//! to what is picked and the forms, and what is there for those who ask (tours, help).
+//! Parts of the page whose code is a file of its own on a published page, fetched when they are first shown.
+//! `docs/ARCHITECTURE.md` draws the tree of these chunks.
 //!
 //! The name of a split point says what it builds on: `lenses_on_controls` comes after `controls`, and what both need is in that
-//! one (`tools/split/splitter.patch`). What several of the later ones need is `shared`, which has no parts of its own.
+//! one (`tools/split/splitter.patch`). `engine`, `kit`, `widgets` and `shared` have no parts of their own, only what later ones share.
 //!
 //! Only the functions of chunks here may mention these components, or their code becomes a part of the main file again. What does
 //! not come is said among the page's notices, and can be tried again; the rest of the page goes on.
@@ -11,6 +10,7 @@
 use leptos::prelude::*;
 use view::PaneInfo;
 
+use super::debug::Debug;
 use super::first_signs::FirstSigns;
 use super::help::Help;
 use super::home::{Catalogue, HeroBar, Introduction};
@@ -38,6 +38,7 @@ use super::space_time::diagram::story::StoryMarks;
 use super::space_time::log::LogForm;
 use super::stage::causes::Causes;
 use super::stage::ghost::Ghosts;
+use super::stage::side::Side;
 use super::stage::tools::Actions;
 use super::stage::tools::ask::AskForm;
 use super::stage::tools::compare::CompareForm;
@@ -81,6 +82,10 @@ pub enum Part {
     Sent,
     /// The stage of a second run beside the first.
     SecondStage,
+    /// The heading of one of two runs.
+    Side,
+    /// Figures about the engine, for `debug=1`.
+    Debug,
     /// The space-time diagram on the stage; upright on a narrow page.
     Diagram(RwSignal<bool>),
     SpaceTimeBar,
@@ -233,6 +238,8 @@ fn controls(part: Part) -> Option<AnyView> {
         Part::Ghosts => view! { <Ghosts /> }.into_any(),
         Part::FirstSigns => view! { <FirstSigns /> }.into_any(),
         Part::SecondStage => view! { <SecondStage /> }.into_any(),
+        Part::Side => view! { <Side /> }.into_any(),
+        Part::Debug => view! { <Debug /> }.into_any(),
         Part::Sent => view! { <Sent /> }.into_any(),
         Part::Timeline => view! { <Timeline /> }.into_any(),
         Part::Speed => view! { <Speed /> }.into_any(),
@@ -265,7 +272,7 @@ impl Part {
         use Part::*;
         let (chunk, load): (_, arriving::Load) = match &self {
             Introduction | HeroBar | Catalogue => ("home", || Box::pin(arriving::load_home())),
-            Timeline | Speed | Panel | SecondStage | Ghosts | FirstSigns | Sent => {
+            Timeline | Speed | Panel | SecondStage | Side | Debug | Ghosts | FirstSigns | Sent => {
                 ("controls", || Box::pin(arriving::load_controls()))
             }
             Checks | Metrics | CommandList | Causes | CauseMarks(_) | Inspector => {
@@ -366,22 +373,22 @@ mod arriving {
         Ok(super::home)
     }
 
-    #[wasm_split(space_time_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(space_time_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_space_time() -> Loaded {
         Ok(super::space_time)
     }
 
-    #[wasm_split(logs_on_space_time_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(logs_on_space_time_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_logs() -> Loaded {
         Ok(super::logs)
     }
 
-    #[wasm_split(explain_on_space_time_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(explain_on_space_time_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_explain() -> Loaded {
         Ok(super::explain)
     }
 
-    #[wasm_split(explain_on_space_time_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(explain_on_space_time_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_explainer() -> Result<Explain, SplitLoaderError> {
         Ok(Playground::explain)
     }
@@ -391,47 +398,47 @@ mod arriving {
         load_explainer().await.map_err(|error| why("explain", &error))
     }
 
-    #[wasm_split(ring_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(ring_on_kit_on_engine, fallible)]
     pub fn load_ring() -> Loaded {
         Ok(super::ring)
     }
 
-    #[wasm_split(lenses_on_controls_on_kit, fallible)]
+    #[wasm_split(lenses_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_lenses() -> Loaded {
         Ok(super::lenses)
     }
 
-    #[wasm_split(code_on_lenses_on_controls_on_kit, fallible)]
+    #[wasm_split(code_on_lenses_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_code() -> Loaded {
         Ok(super::code)
     }
 
-    #[wasm_split(panes_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(panes_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_panes() -> Loaded {
         Ok(super::panes)
     }
 
-    #[wasm_split(actions_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(actions_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_actions() -> Loaded {
         Ok(super::actions)
     }
 
-    #[wasm_split(controls_on_kit, fallible)]
+    #[wasm_split(controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_controls() -> Loaded {
         Ok(super::controls)
     }
 
-    #[wasm_split(asides_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(asides_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_asides() -> Loaded {
         Ok(super::asides)
     }
 
-    #[wasm_split(asides_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(asides_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_guide() -> Result<Guide, SplitLoaderError> {
         Ok(Guide::HERE)
     }
 
-    #[wasm_split(shared_on_controls_on_kit, fallible)]
+    #[wasm_split(shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn bring_codec() -> Result<Codec, SplitLoaderError> {
         Ok(Codec::HERE)
     }
@@ -449,22 +456,22 @@ mod arriving {
         load_guide().await.map_err(|error| why("asides", &error))
     }
 
-    #[wasm_split(statistics_on_panes_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(statistics_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_statistics() -> Result<Job, SplitLoaderError> {
         Ok(crate::statistics::answer)
     }
 
-    #[wasm_split(histories_on_stills_on_panes_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(histories_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_histories() -> Result<Job, SplitLoaderError> {
         Ok(labs::jepsen::page::answer)
     }
 
-    #[wasm_split(stills_on_panes_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_stills() -> Result<DrawPane, SplitLoaderError> {
         Ok(export::draw_pane)
     }
 
-    #[wasm_split(traces_on_space_time_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(traces_on_space_time_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_traces() -> Result<(DrawStage, Trace), SplitLoaderError> {
         Ok((labs::picture::diagram, export::trace))
     }
@@ -479,7 +486,7 @@ mod arriving {
         load_traces().await.map_err(|error| why("traces", &error))
     }
 
-    #[wasm_split(seeds_on_shared_on_controls_on_kit, fallible)]
+    #[wasm_split(seeds_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_seeds() -> Result<Job, SplitLoaderError> {
         Ok(crate::search::answer)
     }
@@ -508,8 +515,8 @@ mod arriving {
         Missing { load: Load, problem: String },
     }
 
-    /// Chunks whose parts show what stands in the panes of the lab that is open, or tell scripts of it.
-    const OF_PANES: [&str; 2] = ["panes", "actions"];
+    /// Chunks whose parts look into a run, at its panes or its nodes' state, or let scripts do so.
+    const OF_PANES: [&str; 5] = ["panes", "actions", "lenses", "code", "explain"];
 
     /// The page's chunks, by name; copies share them.
     #[derive(Clone, Copy)]

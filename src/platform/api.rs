@@ -153,7 +153,7 @@ pub fn speaks() -> Promise {
 /// Says what makes the methods come: something that leads to [`install`]. Which labs there are can be asked at once.
 pub fn on_asked(bring: impl Fn() + 'static) {
     BRING.set(Some(Box::new(bring)));
-    let labs = answer(|| js_sys::JSON::parse(&labs::catalogue().describe().to_string()).unwrap_or(JsValue::NULL));
+    let labs = answer(|| js_sys::JSON::parse(&labs::catalogue().describe_cards().to_string()).unwrap_or(JsValue::NULL));
     offer(&Object::from_entries(&Array::of1(&Array::of2(&"labs".into(), &labs))).unwrap_or_default());
 }
 
@@ -355,6 +355,7 @@ pub fn install(api: impl Api, tours: impl TourApi) {
     ] {
         method(name, answer_or_throw(move || tours.call(call).map(|answer| to_js(&answer))));
     }
+    method("labs", answer(|| to_js(&labs::catalogue().describe())));
     method("on", on());
     offer(&methods);
     TO_JS.set(Some(to_js));
@@ -390,11 +391,13 @@ fn promise(begin: Begin) -> Function {
     let closure = Closure::<dyn Fn(JsValue, JsValue) -> Promise>::new(move |first: JsValue, second: JsValue| {
         Promise::new(&mut |resolve, reject| {
             let settle: Settle = Rc::new(move |outcome| {
-                let _ = match outcome {
-                    Ok(Value::Null) => resolve.call0(&JsValue::NULL),
-                    Ok(value) => resolve.call1(&JsValue::NULL, &to_js(&value)),
-                    Err(error) => reject.call1(&JsValue::NULL, &thrown(error)),
+                let (then, value) = match outcome {
+                    Ok(Value::Null) => (resolve.clone(), JsValue::UNDEFINED),
+                    Ok(value) => (resolve.clone(), to_js(&value)),
+                    Err(error) => (reject.clone(), thrown(error)),
                 };
+                // The page is drawn in microtasks, so a caller who goes on in the next task finds it up to date.
+                page::in_next_task(move || drop(then.call1(&JsValue::NULL, &value)));
             });
             if let Err(error) = begin(&first, &second, settle.clone()) {
                 settle(Err(error));

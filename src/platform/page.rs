@@ -716,3 +716,25 @@ fn listen(target: &web_sys::EventTarget, event: &'static str, then: impl Fn(web_
         let _ = target.remove_event_listener_with_callback(event, closure.as_ref().unchecked_ref());
     })
 }
+
+/// Does something in a task of its own. Unlike a timer, a message is not delayed in a background tab.
+pub fn in_next_task(act: impl FnOnce() + 'static) {
+    let Ok(channel) = web_sys::MessageChannel::new() else { return act() };
+    let port = channel.port1();
+    let heard = Closure::once_into_js(move || {
+        port.close();
+        act();
+    });
+    channel.port1().set_onmessage(Some(heard.unchecked_ref()));
+    let _ = channel.port2().post_message(&wasm_bindgen::JsValue::NULL);
+}
+
+/// `base` to the power of `exponent`, by the browser: Rust's own is 2.4 KB of wasm.
+pub fn power(base: f64, exponent: f64) -> f64 {
+    js_sys::Math::pow(base, exponent)
+}
+
+/// Reads JSON that is our own, by the browser. What comes from outside is for `labs::json::parse`, which a first screen does without.
+pub fn parse_json(text: &str) -> Option<serde_json::Value> {
+    serde_wasm_bindgen::from_value(js_sys::JSON::parse(text).ok()?).ok()
+}

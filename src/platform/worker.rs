@@ -22,7 +22,9 @@ pub fn ask(job: String, request: String, lab: Option<String>) -> Promise {
         let missing = |LoadError(problem)| Error::new(&problem);
         let wrong = |error: InputError| Error::new(&error.to_string());
         if let Some(lab) = lab {
-            labs::catalogue().find(&lab).map_err(wrong)?.load().await.map_err(missing)?;
+            let lab = labs::catalogue().find(&lab).map_err(wrong)?;
+            lab.load().await.map_err(missing)?;
+            lab.load_panes().await.map_err(missing)?;
         }
         Ok(parts::job(&job).await.map_err(missing)?(&request).map_err(wrong)?.into())
     })

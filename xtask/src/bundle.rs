@@ -75,6 +75,10 @@ pub fn compile(care: Care) -> Result<PathBuf, String> {
         // code in the wrong file is seen.
         let split = ["--cfg", "split", "-Clink-args=--emit-relocs", "-Csymbol-mangling-version=v0"];
         flags.extend(split.map(str::to_owned));
+        // Values are copied 16 bytes at a time, in fewer instructions; vectorized loops would only be larger.
+        flags.extend(["-Ctarget-feature=+simd128", "-Cno-vectorize-loops", "-Cno-vectorize-slp"].map(str::to_owned));
+        // By default level "s" inlines whatever says `#[inline]` up to a cost of 325, derived clones and hashes included.
+        flags.push("-Cllvm-args=-inlinehint-threshold=60".to_owned());
         // Where somebody's files lie is nobody's business, and two machines make the same page.
         for (place, name) in [(paths::root(), "netsplit"), (cargo_home()?, "cargo")] {
             flags.push(format!("--remap-path-prefix={}={name}", place.display()));

@@ -6,15 +6,28 @@ const GRAM = 6;
 /** A string that more functions have says nothing about any of them. */
 const COMMON = 300;
 const SECTION = { custom: 0, code: 10 };
+const HEADER_BYTES = 8;
+
+/** Reads numbers (LEB128), and strings of bytes that follow their length. */
+function reader(bytes, at) {
+  const number = () => (bytes[at] < 128 ? bytes[at++] : bytes[at++] - 128 + 128 * number());
+  return { number, sized: (length = number()) => bytes.subarray(at, (at += length)), isDone: () => at >= bytes.length };
+}
+
+/** The id and the content of each section. */
+function* sections(wasm) {
+  for (const { number, sized, isDone } = reader(wasm, HEADER_BYTES); !isDone(); ) yield [number(), sized()];
+}
+
+/** A wasm without its custom sections: names, and notes of the tools that made it. */
+export function stripped(wasm) {
+  const kept = [...sections(wasm)].filter(([id]) => id !== SECTION.custom);
+  return Buffer.concat([wasm.subarray(0, HEADER_BYTES), ...kept.flatMap(([id, content]) => [Buffer.from([id, ...leb128(content.length)]), content])]);
+}
 
 /** The bodies of the functions that a wasm defines. */
 function bodies(wasm) {
-  let at = 8;
-  const number = () => (wasm[at] < 128 ? wasm[at++] : wasm[at++] - 128 + 128 * number());
-  const sized = (length = number()) => wasm.subarray(at, (at += length));
-  while (at < wasm.length && wasm[at++] !== SECTION.code) sized();
-  if (at >= wasm.length) return [];
-  number();
+  const { number, sized } = reader(new Map(sections(wasm)).get(SECTION.code) ?? [0], 0);
   return Array.from({ length: number() }, () => sized());
 }
 

@@ -2,11 +2,11 @@
 // and warming up takes longer than most of them.
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import binaryen from "binaryen";
-import { namedInOrder } from "./order.mjs";
+import { namedInOrder, stripped } from "./order.mjs";
 
 // What rustc's output uses: with more, the result does not load in every browser.
-const { BulkMemory, BulkMemoryOpt, ExtendedConst, Multivalue, MutableGlobals, NontrappingFPToInt, ReferenceTypes, SignExt } = binaryen.Features;
-const FEATURES = BulkMemory | BulkMemoryOpt | ExtendedConst | Multivalue | MutableGlobals | NontrappingFPToInt | ReferenceTypes | SignExt;
+const { BulkMemory, BulkMemoryOpt, ExtendedConst, Multivalue, MutableGlobals, NontrappingFPToInt, ReferenceTypes, SignExt, SIMD128 } = binaryen.Features;
+const FEATURES = BulkMemory | BulkMemoryOpt | ExtendedConst | Multivalue | MutableGlobals | NontrappingFPToInt | ReferenceTypes | SignExt | SIMD128;
 
 // As -O3, because the simulator's speed counts, and a smaller result is no smaller once it is compressed.
 binaryen.setOptimizeLevel(3);
@@ -24,7 +24,7 @@ const read = (wasm) => {
 const files = process.argv.slice(2);
 for (let place = 0; place < files.length; place += 2) {
   const [from, to] = files.slice(place, place + 2);
-  const module = read(readFileSync(from));
+  const module = read(stripped(readFileSync(from)));
   module.optimize();
   const ordered = read(namedInOrder(module.emitBinary(), module.getNumFunctions()));
   ordered.runPasses(["reorder-functions-by-name"]);

@@ -200,15 +200,22 @@ impl Catalogue {
     pub fn describe(&self) -> Value {
         let described = |lab: &Listed| match lab.entry() {
             Ok(entry) => self.describe_lab(entry.info),
-            Err(_) => {
-                let Card { id, title, aliases, family, summary, .. } = lab.card;
-                json!({
-                    "id": id, "title": title, "aliases": aliases, "family": family, "summary": summary,
-                    "tours": self.describe_tours(id),
-                })
-            }
+            Err(_) => self.describe_card(&lab.card),
         };
         self.iter().map(described).collect()
+    }
+
+    /// The catalogue as data, with only what is on the labs' cards.
+    #[must_use]
+    pub fn describe_cards(&self) -> Value {
+        self.iter().map(|lab| self.describe_card(&lab.card)).collect()
+    }
+
+    fn describe_card(&self, Card { id, title, aliases, family, summary, .. }: &Card) -> Value {
+        json!({
+            "id": id, "title": title, "aliases": aliases, "family": family, "summary": summary,
+            "tours": self.describe_tours(id),
+        })
     }
 
     fn describe_tours(&self, lab: &str) -> Vec<Value> {

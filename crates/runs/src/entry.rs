@@ -2,7 +2,7 @@
 
 use check::FaultModel;
 use serde_json::Value;
-use sim::Stamped;
+use sim::{NodeId, Stamped};
 
 use crate::error::InputError;
 use crate::info::LabInfo;
@@ -11,10 +11,10 @@ use crate::lab::{Chosen, Lab, Setup};
 use crate::lab_core::scopes::Scopes;
 #[cfg(not(target_family = "wasm"))]
 use crate::lab_core::sweeps::{self, Swept};
-use crate::lab_core::{self, Opened, read_op};
+use crate::lab_core::{self, Core, Opened, read_op};
 use crate::names::Names;
 use crate::ops::OpInfo;
-use crate::panes::Panes;
+use crate::panes::{self, Panes};
 
 /// Opens a run: what it has chosen, its seed and its commands.
 pub type Open = fn(Chosen<'_>, u64, &[Stamped<Value>]) -> Result<Opened, InputError>;
@@ -66,5 +66,15 @@ impl Entry {
             #[cfg(not(target_family = "wasm"))]
             scopes: None,
         }
+    }
+
+    /// What looks into its runs; none on a page that has not fetched it.
+    pub(crate) fn loaded_panes(&self) -> Option<&Panes> {
+        self.panes.as_ref().or_else(|| panes::find(self.info))
+    }
+
+    /// A node's state as data; null while it is down, and on a page that has not fetched the lab's panes.
+    pub(crate) fn detail(&self, core: &dyn Core, node: NodeId, names: &Names) -> Value {
+        self.loaded_panes().map_or(Value::Null, |panes| (panes.detail)(core, node, names))
     }
 }

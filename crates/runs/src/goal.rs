@@ -4,10 +4,8 @@
 //! oracles and knows which have come true at its own moment, so whoever goes back in time finds the goal as it was then.
 //! While a run is simulated no text is made; names are filled in when somebody looks ([`Goal`]).
 
-use serde_json::Value;
 use sim::{Net, NodeId};
 
-use crate::json::parse;
 use crate::names::Names;
 
 /// What a lab says at one moment of its goal.
@@ -170,8 +168,8 @@ pub struct Goal {
     pub title: String,
     /// What that means, and what to try; may be empty.
     pub text: String,
-    /// What can be tried at once: what a button says, and its commands.
-    pub acts: Vec<(&'static str, Vec<Value>)>,
+    /// What can be tried at once: what a button says, and its commands as a list in JSON.
+    pub acts: Vec<(&'static str, String)>,
     /// The tour that goes on from here; empty if none does.
     pub tour: &'static str,
     /// See [`Beat::expects_violation`].
@@ -197,12 +195,7 @@ impl Goal {
             Some((beat, cast)) => (beat.text, beat.acts, *cast, beat.tour),
             None => (text, offers, now, ""),
         };
-        let act = |act: &Act| {
-            let Value::Array(commands) = parse(cast.fill(act.commands, names)?.as_bytes(), "").ok()? else {
-                return None;
-            };
-            Some((act.label, commands))
-        };
+        let act = |act: &Act| Some((act.label, cast.fill(act.commands, names)?));
         Self {
             count: progress.beats.len() + 1,
             title,

@@ -9,8 +9,8 @@ use serde_json::{Map, Value};
 use crate::error::InputError;
 
 /// Reads JSON. `otherwise` is the complaint about what is none; an object that has a field twice is refused by the
-/// field's name, because either value could be the one that is meant. Everything is read by this: a second parser, of
-/// text or of numbers alone, is seven kilobytes of the page.
+/// field's name, because either value could be the one that is meant. All input is read by this: a second parser
+/// is seven kilobytes of the page.
 pub fn parse(text: &[u8], otherwise: &str) -> Result<Value, InputError> {
     let Strict(value) = serde_json::from_slice(text).map_err(|error| {
         let problem = if error.is_data() { error.to_string() } else { format!("{otherwise}: {error}") };
@@ -169,13 +169,20 @@ pub fn check_depth(value: &Value) -> Result<(), InputError> {
     Ok(())
 }
 
-/// A number that somebody has typed: decimal, as in JSON, and the zero before the point may be left out. Numbers are read
-/// in one way only, because each way of reading fractions is 15 KB of tables and code.
+/// A decimal number that somebody has typed, such as `-1.5`, `.25` or `1e-3`. Correctly rounded up to 15 digits and 22 places; the
+/// standard parser, which always is, is 15 KB of tables and code.
 #[must_use]
 pub fn number(text: &str) -> Option<f64> {
-    let text = text.trim();
-    let zero = if text.starts_with('.') { "0" } else { "" };
-    parse(format!("{zero}{text}").as_bytes(), "").ok()?.as_f64()
+    let text = text.trim().to_ascii_lowercase();
+    let (sign, text) = text.strip_prefix('-').map_or((1.0, &*text), |rest| (-1.0, rest));
+    let (digits, exponent) = text.split_once('e').unwrap_or((text, "0"));
+    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+    let add = |sum: f64, digit: char| Some(sum * 10.0 + f64::from(digit.to_digit(10)?));
+    let value = sign * whole.chars().chain(fraction.chars()).try_fold(0.0, add)?;
+    let exponent = exponent.parse::<i32>().ok()?.checked_sub(fraction.len().try_into().ok()?)?;
+    let scale = 10_f64.powi(exponent.checked_abs()?);
+    let value = if exponent < 0 { value / scale } else { value * scale };
+    (value.is_finite() && !digits.is_empty() && !digits.ends_with('.')).then_some(value)
 }
 
 /// A whole number of at most `max`.
@@ -231,6 +238,19 @@ mod tests {
         {
             let problem = parse(text.as_bytes(), "").unwrap_err().to_string();
             assert!(problem.starts_with("the field \"seed\" is given twice at line 1"), "{problem}");
+        }
+    }
+
+    #[test]
+    fn typed_numbers_are_read_as_the_standard_parser_reads_them() {
+        let fractions = (0..20_000).map(|n| format!("{}.{:04}", n / 77, n % 9_973));
+        for text in fractions.chain(["0", "-1.5", ".25", "1e-3", "2.5E+4", "123456789.012345"].map(String::from)) {
+            assert_eq!(super::number(&text), text.parse().ok(), "{text}");
+        }
+        for text in
+            ["", "-", ".", "1.", "e3", "1e", "1.2.3", "--1", "1,5", "inf", "NaN", "1e999", "1e-2147483648", "0x1"]
+        {
+            assert_eq!(super::number(text), None, "{text}");
         }
     }
 }

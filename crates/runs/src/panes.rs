@@ -1,15 +1,18 @@
-//! What stands in the panes of a lab, as functions of their own: a run is played and shown without them, so a published page
-//! fetches them when somebody looks at a pane ([`Listed::load_panes`](crate::Listed::load_panes)). Everywhere else they are there.
+//! What looks into a run of a lab: its panes, and the state of its nodes. A run is played and shown without these functions, so a
+//! published page fetches them later ([`Listed::load_panes`](crate::Listed::load_panes)). Everywhere else they are there.
 
 use std::fmt;
 use std::sync::RwLock;
 
 use check::transcript::Transcript;
+use serde_json::Value;
+use sim::NodeId;
+use sim::timeline::Facts;
 use view::pane::{Pane, PaneAsk};
 
 use crate::info::LabInfo;
 use crate::lab::Lab;
-use crate::lab_core::{self, Core};
+use crate::lab_core::{self, Core, Inside};
 use crate::names::Names;
 
 /// The panes of a lab.
@@ -18,6 +21,9 @@ pub struct Panes {
     lab: &'static str,
     pane: PaneOf,
     pub(crate) transcript: fn(&dyn Core, &Names) -> Option<Transcript>,
+    pub(crate) detail: fn(&dyn Core, NodeId, &Names) -> Value,
+    pub(crate) inside: fn(&dyn Core, Option<u64>, NodeId, &Names) -> Option<Inside>,
+    pub(crate) facts: fn(&dyn Core) -> Facts,
 }
 
 /// What stands in a pane, by its id, of a run as it is now.
@@ -27,7 +33,14 @@ impl Panes {
     /// The panes of a lab.
     #[must_use]
     pub const fn of<L: Lab>(lab: &'static LabInfo) -> Self {
-        Self { lab: lab.id, pane: lab_core::pane::<L>, transcript: lab_core::transcript::<L> }
+        Self {
+            lab: lab.id,
+            pane: lab_core::pane::<L>,
+            transcript: lab_core::transcript::<L>,
+            detail: lab_core::detail::<L>,
+            inside: lab_core::inside::<L>,
+            facts: lab_core::facts::<L>,
+        }
     }
 
     pub(crate) fn pane(&self, core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {

@@ -161,12 +161,15 @@ impl<Op> Stamped<Op> {
 }
 
 impl<Op> Command<Op> {
-    /// The same command for a world in which some machines never come: without those that `comes`
-    /// refuses; none when it is about one of them.
-    #[must_use]
-    pub fn without(self, comes: impl Fn(NodeId) -> bool) -> Option<Self> {
-        let stays = match &self {
-            Self::Partition(_) | Self::HealAll | Self::Set { .. } => true,
+    /// Fits the command to a world in which some machines never come: a partition loses them. Returns false when it is about one of
+    /// them.
+    pub fn keep_nodes(&mut self, comes: &dyn Fn(NodeId) -> bool) -> bool {
+        match self {
+            Self::Partition(groups) => {
+                groups.iter_mut().for_each(|group| keep_nodes(group, comes));
+                true
+            }
+            Self::HealAll | Self::Set { .. } => true,
             Self::Request { node, .. }
             | Self::Crash(node)
             | Self::Restart(node)
@@ -183,12 +186,7 @@ impl<Op> Command<Op> {
             | Self::Hold { from, to, .. }
             | Self::Release { from, to, .. } => comes(*from) && comes(*to),
             Self::Message { id, .. } => comes(id.from) && comes(id.to),
-        };
-        if let Self::Partition(mut groups) = self {
-            groups.iter_mut().for_each(|group| group.retain(|&node| comes(node)));
-            return Some(Self::Partition(groups));
         }
-        stays.then_some(self)
     }
 
     /// The node that it is done to; none for what is done to links, messages or the whole cluster.
@@ -241,4 +239,10 @@ impl<Op> Command<Op> {
             Self::Move { node, x, y } => Command::Move { node, x, y },
         })
     }
+}
+
+/// Not generic, so that all labs share it.
+#[inline(never)]
+fn keep_nodes(group: &mut Vec<NodeId>, comes: &dyn Fn(NodeId) -> bool) {
+    group.retain(|&node| comes(node));
 }

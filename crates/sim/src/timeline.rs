@@ -523,7 +523,7 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
 
 /// Takes from the commands at `from` and behind what is about machines that only `gone` has added
 /// to the `initial` ones: such a plan has lost its object, and a run that names it could not be read again.
-fn drop_orphans<Op: Clone>(commands: &mut Vec<Stamped<Op>>, from: usize, gone: &[Stamped<Op>], initial: u32) {
+fn drop_orphans<Op>(commands: &mut Vec<Stamped<Op>>, from: usize, gone: &[Stamped<Op>], initial: u32) {
     let adds =
         |node: NodeId, stamped: &Stamped<Op>| matches!(stamped.command, Command::AddNode(added) if added == node);
     let mut lost: Vec<NodeId> = Vec::new();
@@ -538,12 +538,16 @@ fn drop_orphans<Op: Clone>(commands: &mut Vec<Stamped<Op>>, from: usize, gone: &
     if lost.is_empty() {
         return;
     }
-    for Stamped { at_us, after, command } in commands.split_off(from) {
+    let mut next = from;
+    while let Some(Stamped { command, .. }) = commands.get_mut(next) {
         // From there on it comes after all.
-        if let Command::AddNode(node) = command {
+        if let Command::AddNode(node) = *command {
             lost.retain(|&known| known != node);
         }
-        let kept = command.without(|node| !lost.contains(&node));
-        commands.extend(kept.map(|command| Stamped { at_us, after, command }));
+        if command.keep_nodes(&|node| !lost.contains(&node)) {
+            next += 1;
+        } else {
+            commands.remove(next);
+        }
     }
 }

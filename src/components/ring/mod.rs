@@ -98,6 +98,23 @@ impl RingState {
             let work_out: Tries = tries.get()?;
             work_out(ring.get()?.as_ref(), hand.get().as_ref(), trial.get())
         });
+        // What is held belongs to one ring.
+        Effect::new(move |_| {
+            let gone = ring.with(|ring| {
+                hand.with_untracked(|hand: &Option<Hand>| {
+                    hand.as_ref().is_some_and(|hand| ring.as_ref().is_none_or(|ring| token(ring, hand).is_none()))
+                })
+            });
+            if gone {
+                hand.set(None);
+            }
+        });
+        Self { playground, asked, ring, shown, hand, trial, preview, tries }
+    }
+
+    /// Seats the servers around the ring, for as long as what is around the call lives.
+    fn seat_servers(self) {
+        let Self { playground, ring, shown, hand, preview, .. } = self;
         let anchors = Memo::new(move |before: Option<&Vec<(String, u32)>>| {
             let Some(ring) = ring.get() else { return Vec::new() };
             // A run begins with its own places, whatever was shown before.
@@ -124,18 +141,6 @@ impl RingState {
             seated
         });
         on_cleanup(move || playground.seat(Vec::new()));
-        // What is held belongs to one ring.
-        Effect::new(move |_| {
-            let gone = ring.with(|ring| {
-                hand.with_untracked(|hand: &Option<Hand>| {
-                    hand.as_ref().is_some_and(|hand| ring.as_ref().is_none_or(|ring| token(ring, hand).is_none()))
-                })
-            });
-            if gone {
-                hand.set(None);
-            }
-        });
-        Self { playground, asked, ring, shown, hand, trial, preview, tries }
     }
 
     fn with<T>(self, look: impl FnOnce(&Ring) -> Option<T>) -> Option<T> {

@@ -10,6 +10,7 @@ use crate::components::icons::{Glyph, Icon};
 use crate::components::ring::use_ring;
 use crate::desk::use_desk;
 use crate::mode::use_mode;
+use crate::platform::page;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
@@ -72,7 +73,8 @@ pub fn Invitation() -> impl IntoView {
 
 /// Gives the commands that belong to a beat.
 #[component]
-fn ActButton(label: &'static str, commands: Vec<Value>) -> impl IntoView {
+fn ActButton(label: &'static str, commands: String) -> impl IntoView {
+    let Some(Value::Array(commands)) = page::parse_json(&commands) else { return ().into_any() };
     let playground = use_playground();
     let tried = commands.clone();
     view! {

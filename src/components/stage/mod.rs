@@ -7,7 +7,7 @@ mod goal;
 mod links;
 mod nodes;
 mod picture;
-mod side;
+pub mod side;
 pub mod tools;
 pub mod way_out;
 pub mod zoom;
@@ -62,7 +62,7 @@ pub fn StageView() -> impl IntoView {
     let second = playground.is_second();
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
     let opening = move || {
-        if paired.get() { view! { <side::Side /> }.into_any() } else { view! { <goal::Invitation /> }.into_any() }
+        if paired.get() { Part::Side.show() } else { view! { <goal::Invitation /> }.into_any() }
     };
     let narrow = RwSignal::new(page::is_narrow());
     if let Some(guard) = page::on_narrow_change(move |now| narrow.set(now)) {

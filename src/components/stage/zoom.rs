@@ -49,7 +49,7 @@ impl Zooming {
             if let Some(spot) = self.share(event.client_x(), event.client_y()) {
                 // A pinch on a touchpad comes as many small turns.
                 let turns = (event.delta_y() / 100.0).clamp(-1.0, 1.0);
-                self.playground.zoom.set(zoom.nearer(WHEEL.powf(-turns), spot));
+                self.playground.zoom.set(zoom.nearer(page::power(WHEEL, -turns), spot));
             }
         } else if let Some(layers) = self.layers.get_untracked().filter(|_| zoom.scale > 1.0) {
             event.prevent_default();

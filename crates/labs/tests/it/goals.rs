@@ -69,7 +69,7 @@ fn cut_off(session: &mut Session) {
 
 fn press(session: &mut Session, button: usize) {
     assert!(session.violation().is_none() || session.goal().expects_violation, "hidden: {:?}", session.goal());
-    for command in &session.goal().acts[button].1 {
+    for command in &serde_json::from_str::<Vec<serde_json::Value>>(&session.goal().acts[button].1).unwrap() {
         session.apply(command).unwrap();
     }
 }

@@ -17,13 +17,12 @@ use std::any::Any;
 use check::Verdict;
 use serde_json::Value;
 use sim::disk::DiskManners;
-use sim::timeline::Facts;
 use sim::{BranchId, Command, Flight, MessageId, Net, NodeId, ParamKey, Presence, Stamped};
 use view::MessageShape;
 use view::layout::Point;
 use view::stage::Stage;
 
-pub(crate) use of_lab::{open, pane, transcript, workload};
+pub(crate) use of_lab::{detail, facts, inside, open, pane, transcript, workload};
 pub(crate) use operations::read_op;
 
 use crate::bands::Spans;
@@ -107,7 +106,6 @@ pub(crate) trait Core {
     fn course(&self, branch: BranchId, names: &Names) -> (Vec<Stamped<Value>>, u64);
     /// When the commands of the branch that is shown were given or are planned, in µs.
     fn command_times_us(&self) -> Vec<u64>;
-    fn facts(&self) -> Facts;
 
     /// Executes what is next, if that is due at or before a time; false when nothing is.
     fn step_until(&mut self, time_us: u64) -> bool;
@@ -152,11 +150,6 @@ pub(crate) trait Core {
     fn losses(&self) -> &[Lost];
     /// Fills in what is particular to the algorithm.
     fn dress(&self, names: &Names, stage: &mut Stage);
-    /// A node's state as data; null while it is down.
-    fn detail(&self, node: NodeId, names: &Names) -> Value;
-    fn inside(&self, node: NodeId, names: &Names) -> Inside;
-    /// The same right after a step of this branch; none where nobody has been.
-    fn inside_after(&self, step: u64, node: NodeId, names: &Names) -> Option<Inside>;
     /// Itself, for functions of its lab that are not among these, because on a page they come later.
     fn as_any(&self) -> &dyn Any;
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>>;

@@ -52,6 +52,10 @@ pub(crate) fn workload<L: Lab>(chosen: Chosen<'_>, seed: u64) -> (FaultModel, u3
 }
 
 impl<L: Lab> OfLab<L> {
+    fn of(core: &dyn Core) -> &Self {
+        core.as_any().downcast_ref().expect("a lab's panes are asked about its own runs")
+    }
+
     /// What the lab may look at, as things stand.
     fn now<'a>(&'a self, names: &'a Names) -> Look<'a, L> {
         Look { world: self.timeline.world(), oracle: &self.timeline.observer().0, names }
@@ -60,19 +64,38 @@ impl<L: Lab> OfLab<L> {
 
 /// What stands in a pane of a run of this lab.
 pub(crate) fn pane<L: Lab>(core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
-    let core: &OfLab<L> = core.as_any().downcast_ref().expect("a lab's panes are asked about its own runs");
-    L::pane(id, core.now(names), ask)
+    L::pane(id, OfLab::<L>::of(core).now(names), ask)
 }
 
 /// The history of the clients of a run of this lab.
 pub(crate) fn transcript<L: Lab>(core: &dyn Core, names: &Names) -> Option<Transcript> {
-    let look = core.as_any().downcast_ref::<OfLab<L>>()?.now(names);
+    let look = OfLab::<L>::of(core).now(names);
     let mut transcript = L::transcript(look)?;
     transcript.whole &= transcript.calls.iter().all(|call| look.world.incarnation(call.client) == 0);
     Some(transcript)
 }
 
-fn inside<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> Inside {
+/// A node's state as data; null while it is down.
+pub(crate) fn detail<L: Lab>(core: &dyn Core, node: NodeId, names: &Names) -> Value {
+    OfLab::<L>::of(core).timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
+}
+
+/// Everything about a node, now or right after a step of this branch; none where nobody has been.
+pub(crate) fn inside<L: Lab>(core: &dyn Core, step: Option<u64>, node: NodeId, names: &Names) -> Option<Inside> {
+    let timeline = &OfLab::<L>::of(core).timeline;
+    let world = match step {
+        Some(step) => &timeline.world_after(step)?,
+        None => timeline.world(),
+    };
+    (node.index() < world.net().machine_count()).then(|| inside_of::<L>(world, node, names))
+}
+
+/// What the engine holds for a run.
+pub(crate) fn facts<L: Lab>(core: &dyn Core) -> Facts {
+    OfLab::<L>::of(core).timeline.facts()
+}
+
+fn inside_of<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> Inside {
     let (clock, stored) = (world.clock(node), world.disk(node));
     let left_us = |due_us: u64| due_us.saturating_sub(world.time_us());
     Inside {
@@ -122,10 +145,6 @@ impl<L: Lab> Core for OfLab<L> {
 
     fn command_times_us(&self) -> Vec<u64> {
         self.timeline.commands().iter().map(|stamped| stamped.at_us).collect()
-    }
-
-    fn facts(&self) -> Facts {
-        self.timeline.facts()
     }
 
     fn step_until(&mut self, time_us: u64) -> bool {
@@ -237,19 +256,6 @@ impl<L: Lab> Core for OfLab<L> {
         for (id, node) in look.world.node_ids().zip(&mut stage.nodes) {
             node.work.busy_ppm = node.work.busy_ppm.or_else(|| L::busy_ppm(look, id));
         }
-    }
-
-    fn detail(&self, node: NodeId, names: &Names) -> Value {
-        self.timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
-    }
-
-    fn inside(&self, node: NodeId, names: &Names) -> Inside {
-        inside::<L>(self.timeline.world(), node, names)
-    }
-
-    fn inside_after(&self, step: u64, node: NodeId, names: &Names) -> Option<Inside> {
-        let world = self.timeline.world_after(step)?;
-        (node.index() < world.net().machine_count()).then(|| inside::<L>(&world, node, names))
     }
 
     fn as_any(&self) -> &dyn Any {

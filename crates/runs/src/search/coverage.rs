@@ -5,6 +5,7 @@ use serde_json::Value;
 use sim::NodeId;
 use sim::hash::StableHasher;
 
+use super::space::Space;
 use crate::lab_core::Core;
 use crate::names::Names;
 
@@ -58,8 +59,8 @@ pub(super) struct Coverage {
 
 impl Coverage {
     /// Looks at the step just executed, and returns its event if it had one.
-    pub fn observe(&mut self, core: &dyn Core, names: &Names, servers: u32, moves: usize) -> Option<(NodeId, Event)> {
-        let (net, spans) = (core.net(), core.spans());
+    pub fn observe(&mut self, core: &dyn Core, names: &Names, space: &Space, moves: usize) -> Option<(NodeId, Event)> {
+        let (net, spans, servers) = (core.net(), core.spans(), space.model.servers);
         let (step, node, note) = spans.noted.filter(|(step, ..)| *step == net.step_count())?;
         let event = match spans.roles().find(|&(other, leads, _)| leads && other == node).map(|(n, _, t)| (n, t)) {
             None => Event { note, role: Role::Other },
@@ -68,7 +69,7 @@ impl Coverage {
             Some(leader) => {
                 let returns = self.leaders.iter().rev().nth(1).is_some_and(|&(earlier, _)| earlier == node);
                 // Comparing states is slow. It matters most for a leader that comes back with what it had before.
-                self.standing = StableHasher::of(&(servers, returns.then(|| standing(core, names, node, servers))));
+                self.standing = StableHasher::of(&(servers, returns.then(|| standing(core, names, node, space))));
                 self.leaders.push(leader);
                 Event::ELECTED
             }
@@ -90,8 +91,9 @@ impl Coverage {
 
 /// How the lists in a node's state, such as its log, compare with those of the other servers: roughly how much it has
 /// that one of them lacks, and whether one of them has something that it lacks.
-fn standing(core: &dyn Core, names: &Names, node: NodeId, servers: u32) -> (Option<u32>, bool) {
-    let states: Vec<Value> = (0..servers).map(|server| core.detail(NodeId(server), names)).collect();
+fn standing(core: &dyn Core, names: &Names, node: NodeId, space: &Space) -> (Option<u32>, bool) {
+    let states: Vec<Value> =
+        (0..space.model.servers).map(|server| space.run.entry.detail(core, NodeId(server), names)).collect();
     let (mut ahead, mut diverged) = (0, false);
     for (key, own) in states.get(node.index()).and_then(Value::as_object).into_iter().flatten() {
         let Some(own) = own.as_array() else { continue };

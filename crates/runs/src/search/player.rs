@@ -70,7 +70,7 @@ impl Player<'_> {
     }
 
     fn observe(&mut self) -> Option<(NodeId, Event)> {
-        self.coverage.observe(&*self.core, &self.names, self.space.model.servers, self.moves)
+        self.coverage.observe(&*self.core, &self.names, self.space, self.moves)
     }
 
     /// Runs up to a time, a trigger or a violation, whichever comes first. Returns whether it was the trigger.

@@ -107,10 +107,8 @@ impl Shrinker {
         let mut new = Run { commands: Vec::new(), ..old.clone() };
         new.settings.put(param, Setting::number(count));
         let (old_names, new_names) = (old.names(), new.names());
-        old.commands.retain_mut(|stamped| {
-            let kept = stamped.command.clone().without(|node| new_names.find(old_names.of(node)).is_ok());
-            kept.map(|command| stamped.command = command).is_some()
-        });
+        old.commands
+            .retain_mut(|stamped| stamped.command.keep_nodes(&|node| new_names.find(old_names.of(node)).is_ok()));
         new.set_commands(&old.to_json()["commands"]).ok().map(|()| new)
     }
 

@@ -217,7 +217,7 @@ impl Session {
         match self.names.find(name).ok().filter(|&node| net.presence(node) == Presence::Present) {
             None => ("absent", Value::Null),
             Some(node) if !net.is_up(node) => ("crashed", Value::Null),
-            Some(node) => (if net.is_paused(node) { "paused" } else { "up" }, self.core.detail(node, &self.names)),
+            Some(node) => (if net.is_paused(node) { "paused" } else { "up" }, self.detail(node)),
         }
     }
 }
@@ -231,7 +231,7 @@ pub(super) fn hashes(session: &Session, record: &PlainRecord, cause: Option<u64>
     let command = event["command"].take().to_string();
     event["step"] = Value::Null;
     event["cause"] = cause.into();
-    let state = record.node().map_or(0, |node| timeless(&session.core.detail(node, session.names())));
+    let state = record.node().map_or(0, |node| timeless(&session.detail(node)));
     [StableHasher::of(&(timeless(&event), command)), effects, state]
 }
 

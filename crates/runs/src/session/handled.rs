@@ -31,11 +31,7 @@ impl Session {
             let (handler, event) = handler(&record)?;
             let is_up = self.core.net().is_up(id);
             // A crashed node has no state that says what it was.
-            let inside = if is_up {
-                self.core.inside(id, &self.names)
-            } else {
-                self.core.inside_after(step, id, &self.names)?
-            };
+            let inside = self.inside((!is_up).then_some(step), id)?;
             let (event, notes) = (event.to_owned(), record.notes().collect());
             inside.up.then_some(Handled { actor: inside.actor, handler, event, notes, sentence: record.telling.text })
         })

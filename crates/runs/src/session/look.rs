@@ -15,11 +15,10 @@ use super::Session;
 use crate::bands::{self, Course};
 use crate::command::write_message_id;
 use crate::goal::{Cast, Goal};
-use crate::lab_core::Passing;
+use crate::lab_core::{Inside, Passing};
 use crate::lab_words::{self, Words};
 use crate::lenses;
 use crate::moment::{self, Moment};
-use crate::panes;
 use crate::plain::PlainRecord;
 use crate::state::{
     BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, Violation, WorkState,
@@ -60,7 +59,7 @@ impl Session {
                     x: node.position.x,
                     y: node.position.y,
                     label: node.label,
-                    detail: self.core.detail(id, &self.names),
+                    detail: self.detail(id),
                     work: WorkState::of(&node.work),
                     id: node.id,
                 })
@@ -323,15 +322,13 @@ impl Session {
     pub fn pane(&self, id: &str, ask: &PaneAsk) -> Option<Pane> {
         let entry = self.run.entry;
         let known = entry.info.panes().find(|info| info.id == id)?;
-        let panes = entry.panes.as_ref().or_else(|| panes::find(entry.info))?;
-        Some(panes.pane(&*self.core, known.id, ask, &self.names))
+        Some(entry.loaded_panes()?.pane(&*self.core, known.id, ask, &self.names))
     }
 
     /// What clients asked and were told; none when the lab is no store, or on a page that has not fetched its panes.
     #[must_use]
     pub fn transcript(&self) -> Option<check::transcript::Transcript> {
-        let entry = self.run.entry;
-        (entry.panes.as_ref().or_else(|| panes::find(entry.info))?.transcript)(&*self.core, &self.names)
+        (self.run.entry.loaded_panes()?.transcript)(&*self.core, &self.names)
     }
 
     /// What stands in a pane once all of it is worked out, and the runs that it needs are played.
@@ -349,6 +346,15 @@ impl Session {
         Some(pane)
     }
 
+    pub(super) fn detail(&self, node: NodeId) -> Value {
+        self.run.entry.detail(&*self.core, node, &self.names)
+    }
+
+    /// Everything about a node, now or right after a step.
+    pub(super) fn inside(&self, step: Option<u64>, node: NodeId) -> Option<Inside> {
+        (self.run.entry.loaded_panes()?.inside)(&*self.core, step, node, &self.names)
+    }
+
     fn answer(&self, question: &dyn Any) -> Option<Box<dyn Any>> {
         self.core.answer(question, &self.names)
     }
@@ -359,9 +365,9 @@ impl Session {
     pub fn inspector(&self, node: &str, changes: bool) -> Option<Inspector> {
         let net = self.core.net();
         let id = self.names.find(node).ok().filter(|&id| net.presence(id) == Presence::Present)?;
-        let mut groups = lenses::groups(&self.core.inside(id, &self.names));
+        let mut groups = lenses::groups(&self.inside(None, id)?);
         let before = self.step_count().checked_sub(1).filter(|_| changes);
-        let before = before.and_then(|step| self.core.inside_after(step, id, &self.names));
+        let before = before.and_then(|step| self.inside(Some(step), id));
         if let Some(before) = before.filter(|before| before.presence == Presence::Present) {
             lenses::mark_changes(&mut groups, &lenses::groups(&before));
         }

@@ -339,7 +339,7 @@ impl Session {
     /// What the engine holds at the moment.
     #[must_use]
     pub fn facts(&self) -> Facts {
-        self.core.facts()
+        self.run.entry.loaded_panes().map(|panes| (panes.facts)(&*self.core)).unwrap_or_default()
     }
 
     /// The live parameters, and what they are now.
