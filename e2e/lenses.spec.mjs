@@ -319,6 +319,14 @@ test.describe("on a phone", () => {
     await expect(page.getByRole("log", { name: "What happened" })).toContainText(/appl(y|ies) entry/);
   });
 
+  test("an applied entry keeps its mark in a row that is higher than its cells", async ({ page }) => {
+    await open(page, "?lab=raft-log&paused=1&t=3s");
+    await button(page, "Log").tap();
+    const entry = region(page, "Replicated log").locator("td.sign-below .item").first();
+    const below = await entry.evaluate((entry) => entry.clientHeight - parseFloat(getComputedStyle(entry, "::after").top));
+    expect(below).toBeGreaterThan(2);
+  });
+
   test("what is touched is large enough", async ({ page }) => {
     await open(page, "?lab=raft-log&paused=1");
     await seek(page, 2_400_000);

@@ -504,3 +504,15 @@ fn an_old_leader_is_asked_for_what_it_still_believes() {
     session.seek(3_000_000);
     assert_ne!(progress(&session, &ask).0.rows[0].head.text, old);
 }
+
+#[test]
+fn one_arrow_stands_for_all_dependencies_between_two_transactions() {
+    let mut session = open(json!({"lab": "mvcc"}));
+    session.seek(3_000_000);
+    let pane = session.pane("dependencies", &PaneAsk::default()).unwrap();
+    let Block::Graph(graph) = &pane.blocks[0] else { panic!("a graph, not {pane:?}") };
+    let arrows: BTreeMap<_, _> = graph.edges.iter().map(|edge| ((edge.from, edge.to), &edge.item)).collect();
+    assert_eq!(arrows.len(), graph.edges.len());
+    let several = arrows.values().find(|item| item.text.ends_with(" +1")).expect("two rows on one arrow");
+    assert!(["savings", "checking"].iter().all(|row| several.spoken().contains(row)), "{several:?}");
+}

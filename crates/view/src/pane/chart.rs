@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::drawing::{Drawing, LINE, item_shapes, item_width, text, text_width, wrapped};
+use super::drawing::{Drawing, FLAG, LINE, item_shapes, item_width, text, text_width, wrapped};
 use super::lanes::time;
 use super::{Item, Pattern, Point, sentence};
 use crate::shapes::{Anchor, Paint, Shape, TextStyle};
@@ -272,11 +272,11 @@ impl Chart {
         let caption = wrapped(&format!("{}{comma}{}", self.caption, self.unit), width);
         // The highest value, and the name of a limit there, reach above the plane.
         let named = self.limits.iter().any(|limit| !limit.item.text.is_empty());
-        let top = LINE * caption.len() as f64 + if named { 14.0 } else { 4.0 };
+        let top = FLAG * caption.len() as f64 + if named { 28.0 } else { 14.0 };
         let head = caption
             .iter()
             .enumerate()
-            .map(|(place, line)| label(0.0, LINE * (place as f64 + 0.5), line, Anchor::Start));
+            .map(|(place, line)| label(0.0, LINE / 2.0 + FLAG * place as f64, line, Anchor::Start));
         drawing.rule("caption", head.collect());
         let names = self.series.iter().zip(&seen).filter(|(_, (line, band))| !line.is_empty() || !band.is_empty());
         let room = names.map(|(series, _)| LEADER + item_width(&series.item) + 5.0).fold(10.0, f64::max);

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::drawing::{
     Drawing, FLAG, LINE, arrow, cell_width, fitting, ground, lettering, mark_shapes, moved, name_of, text, text_width,
 };
-use super::{Item, MARK_SIZE, sentence, ticks};
+use super::{Item, MARK_SIZE, Pattern, sentence, ticks};
 use crate::shapes::{Anchor, Paint, Shape, TextStyle};
 
 /// Lanes along one axis.
@@ -170,7 +170,7 @@ impl Lanes {
             let caption = text(0.0, LINE / 2.0, &self.caption, TextStyle::Label, Anchor::Start, Paint::Mute);
             drawing.rule("caption", vec![caption]);
             drawing.reach(text_width(&self.caption, false), LINE);
-            top = LINE;
+            top = LINE + 4.0;
         }
         top += FLAG * self.marks.len() as f64;
         let rows: Vec<(Vec<usize>, usize)> = self.lanes.iter().map(|lane| stacked(&lane.spans)).collect();
@@ -232,7 +232,7 @@ impl Lanes {
             let end = |(lane, at): (usize, u64)| Some((x(at), tops.get(lane)? + LINE * rows.get(lane)?.1 as f64 / 2.0));
             let (Some(from), Some(to)) = (end(arrow_.from), end(arrow_.to)) else { continue };
             let paint = arrow_.item.ink.hue.map_or(Paint::Ink, |hue| Paint::hue(Some(hue)));
-            let dashed = arrow_.item.ink.pattern == super::Pattern::Tentative;
+            let dashed = arrow_.item.ink.pattern == Pattern::Tentative;
             let mut shapes = Vec::new();
             if arrow_.item.ink.hue.is_some() {
                 // A hue lies on ink, so that it never has to carry the contrast alone.
@@ -255,26 +255,25 @@ impl Lanes {
     }
 }
 
-/// A span that has ended is round on both sides; one that goes on points to where it goes. Its mark and its text stand
+/// A span that has ended is a box; one that goes on points to where it goes. Its mark and its text stand
 /// within it, or behind it, where there is so much room; a mark for which there is none on that side stands before it.
 fn span_shapes(span: &Span, area: [f64; 4], behind: f64) -> Vec<Shape> {
     let [left, top, wide, high] = area;
-    let mut shapes = match span.until {
-        Some(_) => ground(&span.item, area, Paint::Panel),
-        None => {
-            let tip = (wide / 2.0).min(8.0);
-            let (right, bottom) = (left + wide, top + high);
-            let points =
-                vec![(left, top), (right - tip, top), (right, top + high / 2.0), (right - tip, bottom), (left, bottom)];
-            let fill = match (span.item.ink.pattern, span.item.ink.hue) {
-                (pattern, _) if pattern.is_hatched() => Paint::Hatch,
-                (_, Some(hue)) => Paint::hue(Some(hue)),
-                _ => Paint::Panel,
-            };
-            let wrong = span.item.ink.pattern == super::Pattern::Fault;
-            let (stroke, width) = if wrong { (Paint::Fault, 2.5) } else { (Paint::Ink, 1.5) };
-            vec![Shape::Polygon { points, fill, stroke, width }]
-        }
+    let pattern = span.item.ink.pattern;
+    let mut shapes = if span.until.is_some() && pattern == Pattern::Tentative {
+        ground(&span.item, area, Paint::Panel)
+    } else {
+        let (right, bottom) = (left + wide, top + high);
+        let end = if span.until.is_some() { right } else { right - (wide / 2.0).min(8.0) };
+        let points = vec![(left, top), (end, top), (right, top + high / 2.0), (end, bottom), (left, bottom)];
+        let hue = span.item.ink.hue.map_or(Paint::Panel, |hue| Paint::hue(Some(hue)));
+        let (fill, stroke, width) = match pattern {
+            Pattern::Down | Pattern::Off => (Paint::Hatch, Paint::Mute, 1.5),
+            Pattern::Faint => (hue, Paint::Mute, 1.5),
+            Pattern::Fault => (hue, Paint::Fault, 2.5),
+            Pattern::Plain | Pattern::Strong | Pattern::Tentative => (hue, Paint::Ink, 1.5),
+        };
+        vec![Shape::Polygon { points, fill, stroke, width }]
     };
     let (mut fill, mut style) = lettering(&span.item);
     let mark = span.item.ink.mark.map_or(0.0, |_| MARK_SIZE + 4.0);
@@ -294,7 +293,9 @@ fn span_shapes(span: &Span, area: [f64; 4], behind: f64) -> Vec<Shape> {
         }
     }
     let fits = fitting(&span.item.text, room.max(0.0));
-    if !fits.is_empty() {
+    // A stub such as "re…" says nothing.
+    let is_stub = fits != span.item.text && fits.chars().count() < 6;
+    if !fits.is_empty() && !is_stub {
         shapes.push(text(x, top + high / 2.0, &fits, style, Anchor::Start, fill));
     }
     shapes

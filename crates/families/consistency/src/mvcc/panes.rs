@@ -2,6 +2,7 @@
 
 use check::dependencies::Edge;
 use runs::prelude::*;
+use sim::Set;
 use view::pane::{
     Block, Column, Graph, Id, Item, Lane, Lanes, Mark, Node as Vertex, Pattern, Point, Row as Line, Span, Table,
 };
@@ -119,15 +120,23 @@ fn dependencies(oracle: &MvccOracle) -> Pane {
         None => txs.iter().flat_map(|&tx| oracle.dependencies.edges(tx)).collect(),
     };
     let place = |tx: u64| txs.iter().position(|&known| known == tx);
-    let edge = |edge: &Edge| {
-        let item = Item::new(object(edge.object)).full(edge.told(&object));
-        Some(view::pane::Edge { from: place(edge.from)?, to: place(edge.to)?, item, count: None })
+    // One arrow for all dependencies between two transactions: it names the first row, and counts the others.
+    let arrow = |(at, first): (usize, &Edge)| {
+        let is_parallel = |edge: &&Edge| (edge.from, edge.to) == (first.from, first.to);
+        if edges[..at].iter().any(|edge| is_parallel(&edge)) {
+            return None;
+        }
+        let rows: Set<u64> = edges.iter().filter(is_parallel).map(|edge| edge.object).collect();
+        let more = if rows.len() > 1 { format!(" +{}", rows.len() - 1) } else { String::new() };
+        let told: Vec<String> = edges.iter().filter(is_parallel).map(|edge| edge.told(&object)).collect();
+        let item = Item::new(object(first.object) + &more).full(told.join("; "));
+        Some(view::pane::Edge { from: place(first.from)?, to: place(first.to)?, item, count: None })
     };
     let vertex = |&tx: &u64| Vertex { item: transaction(tx), ..Vertex::default() };
     let graph = Graph {
         caption: if witness.is_some() { "No order explains this" } else { "An arrow leads to who comes later" }.into(),
         nodes: txs.iter().map(vertex).collect(),
-        edges: edges.iter().filter_map(edge).collect(),
+        edges: edges.iter().enumerate().filter_map(arrow).collect(),
         cycle: (0..txs.len()).filter(|_| is_cycle).collect(),
         ..Graph::default()
     };

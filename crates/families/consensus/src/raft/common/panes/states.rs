@@ -27,7 +27,7 @@ pub fn states(world: &World<Raft>, oracle: &RaftOracle, names: &Names) -> Pane {
         (Follower, "Follower", (0, 0)),
         (Candidate, "Candidate", (RIGHT, stands)),
         (Leader, "Leader", (RIGHT, stands + ROW)),
-        (Crashed, "Crashed", (0, stands + ROW + 90)),
+        (Crashed, "Crashed", (0, stands + ROW)),
     ];
     if pre_vote {
         stances.push((PreCandidate, "Pre-candidate", (RIGHT, 0)));
@@ -71,7 +71,7 @@ pub fn states(world: &World<Raft>, oracle: &RaftOracle, names: &Names) -> Pane {
     };
     let mut nodes: Vec<Node> = stances.iter().map(state).collect();
     let any = Item::new("Any state").pattern(Pattern::Faint);
-    nodes.push(Node { item: any, at: Some((RIGHT, stands + ROW + 90)), ..Node::default() });
+    nodes.push(Node { item: any, at: Some((RIGHT * 3 / 4, stands + ROW + 62)), ..Node::default() });
     let place = |stance: Stance| stances.iter().position(|(known, ..)| *known == stance);
     let edge = |way: &Way| {
         let from = way.from.map_or(Some(stances.len()), place)?;
