@@ -6,6 +6,6 @@ export default defineConfig({
   ...config,
   // These test files that only a published build has.
   testIgnore: /\/(chunks|weight|first|offline|single|site|engines)\.spec\.mjs$/,
-  // A draft is not optimized.
+  // These pages are hardly optimized.
   timeout: 4 * config.timeout,
 });

@@ -44,8 +44,10 @@ pub const SETTINGS: [&str; 2] = ["NETSPLIT_SITE_URL", "NETSPLIT_ISSUES_URL"];
 pub enum Care {
     /// As it is published: small and fast.
     Publish,
-    /// To look at while working on it: built in seconds, and several times larger.
+    /// To look at while working on it: one file, quick to build, large and slow.
     Draft,
+    /// A draft that is fast enough for all journeys.
+    Unsplit,
 }
 
 /// Builds dist/ unless it is up to date. The tools have to be there already.
@@ -79,6 +81,7 @@ fn inputs_of(care: Care) -> Result<String, String> {
     Ok(match care {
         Care::Publish => inputs,
         Care::Draft => format!("draft-{inputs}"),
+        Care::Unsplit => format!("unsplit-{inputs}"),
     })
 }
 

@@ -43,7 +43,7 @@ pub fn make(care: Care) -> Result<PathBuf, String> {
     let code = page.code(&bound, care)?;
     let first = match care {
         Care::Publish => Some(page.first()?),
-        Care::Draft => None,
+        Care::Draft | Care::Unsplit => None,
     };
     page.html(&code, first.as_deref())?;
     let mut embed = proc::command("node");
@@ -65,6 +65,7 @@ pub fn compile(care: Care) -> Result<PathBuf, String> {
     let profile = match care {
         Care::Publish => "page",
         Care::Draft => "draft",
+        Care::Unsplit => "unsplit",
     };
     let mut cargo = proc::cargo(&["build", "--locked", "--package", "netsplit-app", "--target", TARGET]);
     cargo.args(["--profile", profile]);
@@ -208,7 +209,7 @@ impl Page {
                 }
                 Some(name)
             }
-            Care::Draft => None,
+            Care::Draft | Care::Unsplit => None,
         };
         Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons: self.addons()? })
     }
@@ -267,10 +268,11 @@ impl Page {
     fn first(&mut self) -> Result<String, String> {
         let drawn = paths::page_work().join("pictures");
         files::remove_dir(&drawn)?;
-        let mut cargo =
-            proc::cargo(&["run", "--quiet", "--locked", "--package", "netsplit-labs", "--example", "pictures", "--"]);
+        let mut cargo = proc::cargo(&["run", "--locked", "--package", "netsplit-labs", "--example", "pictures", "--"]);
         cargo.arg(&drawn);
-        proc::show(cargo, "drawing the labs' pictures")?;
+        if !proc::compile(cargo, "drawing the labs' pictures", |line| println!("{line}"))?.ok {
+            return Err("drawing the labs' pictures failed".into());
+        }
         let mut pictures = Vec::new();
         for file in files::below(&drawn)? {
             if let Some(stem) = files::name(&file).strip_suffix(".svg") {

@@ -36,7 +36,7 @@ cargo xtask COMMAND
        fast                  formatting, lints and native tests, in under two minutes once warm
        sim                   the tests of the simulator and the labs, with their seed sweeps
        page                  the page in a real browser
-       unsplit               the same journeys, and parity, on a draft; only when asked for
+       unsplit               the same journeys, and parity, on a page without chunks; only when asked for
        trunk                 the smoke journeys on a page that Trunk builds; a part of all where Trunk is on the PATH
        recipes               the GNU parallel and Dask commands of docs/SWEEPS.md
        lab ID                what one lab needs after a change: its own tests, and its part of the common ones

@@ -178,9 +178,10 @@ fn journeys(page: &Path, args: &[&str]) -> Result<Command, String> {
     Ok(node)
 }
 
-/// The journeys and parity once more, on a draft, which is one wasm file.
+/// The journeys and parity once more, on a page that is one wasm file.
 fn unsplit(report: &mut Report) {
-    if report.act("draft build", || build::page(build::Care::Draft)) && report.step("native build", parity::native()) {
+    let built = report.act("unsplit build", || build::page(build::Care::Unsplit));
+    if built && report.step("native build", parity::native()) {
         report.suite("page tests", journeys(&paths::dist(), &["--config", "e2e/unsplit.config.mjs"]), count_playwright);
         report.suite("parity", parity::compare(), count_plain);
     }
