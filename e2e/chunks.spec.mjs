@@ -145,6 +145,36 @@ test("a slow chunk is waited for, and says so", async ({ page }) => {
   await expect.poll(async () => (await state(page)).lab).toBe("hash-ring");
 });
 
+test("a chunk that never comes is given up on", async ({ page }) => {
+  await open(page, QUERY);
+  const before = await state(page);
+  await page.route(HASH_RING, () => {});
+  // The minute is over at once.
+  await page.evaluate(() => {
+    const { timeout } = AbortSignal;
+    AbortSignal.timeout = () => timeout.call(AbortSignal, 1);
+  });
+  await choose(page, "hash-ring");
+  await expect(page.getByRole("alert")).toContainText("could not be loaded: it did not arrive within 60 seconds");
+  expect(await state(page)).toEqual(before);
+});
+
+test("the inspector waits for its lab's panes, also through Try again", async ({ page, complaints }) => {
+  complaints.allow(/Failed to load resource/);
+  // Nothing is fetched ahead, and no script asks.
+  await page.addInitScript(() => (window.requestIdleCallback = () => {}));
+  const panes = new RegExp(chunk("raft-panes"));
+  await page.route(panes, (route) => route.fulfill({ status: 503, body: "later" }));
+  await page.goto(`./${QUERY}&t=1s&lens=inspector`);
+  const alert = page.getByRole("alert");
+  await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
+  await expect(page.getByRole("button", { name: /^n\d, leader/ })).toBeVisible();
+  await page.unroute(panes);
+  await alert.getByRole("button", { name: "Try again" }).click();
+  await expect(page.getByRole("region", { name: "Inspector" })).toContainText(/voted for/i);
+  await expect(alert).toHaveCount(0);
+});
+
 test("reloading keeps the run", async ({ page, complaints }) => {
   complaints.allow(/Failed to load resource/);
   await open(page, QUERY);
