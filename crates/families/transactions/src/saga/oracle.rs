@@ -2,7 +2,7 @@
 
 use check::works::{Backlogs, Bounds};
 use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Map, NodeId, Observer, Record, World};
+use sim::{Event, Map, NodeId, Observer, Record, World};
 
 use super::orders::DEADLINE_TIMEOUTS;
 use super::{Cell, KEPT, Node, ORDERS, Phase, Route, SERVICES, STEPS, Work};
@@ -39,6 +39,8 @@ pub(super) struct Seen {
 pub(super) struct SagaOracle {
     board: Board,
     backlogs: Backlogs,
+    /// Whether all machines and links work. Only boots and commands change that.
+    all_work: Option<bool>,
     pub route: Route,
     pub orders: Map<u64, Seen>,
     /// The oldest saga that has not ended.
@@ -55,6 +57,7 @@ impl SagaOracle {
         Self {
             board: Board::new(&[ATOMICITY, ONCE, REVERSE, TERMINATION, UNKNOWN], names),
             backlogs: Backlogs::default(),
+            all_work: None,
             route,
             orders: Map::new(),
             awaited: None,
@@ -156,7 +159,10 @@ impl Observer<Node> for SagaOracle {
             }
         }
         let nodes = &[0, 1, 2, 3, 4].map(NodeId)[..config.nodes() as usize];
-        let healthy = BOUNDS.all_work(world, nodes) && !nodes.iter().any(|node| self.backlogs.contains(*node));
+        self.all_work.take_if(|_| matches!(record.event, Event::Boot(_) | Event::Command(_)));
+        let all_work = *self.all_work.get_or_insert_with(|| BOUNDS.all_work(world, nodes));
+        debug_assert_eq!(all_work, BOUNDS.all_work(world, nodes));
+        let healthy = all_work && !nodes.iter().any(|node| self.backlogs.contains(*node));
         self.await_oldest(at, healthy, SLACK_US + (DEADLINE_TIMEOUTS + 2) * config.timeout_us);
     }
 }
