@@ -136,7 +136,9 @@ if (globalThis.document && !location.hash && !isHome && (known || wanted === nul
 }
 
 /** Fetches what will be wanted soon, the panes of the labs that are there included, and says whether all of it has come. */
-const prepare = () => {
+const prepare = async () => {
+  // The page is also idle while it waits for its stage, and that must not have to share a slow line.
+  await Promise.allSettled(loads.values());
   const soon = [...SOON, ...[...loads.keys()].map((name) => `${name}_panes`)].filter((name) => CHUNKS[name]);
   const all = Promise.all(soon.map(load));
   if (!query.has("embed")) all.then(() => Promise.all(LIKELY.map(load))).catch(() => {});

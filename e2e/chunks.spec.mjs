@@ -277,6 +277,20 @@ test("what answers scripts comes by itself once the page is idle", async ({ page
   await expect.poll(() => page.evaluate(() => Promise.resolve().then(() => window.netsplit.getState().lab).catch(() => ""))).toBe("raft-election");
 });
 
+test("nothing is fetched ahead while the stage is on its way", async ({ page }) => {
+  const asked = [];
+  page.on("request", (request) => asked.push(request.url().split("/").at(-1)));
+  const stage = new Promise((held) => page.route(new RegExp(chunk("space-time")), held));
+  await page.goto("./?lab=vector-clocks&paused=1");
+  const route = await stage;
+  // The page's own idle callback comes before this one.
+  await page.evaluate(() => new Promise((idle) => requestIdleCallback(idle)));
+  await settled(page, 1);
+  expect(asked).not.toContain(chunk("actions"));
+  await route.continue();
+  await expect.poll(() => asked).toContain(chunk("actions"));
+});
+
 test("forms that come late take the focus", async ({ page }) => {
   let release;
   const held = new Promise((resolve) => (release = resolve));
