@@ -43,7 +43,9 @@ pub fn make(care: Care) -> Result<PathBuf, String> {
     let code = page.code(&bound, care)?;
     let first = match care {
         Care::Publish => Some(page.first()?),
-        Care::Draft | Care::Unsplit => None,
+        // The pictures alone, as posters of embeds.
+        Care::Unsplit => page.first().map(|_| None)?,
+        Care::Draft => None,
     };
     page.html(&code, first.as_deref())?;
     let mut embed = proc::command("node");
