@@ -17,6 +17,17 @@ const APP_HEADERS = {
 };
 
 export const test = base.extend({
+  /** Whether the browser has a profile on disk. Without one it caches in memory, where a wasm of many megabytes does not fit. */
+  diskCache: [false, { option: true }],
+  context: async ({ context, diskCache, playwright, launchOptions }, use, info) => {
+    if (!diskCache) return use(context);
+    const args = [...launchOptions.args, "--disk-cache-size=1000000000"];
+    const persistent = await playwright.chromium.launchPersistentContext(info.outputPath("profile"), { ...launchOptions, args });
+    await use(persistent);
+    await persistent.close();
+    rmSync(info.outputPath("profile"), { recursive: true, force: true });
+  },
+
   /** Gives a folder in which the packed package is installed; the first call makes it. */
   workshop: [
     async ({}, use) => {

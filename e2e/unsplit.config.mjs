@@ -8,4 +8,5 @@ export default defineConfig({
   testIgnore: /\/(chunks|weight|first|offline|single|site|engines)\.spec\.mjs$/,
   // These pages are hardly optimized.
   timeout: 4 * config.timeout,
+  use: { ...config.use, diskCache: true },
 });
