@@ -513,6 +513,8 @@ fn one_arrow_stands_for_all_dependencies_between_two_transactions() {
     let Block::Graph(graph) = &pane.blocks[0] else { panic!("a graph, not {pane:?}") };
     let arrows: BTreeMap<_, _> = graph.edges.iter().map(|edge| ((edge.from, edge.to), &edge.item)).collect();
     assert_eq!(arrows.len(), graph.edges.len());
+    let reread = "T32 reads order1 before T33 writes it";
+    assert!(arrows.values().any(|item| item.full.as_deref() == Some(reread)), "it is said once");
     let several = arrows.values().find(|item| item.text.ends_with(" +1")).expect("two rows on one arrow");
     assert!(["savings", "checking"].iter().all(|row| several.spoken().contains(row)), "{several:?}");
 }

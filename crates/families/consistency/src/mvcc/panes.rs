@@ -128,7 +128,13 @@ fn dependencies(oracle: &MvccOracle) -> Pane {
         }
         let rows: Set<u64> = edges.iter().filter(is_parallel).map(|edge| edge.object).collect();
         let more = if rows.len() > 1 { format!(" +{}", rows.len() - 1) } else { String::new() };
-        let told: Vec<String> = edges.iter().filter(is_parallel).map(|edge| edge.told(&object)).collect();
+        let mut told = Vec::new();
+        for sentence in edges.iter().filter(is_parallel).map(|edge| edge.told(&object)) {
+            // A row may have been read several times.
+            if !told.contains(&sentence) {
+                told.push(sentence);
+            }
+        }
         let item = Item::new(object(first.object) + &more).full(told.join("; "));
         Some(view::pane::Edge { from: place(first.from)?, to: place(first.to)?, item, count: None })
     };
