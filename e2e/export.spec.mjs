@@ -63,6 +63,7 @@ test("a PNG is twice the size, and looks as the browser draws the SVG", async ({
   await broken(page, "raft-log");
   const dialog = await openDialog(page);
   await expectAccessible(page);
+  await dialog.getByLabel("Time and caption").uncheck();
   const files = [];
   for (const lens of ["stage", "space-time", "log"]) {
     await dialog.getByRole("combobox", { name: "Show" }).selectOption(lens);
@@ -93,11 +94,57 @@ test("a PNG is twice the size, and looks as the browser draws the SVG", async ({
   }
 });
 
+test("an exported caption is the one that the page shows at that time", async ({ page }) => {
+  await broken(page, "raft-election");
+  const at_us = [200_000, 240_000, 600_000, 900_000, 60_000_000, 300_000];
+  const captions = await exported(page, { format: "caption", at_us });
+  expect(new Set(captions).size).toBeGreaterThan(1);
+  for (const [index, time] of at_us.entries()) {
+    await page.evaluate((time) => netsplit.seek(time), time);
+    const shown = () => page.locator("footer .caption").evaluate((line) => line.textContent.slice(line.firstElementChild.textContent.length));
+    await expect.poll(shown, `at ${time} µs`).toBe(captions[index]);
+    expect(await exported(page, { format: "caption" })).toBe(captions[index]);
+  }
+});
+
+test("a PNG and each frame of a GIF have their time and caption below the picture", async ({ page }) => {
+  await open(page, "?lab=raft-election&t=180ms&speed=0.05");
+  const dialog = await openDialog(page);
+  await dialog.getByRole("spinbutton", { name: "Clip length" }).fill("0.2");
+  await page.evaluate(() => {
+    const { fillText } = CanvasRenderingContext2D.prototype;
+    CanvasRenderingContext2D.prototype.fillText = function (text, x, y, ...rest) {
+      const place = this.getTransform().transformPoint({ x, y });
+      // The stage is 640 by 600.
+      if (place.y > (600 / 640) * this.canvas.width && place.y < this.canvas.height && this.canvas.width >= 640) window.written.push(text);
+      return fillText.call(this, text, x, y, ...rest);
+    };
+  });
+  const band = async (format) => {
+    await page.evaluate(() => (window.written = []));
+    await saved(dialog, format);
+    return page.evaluate(() => window.written.join(" "));
+  };
+  const at_us = [180_000, 182_000, 184_000, 186_000, 188_000];
+  const captions = await exported(page, { format: "caption", at_us });
+  expect(captions[2]).not.toBe(captions[0]);
+  const bands = at_us.map((time, index) => `${(time / 1e6).toFixed(3)} s Raft: leader election, seed 1 ${captions[index]}`);
+  expect(await band("PNG")).toBe(bands[0]);
+  expect(await band("GIF")).toBe(bands.join(" "));
+});
+
+test("only the video formats that the browser can record are offered", async ({ page }) => {
+  await page.addInitScript(() => (MediaRecorder.isTypeSupported = (type) => type === "video/mp4"));
+  await open(page, "?lab=raft-election&paused=1");
+  await expect((await openDialog(page)).getByRole("group", { name: "Clip from here" }).getByRole("button")).toHaveText(["GIF", "MP4"]);
+});
+
 test("clips are files that a browser plays", async ({ page, context }) => {
   await broken(page, "raft-election");
   const dialog = await openDialog(page);
   await dialog.getByRole("spinbutton", { name: "Clip length" }).fill("0.8");
-  const [gif, webm] = [await saved(dialog, "GIF"), await saved(dialog, "WebM")];
+  const [gif, webm, mp4] = [await saved(dialog, "GIF"), await saved(dialog, "WebM"), await saved(dialog, "MP4")];
+  expect(mp4.toString("latin1", 4, 8)).toBe("ftyp");
   const frames = await page.evaluate(async (text) => {
     const decoder = new ImageDecoder({ type: "image/gif", data: Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0)) });
     await Promise.all([decoder.tracks.ready, decoder.completed]);
@@ -107,6 +154,8 @@ test("clips are files that a browser plays", async ({ page, context }) => {
   await page.keyboard.press("Escape");
   await expect(page.getByRole("button", { name: "Share", exact: true })).toBeFocused();
   const free = await context.newPage();
-  await free.setContent(`<video muted autoplay src="data:video/webm;base64,${webm.toString("base64")}"></video>`);
-  await expect(free.locator("video")).toHaveJSProperty("videoWidth", 1280);
+  for (const [type, file] of Object.entries({ webm, mp4 })) {
+    await free.setContent(`<video muted autoplay src="data:video/${type};base64,${file.toString("base64")}"></video>`);
+    await expect(free.locator("video"), type).toHaveJSProperty("videoWidth", 1280);
+  }
 });

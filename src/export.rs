@@ -1,5 +1,5 @@
-//! `netsplit.export`: pictures and traces of the open run. They are made from a replay, as the command line makes them, so the run on the
-//! page stays where it is. Each kind is drawn by code that lies beside what shows it on the page, and is fetched when it is wanted.
+//! `netsplit.export`: pictures, captions and traces of the open run. They are made from a replay, as the command line makes them, so the
+//! run on the page stays where it is. Each kind is drawn by code that lies beside what shows it on the page, and is fetched when it is wanted.
 
 use labs::command::TIME_US_MAX;
 use labs::export::{self, FRAMES_MAX, Subject, TraceFormat};
@@ -10,7 +10,7 @@ use view::{PaneAsk, PaneInfo, Picture, Theme};
 
 use crate::components::parts;
 use crate::platform::page;
-use crate::playground::Playground;
+use crate::playground::{Playground, captions};
 
 /// Most bytes of one export.
 const BYTES_MAX: usize = 64 << 20;
@@ -50,11 +50,18 @@ pub fn theme(name: &str) -> Result<Option<Theme>, InputError> {
     }
 }
 
+/// The kinds of export.
+#[derive(Clone, Copy)]
+enum Format {
+    Svg,
+    Caption,
+    Trace(TraceFormat),
+}
+
 /// What a script has asked for, and of which run.
 pub struct Order {
     run: Run,
-    /// None for pictures.
-    format: Option<TraceFormat>,
+    format: Format,
     subject: Subject,
     ask: PaneAsk,
     theme: Theme,
@@ -72,10 +79,11 @@ impl Order {
             None | Some(Value::Null) => Ok(otherwise),
             Some(value) => value.as_str().ok_or_else(|| InputError::new(key, "is a text")),
         };
-        let unknown = || InputError::new("format", "is svg, jsonl, shiviz or mermaid");
+        let unknown = || InputError::new("format", "is svg, caption, jsonl, shiviz or mermaid");
         let format = match text("format", "svg")? {
-            "svg" => None,
-            other => Some(TraceFormat::parse(other).ok_or_else(unknown)?),
+            "svg" => Format::Svg,
+            "caption" => Format::Caption,
+            other => Format::Trace(TraceFormat::parse(other).ok_or_else(unknown)?),
         };
         let lens = text("lens", "stage")?;
         let subject = Subject::find(run.entry.info, lens).map_err(|error| error.within("lens"))?;
@@ -87,7 +95,9 @@ impl Order {
             Some(Value::Array(list)) if list.len() > FRAMES_MAX => {
                 return Err(InputError::new("at_us", format!("has more than {FRAMES_MAX} times")));
             }
-            Some(Value::Array(list)) if format.is_none() => (list.iter().map(time).collect::<Result<_, _>>()?, true),
+            Some(Value::Array(list)) if !matches!(format, Format::Trace(_)) => {
+                (list.iter().map(time).collect::<Result<_, _>>()?, true)
+            }
             Some(one) => (vec![time(one)?], false),
         };
         fields.finish()?;
@@ -98,9 +108,16 @@ impl Order {
     pub async fn make(self) -> Result<Value, InputError> {
         let missing =
             |LoadError(problem)| InputError::new("export", format!("its code could not be loaded: {problem}"));
-        if let Some(format) = self.format {
-            let (_, trace) = parts::diagram_exports().await.map_err(missing)?;
-            return trace(&self.run, self.times_us[0], format).map(Value::from);
+        match self.format {
+            Format::Trace(format) => {
+                let (_, trace) = parts::diagram_exports().await.map_err(missing)?;
+                return trace(&self.run, self.times_us[0], format).map(Value::from);
+            }
+            Format::Caption => {
+                let texts = captions(&mut self.run.open()?, &self.times_us);
+                return Ok(self.answer(texts.into_iter().map(Value::from).collect()));
+            }
+            Format::Svg => {}
         }
         let draw: DrawStage = match self.subject {
             Subject::Stage(Picture::Network) => picture::network,
@@ -124,6 +141,11 @@ impl Order {
             check_size(bytes)?;
             frames.push(Value::from(frame));
         }
-        Ok(if self.listed { Value::Array(frames) } else { frames.swap_remove(0) })
+        Ok(self.answer(frames))
+    }
+
+    /// A list if the times were one, and otherwise the only value.
+    fn answer(&self, mut values: Vec<Value>) -> Value {
+        if self.listed { Value::Array(values) } else { values.swap_remove(0) }
     }
 }

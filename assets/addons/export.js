@@ -1,7 +1,7 @@
 // The Export dialog: a picture of any moment, stage or pane; a clip from there on; the steps up to there as text; the run.
-import { RATE, gif, webm } from "./export/clip.js";
+import { RATE, VIDEO_FORMATS, gif, video } from "./export/clip.js";
 import { dialog, make, save } from "./kit/dom.js";
-import { png, rasterize } from "./kit/image.js";
+import { captionsAt, png, still } from "./kit/frames.js";
 
 const field = (name, control) => make("label", {}, make("span", {}, name), control);
 const choice = (options) => make("select", {}, ...options.map(({ id, title }) => make("option", { value: id }, title)));
@@ -20,16 +20,18 @@ export async function start() {
   // Whatever lies ahead has to be simulated first.
   const time = number(time_us / 1e6, 0, Math.ceil(time_us / 1e6) + 600);
   const length = number(5, 0.2, 30);
+  const captioned = make("input", { type: "checkbox", checked: true });
   const preview = make("div", { class: "preview", role: "img", "aria-label": "Preview" });
   const status = make("p", { role: "status" });
 
   const atUs = () => Math.round(time.valueAsNumber * 1e6);
   const picture = (at_us = atUs()) => netsplit.export({ lens: lens.value, theme: theme.value, at_us });
+  const captions = (times_us = [atUs()]) => (captioned.checked ? captionsAt(times_us) : []);
   const trace = (format) => () => netsplit.export({ format, at_us: atUs() });
   const clip = (encode) => async () => {
     const count = Math.round(length.valueAsNumber * RATE);
-    const frames = await picture(Array.from({ length: count }, (_, frame) => atUs() + Math.round((frame * speed * 1e6) / RATE)));
-    return encode(frames, (done) => {
+    const times_us = Array.from({ length: count }, (_, frame) => atUs() + Math.round((frame * speed * 1e6) / RATE));
+    return encode(...(await Promise.all([picture(times_us), captions(times_us)])), (done) => {
       if (!sheet.open) throw new Error("cancelled");
       if (done % RATE === 0) status.textContent = `Frame ${done + 1} of ${count}. Close this dialog to cancel.`;
     });
@@ -40,8 +42,8 @@ export async function start() {
   const show = async () => {
     if (!time.checkValidity()) return;
     const turn = (asked += 1);
-    const text = await picture();
-    if (turn === asked) preview.replaceChildren(rasterize(text, 0.8 * devicePixelRatio));
+    const content = await Promise.all([picture(), captions()]);
+    if (turn === asked) preview.replaceChildren(still(...content, 0.8 * devicePixelRatio));
   };
 
   let busy = false;
@@ -67,8 +69,13 @@ export async function start() {
     { class: "export", onchange: () => show().catch(complain), onsubmit: (event) => event.preventDefault() },
     preview,
     make("div", { class: "options" }, field("Show", lens), field("Theme", theme), field("Time, s", time), field(`Clip length at ${speed}×, s`, length)),
-    group("Picture", button("SVG", "svg", picture), button("PNG", "png", async () => png(await picture()))),
-    group("Clip from here", button("GIF", "gif", clip(gif)), button("WebM", "webm", clip(webm))),
+    make("label", { class: "captioned" }, captioned, "Time and caption in PNGs and clips"),
+    group("Picture", button("SVG", "svg", picture), button("PNG", "png", async () => png(...(await Promise.all([picture(), captions()]))))),
+    group(
+      "Clip from here",
+      button("GIF", "gif", clip(gif)),
+      ...VIDEO_FORMATS.map(({ label, ending, mimeType }) => button(label, ending, clip((...content) => video(mimeType, ...content)))),
+    ),
     group(
       "Steps up to here",
       button("Mermaid", "mmd", trace("mermaid")),

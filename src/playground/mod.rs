@@ -46,7 +46,7 @@ pub use hand::{FINGER_REACH, Hovered, REACH};
 use kept::Kept;
 pub use pair::Contrast;
 use pair::Role;
-pub use publish::Drawer;
+pub use publish::{Drawer, captions};
 
 /// What somebody has picked on the stage, by name.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -334,6 +334,32 @@ fn newest(log: &[Sentence], step: u64) -> Option<&Sentence> {
     past.find(|told| told.weight == Weight::Milestone).or(last)
 }
 
+/// The caption below the timeline at each of these times; empty before the first event.
+pub fn captions(session: &mut Session, times_us: &[u64]) -> Vec<String> {
+    let mut texts = Vec::new();
+    let mut caption: Option<Sentence> = None;
+    let mut read_step = 0;
+    for &at_us in times_us {
+        session.seek(at_us);
+        let step = session.step_count();
+        // A clip moves forward in small strides, so only the steps since the previous frame are read.
+        let mut log = Vec::from_iter(caption.take());
+        if step < read_step || step > read_step + LOG_STEPS {
+            read_step = step.saturating_sub(LOG_STEPS);
+            log = turning_points_before(session, read_step + 1);
+        }
+        let sentences = (read_step + 1..=step).filter_map(|step| session.sentence(step));
+        log.extend(sentences.filter(|sentence| sentence.weight > Weight::Routine));
+        for violation in session.violations() {
+            log.insert(log.partition_point(|sentence| sentence.step <= violation.step), violation);
+        }
+        read_step = step;
+        caption = newest(&log, step).cloned();
+        texts.push(caption.as_ref().map(|sentence| sentence.text.clone()).unwrap_or_default());
+    }
+    texts
+}
+
 /// The last turning points before a step, oldest first, as far as the timeline knows of them.
 fn turning_points_before(session: &Session, step: u64) -> Vec<Sentence> {
     let strip = session.strip();

@@ -1,5 +1,5 @@
 // Answers a connected host: checks each message, runs calls in order against `window.netsplit`, and sends the events it asked for.
-import { png } from "../kit/image.js";
+import { captionsAt, png } from "../kit/frames.js";
 import { onHeight, onNavigate, shownProblem, tourOpened } from "./watch.js";
 
 export const ENVELOPE = { ns: "netsplit", v: 1 };
@@ -10,7 +10,7 @@ const ARGS_MAX = 2;
 const WAITING_MAX = 1000;
 const EVENTS = ["step", "note", "verdict", "branch", "tour", "error", "navigate"];
 const PASSED_ON =
-  "load play pause step seek setSpeed apply undo setBranch getState shareUrl setTheme export " +
+  "load play pause step seek setSpeed apply undo setBranch getState shareUrl setTheme export exportable explain " +
   "loadTour getTour tourUrl goToStep nextStep previousStep endTour";
 
 /** Everything a host can call. */
@@ -20,10 +20,13 @@ const METHODS = new Map([
   ["exportImage", exportImage],
 ]);
 
-async function exportImage({ format = "svg", ...view } = {}) {
+async function exportImage({ format = "svg", caption = false, ...view } = {}) {
   if (format !== "svg" && format !== "png") throw new Error("format: is svg or png");
-  const svg = await netsplit.export(view);
-  return format === "png" ? png(svg) : new Blob([svg], { type: "image/svg+xml" });
+  if (typeof caption !== "boolean" || (caption && format !== "png")) throw new Error("caption: is true or false, and only a png has one");
+  // The run may be playing, and picture and caption have to be of one moment.
+  const at_us = view.at_us ?? netsplit.getState().time_us;
+  const svg = await netsplit.export({ ...view, at_us });
+  return format === "png" ? png(svg, caption ? await captionsAt([at_us]) : []) : new Blob([svg], { type: "image/svg+xml" });
 }
 
 function readArguments(text) {

@@ -1,34 +1,27 @@
-// Makes clips of pictures: GIF frame by frame, WebM by recording a canvas in real time.
-import { rasterize } from "../kit/image.js";
+// Makes clips of pictures: GIF frame by frame, video by recording a canvas in real time.
+import { frames } from "../kit/frames.js";
 
 /** Frames a second. A GIF counts in hundredths of a second, so this divides 100. */
 export const RATE = 25;
 
+/** The video formats that this browser can record. H.264 comes first, because slide programs do not play other MP4 files. */
+export const VIDEO_FORMATS = [
+  { label: "MP4", ending: "mp4", types: ["video/mp4;codecs=avc1", "video/mp4"] },
+  { label: "WebM", ending: "webm", types: ["video/webm"] },
+]
+  .map(({ types, ...format }) => ({ ...format, mimeType: types.find((type) => globalThis.MediaRecorder?.isTypeSupported(type)) }))
+  .filter(({ mimeType }) => mimeType);
+
 const after = (ms) => new Promise((done) => setTimeout(done, ms));
 
-/** A canvas with room for the largest frame, since panes grow, and what shows a frame on it. */
-function screen(frames, scale) {
-  const most = (side) => Math.max(...frames.map((frame) => new RegExp(` ${side}="([\\d.]+)"`).exec(frame)[1]));
-  const canvas = Object.assign(document.createElement("canvas"), { width: most("width") * scale, height: most("height") * scale });
-  const context = canvas.getContext("2d", { willReadFrequently: true });
-  context.imageSmoothingEnabled = false;
-  const show = (frame) => {
-    const picture = rasterize(frame, scale);
-    // Its corner has the colour of its ground.
-    context.drawImage(picture, 0, 0, 1, 1, 0, 0, canvas.width, canvas.height);
-    context.drawImage(picture, 0, 0);
-  };
-  return { canvas, context, show };
-}
-
 /** `progress` hears how many frames are done, and throws to give up. */
-export async function gif(frames, progress) {
+export async function gif(pictures, captions, progress) {
   const { GIFEncoder, quantize, applyPalette } = await import("gifenc/dist/gifenc.esm.js");
-  const { canvas, context, show } = screen(frames, 1);
+  const { canvas, context, paint } = frames(pictures, captions, 1);
   const encoder = GIFEncoder();
-  for (const [done, frame] of frames.entries()) {
+  for (const done of pictures.keys()) {
     progress(done);
-    show(frame);
+    paint(done);
     const { data, width, height } = context.getImageData(0, 0, canvas.width, canvas.height);
     const palette = quantize(data, 128);
     encoder.writeFrame(applyPalette(data, palette), width, height, { palette, delay: 1000 / RATE });
@@ -39,27 +32,28 @@ export async function gif(frames, progress) {
 }
 
 /** As `gif`. It takes as long as the clip does; a machine that cannot keep up makes a slower clip. */
-export async function webm(frames, progress) {
-  const mimeType = "video/webm";
-  if (!globalThis.MediaRecorder?.isTypeSupported(mimeType)) throw new Error("this browser cannot record WebM; try GIF");
-  const { canvas, show } = screen(frames, 2);
+export async function video(mimeType, pictures, captions, progress) {
+  const { canvas, paint } = frames(pictures, captions, 2);
   const recorder = new MediaRecorder(canvas.captureStream(), { mimeType, videoBitsPerSecond: 4_000_000 });
   const parts = [];
   recorder.ondataavailable = ({ data }) => parts.push(data);
   const stopped = new Promise((done) => (recorder.onstop = done));
   let started = false;
   recorder.onstart = () => (started = true);
+  let failure;
+  recorder.onerror = ({ error }) => (failure = error ?? new Error("the browser could not record this video"));
   recorder.start();
   const hold = (done) => {
+    if (failure) throw failure;
     const due = after(1000 / RATE);
     progress(done);
-    show(frames[done]);
+    paint(done);
     return due;
   };
   try {
     // The encoder loses what comes before it is ready.
     while (!started) await hold(0);
-    for (const done of frames.keys()) await hold(done);
+    for (const done of pictures.keys()) await hold(done);
   } finally {
     recorder.stop();
     recorder.stream.getTracks().forEach((track) => track.stop());

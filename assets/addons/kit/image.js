@@ -94,11 +94,3 @@ export function rasterize(text, scale) {
     host.remove();
   }
 }
-
-/** The same as a PNG file. */
-export async function png(text, scale = 2) {
-  await document.fonts.ready;
-  const file = await new Promise((done) => rasterize(text, scale).toBlob(done));
-  if (!file) throw new Error("the picture is too large for a PNG; SVG has no such limit");
-  return file;
-}
