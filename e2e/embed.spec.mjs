@@ -1,129 +1,11 @@
-// Labs inside other pages: the six example hosts, the loader, the channel under attack, and the Embed dialog.
+// Labs inside other pages: the loader, the element, and the channel under attack.
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
+import { button, call, inside, labOf, observed, ready, scrollTo, tag, tourText } from "./embed-helpers.mjs";
 import { expect, expectAccessible, open } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
-
-const tag = (more = "") => `<netsplit-lab lab="raft-election" paused ${more}>Fallback</netsplit-lab>`;
-const labOf = (page, index = 0) => page.locator("netsplit-lab").nth(index);
-const inside = (lab) => lab.locator("iframe").contentFrame();
-const button = (within, name) => within.getByRole("button", { name });
-const call = (lab, method, ...args) => lab.evaluate((lab, [method, args]) => lab[method](...args), [method, args]);
-const ready = (lab) => lab.evaluate((lab) => customElements.whenDefined("netsplit-lab").then(() => lab.ready));
-const scrollTo = (lab) => lab.evaluate((lab) => lab.scrollIntoView());
-const focused = (page) => page.evaluate(() => document.activeElement.localName);
-/** Resolves once the page's intersection observers have reported. */
-const observed = (page) => page.evaluate(() => new Promise((done) => new IntersectionObserver(() => requestAnimationFrame(done)).observe(document.body)));
-const tourText = (...words) =>
-  `format = 2\nid = "mine"\ntitle = '${words[0]}'\nsummary = "Mine."\nlab = "raft-election"\n${words.map((text) => `[[step]]\nwords = '${text}'\n`).join("")}`;
-
-const tickDark = (page) => page.getByLabel("Dark theme").check();
-/** For each host: how a reader makes it dark, and what else is special about it. */
-const HOSTS = {
-  html: { darken: tickDark },
-  mdbook: {
-    async darken(page) {
-      await button(page, "Change theme").click();
-      await page.getByRole("menuitem", { name: "Coal" }).click();
-    },
-    async more(page) {
-      await page.locator("output").click();
-      await page.keyboard.press("ArrowRight");
-      await expect(button(page, "Start the lab: Raft replicates a log")).toBeVisible();
-    },
-  },
-  reveal: { darken: (page) => page.evaluate(() => document.documentElement.style.setProperty("--r-main-color", "#eee")) },
-  react: {
-    darken: tickDark,
-    async more(page) {
-      await button(page, "Next seed").click();
-      await expect(labOf(page)).toHaveAttribute("seed", "2");
-      expect((await call(labOf(page), "getState")).seed).toBe(2);
-      await button(page, "Hide the lab").click();
-      await expect.poll(() => page.frames().length).toBe(1);
-    },
-  },
-  vitepress: {
-    darken: (page) => page.getByRole("switch").first().click(),
-    async more(page) {
-      await page.getByRole("link", { name: "Further reading" }).click();
-      await expect.poll(() => page.frames().length).toBe(1);
-    },
-  },
-  notebook: {
-    darken: tickDark,
-    async more(page) {
-      await page.getByLabel("Seed").fill("7");
-      await expect(labOf(page)).toHaveAttribute("seed", "7");
-      expect((await call(labOf(page), "getState")).seed).toBe(7);
-      await expect.poll(() => page.frames().length).toBe(2);
-      await expect(page.getByLabel("Seed")).toBeFocused();
-    },
-  },
-};
-
-for (const [name, { darken, more }] of Object.entries(HOSTS)) {
-  test(`in ${name} the lab appears, obeys, reports, follows the theme and leaves focus and keys alone`, async ({ page, host }) => {
-    test.slow();
-    await host.example(name);
-    const lab = labOf(page);
-    await ready(lab);
-    await expect(button(inside(lab), /^n3, follower/)).toBeVisible();
-    await expect(inside(lab).locator("html")).toHaveAttribute("data-theme", "light");
-
-    expect(await focused(page)).toBe("body");
-    await page.evaluate(() => addEventListener("keydown", ({ key }) => (window.pressed = key)));
-    await page.keyboard.press("x");
-    await expect.poll(() => page.evaluate(() => window.pressed)).toBe("x");
-
-    await button(page, "Crash n3").click();
-    await expect(button(inside(lab), /^n3, .*crashed/)).toBeVisible();
-    await expect(page.locator("output")).toHaveText(/n[1245] is the leader/);
-    await call(lab, "pause");
-    expect(await focused(page)).toBe("button");
-
-    await darken(page);
-    await expect(inside(lab).locator("html")).toHaveAttribute("data-theme", "dark");
-    await more?.(page);
-  });
-}
-
-test("in reveal.js the keys step through a tour and change slides at both ends, wherever the focus is", async ({ page, host }) => {
-  test.slow();
-  await host.example("reveal");
-  const lab = labOf(page, 1);
-  await ready(lab);
-  expect((await call(lab, "getTour")).id).toBe("cut-the-leader-off");
-  await call(lab, "loadTour", tourText("First words", "Last words"));
-  const place = () => lab.evaluate(async (lab) => [document.querySelectorAll("section.past").length, (await lab.getTour()).index]);
-  const press = async (key, slide, step) => {
-    await page.keyboard.press(key);
-    await expect.poll(place).toEqual([slide, step]);
-  };
-  const enter = async () => {
-    await inside(lab).locator(".tour").getByText(/words/).last().click();
-    await expect.poll(() => focused(page)).toBe("netsplit-lab");
-  };
-  await press("PageDown", 1, 0);
-  await expect(inside(lab).locator("html")).toHaveAttribute("data-theme", "dark");
-  await press("Space", 1, 1);
-  expect(await focused(page)).toBe("body");
-  await press("ArrowRight", 2, 1);
-  await press("PageUp", 1, 1);
-  await press("ArrowLeft", 1, 0);
-  await press("PageUp", 0, 0);
-  await press("PageDown", 1, 0);
-
-  await enter();
-  await press("ArrowRight", 1, 1);
-  await press("PageDown", 2, 1);
-  await press("PageUp", 1, 1);
-  await enter();
-  await press("PageUp", 1, 0);
-  await press("ArrowLeft", 0, 0);
-  await press("PageDown", 1, 0);
-});
+import { runOf } from "./systems.mjs";
 
 test("only a loader of at most 4 KB and a poster are fetched before a click or a scroll", async ({ page, host, baseURL, request }) => {
   expect(gzipSync(await (await request.get("embed.js")).body()).length).toBeLessThanOrEqual(4000);
@@ -175,6 +57,20 @@ test("createLab passes its options on, and the methods answer in order", async (
   await expect(call(lab, "apply", { do: "crash", node: "n99" })).rejects.toThrow(/node.*n99/);
   await call(lab, "load", link);
   expect((await call(lab, "getState")).digest).toBe(opened.digest);
+});
+
+test("the element explains a violation, lists its pictures, and captions a PNG on request", async ({ page, host }) => {
+  await host.open(tag());
+  const lab = labOf(page);
+  await expect(call(lab, "explain")).rejects.toThrow(/violat/);
+  expect(await call(lab, "exportable")).toContainEqual({ id: "space-time", title: expect.any(String) });
+  await call(lab, "load", runOf("raft-election", "bugs/forgets-vote.json"));
+  const { step, story } = await call(lab, "explain");
+  expect(story.length).toBeGreaterThan(0);
+  expect((await call(lab, "getState")).step).toBe(step - 1);
+  const height = (caption) => lab.evaluate(async (lab, caption) => (await createImageBitmap(await lab.exportImage({ format: "png", caption }))).height, caption);
+  expect(await height(true)).toBeGreaterThan(await height(false));
+  await expect(call(lab, "exportImage", { caption: true })).rejects.toThrow(/caption: /);
 });
 
 test("mistakes in attributes reach the host, and a lab that cannot start shows its fallback", async ({ page, host }) => {
@@ -389,46 +285,4 @@ test("the loader does not trust what is in its iframe", async ({ page, host, bas
   expect((await labOf(page, 1).getByRole("alert").textContent()).length).toBeLessThan(2100);
   await expect(page.locator("u")).toHaveCount(0);
   await expect(labOf(page, 2)).toHaveCSS("height", "2000px");
-});
-
-test("what the Embed dialog gives for a lab, a run and a tour works when pasted, also without script", async ({ page, host, context, browser }) => {
-  test.slow();
-  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
-  const app = await context.newPage();
-  await open(app, "?lab=raft-election&seed=7&set.nodes=3&t=1s");
-  const dialog = app.getByRole("dialog", { name: "Embed in your page" });
-  const snippet = async (meanwhile) => {
-    await button(app, /^Embed$/).press("Enter");
-    await expect(button(dialog, "Copy HTML")).toBeFocused();
-    await meanwhile?.();
-    const text = await dialog.getByLabel("HTML to paste").inputValue();
-    await app.keyboard.press("Escape");
-    await expect(dialog).toHaveCount(0);
-    return text;
-  };
-  const fresh = await snippet(async () => {
-    await expectAccessible(app, "dialog.snippet");
-    await app.keyboard.press("Enter");
-    await expect(dialog.getByRole("status")).toHaveText("Copied.");
-  });
-  const digest = await app.evaluate(() => (netsplit.apply({ do: "crash", node: "n1" }), netsplit.getState().digest));
-  const run = await snippet();
-  const plain = await snippet(() => dialog.getByRole("combobox", { name: "Load" }).selectOption("iframe"));
-  const title = 'A "quoted" <title>';
-  await app.evaluate((text) => netsplit.loadTour(text), tourText(title));
-  const tour = await snippet();
-  await app.close();
-
-  await host.open(plain + run + tour + fresh, null);
-  await expect(button(page.frameLocator("main > iframe"), /^n1, .*crashed/)).toBeVisible();
-  expect((await call(labOf(page, 0), "getState")).digest).toBe(digest);
-  expect((await call(labOf(page, 1), "getTour")).title).toBe(title);
-  await expect(labOf(page, 1).locator("iframe")).toHaveAttribute("title", title);
-  expect(await call(labOf(page, 2), "getState")).toMatchObject({ seed: 7, set: { nodes: 3 } });
-
-  host.put("still.html", fresh);
-  const still = await browser.newPage({ javaScriptEnabled: false });
-  await still.goto(`${host.url}still.html`);
-  await expect(still.getByRole("img", { name: "Raft: leader election" })).toHaveJSProperty("naturalWidth", 640);
-  await still.close();
 });

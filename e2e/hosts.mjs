@@ -41,7 +41,7 @@ export const test = base.extend({
   ],
 
   host: async ({ page, context, baseURL, complaints, workshop }, use) => {
-    const folders = { netsplit: folder("../dist"), kept: folder("../fixtures/embeds") };
+    const folders = { netsplit: folder("../dist"), kept: folder("../fixtures/embeds"), revealjs: folder("../docs/examples/node_modules/reveal.js/dist") };
     const pages = new Map([["/favicon.ico", { body: "" }]]);
     const asked = [];
     const server = createServer(async (request, response) => {
@@ -76,10 +76,10 @@ export const test = base.extend({
         put("index.html", `<!doctype html><html lang="en">${head}${script}<main><h1>Host</h1>${content}</main>`, { "content-security-policy": policy });
         await page.goto(url);
       },
-      /** Builds an example of docs/examples and opens it. */
-      async example(name) {
+      /** Builds an example of docs/examples and opens it. `files` adds or replaces source files, by path. */
+      async example(name, files) {
         const work = await workshop();
-        await build(work, name, baseURL);
+        await build(work, name, baseURL, files);
         folders[name] = join(work, "site", name);
         await page.goto(`${url}${name}/`);
       },

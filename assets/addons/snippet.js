@@ -1,9 +1,8 @@
-// The Embed dialog: the HTML to paste into another page for the open run or tour.
+// The Embed dialog: the lines to paste into another site for the open run or tour.
 import { dialog, make } from "./kit/dom.js";
+import { HOSTS, snippet } from "./snippet/hosts.js";
 
-const escaped = (text) => String(text).replace(/[&<>"]/g, (sign) => `&${{ "&": "amp", "<": "lt", ">": "gt", '"': "quot" }[sign]};`);
-const given = (fields) => Object.entries(fields).filter(([, value]) => value || value === 0);
-const attributes = (fields) => given(fields).map(([name, value]) => `${name}="${escaped(value)}"`).join(" ");
+const LOOPBACK = ["localhost", "127.0.0.1", "[::1]"];
 
 /** What can be embedded right now, the most likely choice first. */
 function subjects() {
@@ -20,70 +19,87 @@ function subjects() {
     }
   };
   const moment = linked("This run at this moment", label, "run", netsplit.shareUrl);
-  return [...(tour ? linked("This tour", tour.title, "tour", netsplit.tourUrl) : []), ...(commands.length > 0 ? [...moment, fresh] : [fresh, ...moment])];
+  const runs = commands.length > 0 ? [...moment, fresh] : [fresh, ...moment];
+  if (tour?.built_in) return [{ name: "This tour", lab, label: tour.title, query: { tour: tour.id } }, ...runs];
+  return [...(tour ? linked("This tour", tour.title, "tour", netsplit.tourUrl) : []), ...runs];
 }
 
-function html(app, { lab, label, query, set = {}, attribute, hash = "" }, { format, controls, theme }) {
-  const settings = Object.entries(set);
-  const link = (more) => {
-    const fields = [...given({ lab, ...query }), ...settings.map(([key, value]) => [`set.${key}`, value]), ...given(more)];
-    return `${app}?${new URLSearchParams(fields)}`;
-  };
-  if (format === "iframe") {
-    const src = link({ embed: 1, chrome: controls, theme }) + hash;
-    return `<iframe ${attributes({ src, title: label, width: "100%", height: 500, loading: "lazy", allow: "fullscreen" })}></iframe>`;
-  }
-  const fields = { lab, ...query, set: settings.map((pair) => pair.join("=")).join(" "), label, controls, theme, loading: format };
-  if (attribute) fields[attribute] = hash;
-  return [
-    `<script src="${escaped(app)}embed.js" defer></script>`,
-    `<netsplit-lab ${attributes(fields)}>`,
-    `  <img ${attributes({ src: `${app}posters/${lab}-${theme || "light"}.svg`, alt: label, loading: "lazy" })}>`,
-    "</netsplit-lab>",
-  ].join("\n");
+/** The URLs of the app's folder and page, from what the author typed; null unless that is a URL or an absolute path. */
+function locate(typed) {
+  const text = typed.trim();
+  if (!/^(https?:\/\/[^\s/?#]|\/)[^\s?#]*$/i.test(text)) return null;
+  const app = text.replace(/(\/index\.html|\/)?$/, "/");
+  // A path is on the author's own site, whose dev server may not serve a folder's index.html by itself.
+  return { app, page: text.startsWith("/") || text.endsWith("/index.html") ? `${app}index.html` : app };
 }
 
-const choice = (label, name, options) =>
-  make("label", { class: "entry" }, make("span", {}, label), make("select", { name }, ...options.map(([value, text]) => make("option", { value }, text))));
+const entry = (label, control) => make("label", { class: "entry" }, make("span", {}, label), control);
+const choice = (label, name, options) => entry(label, make("select", { name }, ...options.map(([value, text]) => make("option", { value }, text))));
 
-export async function start() {
-  await netsplit.ready;
-  if (document.querySelector("dialog.snippet[open]")) return;
-  const hosted = location.protocol.startsWith("http");
-  const app = hosted ? new URL(".", location.href).href : "/netsplit/";
-  const local = !hosted || ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
-  const offered = subjects();
-
-  const code = make("textarea", { readonly: true, rows: 8, spellcheck: "false", onfocus: () => code.select() });
+/** A read-only text with its Copy button. `show` fills it, or hides it when given nothing. */
+function codeBlock(name, rows, buttonAttributes) {
+  const code = make("textarea", { name, readonly: true, rows, spellcheck: "false", onfocus: () => code.select() });
+  const field = entry("", code);
   const status = make("span", { role: "status" });
-  const update = () => {
-    const chosen = Object.fromEntries(new FormData(form));
-    code.value = html(app, offered[chosen.subject], chosen);
-    status.textContent = "";
-  };
-  const form = make(
-    "form",
-    { onchange: update },
-    choice("Show", "subject", offered.map(({ name }, index) => [index, name])),
-    choice("Load", "format", [["", "When scrolled into view"], ["click", "When clicked"], ["iframe", "As a plain iframe, no script"]]),
-    choice("Controls", "controls", [["", "Stage and timeline"], ["full", "Everything"], ["none", "Stage only"]]),
-    choice("Theme", "theme", [["", "Automatic"], ["light", "Light"], ["dark", "Dark"]]),
-  );
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(code.value);
       status.textContent = "Copied.";
     } catch {
       code.focus();
-      status.textContent = "The browser blocked copying. The HTML is selected, so you can copy it yourself.";
+      status.textContent = "The browser blocked copying. The text is selected, so you can copy it yourself.";
     }
   };
+  const button = make("button", { ...buttonAttributes, onclick: copy }, `Copy ${name}`);
+  const element = make("div", { class: "snippet-block" }, field, make("div", { class: "snippet-copy" }, button, status));
+  const show = (block) => {
+    element.hidden = !block;
+    field.firstChild.textContent = block?.place ?? "";
+    code.value = block?.text ?? "";
+    status.textContent = "";
+  };
+  return { element, show };
+}
+
+export async function start() {
+  await netsplit.ready;
+  if (document.querySelector("dialog.snippet[open]")) return;
+  const hosted = location.protocol.startsWith("http");
+  const here = hosted ? new URL(location.pathname.endsWith("/index.html") ? "index.html" : ".", location.href).href : "/netsplit/";
+  const offered = subjects();
+
+  const setup = codeBlock("setup", 4, {});
+  const paste = codeBlock("snippet", 7, { class: "primary", autofocus: true });
+  const address = make("input", { name: "address", value: here, spellcheck: "false", autocapitalize: "none", inputmode: "url" });
+  const hint = make("p", { "aria-live": "polite" });
+  const update = () => {
+    const chosen = Object.fromEntries(new FormData(form));
+    const host = HOSTS[chosen.host];
+    const urls = locate(chosen.address);
+    const blocks = urls && snippet(host, offered[chosen.subject], { ...chosen, ...urls });
+    form.elements.format.options[0].text = host.slides ? "With the deck" : "When scrolled into view";
+    address.ariaInvalid = String(!urls);
+    hint.textContent = hintFor(urls);
+    setup.show(blocks?.setup);
+    paste.show(blocks?.paste);
+  };
+  const form = make(
+    "form",
+    { oninput: update, onsubmit: (event) => event.preventDefault() },
+    choice("Your site", "host", Object.entries(HOSTS).map(([id, { name }]) => [id, name])),
+    choice("Show", "subject", offered.map(({ name }, index) => [index, name])),
+    choice("Load", "format", [["", ""], ["click", "When clicked"], ["iframe", "As a plain iframe, no script"]]),
+    choice("Controls", "controls", [["", "Stage and timeline"], ["full", "Everything"], ["none", "Stage only"]]),
+    choice("Theme", "theme", [["", "Automatic"], ["light", "Light"], ["dark", "Dark"]]),
+    entry("netsplit is hosted at", address),
+  );
   update();
-  dialog(
-    "Embed in your page",
-    form,
-    make("label", { class: "entry" }, make("span", {}, "HTML to paste"), code),
-    local && make("p", {}, `This copy of netsplit runs on your computer. Before you publish, host it and replace ${app} with its URL.`),
-    make("div", { class: "snippet-copy" }, make("button", { class: "primary", autofocus: true, onclick: copy }, "Copy HTML"), status),
-  ).classList.add("snippet");
+  dialog("Embed in your page", form, hint, setup.element, paste.element).classList.add("snippet");
+}
+
+function hintFor(urls) {
+  if (!urls) return "Enter where netsplit is hosted: a URL such as https://example.org/netsplit/, or a path such as /netsplit/.";
+  if (urls.app.startsWith("/")) return `Your site has to serve a copy of netsplit at ${urls.app}.`;
+  const local = LOOPBACK.some((name) => urls.app.split("/")[2].replace(/:\d+$/, "") === name);
+  return local ? "That address works only on your computer. Before you publish, host netsplit and enter its URL or path." : "";
 }

@@ -38,10 +38,7 @@ const BUILDERS = {
     cpSync(source, site, { recursive: true });
     cpSync(here("site.css"), join(site, "site.css"));
   },
-  mdbook(source, site) {
-    cpSync(join(source, "../node_modules/@netsplit/embed/index.js"), join(source, "src/netsplit-embed.js"));
-    return run(process.env.NETSPLIT_MDBOOK ?? "mdbook", ["build", source, "--dest-dir", site]);
-  },
+  mdbook: (source, site) => run(process.env.NETSPLIT_MDBOOK ?? "mdbook", ["build", source, "--dest-dir", site]),
   reveal: bundle,
   async react(source, site) {
     await tool("typescript/bin/tsc", "--project", source);
@@ -51,14 +48,15 @@ const BUILDERS = {
   notebook: bundle,
 };
 
-/** Builds one example into `site/NAME` of a work folder in which the package is installed. */
-export async function build(work, name, appUrl = APP_URL) {
+/** Builds one example into `site/NAME` of a work folder in which the package is installed. `files` adds or replaces source files, by path. */
+export async function build(work, name, appUrl = APP_URL, files = {}) {
   const source = join(work, name);
   rmSync(source, { recursive: true, force: true });
   cpSync(here(name), source, { recursive: true });
   for (const file of readdirSync(source, { recursive: true }).map((file) => join(source, file))) {
     if (statSync(file).isFile()) writeFileSync(file, readFileSync(file, "utf8").replaceAll(APP_URL, appUrl));
   }
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(source, path), text);
   await BUILDERS[name](source, join(work, "site", name));
 }
 

@@ -19,6 +19,8 @@ export interface LabOptions {
   /** Opens paused at this time, such as `"3.2s"`. */
   t?: string;
   paused?: boolean;
+  /** Large type, for slides. */
+  present?: boolean;
   /** Simulated seconds per real second. */
   speed?: number;
   /** `auto`, the default, matches the surrounding site. */
@@ -41,6 +43,16 @@ export interface LabOptions {
   sandbox?: string;
 }
 
+/** The attributes as they are written in markup, for declaring the element to a JSX library. */
+export interface LabAttributes extends Omit<LabOptions, "appUrl" | "autoHeight" | "set" | "seed" | "speed"> {
+  "app-url"?: string;
+  "auto-height"?: boolean;
+  /** Such as `"nodes=3 latency-ms=5..15"`. */
+  set?: string;
+  seed?: number | string;
+  speed?: number | string;
+}
+
 /** Such as `{ do: "crash", node: "n1" }`. */
 export interface Command {
   do: string;
@@ -56,7 +68,42 @@ export interface Run {
   [field: string]: unknown;
 }
 
-export type Verdict = Record<string, unknown>;
+export interface Verdict {
+  /** The property's display name; `property` is its id. */
+  name: string;
+  property: string;
+  kind: string;
+  status: string;
+  claim: string;
+  basis: string;
+  step: number | null;
+  time_us: number | null;
+  reason: string | null;
+  /** Why the check does not apply at the moment. */
+  suspended: string | null;
+  [field: string]: unknown;
+}
+
+/** The first violation of a run, and the events that led to it. */
+export interface Explanation {
+  name: string;
+  reason: string;
+  step: number;
+  time_us: number;
+  story: { step: number; time_us: number; text: string }[];
+}
+
+/** A stage or pane that can be exported as a picture. */
+export interface Exportable {
+  id: string;
+  title: string;
+}
+
+/** The queues and workers of a node that has any. */
+export interface Work {
+  pools: { name: string; waiting: number; room: number | null; running: number; workers: number | null }[];
+  busy_ppm: number | null;
+}
 
 export interface State {
   lab: string;
@@ -68,7 +115,7 @@ export interface State {
   digest: string;
   playing: boolean;
   speed: number;
-  nodes: { id: string; role: string; up: boolean; paused: boolean; x: number; y: number; label: string; detail: Record<string, unknown> }[];
+  nodes: { id: string; role: string; up: boolean; paused: boolean; x: number; y: number; label: string; detail: Record<string, unknown> | null; work?: Work }[];
   links: { from: string; to: string; up: boolean; held: boolean }[];
   in_flight: { id: string; from: string; to: string; kind: string; sent_us: number; due_us: number; held: boolean }[];
   verdicts: Verdict[];
@@ -83,6 +130,8 @@ export interface Tour {
   id: string;
   title: string;
   text: string;
+  /** Whether this is one of the app's own tours, unchanged, so that `id` is enough to open it. */
+  built_in: boolean;
   index: number;
   standing: Standing;
   steps: { words: string; notes: string; question: string | null; start_us: number; end_us: number }[];
@@ -101,6 +150,9 @@ export interface LabEvents {
   /** A next or previous key was pressed inside the lab. While you listen, the lab leaves these keys to you. */
   navigate: { direction: 1 | -1 };
 }
+
+/** `caption` is the sentence below the timeline. */
+export type TextFormat = "svg" | "caption" | "jsonl" | "shiviz" | "mermaid";
 
 export interface View {
   /** `stage`, `network`, `ring`, `space-time`, or the id of a pane. */
@@ -127,9 +179,13 @@ export interface Lab extends HTMLElement {
   getState(): Promise<State>;
   getRun(): Promise<Run>;
   shareUrl(): Promise<string>;
-  export(options?: View & { format?: "svg" | "jsonl" | "shiviz" | "mermaid" }): Promise<string>;
-  /** SVG by default; a PNG has twice the resolution. */
-  exportImage(options?: View & { format?: "svg" | "png" }): Promise<Blob>;
+  export(options?: View & { format?: TextFormat }): Promise<string>;
+  /** SVG by default; a PNG has twice the resolution, and with `caption` the time and the caption below the picture. */
+  exportImage(options?: View & { format?: "svg" | "png"; caption?: boolean }): Promise<Blob>;
+  /** The values that `lens` can have in an export of this lab. */
+  exportable(): Promise<Exportable[]>;
+  /** Pauses just before the first violation and highlights its causes. Rejects if the run has had none so far. */
+  explain(): Promise<Explanation>;
   loadTour(textOrId: string, step?: number): Promise<void>;
   getTour(): Promise<Tour | null>;
   tourUrl(): Promise<string>;

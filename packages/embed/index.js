@@ -6,7 +6,7 @@ const ENVELOPE = { ns: "netsplit", v: 1 };
 const PARAMETERS = ["lab", "variant", "seed", "t", "speed", "lens", "stage", "compare"];
 /** Methods that the app answers. */
 const CALLS =
-  "load play pause step seek setSpeed apply undo setBranch getState getRun shareUrl export exportImage " +
+  "load play pause step seek setSpeed apply undo setBranch getState getRun shareUrl export exportImage exportable explain " +
   "loadTour getTour tourUrl goToStep nextStep previousStep endTour";
 const EVENTS = ["step", "note", "verdict", "branch", "tour", "error", "navigate"];
 /** How long a loaded iframe may stay silent before we conclude that it is not netsplit. */
@@ -31,9 +31,16 @@ b{padding:12px 24px;border-radius:24px;background:#3b4cca;color:#fff;font-weight
 .dark b{background:#a3adff;color:#10131c}
 @media print{:host{break-inside:avoid}button{display:none}}`;
 
+// reveal.js keeps nearby slides in place and makes them transparent, which an IntersectionObserver cannot tell from being on
+// screen. So their labs are moved out of view, after the transition if there is one.
+const SLIDES_STYLE = `
+.reveal:not(.overview) :is(.slides,.slides>section)>section:not(.present) netsplit-lab{translate:0 -9999px}
+.reveal:not(.none) section:not(.present) netsplit-lab{transition:translate 0s .8s}`;
+
 /** Where the app is, if this script was loaded from it. */
 const SCRIPT_HOME = globalThis.document?.currentScript?.src?.match(/^(.*\/)embed\.js(\?|$)/)?.[1];
 let sheet;
+let slidesSheet;
 
 function make(tag, properties, ...children) {
   const element = Object.assign(document.createElement(tag), properties);
@@ -57,7 +64,7 @@ function decode(value) {
 
 // Site generators import this module on the server, where there is no HTMLElement.
 class Lab extends (globalThis.HTMLElement ?? Object) {
-  static observedAttributes = [...PARAMETERS, "set", "run", "tour", "paused", "controls", "theme", "app-url"];
+  static observedAttributes = [...PARAMETERS, "set", "run", "tour", "paused", "present", "controls", "theme", "app-url"];
 
   static {
     for (const method of CALLS.split(" ")) {
@@ -129,6 +136,10 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
   }
 
   connectedCallback() {
+    if (!slidesSheet && this.closest(".reveal")) {
+      (slidesSheet = new CSSStyleSheet()).replaceSync(SLIDES_STYLE);
+      document.adoptedStyleSheets.push(slidesSheet);
+    }
     if (["detached", "removed"].includes(this.#status)) this.#open();
   }
 
@@ -193,7 +204,7 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
     const [tour, linkedTour] = this.getAttribute("tour")?.split("#") ?? [];
     put("tour", !linkedTour && tour);
     put("chrome", this.getAttribute("controls"));
-    put("paused", this.#isOn("paused") && 1);
+    for (const name of ["paused", "present"]) put(name, this.#isOn(name) && 1);
     put("theme", this.#theme);
     put("embed", 1);
     put("host", window.origin);
@@ -205,7 +216,12 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
     this.#wanted = true;
     if (this.#status !== "poster") return;
     this.#status = "loading";
-    const onload = () => {
+    const onload = ({ target: { contentDocument, contentWindow } }) => {
+      // The dev servers of Vite and Astro answer a static folder's URL with a page of their own, not with its index.html.
+      if (contentDocument && !contentWindow.netsplit?.version && !this.#port && this.#app.pathname.endsWith("/")) {
+        this.#app = new URL("index.html", this.#app);
+        return contentWindow.location.replace(this.#url());
+      }
       this.#poster.remove();
       clearTimeout(this.#timer);
       if (!this.#port) this.#timer = setTimeout(() => this.#fail(`no netsplit app answers at ${this.#app}`), HELLO_MS);

@@ -90,7 +90,8 @@ fn key(mode: Mode, desk: Desk, help: RwSignal<bool>, black: RwSignal<bool>, key:
         "f" | "F" => page::toggle_full_screen(),
         "b" | "B" | "." if presenting => black.set(true),
         key if presenting && mode.tours().key(key, true) => {}
-        "Escape" if presenting => mode.present.set(false),
+        // An embed has no Present button to undo this with.
+        "Escape" if presenting && !mode.embedded => mode.present.set(false),
         // On the home page these keys scroll.
         _ if mode.home.get_untracked() => return false,
         _ => return desk.open_run().is_some_and(|playground| key_of_run(playground, key)),

@@ -1,16 +1,9 @@
 // A lab in React 19, with types. Props become attributes, and unmounting frees the lab.
 import "@netsplit/embed";
-import type { Lab, LabOptions } from "@netsplit/embed";
-import { type Ref, StrictMode, useEffect, useRef, useState } from "react";
+import "@netsplit/embed/react";
+import type { Lab } from "@netsplit/embed";
+import { StrictMode, useEffect, useRef, useState } from "react";
 import { createRoot } from "react-dom/client";
-
-declare module "react" {
-  namespace JSX {
-    interface IntrinsicElements {
-      "netsplit-lab": Omit<LabOptions, "appUrl" | "autoHeight" | "set"> & { "app-url": string; set?: string; ref?: Ref<Lab> };
-    }
-  }
-}
 
 function Election({ seed }: { seed: number }) {
   const lab = useRef<Lab>(null!);

@@ -134,10 +134,14 @@ impl Tours {
                 "end_us": stop.end_us,
             })
         });
+        let text = self.text.get_value();
+        // An edited copy keeps its id, so the text has to match too.
+        let built_in = labs::catalogue().find_tour(&tour.id).is_ok_and(|entry| entry.text() == Some(text.as_str()));
         json!({
             "id": tour.id,
             "title": tour.title,
-            "text": self.text.get_value(),
+            "text": text,
+            "built_in": built_in,
             "index": player.index(),
             "standing": name(self.standing.get_untracked()),
             "steps": Value::Array(steps.collect()),

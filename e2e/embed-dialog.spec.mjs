@@ -1,0 +1,66 @@
+// The Embed dialog: its subjects, its fields and its Copy buttons. embed-hosts.spec.mjs builds its snippets into real sites.
+import { button, call, labOf, readDialog, tourText } from "./embed-helpers.mjs";
+import { expect, expectAccessible, open } from "./fixtures.mjs";
+import { test } from "./hosts.mjs";
+
+test("what the Embed dialog gives for a lab, a run and a tour works when pasted, also without script", async ({ page, host, context, browser }) => {
+  test.slow();
+  const app = await context.newPage();
+  await open(app, "?lab=raft-election&seed=7&set.nodes=3&t=1s");
+  const snippet = async (fields) => (await readDialog(app, fields)).snippet;
+  const fresh = await snippet();
+  const digest = await app.evaluate(() => (netsplit.apply({ do: "crash", node: "n1" }), netsplit.getState().digest));
+  const run = await snippet();
+  const plain = await snippet({ Load: "As a plain iframe, no script" });
+  const title = 'A "quoted" <title>';
+  await app.evaluate((text) => netsplit.loadTour(text), tourText(title));
+  const tour = await snippet();
+  await app.close();
+
+  await host.open(plain + run + tour + fresh, null);
+  await expect(button(page.frameLocator("main > iframe"), /^n1, .*crashed/)).toBeVisible();
+  expect((await call(labOf(page, 0), "getState")).digest).toBe(digest);
+  expect((await call(labOf(page, 1), "getTour")).title).toBe(title);
+  await expect(labOf(page, 1).locator("iframe")).toHaveAttribute("title", title);
+  expect(await call(labOf(page, 2), "getState")).toMatchObject({ seed: 7, set: { nodes: 3 } });
+
+  host.put("still.html", fresh);
+  const still = await browser.newPage({ javaScriptEnabled: false });
+  await still.goto(`${host.url}still.html`);
+  await expect(still.getByRole("img", { name: "Raft: leader election" })).toHaveJSProperty("naturalWidth", 640);
+  await still.close();
+});
+
+test("a built-in tour is named, and an edited copy of it is inlined", async ({ page }) => {
+  await open(page, "?tour=cut-the-leader-off");
+  await expect(page.locator(".tour")).toBeVisible();
+  expect((await readDialog(page)).snippet).toContain('tour="cut-the-leader-off"');
+  expect((await readDialog(page, { Load: "As a plain iframe, no script" })).snippet).toMatch(/tour=cut-the-leader-off[^#]*$/);
+  await page.evaluate(() => netsplit.loadTour(netsplit.getTour().text.replace('title = "', 'title = "Edited: ')));
+  expect((await readDialog(page)).snippet).toContain('tour="#tour1.');
+});
+
+test("setup and snippet are copied apart, and follow the address that is entered", async ({ page, context }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await open(page, "?lab=raft-election&paused=1");
+  const copied = {};
+  const shown = await readDialog(page, { "Your site": "VitePress" }, async (dialog) => {
+    const address = dialog.getByLabel("netsplit is hosted at");
+    await expect(dialog).toContainText("works only on your computer");
+    for (const wrong of ["", "netsplit", "https://", "/netsplit/?lab=paxos"]) {
+      await address.fill(wrong);
+      await expect(dialog).toContainText("Enter where netsplit is hosted");
+      await expect(dialog.locator("textarea:visible")).toHaveCount(0);
+    }
+    await address.fill(" https://example.org/labs ");
+    await expectAccessible(page, "dialog.snippet");
+    for (const [index, name] of ["setup", "snippet"].entries()) {
+      await button(dialog, `Copy ${name}`).press("Enter");
+      await expect(dialog.getByRole("status").nth(index)).toHaveText("Copied.");
+      copied[name] = await page.evaluate(() => navigator.clipboard.readText());
+    }
+  });
+  expect(copied).toEqual(shown);
+  expect(shown.setup).toContain('"https://example.org/labs/embed.js"');
+  expect(shown.snippet).toContain('app-url="https://example.org/labs/"');
+});

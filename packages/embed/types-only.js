@@ -1,0 +1,2 @@
+// The empty module behind the entry points that only declare types.
+export {};
