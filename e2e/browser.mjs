@@ -8,8 +8,6 @@ export const launchOptions = {
   // Without a path Playwright takes its own Chromium.
   executablePath: process.env.NETSPLIT_CHROMIUM || undefined,
   args: [
-    // Containers and CI run as root, where Chromium's sandbox refuses to start; only our own page is opened.
-    "--no-sandbox",
     "--disable-gpu",
     "--disable-quic",
     "--no-first-run",

@@ -4,7 +4,8 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::serve::Server;
-use crate::{paths, proc, setup};
+use crate::setup::browsers;
+use crate::{paths, proc};
 
 /// A node command that knows where the page and the browser are. The server ends with this process.
 pub fn node(args: &[&str]) -> Result<Command, String> {
@@ -13,14 +14,20 @@ pub fn node(args: &[&str]) -> Result<Command, String> {
 
 /// The same for a page in another folder than dist/.
 pub fn node_serving(page: &Path, args: &[&str]) -> Result<Command, String> {
-    let server = Server::bind_anywhere(page)?;
     let mut node = proc::command("node");
-    node.args(args)
+    node.args(args);
+    serving(page, node)
+}
+
+/// Serves a page, and tells the command where it, Chromium and the command line are.
+pub fn serving(page: &Path, mut command: Command) -> Result<Command, String> {
+    let server = Server::bind_anywhere(page)?;
+    command
         .env("NETSPLIT_URL", server.url())
-        .env("NETSPLIT_CHROMIUM", setup::chromium()?)
+        .env("NETSPLIT_CHROMIUM", browsers::chromium()?)
         .env("NETSPLIT_CLI", paths::cli("debug"))
-        // Colours would be in the way of whoever reads the output by program.
+        // Colors would get in the way of parsing the output.
         .env_remove("FORCE_COLOR");
     server.in_background();
-    Ok(node)
+    Ok(command)
 }

@@ -1,13 +1,14 @@
 //! Runs the GNU parallel and Dask recipes of `docs/SWEEPS.md` as they are written, and compares what they print with one sweep.
 //!
-//! A tool that is not on the PATH is installed into the per-user cache, or as a last resort with apt-get.
+//! A tool that is not on the PATH is installed into the per-user cache, or as a last resort, with consent, by apt-get.
 
 use std::env;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::{files, paths, proc, setup};
+use crate::setup::{self, system};
+use crate::{files, paths, proc};
 
 /// What a recipe needs.
 pub struct Tool {
@@ -78,24 +79,26 @@ impl Tool {
         fs::create_dir_all(&tools).map_err(cannot)?;
         let lock = File::create(home.with_extension("lock")).map_err(cannot)?;
         lock.lock().map_err(cannot)?;
-        let mut installers = self.installers().into_iter();
-        loop {
-            if let Some(bin) = find() {
-                return Ok(bin);
-            }
-            let missing = || format!("{} is missing and could not be installed: put it on the PATH", self.name);
-            let script = installers.next().ok_or_else(missing)?;
+        if let Some(bin) = find() {
+            return Ok(bin);
+        }
+        for script in self.installers() {
             println!("setup: installing {}: {script}", self.name);
             files::remove_dir(&home)?;
             let mut install = shell(&script, &home.join("bin"))?;
-            install.env("INTO", &home).env("DEBIAN_FRONTEND", "noninteractive");
+            install.env("INTO", &home);
             if let Err(message) = proc::show(install, &format!("installing {}", self.name)) {
                 println!("setup: {message}");
             }
+            if let Some(bin) = find() {
+                return Ok(bin);
+            }
         }
+        system::install(&[self.debian]);
+        find().ok_or(format!("{} is missing: put it on the PATH, or pass {}", self.name, system::FLAG))
     }
 
-    /// Scripts that may install it on this machine, in the order in which they are tried.
+    /// Scripts that may install it into the cache, in the order in which they are tried.
     fn installers(&self) -> Vec<String> {
         let pip =
             self.pip.map(|package| format!("python3 -m venv \"$INTO\"; \"$INTO/bin/pip\" install --quiet {package}"));
@@ -103,12 +106,7 @@ impl Tool {
             let options = "--yes --quiet --override-channels --channel conda-forge";
             format!("{} create {options} --prefix \"$INTO\" {}", files::name(&program), self.conda)
         });
-        let apt = (Path::new("/etc/debian_version").is_file() && setup::is_root()).then(|| {
-            let install =
-                format!("apt-get -o DPkg::Lock::Timeout=120 install -y --no-install-recommends {}", self.debian);
-            format!("{install} || {{ apt-get update; {install}; }}")
-        });
-        [pip, conda, apt].into_iter().flatten().collect()
+        [pip, conda].into_iter().flatten().collect()
     }
 }
 

@@ -3,6 +3,10 @@
 //! The binder compiles for minutes on a fresh machine, so it builds in the background while tests already run.
 //! What is missing and cannot be installed is named in one line.
 
+pub mod browsers;
+pub mod system;
+
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -33,6 +37,10 @@ impl Needs {
     pub fn draft() -> Self {
         Self { binder: wasm_bindgen().is_none(), ..Self::BUILD }
     }
+
+    pub fn with_browser(self) -> Self {
+        Self { browser: true, ..self }
+    }
 }
 
 /// What is needed, on its way; `wait` returns once it can be used.
@@ -55,7 +63,7 @@ impl Tools {
         wasm_target()?;
         npm_packages(&paths::root())?;
         if needs.browser {
-            chromium()?;
+            browsers::chromium()?;
         }
         if needs.examples {
             npm_packages(&paths::root().join("docs/examples"))?;
@@ -330,105 +338,26 @@ fn mdbook_installers() -> Vec<Command> {
     ways
 }
 
-/// Chromium without its windows, as Debian calls it. Tests take half as long in it.
-const HEADLESS: &str = "chromium-headless-shell";
-
-/// The Chromium to drive, installed where possible. Found once per run.
-pub fn chromium() -> Result<PathBuf, String> {
-    static FOUND: OnceLock<Result<PathBuf, String>> = OnceLock::new();
-    FOUND.get_or_init(find_or_install_chromium).clone()
-}
-
-fn find_or_install_chromium() -> Result<PathBuf, String> {
-    for name in ["NETSPLIT_CHROMIUM", "CHROMIUM"] {
-        if let Some(path) = std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from) {
-            return match path.is_file() {
-                true => Ok(path),
-                false => Err(format!("{name} names {}, which does not exist", path.display())),
-            };
-        }
-    }
-    if let Some(path) = on_path(&[HEADLESS]) {
-        return Ok(path);
-    }
-    apt_install(HEADLESS);
-    if let Some(path) = on_path(&[HEADLESS]).or_else(installed_chromium) {
-        return Ok(path);
-    }
-    println!("setup: installing Playwright's Chromium");
-    let mut install = proc::command("node");
-    install.args(["node_modules/@playwright/test/cli.js", "install", "chromium"]);
-    let tried = proc::show(install, "installing Playwright's Chromium");
-    installed_chromium().filter(|_| tried.is_ok()).ok_or(
-        "Chromium is missing and could not be installed: install it with your package manager, or let NETSPLIT_CHROMIUM name one".into(),
-    )
-}
-
-/// The Firefox to drive, installed where possible. The tests can do without one.
-pub fn firefox() -> Option<PathBuf> {
-    if let Some(path) = std::env::var_os("NETSPLIT_FIREFOX").filter(|value| !value.is_empty()) {
-        return (path != "none").then(|| path.into());
-    }
-    let usual = ["/Applications/Firefox.app/Contents/MacOS/firefox", r"C:\Program Files\Mozilla Firefox\firefox.exe"];
-    let installed =
-        || on_path(&["firefox-esr", "firefox"]).or_else(|| usual.iter().map(PathBuf::from).find(|path| path.is_file()));
-    installed().or_else(|| {
-        apt_install("firefox-esr");
-        installed()
-    })
-}
-
-/// Tries to install a package, if this is Debian and we are root.
-fn apt_install(package: &str) {
-    if !(Path::new("/etc/debian_version").is_file() && is_root()) {
-        return;
-    }
-    println!("setup: installing {package} with apt-get");
-    let apt = |args: &[&str]| {
-        let mut apt = Command::new("apt-get");
-        apt.args(args).env("DEBIAN_FRONTEND", "noninteractive");
-        proc::show(apt, "apt-get")
-    };
-    let install = || apt(&["install", "-y", "--no-install-recommends", package]);
-    if let Err(message) = install().or_else(|_| apt(&["update"]).and_then(|()| install())) {
-        println!("setup: {message}; going on without {package}");
-    }
-}
-
-/// The first of these programs that is there.
+/// The first of these programs that is on the PATH.
 pub fn on_path(names: &[&str]) -> Option<PathBuf> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let all = names.iter().flat_map(|name| std::env::split_paths(&path).map(move |dir| dir.join(name)));
-    all.into_iter().find(|path| path.is_file())
+    find_program(names, &std::env::var_os("PATH").unwrap_or_default(), std::env::consts::EXE_SUFFIX)
 }
 
-fn installed_chromium() -> Option<PathBuf> {
-    let usual = [
-        "/Applications/Chromium.app/Contents/MacOS/Chromium",
-        "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-        r"C:\Program Files\Google\Chrome\Application\chrome.exe",
-        r"C:\Program Files (x86)\Google\Chrome\Application\chrome.exe",
-    ];
-    on_path(&["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"])
-        .or_else(|| usual.iter().map(PathBuf::from).find(|path| path.is_file()))
-        .or_else(playwrights_chromium)
-}
-
-fn playwrights_chromium() -> Option<PathBuf> {
-    let mut node = proc::command("node");
-    node.args(["-e", "console.log(require('@playwright/test').chromium.executablePath())"]);
-    proc::quiet(node).map(PathBuf::from).filter(|path| path.is_file())
-}
-
-pub fn is_root() -> bool {
-    let mut id = Command::new("id");
-    id.arg("-u");
-    proc::quiet(id).is_some_and(|user| user == "0")
+fn find_program(names: &[&str], path: &OsStr, suffix: &str) -> Option<PathBuf> {
+    let places = |name| std::env::split_paths(path).map(move |dir| dir.join(format!("{name}{suffix}")));
+    names.iter().flat_map(places).find(|program| program.is_file())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_program_is_found_with_the_platforms_suffix() {
+        let folder = paths::root().join("xtask");
+        assert_eq!(find_program(&["none", "Cargo"], folder.as_os_str(), ".toml"), Some(folder.join("Cargo.toml")));
+        assert_eq!(find_program(&["Cargo"], folder.as_os_str(), ""), None);
+    }
 
     #[test]
     fn metadata_says_where_a_crate_lies() {

@@ -1,0 +1,222 @@
+//! Runs test programs, shows their output as it comes, counts their results, and prints a table.
+
+use std::collections::BTreeMap;
+use std::process::Command;
+use std::time::Instant;
+
+use crate::proc;
+
+#[derive(Default)]
+pub struct Report {
+    rows: Vec<Row>,
+    /// How long sweeps took, by lab, in ms: of the suite that came last.
+    swept: BTreeMap<String, u64>,
+    /// What the suites said about the tests that failed.
+    failures: Vec<String>,
+}
+
+struct Row {
+    name: &'static str,
+    count: Count,
+    seconds: f64,
+    note: String,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Count {
+    passed: u32,
+    failed: u32,
+}
+
+impl Report {
+    /// Something that is right or wrong as a whole, like formatting.
+    pub fn step(&mut self, name: &'static str, command: Command) -> bool {
+        self.act(name, || match proc::stream(command, name, |line| println!("{line}"))?.ok {
+            true => Ok(()),
+            false => Err("see its output above".into()),
+        })
+    }
+
+    pub fn act(&mut self, name: &'static str, action: impl FnOnce() -> Result<(), String>) -> bool {
+        println!("\n== {name}");
+        let started = Instant::now();
+        let result = action();
+        let count = Count { passed: u32::from(result.is_ok()), failed: u32::from(result.is_err()) };
+        let ok = result.is_ok();
+        self.push(name, started, count, result.err().unwrap_or_default());
+        ok
+    }
+
+    /// A program that runs many tests and prints how many. One that runs none has failed.
+    pub fn suite(&mut self, name: &'static str, command: Result<Command, String>, count: fn(&str) -> Count) {
+        println!("\n== {name}");
+        let started = Instant::now();
+        let finished = command.and_then(|command| proc::stream(command, name, |line| println!("{line}")));
+        let (count, note) = match finished {
+            Ok(finished) => {
+                self.swept.extend(swept(&finished.text));
+                self.failures.extend(failures(&finished.text).map(str::to_owned));
+                verdict(count(&finished.text), finished.ok)
+            }
+            Err(message) => (Count { passed: 0, failed: 1 }, message),
+        };
+        self.push(name, started, count, note);
+    }
+
+    /// Records that a suite did not run, and why. That is neither a pass nor a failure.
+    pub fn not_run(&mut self, name: &'static str, reason: &str) {
+        self.push(name, Instant::now(), Count::default(), format!("not run: {reason}"));
+    }
+
+    fn push(&mut self, name: &'static str, started: Instant, count: Count, note: String) {
+        if !note.is_empty() {
+            println!("{name}: {note}");
+        }
+        self.rows.push(Row { name, count, seconds: started.elapsed().as_secs_f64(), note });
+    }
+
+    pub fn failed(&self) -> u32 {
+        self.rows.iter().map(|row| row.count.failed).sum()
+    }
+
+    pub fn print(&self) {
+        println!("\n{:<14}{:>8}{:>8}{:>9}", "suite", "passed", "failed", "seconds");
+        for Row { name, count, seconds, note } in &self.rows {
+            println!("{name:<14}{:>8}{:>8}{seconds:>9.1}  {note}", count.passed, count.failed);
+        }
+        if !self.swept.is_empty() {
+            println!("\nsweeps, by lab, in seconds");
+            for (lab, &ms) in &self.swept {
+                println!("{lab:<24}{:>6}.{}", ms / 1_000, ms / 100 % 10);
+            }
+        }
+        // Of a long log often only the end is kept.
+        if !self.failures.is_empty() {
+            println!("\nwhat failed\n{}", self.failures.join("\n"));
+        }
+        let passed: u32 = self.rows.iter().map(|row| row.count.passed).sum();
+        println!("\n{passed} passed, {} failed", self.failed());
+    }
+}
+
+/// Holds the counts against the exit status: a crash or a compile error fails without any failed test.
+fn verdict(count: Count, ok: bool) -> (Count, String) {
+    if !ok && count.failed == 0 {
+        return (Count { failed: 1, ..count }, "ended with an error".into());
+    }
+    if count == Count::default() {
+        return (Count { passed: 0, failed: 1 }, "no test was executed".into());
+    }
+    (count, String::new())
+}
+
+/// Adds up cargo's lines `test result: ok. 5 passed; 0 failed; 0 ignored; …`.
+pub fn count_cargo(text: &str) -> Count {
+    let lines = text.lines().filter_map(|line| line.strip_prefix("test result: "));
+    lines.fold(Count::default(), |sum, line| Count {
+        passed: sum.passed + number_before(line, "passed"),
+        failed: sum.failed + number_before(line, "failed"),
+    })
+}
+
+/// How the reports of the first failed tests begin: cargo's `---- name stdout ----`, Playwright's `  1) file › name`.
+fn failures(text: &str) -> impl Iterator<Item = &str> {
+    let numbered =
+        |line: &str| line.trim().split_once(") e2e").is_some_and(|(number, _)| number.parse::<u32>().is_ok());
+    let mut left = 0_u32;
+    let lines = text.lines().filter(|line| !line.trim().is_empty()).filter(move |line| {
+        left = if numbered(line) || line.ends_with(" stdout ----") { 20 } else { left.saturating_sub(1) };
+        left > 0
+    });
+    lines.take(80)
+}
+
+/// Adds up the lines `swept LAB in 1234 ms`.
+fn swept(text: &str) -> BTreeMap<String, u64> {
+    let mut times = BTreeMap::new();
+    for line in text.lines() {
+        let parts = line.strip_prefix("swept ").and_then(|rest| rest.strip_suffix(" ms")?.split_once(" in "));
+        if let Some((lab, Ok(ms))) = parts.map(|(lab, ms)| (lab, ms.parse::<u64>())) {
+            *times.entry(lab.to_owned()).or_default() += ms;
+        }
+    }
+    times
+}
+
+/// Reads Playwright's closing lines `  2 failed`, `  5 passed (3.1s)`. What did not run or passed only at the second
+/// try counts as failed.
+pub fn count_playwright(text: &str) -> Count {
+    let mut count = Count::default();
+    for line in text.lines() {
+        let Some((number, rest)) = line.trim().split_once(' ') else { continue };
+        let Ok(number) = number.parse::<u32>() else { continue };
+        match rest {
+            "failed" | "flaky" | "interrupted" | "skipped" | "did not run" => count.failed += number,
+            _ if rest == "passed" || rest.starts_with("passed (") => count.passed += number,
+            _ => {}
+        }
+    }
+    count
+}
+
+/// Reads a line that is `N passed, N failed`.
+pub fn count_plain(text: &str) -> Count {
+    let is_count = |line: &&str| line.ends_with(" failed") && line.contains(" passed, ");
+    let line = text.lines().rfind(is_count).unwrap_or_default();
+    Count { passed: number_before(line, "passed"), failed: number_before(line, "failed") }
+}
+
+fn number_before(line: &str, word: &str) -> u32 {
+    let words: Vec<&str> = line.split([' ', ';', ',']).filter(|part| !part.is_empty()).collect();
+    let at = words.iter().position(|other| *other == word);
+    at.and_then(|at| words.get(at.checked_sub(1)?)?.parse().ok()).unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn cargos_counts_add_up() {
+        let text = "test result: ok. 5 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out; finished in 0.01s\n\
+                    test result: FAILED. 2 passed; 1 failed; 0 ignored\n";
+        assert_eq!(count_cargo(text), Count { passed: 7, failed: 1 });
+        assert_eq!(count_cargo("error: could not compile"), Count::default());
+    }
+
+    #[test]
+    fn what_sweeps_took_adds_up_by_lab() {
+        let text =
+            "swept raft-log in 1200 ms\ntest a ... ok\nswept clocks in 5 ms\nswept raft-log in 30 ms\nswept up\n";
+        assert_eq!(swept(text), BTreeMap::from([("clocks".to_owned(), 5), ("raft-log".to_owned(), 1_230)]));
+    }
+
+    #[test]
+    fn playwrights_counts_are_read() {
+        let text = "Running 9 tests using 1 worker\n  1 failed\n    a.spec.mjs:3:1 › 4 passed\n  1 did not run\n  7 passed (12.3s)\n";
+        assert_eq!(count_playwright(text), Count { passed: 7, failed: 2 });
+        assert_eq!(count_playwright("  2 passed (1.0m)\n  1 flaky\n"), Count { passed: 2, failed: 1 });
+    }
+
+    #[test]
+    fn what_failed_is_found_again() {
+        let text = "  ✓ 1 e2e/a.spec.mjs › fine\n  1) e2e/b.spec.mjs:3:1 › broken\n\n    Expected: 2\n";
+        assert_eq!(failures(text).collect::<Vec<_>>(), ["  1) e2e/b.spec.mjs:3:1 › broken", "    Expected: 2"]);
+        assert_eq!(failures("test a ... ok\n---- b stdout ----\npanicked").count(), 2);
+    }
+
+    #[test]
+    fn plain_counts_are_read() {
+        assert_eq!(count_plain("x\n4 passed, 1 failed\n"), Count { passed: 4, failed: 1 });
+        assert_eq!(count_plain("nothing"), Count::default());
+    }
+
+    #[test]
+    fn silence_and_crashes_are_failures() {
+        assert_eq!(verdict(Count::default(), true).0.failed, 1);
+        assert_eq!(verdict(Count::default(), false).0.failed, 1);
+        assert_eq!(verdict(Count { passed: 3, failed: 0 }, false).0.failed, 1);
+        assert_eq!(verdict(Count { passed: 3, failed: 0 }, true).0, Count { passed: 3, failed: 0 });
+        assert_eq!(verdict(Count { passed: 3, failed: 2 }, false).0, Count { passed: 3, failed: 2 });
+    }
+}
