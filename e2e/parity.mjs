@@ -145,38 +145,34 @@ async function compare(page, file) {
   return [];
 }
 
-const files = systems.flatMap((system) => filesOf(system, "parity", ".json")).map(fileURLToPath);
 const browser = await launch();
 let passed = 0;
 let failed = 0;
 /** V8 before 5177b10 forgets the promise of an answer now and then; a run that was never answered fails again at once. */
 const FORGOTTEN = "Resulting promise was garbage collected";
 
-/** Compares a run on a page of its own, so that none depends on what came before. Answers with complaints. */
-async function compareAnew(file) {
+/** Compares a lab's runs on a page of its own, so that no lab depends on what came before. */
+async function judge(system) {
   const page = await browser.newPage({ baseURL: url, serviceWorkers: "block" });
-  try {
-    await open(page, `?lab=${JSON.parse(await readFile(file, "utf8")).lab}&paused=1&embed=1`);
-    return await compare(page, file);
-  } finally {
-    await page.close();
+  const start = () => open(page, `?lab=${system.id}&paused=1&embed=1`);
+  const started = start();
+  for (const file of filesOf(system, "parity", ".json").map((file) => fileURLToPath(file))) {
+    const again = (error) => (error.message.includes(FORGOTTEN) ? start().then(() => compare(page, file)) : Promise.reject(error));
+    const problems = await started
+      .then(() => compare(page, file))
+      .catch(again)
+      .catch((error) => [error.message.split("\n")[0]]);
+    problems.forEach((line) => console.error(`${file}: ${line}`));
+    if (problems.length > 0) failed += 1;
+    else passed += 1;
   }
-}
-
-async function judge(file) {
-  const again = (error) => (error.message.includes(FORGOTTEN) ? compareAnew(file) : Promise.reject(error));
-  const problems = await compareAnew(file)
-    .catch(again)
-    .catch((error) => [error.message.split("\n")[0]]);
-  problems.forEach((line) => console.error(`${file}: ${line}`));
-  if (problems.length > 0) failed += 1;
-  else passed += 1;
+  await page.close();
 }
 
 // Two at a time, from one list.
-const waiting = files.values();
+const waiting = systems.values();
 const work = async () => {
-  for (const file of waiting) await judge(file);
+  for (const system of waiting) await judge(system);
 };
 await Promise.all([work(), work()]);
 await browser.close();
