@@ -1,7 +1,7 @@
 //! The long sweeps: `correct` of every lab over many seeds with random settings and under guided search, and how often blind search finds each mistake.
 //!
-//! The command line does the work, in as many shards as there are cores; this file starts them and adds them up. It
-//! reads their JSON lines by looking for single fields, which is all it needs.
+//! The command line does the work on all cores; this file starts it and adds up the results. It
+//! reads the JSON lines by looking for single fields, which is all it needs.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -103,7 +103,7 @@ pub fn command(args: &[String]) -> Result<bool, String> {
     Ok(sound)
 }
 
-/// What all shards of a sweep came to.
+/// The results of a sweep or of several searches.
 #[derive(Default)]
 struct Total {
     violations: u64,
@@ -115,33 +115,28 @@ struct Total {
 }
 
 fn sweep(lab: &str, options: &[&str], seeds: Range<u64>) -> Result<Total, String> {
-    explore(lab, |shard, shards| {
-        let (range, shard) = (format!("{seeds:?}"), format!("{}/{shards}", shard + 1));
-        netsplit(&[&["explore", lab, "--seeds", &range, "--shard", &shard, "--keep-going", "--json"], options].concat())
-    })
+    let seeds = format!("{seeds:?}");
+    explore(lab, vec![netsplit(&[&["explore", lab, "--seeds", &seeds, "--keep-going", "--json"], options].concat())])
 }
 
 /// Guided searches of `correct`, one for each core, which share the steps.
 fn search(lab: &str, first_seed: u64, steps: u64) -> Result<Total, String> {
-    explore(lab, |shard, shards| {
-        let (seed, steps) = ((first_seed + shard * 100_000).to_string(), steps.div_ceil(shards).to_string());
+    let cores = thread::available_parallelism().map_or(2, usize::from) as u64;
+    let command_of = |core: u64| {
+        let (seed, steps) = ((first_seed + core * 100_000).to_string(), steps.div_ceil(cores).to_string());
         netsplit(&["explore", lab, "--guided", "--seed", &seed, "--steps", &steps, "--json"])
-    })
+    };
+    explore(lab, (0..cores).map(command_of).collect())
 }
 
-/// Runs a command for each core, made from its index and the number of cores, and adds up their results.
-fn explore(lab: &str, command_of: impl Fn(u64, u64) -> Command) -> Result<Total, String> {
-    let shards = thread::available_parallelism().map_or(2, usize::from) as u64;
-    let running: Vec<_> = (0..shards)
-        .map(|shard| {
-            let mut command = command_of(shard, shards);
-            // A violation makes the exit code 1, which is an answer like any other.
-            thread::spawn(move || command.output().map_err(|error| format!("netsplit explore: {error}")))
-        })
-        .collect();
+/// Runs the commands at the same time, and adds up their results.
+fn explore(lab: &str, commands: Vec<Command>) -> Result<Total, String> {
+    let running: Vec<_> = commands.into_iter().map(|mut command| thread::spawn(move || command.output())).collect();
     let mut total = Total::default();
-    for shard in running {
-        let output = shard.join().map_err(|_| "a shard panicked".to_owned())??;
+    for command in running {
+        let output = command.join().map_err(|_| "a search panicked".to_owned())?;
+        let output = output.map_err(|error| format!("netsplit explore: {error}"))?;
+        // A violation makes the exit code 1, which is an answer like any other.
         if !matches!(output.status.code(), Some(0 | 1)) {
             return Err(format!("netsplit explore {lab}: {}", String::from_utf8_lossy(&output.stderr).trim()));
         }
