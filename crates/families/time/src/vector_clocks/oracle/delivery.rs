@@ -108,7 +108,8 @@ impl Delivery {
         };
         let screen = self.screens.entry(me).or_default();
         let missing = known.needs.entries().find_map(|(author, count)| {
-            let first = screen.upto.get(author) + 1;
+            // Posts that have scrolled away count as shown, so a gap long ago does not lengthen the scan.
+            let first = screen.upto.get(author).max(screen.newest.get(author).saturating_sub(POSTS_KEPT)) + 1;
             let posts = (first..=count).map(|number| PostId { author, number });
             posts.into_iter().find(|&other| other != post && !screen.has(other))
         });
