@@ -2,6 +2,7 @@
 //! measure hardly depends on that, but for the blind coin with k = 1.
 
 use check::Names;
+use sim::random::{Domain, Stream};
 use sim::{ClusterConfig, LinkProfile, World};
 
 use super::oracle::GossipOracle;
@@ -43,13 +44,30 @@ fn within(measured: u64, (low, high): (u64, u64)) {
     assert!((low..=high).contains(&measured), "{measured} is not between {low} and {high}");
 }
 
+/// An independent model of anti-entropy: the rounds until every node has the value, when each calls one random other per round.
+fn model_rounds(mode: Mode, seed: u64) -> u64 {
+    let mut random = Stream::new(seed, Domain::Workload, 0);
+    let nodes = NODES as usize;
+    let mut informed: Vec<bool> = (0..nodes).map(|node| node == 0).collect();
+    let mut rounds = 0;
+    while informed.contains(&false) {
+        let before = informed.clone();
+        for caller in 0..nodes {
+            let partner = (caller + random.range(1, u64::from(NODES) - 1) as usize) % nodes;
+            informed[partner] |= mode != Mode::Pull && before[caller];
+            informed[caller] |= mode != Mode::Push && before[partner];
+        }
+        rounds += 1;
+    }
+    rounds
+}
+
 #[test]
-fn all_know_after_about_log2_n_and_ln_n_rounds() {
-    // Simulated elsewhere: 14.0, 11.1 and 7.3 or 7.4. In theory 12.9 and 6.5, without a constant.
-    for (mode, rounds) in
-        [(Mode::Push, (13_600, 14_400)), (Mode::Pull, (10_700, 11_500)), (Mode::PushPull, (7_100, 7_600))]
-    {
-        within(means(&config(mode, Rumour::Off, 1, false), 100)[0], rounds);
+fn all_know_after_as_many_rounds_as_in_an_independent_model() {
+    // The tolerance is about three standard errors of the lab's mean over 100 seeds. All figures are in thousandths of a round.
+    for (mode, tolerance) in [(Mode::Push, 400), (Mode::Pull, 400), (Mode::PushPull, 250)] {
+        let model: u64 = (0..1_000).map(|seed| model_rounds(mode, seed)).sum();
+        within(means(&config(mode, Rumour::Off, 1, false), 100)[0], (model - tolerance, model + tolerance));
     }
 }
 

@@ -1,5 +1,7 @@
 //! The figures of the article, and what the layers and variants do.
 
+mod model;
+
 use runs::Run;
 
 use super::*;
@@ -47,14 +49,9 @@ fn row(clients: u32, jitter: &str) -> [u64; 3] {
 
 #[test]
 fn updates_of_a_row_cost_what_they_do_in_the_articles_simulation() {
-    // Means of 40 runs of a simulation after aws-samples/aws-arch-backoff-simulator, with a true normal distribution.
-    let wanted = [
-        ("none", [628, 12_047, 37_146]),
-        ("full", [333, 791, 2_891]),
-        ("equal", [346, 1_216, 4_289]),
-        ("decorrelated", [372, 685, 2_175]),
-    ];
-    for (jitter, wanted) in wanted {
+    for jitter in ["none", "full", "equal", "decorrelated"] {
+        let runs: Vec<_> = (0..100).map(|seed| model::contend(50, jitter, seed)).collect();
+        let wanted = [0, 1, 2].map(|at| runs.iter().map(|run| run[at]).sum::<u64>() / 100);
         let found = row(50, jitter);
         for (found, wanted) in found.into_iter().zip(wanted) {
             assert!(found.abs_diff(wanted) * 10 < wanted, "{jitter}: {found} for {wanted}");
