@@ -11,6 +11,7 @@ mod engines;
 mod files;
 mod hash;
 mod lab;
+mod pack;
 mod parity;
 mod patch;
 mod paths;
@@ -32,16 +33,19 @@ const HELP: &str = "\
 cargo xtask COMMAND
 
   run [--port N] [--watch]   set up, build, and serve the page; --watch rebuilds when a source changes
-  test [SUITE]               run the tests; without an argument, all but `unsplit`
+  test [SUITE] [--install-system-packages]
+                             lints, native tests and the core browser journeys; the flag allows apt-get, as root
+       full                  everything that plain `test` leaves out: long sweeps, the published page, all journeys, other browsers, recipes
        fast                  formatting, lints and native tests, in under two minutes once warm
        sim                   the tests of the simulator and the labs, with their seed sweeps
        page                  the page in a real browser
        unsplit               the same journeys, and parity, on a page without chunks; only when asked for
-       trunk                 the smoke journeys on a page that Trunk builds; a part of all where Trunk is on the PATH
+       trunk                 the smoke journeys on a page that Trunk builds; a part of `full` where Trunk is on the PATH
        recipes               the GNU parallel and Dask commands of docs/SWEEPS.md
        lab ID                what one lab needs after a change: its own tests, and its part of the common ones
   build [--draft]            build the page into dist/ and hold its sizes to the budgets; --draft is for looking at it while at work
   bundle [LAB…] [-o FILE]    write netsplit.html, one file that opens from disk: all labs or these, and any .toml files named
+  pack [-o FILE]             build the page if needed, and write the npm package netsplit-VERSION.tgz
   engines                    build the page, and add those of earlier engines at dist/engine/N/, built from git history
   serve [--port N]           serve dist/ as it is, under the strict content security policy
   parity                     compare native and browser digests, and bisect to the first step that differs
@@ -103,6 +107,7 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
         }
         "bench" => bench::command(rest),
         "bundle" => single::command(rest),
+        "pack" => pack::command(rest),
         "engines" => takes_nothing(command, rest).and_then(|()| engines::command()),
         "serve" => {
             let options = ServeOptions::parse(command, rest, false)?;

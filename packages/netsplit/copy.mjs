@@ -1,0 +1,148 @@
+// Copies the built page into a site. A manifest in the target folder records the hash of every copied file, so that a later
+// copy replaces or removes only files that it wrote and that nobody has edited.
+import { createHash } from "node:crypto";
+import { existsSync, lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, rmdirSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { DIST, LICENSES, ROOT, VERSION, isHashed } from "./contents.mjs";
+
+/** @typedef {Record<string, string>} Hashes SHA-256 by path, relative to the target folder and with forward slashes. */
+/**
+ * @typedef {object} Manifest
+ * @property {Hashes} files The current version.
+ * @property {Hashes} retained Hashed files of the version before, which open tabs may still request.
+ */
+
+const MANIFEST = "netsplit-files.json";
+/** These name the other files, so a live site must get them last. */
+const ENTRY_POINTS = ["index.html", "sw.js"];
+const MAX_CONFLICTS_SHOWN = 10;
+
+/** @param {Buffer} content */
+const sha256 = (content) => createHash("sha256").update(content).digest("hex");
+
+/**
+ * @param {string} folder
+ * @returns {string[]}
+ */
+function listFiles(folder) {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? listFiles(join(folder, entry.name)).map((path) => `${entry.name}/${path}`) : [entry.name],
+  );
+}
+
+/** Reads the files to copy, in the order in which they are written. */
+function readPage() {
+  const paths = listFiles(DIST).sort((a, b) => ENTRY_POINTS.indexOf(a) - ENTRY_POINTS.indexOf(b));
+  const contents = new Map(LICENSES.map((path) => [basename(path), readFileSync(join(ROOT, path))]));
+  for (const path of paths) contents.set(path, readFileSync(join(DIST, path)));
+  return contents;
+}
+
+/**
+ * @param {string} folder
+ * @returns {Manifest}
+ */
+function readManifest(folder) {
+  const file = join(folder, MANIFEST);
+  if (!existsSync(file)) return { files: {}, retained: {} };
+  try {
+    const { files, retained } = JSON.parse(readFileSync(file, "utf8"));
+    if (!files || !retained) throw new Error("it has no list of files");
+    const outside = Object.keys({ ...files, ...retained }).find((path) => path.split(/[/\\]/).includes(".."));
+    if (outside) throw new Error(`${outside} is outside the folder`);
+    return { files, retained };
+  } catch (error) {
+    const reason = /** @type {Error} */ (error).message;
+    throw new Error(`${file} cannot be used (${reason}). Nothing was changed. Restore it, or copy into a new folder.`, { cause: error });
+  }
+}
+
+/**
+ * Returns a file's hash, "absent" if the path is free, or "blocked" if a folder, a link or a file above it is in the way.
+ * @param {string} path
+ */
+function inspect(path) {
+  try {
+    return lstatSync(path).isFile() ? sha256(readFileSync(path)) : "blocked";
+  } catch (error) {
+    const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+    if (code === "ENOENT") return "absent";
+    if (code === "ENOTDIR") return "blocked";
+    throw error;
+  }
+}
+
+/**
+ * @param {string} folder
+ * @param {string[]} conflicts
+ */
+function conflictError(folder, conflicts) {
+  const lines = conflicts.slice(0, MAX_CONFLICTS_SHOWN).map((path) => `  ${join(folder, path)}`);
+  if (conflicts.length > lines.length) lines.push(`  and ${conflicts.length - lines.length} more`);
+  return new Error(
+    `copying would overwrite files that netsplit did not write, or that were edited:\n${lines.join("\n")}\n` +
+      `Nothing was changed. Move them away, or give netsplit a folder of its own, such as ${join(folder, "netsplit")}.`,
+  );
+}
+
+/**
+ * Writes through a temporary file, so that an interrupted copy leaves no partial file that looks like an edit.
+ * @param {string} path
+ * @param {Buffer | string} content
+ */
+function writeAtomically(path, content) {
+  const temporary = `${path}.netsplit-tmp`;
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(temporary, content);
+  renameSync(temporary, path);
+}
+
+/**
+ * Removes a file, and the folders that this leaves empty.
+ * @param {string} folder
+ * @param {string} path
+ */
+function remove(folder, path) {
+  rmSync(join(folder, path));
+  for (let parent = dirname(path); parent !== dirname(parent); parent = dirname(parent)) {
+    const place = join(folder, parent);
+    if (!lstatSync(place).isDirectory() || readdirSync(place).length > 0) break;
+    rmdirSync(place);
+  }
+}
+
+/**
+ * Selects the files to keep for open tabs. Copying the same version again keeps the same ones.
+ * @param {Manifest} previous
+ * @param {Hashes} files
+ */
+function retainedFiles(previous, files) {
+  /** @param {Hashes} hashes */
+  const superseded = (hashes) => Object.entries(hashes).filter(([path]) => isHashed(path) && !(path in files));
+  const latest = superseded(previous.files);
+  return Object.fromEntries(latest.length > 0 ? latest : superseded(previous.retained));
+}
+
+/**
+ * Copies the page into a folder, or updates the copy there. If any file is in the way, it throws before it changes anything.
+ * @param {string} folder
+ */
+export function copyPage(folder) {
+  if (existsSync(folder) && !statSync(folder).isDirectory()) throw new Error(`${folder} is not a folder`);
+  const contents = readPage();
+  const files = Object.fromEntries([...contents].map(([path, content]) => [path, sha256(content)]));
+  const previous = readManifest(folder);
+  const owned = { ...previous.retained, ...previous.files };
+  const found = Object.fromEntries(Object.keys({ ...owned, ...files }).map((path) => [path, inspect(join(folder, path))]));
+
+  const outdated = [...contents].filter(([path]) => found[path] !== files[path]);
+  const conflicts = outdated.map(([path]) => path).filter((path) => found[path] !== "absent" && found[path] !== owned[path]);
+  if (conflicts.length > 0) throw conflictError(folder, conflicts);
+
+  const retained = retainedFiles(previous, files);
+  const obsolete = Object.keys(owned).filter((path) => !(path in files) && !(path in retained) && found[path] === owned[path]);
+  for (const [path, content] of outdated) writeAtomically(join(folder, path), content);
+  for (const path of obsolete) remove(folder, path);
+  writeAtomically(join(folder, MANIFEST), `${JSON.stringify({ version: VERSION, files, retained }, null, 2)}\n`);
+  return { written: outdated.length, unchanged: contents.size - outdated.length, removed: obsolete.length };
+}
