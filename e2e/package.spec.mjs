@@ -241,7 +241,7 @@ test("an install from git builds once, a checkout's `npm ci` never, and without 
     cargo: `#!/usr/bin/env node
       const fs = require("node:fs");
       fs.appendFileSync(process.env.CALLS, [...process.argv.slice(2), process.env.CARGO_TARGET_DIR].join(" ") + "\\n");
-      if (process.env.INSIDE) process.exit(1);
+      if (process.env.INSIDE) throw new Error("the build started itself");
       require("node:child_process").execSync("npm ci", { env: { ...process.env, INSIDE: "1" } });
       fs.mkdirSync("dist");
       fs.writeFileSync("dist/index.html", "built");`,

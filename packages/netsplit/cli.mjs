@@ -46,7 +46,7 @@ function requirePage() {
   if (existsSync(join(DIST, "index.html"))) return;
   throw new Error(
     `the page is missing from ${DIST}\n` +
-      "An install from git builds it in the `prepare` script: install again without --ignore-scripts.\n" +
+      "An install from git builds it in the `prepare` script: allow that script, and install again without --ignore-scripts.\n" +
       "In a checkout, run `cargo xtask build`.",
   );
 }
