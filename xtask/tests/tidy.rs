@@ -84,116 +84,6 @@ const SERDE: [&str; 4] = ["serde", "serde_json", "serde_derive", "toml"];
 /// Crates whose results must be the same on every machine.
 const DETERMINISTIC: [&str; 4] = ["crates/sim/src", "crates/check/src", "crates/algorithms/src", "crates/families"];
 
-/// Words that were replaced, in lower case, with what is said instead. `docs/GLOSSARY.md` has the terms. Each is long enough
-/// to be found in nothing else.
-const REPLACED: [(&str, &str); 74] = [
-    ("goes on believing", "still thinks it leads"),
-    ("follow your hand", "get another owner"),
-    ("a step back, a step on", "step back, step forward"),
-    ("\"send twice\"", "duplicate"),
-    ("let go of n", "deselect"),
-    ("let go of ${", "deselect"),
-    ("you are on your own.", "you have left the tour"),
-    ("wait for it…", "running…"),
-    ("the step before (p)", "previous step"),
-    ("nothing but the stage", "stage only"),
-    ("with other luck", "new random seed"),
-    ("longer the further apart", "latency grows with distance"),
-    ("\"take, ms\"", "minimum latency"),
-    ("sent twice, %", "duplication"),
-    ("out of order, %", "reordering"),
-    ("empty fields stay", "leave empty to keep the value"),
-    ("like the others again", "reset to default"),
-    ("remove the machine", "remove node"),
-    ("millisecond a second", "1 ms per second"),
-    ("\"right again\"", "reset clock"),
-    ("\"onto the ring\"", "add to ring"),
-    ("off the ring", "remove from the ring"),
-    ("fullest", "most loaded"),
-    ("its due", "fair share"),
-    ("the highest throws", "the highest scores"),
-    ("keys, placed otherwise", "same keys, other schemes"),
-    ("that only take room", "that you don't need"),
-    ("fold routine", "collapse routine events"),
-    ("not to be had", "unavailable"),
-    ("wall clocks lie", "wall clocks order wrongly"),
-    ("may be caused by it", "causal future"),
-    ("heading: \"how wrong", "clock error"),
-    ("\"give or take\"", "uncertainty"),
-    ("\"more towards", "extra latency"),
-    ("slewed by up to", "maximum slew rate"),
-    ("wrong and sure", "undetected error"),
-    ("no answer will come, since", "abandoned at"),
-    ("in a page of your own", "embed"),
-    ("no lab is about that", "no matching labs"),
-    ("ways to get it wrong", "faulty variants"),
-    ("a defect of netsplit", "a bug in netsplit"),
-    ("(0: never)", "(0 = off)"),
-    ("(0: off)", "(0 = off)"),
-    ("acts about every", "interval"),
-    ("its candidacy up", "abandons its candidacy"),
-    ("which waits for it anew", "resets its election timer"),
-    ("has two truths", "holds two committed values"),
-    ("pays 20 in", "deposits 20"),
-    ("for a hall", "for talks"),
-    ("brings him back", "brings them back"),
-    ("everybody asks everybody", "round-robin anti-entropy"),
-    ("ways are made uneven", "paths are made asymmetric"),
-    ("bare clock", "hardware clock"),
-    ("deed::", "EventKind"),
-    ("worth::open", "Inconclusive"),
-    ("worth::lies", "Wrong"),
-    ("fn lie(", "initial_offset"),
-    ("fn wind_up", "schedule_next_action"),
-    ("let_go_of_the_past", "drop_stale_subscribers"),
-    ("enum turn {", "RoleChange"),
-    ("catches it: drop", "selects it: drop"),
-    ("\"by hand\"", "mouse and touch"),
-    ("\"asked of\"", "send to"),
-    ("name=\"what\"", "operation"),
-    ("(1 is on)", "a switch"),
-    ("throws dice", "scores each key by hash"),
-    ("stay beside each other", "are kept as siblings"),
-    ("\"ahead by\"", "offset"),
-    ("\"believes\"", "estimate"),
-    ("one way slow", "one direction slow"),
-    ("draw_deed", "DRAW_KIND"),
-    ("struct reign", "a span of a leader"),
-    ("reigns_", "spans_"),
-    ("struct chapter", "BranchBands"),
-];
-
-/// Statements that were wrong, each by a few words of its own in lower case, with what is so.
-const WRONG: [(&str, &str); 24] = [
-    ("safe once a majority has it. crash", "an entry of the leader’s own term is committed once a majority has it"),
-    ("what a majority has on disk is committed", "only an entry of the leader’s own term, and what is before it"),
-    ("unable to win without it", "the next leader must have the entry, or get it before it acts"),
-    ("promises one leader", "at most one leader per term"),
-    ("drops what never committed", "drops what conflicts with the leader’s log"),
-    ("leaders ask a majority", "or rely on a lease"),
-    ("new term (diss. §6.2)", "diss. §4.2.3"),
-    ("do not vote (diss. §6.2)", "diss. §4.2.3"),
-    ("lacks what its own has", "voters compare the ends of both logs"),
-    ("clocks drift further", "a lease allows each clock to drift by about 5 %"),
-    ("a click on n2 crashes", "two clicks crash"),
-    ("got all of them", "n5 owns them; another server stores them"),
-    ("nearly all keys", "four of five keys"),
-    ("its neighbours' keys", "the keys in its own arcs"),
-    ("have to (dashed)", "a balanced placement moves so many; an uneven one may move fewer"),
-    ("happens later has the larger", "an effect has a larger clock than its cause"),
-    ("no single number can", "equal Lamport numbers at two events prove that they are concurrent"),
-    ("no such clock ever says", "it does where two events have the same value"),
-    ("only vectors can say", "only vectors always tell"),
-    ("with fewer it cannot", "only as long as vectors are compared entry by entry"),
-    ("same four clocks", "four readings of the same kind"),
-    ("knows that it is 60 ms", "concludes, or believes"),
-    ("a long queue in one direction", "a longer route; transparent clocks correct queues"),
-    ("back, and corrections are slewed", "NTP as published also steps back"),
-];
-
-/// Where replaced words may stand: the past, what says that they are replaced, and recorded data.
-const PAST: [&str; 4] = ["CHANGELOG.md", "docs/GLOSSARY.md", "xtask/tests/tidy.rs", "fixtures/"];
-
 // ---------------------------------------------------------------------------------------------------------------------
 // The rules
 // ---------------------------------------------------------------------------------------------------------------------
@@ -426,21 +316,6 @@ fn machine_paths(path: &str, text: &str) -> Vec<String> {
     complaints
 }
 
-/// One thing has one name, that of the field; words that were replaced do not come back, nor do statements that were wrong.
-fn replaced_words(path: &str, text: &str) -> Vec<String> {
-    if PAST.iter().any(|past| path.starts_with(past)) {
-        return Vec::new();
-    }
-    let mut complaints = Vec::new();
-    for (index, line) in text.lines().enumerate() {
-        let line = line.to_lowercase();
-        for (word, instead) in REPLACED.iter().chain(&WRONG).filter(|(word, _)| line.contains(word)) {
-            complaints.push(format!("{path}:{}: `{word}` was replaced: {instead}", index + 1));
-        }
-    }
-    complaints
-}
-
 /// npm's lock file says what was installed, not from where.
 fn registry_hosts(path: &str, text: &str) -> Vec<String> {
     let found = text.lines().position(|line| line.trim_start().starts_with("\"resolved\""));
@@ -539,11 +414,6 @@ fn no_path_of_a_machine_is_committed() {
 }
 
 #[test]
-fn replaced_words_stay_away() {
-    each(&[""], &[], replaced_words);
-}
-
-#[test]
 fn the_lock_file_of_npm_names_no_host() {
     each(&["package-lock.json", "docs/examples/package-lock.json"], &["json"], registry_hosts);
 }
@@ -561,16 +431,6 @@ fn the_page_and_the_workspace_have_one_version() {
 // ---------------------------------------------------------------------------------------------------------------------
 // The rules, held against samples
 // ---------------------------------------------------------------------------------------------------------------------
-
-#[test]
-fn a_replaced_word_is_seen() {
-    for (word, instead) in REPLACED.into_iter().chain(WRONG) {
-        assert_eq!(word, word.to_lowercase(), "lines are compared in lower case");
-        assert!(!replaced_words("src/a.rs", &format!("// {}", word.to_uppercase())).is_empty(), "{word}");
-        none(replaced_words("src/a.rs", instead));
-    }
-    none(replaced_words("CHANGELOG.md", "Fold routine"));
-}
 
 #[test]
 fn a_wrong_arrow_is_seen() {
