@@ -1,0 +1,183 @@
+//! Checks the manual against the sources. `e2e/manual.spec.mjs` checks it against the running page.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+fn root() -> PathBuf {
+    let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs this test");
+    Path::new(&package).parent().expect("the package is in the repository").to_path_buf()
+}
+
+fn read(path: impl AsRef<Path>) -> String {
+    let path = root().join(path);
+    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+fn entries(folder: impl AsRef<Path>) -> Vec<PathBuf> {
+    fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().path()).collect()
+}
+
+/// The text between the first `start` and the next `end`.
+fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
+    let found = text.split_once(start).and_then(|(_, rest)| rest.split_once(end));
+    found.unwrap_or_else(|| panic!("nothing between `{start}` and `{end}`")).0
+}
+
+/// The string literals in some source code that are a single lowercase name.
+fn quoted_names(source: &str) -> BTreeSet<&str> {
+    let is_name = |text: &&str| {
+        text.starts_with(|letter: char| letter.is_ascii_lowercase())
+            && text.chars().all(|letter| letter.is_ascii_lowercase() || "-_".contains(letter))
+    };
+    source.split('"').filter(is_name).collect()
+}
+
+/// The code spans in a page's tables.
+fn table_terms(page: &str) -> BTreeSet<&str> {
+    page.lines().filter(|line| line.starts_with('|')).flat_map(|line| line.split('`').skip(1).step_by(2)).collect()
+}
+
+#[track_caller]
+fn assert_documented(names: &BTreeSet<&str>, page: &str) {
+    let documented = table_terms(page);
+    let missing: Vec<_> = names.difference(&documented).collect();
+    assert!(missing.is_empty(), "missing from the tables: {missing:?}");
+}
+
+#[test]
+fn the_readme_lists_every_page() {
+    let readme = read("README.md");
+    let table = between(&readme, "## Documentation", "\n## ");
+    for page in entries("docs").iter().filter(|path| path.extension().is_some_and(|extension| extension == "md")) {
+        let link = format!("(docs/{})", page.file_name().unwrap().display());
+        assert!(table.contains(&link), "README.md's table lacks {link}");
+    }
+}
+
+#[test]
+fn the_run_format_has_every_field() {
+    let source = read("crates/runs/src/run.rs");
+    let names = quoted_names(between(&source, "pub fn to_json", "\n    }\n"));
+    assert!(names.contains("revision") && names.contains("digest"), "{names:?}");
+    assert_documented(&names, between(&read("docs/RUNS.md"), "## Fields", "\n## "));
+}
+
+#[test]
+fn the_run_format_has_every_command_with_its_fields() {
+    let (source, page) = (read("crates/runs/src/command.rs"), read("docs/RUNS.md"));
+    let names = quoted_names(between(&source, "fn read_stamped", "pub fn write_stamped"));
+    assert!(names.contains("at_us") && names.contains("drift_ppm") && names.contains("torn"), "{names:?}");
+    assert_documented(&names, between(&page, "## Commands", "\n## "));
+
+    let kinds = quoted_names(between(&source, "pub const fn word", "\n}\n"));
+    let example = between(&page, "### Every command once", "\n## ");
+    let shown = example.split("\"do\": \"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
+    assert_eq!(kinds, shown);
+}
+
+#[test]
+fn the_page_api_has_every_address_parameter() {
+    let (source, boot) = (read("crates/labs/src/address.rs"), read("assets/boot.js"));
+    let mut names = quoted_names(between(&source, "pub fn read(", "\n}\n"));
+    for call in ["search).get(\"", "search).has(\""] {
+        names.extend(boot.split(call).skip(1).filter_map(|rest| rest.split('"').next()));
+    }
+    assert!(names.contains("compare") && names.contains("history"), "{names:?}");
+    assert_documented(&names, between(&read("docs/PAGE-API.md"), "## The address", "\n## "));
+}
+
+#[test]
+fn the_engine_version_is_current() {
+    let source = read("crates/runs/src/run.rs");
+    let page = read("docs/RUNS.md");
+    assert_eq!(between(&page, "simulator, currently ", "."), between(&source, "ENGINE_VERSION: u64 = ", ";"));
+}
+
+#[test]
+fn every_raised_revision_is_listed() {
+    let mut raised = BTreeMap::new();
+    let folders = entries("crates/families").into_iter().flat_map(|family| entries(family.join("src")));
+    for folder in folders.filter(|folder| folder.join("expect.json").is_file()) {
+        let source = read(folder.join(if folder.join("lab.rs").is_file() { "lab.rs" } else { "lab/mod.rs" }));
+        let revision = source.lines().find_map(|line| line.trim().strip_prefix("revision: ")?.strip_suffix(','));
+        if let Some(revision) = revision.filter(|&revision| revision != "1") {
+            raised.insert(folder.file_name().unwrap().to_string_lossy().replace('_', "-"), revision.to_owned());
+        }
+    }
+    let page = read("docs/COMPATIBILITY.md");
+    let (_, table) = page.split_once("## Lab revisions").unwrap();
+    let mut listed = BTreeMap::new();
+    // A lab's last row has its current revision.
+    for row in table.lines().filter(|line| line.starts_with("| `")) {
+        let cells: Vec<_> = row.split('|').map(str::trim).collect();
+        listed.extend(cells[1].split(", ").map(|lab| (lab.trim_matches('`').to_owned(), cells[2].to_owned())));
+    }
+    assert_eq!(listed, raised);
+}
+
+/// The Kubernetes recipe of `docs/SWEEPS.md`, run against a mock `kubectl`.
+#[cfg(unix)]
+mod kubernetes {
+    use std::process::{Command, Stdio};
+
+    use super::{between, read};
+
+    /// Shell functions in place of the programs; they log their calls to stderr. The job is running when it is first polled,
+    /// and has the conditions `$CONDITIONS` after one `sleep`. A second `sleep` means that the recipe has missed the end.
+    const MOCKS: &str = r#"
+        kubectl() {
+            echo "$1" >&2
+            [ "$1" != "$FAILING" ] || return 1
+            case $1 in
+                get) [ -z "$slept" ] || echo "$CONDITIONS" ;;
+                logs) echo shards ;;
+            esac
+        }
+        sleep() { [ -z "$slept" ] || exit 99; slept=1; }
+        netsplit() { echo "merged $(cat "$3")"; }
+    "#;
+
+    /// Returns the exit code, the output and the `kubectl` commands.
+    fn run(conditions: &str, failing_command: &str) -> (Option<i32>, String, String) {
+        let guide = read("docs/SWEEPS.md");
+        let recipe = between(guide.split_once("**Kubernetes**").unwrap().1, "```sh\n", "```");
+        let output = Command::new("sh")
+            .args(["-c", &format!("{MOCKS}\n{recipe}")])
+            .envs([("CONDITIONS", conditions), ("FAILING", failing_command)])
+            .current_dir(scratch(&format!("{conditions}{failing_command}")))
+            .stdin(Stdio::null())
+            .output()
+            .unwrap();
+        let stderr = String::from_utf8(output.stderr).unwrap();
+        let calls: Vec<_> = stderr.lines().filter(|line| !line.contains(' ')).collect();
+        (output.status.code(), String::from_utf8(output.stdout).unwrap(), calls.join(" "))
+    }
+
+    fn scratch(name: &str) -> String {
+        let folder = format!("{}/kubernetes/{name}", env!("CARGO_TARGET_TMPDIR"));
+        std::fs::create_dir_all(&folder).unwrap();
+        folder
+    }
+
+    #[test]
+    fn a_complete_job_is_merged_and_deleted() {
+        let expected = (Some(0), "merged shards\n".into(), "create get get logs delete".into());
+        assert_eq!(run("SuccessCriteriaMet Complete", ""), expected);
+    }
+
+    #[test]
+    fn a_failed_job_ends_the_wait_and_is_deleted() {
+        assert_eq!(run("FailureTarget Failed", ""), (Some(2), String::new(), "create get get logs delete".into()));
+    }
+
+    #[test]
+    fn a_job_that_cannot_be_polled_is_deleted() {
+        assert_eq!(run("", "get"), (Some(1), String::new(), "create get delete".into()));
+    }
+
+    #[test]
+    fn an_existing_job_of_that_name_is_left_alone() {
+        assert_eq!(run("", "create"), (Some(1), String::new(), "create".into()));
+    }
+}
