@@ -43,7 +43,10 @@ fn page_of(repository: &Path, commit: &str, cache: &Path) -> Result<PathBuf, Str
     println!("engines: building {commit}; this takes several minutes, once");
     files::remove_dir(&checkout)?;
     let mut clone = proc::command("git");
-    clone.args(["clone", "--quiet", "--shared", "--no-checkout"]).arg(repository).arg(&checkout);
+    clone
+        .args(["clone", "--quiet", "--shared", "--no-checkout", "--config", "core.autocrlf=false"])
+        .arg(repository)
+        .arg(&checkout);
     proc::show(clone, "cloning the repository")?;
     let mut switch = proc::command("git");
     switch.args(["checkout", "--quiet", "--detach", commit]).current_dir(&checkout);
