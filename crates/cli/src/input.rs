@@ -1,12 +1,19 @@
-//! Reads users' files, and the links and addresses that stand for runs.
+//! Reads users' files and stdin, and the links and addresses that stand for runs.
 
+use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-use labs::{InputError, Run, address, link, text};
+use labs::error::closest;
+use labs::{InputError, Listed, Run, address, link, text};
 
-use crate::args::Failure;
+use crate::exit::Failure;
+use crate::output::say;
+
+/// The path that means stdin, or stdout.
+pub const STANDARD_STREAM: &str = "-";
 
 /// Most bytes of a file that is read.
 const FILE_BYTES_MAX: u64 = 1024 * 1024;
@@ -19,25 +26,61 @@ pub fn read_file(path: &str) -> Result<String, Failure> {
     read_at_most(path, FILE_BYTES_MAX)
 }
 
-/// The text of a file, decoded.
+/// The text of a file or of stdin, decoded.
 pub fn read_at_most(path: &str, bytes_max: u64) -> Result<String, Failure> {
-    let problem = |error: io::Error| Failure::Input(format!("{path}: {error}"));
     let mut bytes = Vec::new();
-    let file = File::open(path).map_err(problem)?;
-    file.take(bytes_max + 1).read_to_end(&mut bytes).map_err(problem)?;
+    let result = open(path).and_then(|reader| reader.take(bytes_max + 1).read_to_end(&mut bytes));
+    result.map_err(|error| in_file(path, &error))?;
     if bytes.len() as u64 > bytes_max {
-        return Err(Failure::Input(format!("{path}: is larger than {} MiB", bytes_max >> 20)));
+        return Err(in_file(path, &format!("is larger than {} MiB", bytes_max >> 20)));
     }
     let decoded = text::decode(&bytes).map_err(|error| in_file(path, &error))?;
     if let Some(warning) = decoded.warning() {
-        crate::say(&format!("{path}: {warning}"));
+        say(&format!("{}: {warning}", name(path)));
     }
     Ok(decoded.text)
 }
 
+fn open(path: &str) -> io::Result<Box<dyn Read>> {
+    static STDIN_IS_READ: AtomicBool = AtomicBool::new(false);
+    if path != STANDARD_STREAM {
+        Ok(Box::new(File::open(path)?))
+    } else if STDIN_IS_READ.swap(true, Ordering::Relaxed) {
+        Err(io::Error::other("can be read only once, and - is given twice"))
+    } else {
+        Ok(Box::new(io::stdin()))
+    }
+}
+
+/// Whether there is something to read at this path.
+pub fn exists(path: &str) -> bool {
+    path == STANDARD_STREAM || Path::new(path).exists()
+}
+
+/// The name of a file in messages.
+pub fn name(path: &str) -> &str {
+    if path == STANDARD_STREAM { "stdin" } else { path }
+}
+
 /// An error that names its file.
-pub fn in_file(path: &str, error: &InputError) -> Failure {
-    Failure::Input(format!("{path}: {error}"))
+pub fn in_file(path: &str, error: &impl Display) -> Failure {
+    Failure::Input(format!("{}: {error}", name(path)))
+}
+
+/// The lab with this id or alias.
+pub fn lab(id: &str) -> Result<&'static Listed, Failure> {
+    labs::catalogue().find(id).map_err(|_| Failure::Input(format!("there is no lab \"{id}\"; {}", lab_hint(id))))
+}
+
+/// Suggests the lab that a wrong name may have meant.
+fn lab_hint(wrong: &str) -> String {
+    let cards = labs::catalogue().iter().map(|lab| &lab.card);
+    let names: Vec<&str> = cards.flat_map(|card| card.aliases.iter().copied().chain([card.id])).collect();
+    let similar = closest(&wrong.trim().to_lowercase().replace(['_', ' '], "-"), &names);
+    match similar.and_then(|name| labs::catalogue().find(name).ok()) {
+        Some(lab) => format!("did you mean {}?", lab.card.id),
+        None => "netsplit list shows the labs".to_owned(),
+    }
 }
 
 /// The text of the tour in a file, which may hold it as a link.
@@ -52,11 +95,11 @@ pub fn tour(path: &str) -> Result<String, Failure> {
 
 /// The run in a file, a link or an address. A file that exists is read, whatever its name looks like.
 pub fn run(what: &str) -> Result<Run, Failure> {
-    if Path::new(what).exists() {
+    if exists(what) {
         let text = read_file(what)?;
         let run = from_address(&text).unwrap_or_else(|| Run::from_text(labs::catalogue(), &text));
         if let Ok(count @ 2..) = link::runs_in(&text).map(|runs| runs.len()) {
-            crate::say(&format!("{what}: has {count} runs; this is the first"));
+            say(&format!("{}: has {count} runs; this is the first", name(what)));
         }
         return run.map_err(|error| in_file(what, &error));
     }
@@ -66,13 +109,7 @@ pub fn run(what: &str) -> Result<Run, Failure> {
     if link::looks_like_link(what.trim()) {
         return Ok(link::decode(labs::catalogue(), what.trim())?);
     }
-    let hint = match labs::catalogue().find(&what.trim().to_lowercase().replace(['_', ' '], "-")) {
-        Ok(lab) => format!("did you mean {}?", lab.card.id),
-        Err(_) => {
-            format!("labs are {}", labs::catalogue().iter().map(|lab| lab.card.id).collect::<Vec<_>>().join(", "))
-        }
-    };
-    Err(Failure::Input(format!("\"{what}\" is neither a lab, nor a link, nor a file; {hint}")))
+    Err(Failure::Input(format!("\"{what}\" is neither a lab, nor a link, nor a file; {}", lab_hint(what))))
 }
 
 /// The run that the page opens for an address such as `?lab=paxos&seed=7`. None for other text, and where a link follows.
@@ -96,7 +133,7 @@ fn from_address(text: &str) -> Option<Result<Run, InputError>> {
     }
     if !ignored.is_empty() {
         let names: Vec<&str> = ignored.iter().map(|(key, _)| key.as_str()).collect();
-        crate::say(&format!("address: only lab, variant, seed and set.KEY count here; ignored: {}", names.join(", ")));
+        say(&format!("address: only lab, variant, seed and set.KEY count here; ignored: {}", names.join(", ")));
     }
     Some(run)
 }

@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 use serde_json::{Value, json};
 
 use crate::entry::Entry;
-use crate::error::InputError;
+use crate::error::{InputError, alternatives};
 use crate::info::{Card, LabInfo, VariantInfo};
 use crate::ops::OpInfo;
 use crate::panes::{self, Panes};
@@ -167,7 +167,7 @@ impl Catalogue {
     pub fn find(&self, id: &str) -> Result<&'static Listed, InputError> {
         self.iter().find(|lab| lab.card.is_called(id)).ok_or_else(|| {
             let known: Vec<_> = self.iter().map(|lab| lab.card.id).collect();
-            InputError::new("lab", format!("there is no lab \"{id}\"; there are {}", known.join(", ")))
+            InputError::new("lab", format!("there is no lab \"{id}\"; there are {}", alternatives(id, &known)))
         })
     }
 
@@ -180,7 +180,7 @@ impl Catalogue {
     pub fn find_tour(&self, id: &str) -> Result<&'static Shelved, InputError> {
         self.tours.iter().find(|shelved| shelved.id == id).ok_or_else(|| {
             let known: Vec<_> = self.tours.iter().map(|shelved| shelved.id).collect();
-            InputError::new("tour", format!("there is no tour \"{id}\"; there are {}", known.join(", ")))
+            InputError::new("tour", format!("there is no tour \"{id}\"; there are {}", alternatives(id, &known)))
         })
     }
 

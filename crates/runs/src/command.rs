@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 use sim::clock::DRIFT_PPM_MAX;
 use sim::{Command, DiskMode, LinkChange, MessageAct, MessageId, Named, NodeId, ParamKey, Stamped};
 
-use crate::error::InputError;
+use crate::error::{InputError, alternatives};
 use crate::info::LabInfo;
 use crate::json::{Fields, check_depth, kind_of, whole};
 use crate::names::Names;
@@ -68,7 +68,7 @@ impl Roster {
         found.ok_or_else(|| {
             let known = self.known.iter().zip(0u32..).filter(|(known, _)| **known);
             let known: Vec<&str> = known.map(|(_, index)| self.names.of(NodeId(index))).collect();
-            InputError::new("", format!("there is no node \"{name}\"; there are {}", known.join(", ")))
+            InputError::new("", format!("there is no node \"{name}\"; there are {}", alternatives(name, &known)))
         })
     }
 

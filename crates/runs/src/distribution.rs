@@ -3,7 +3,7 @@
 use check::Status;
 use serde_json::{Value, json};
 
-use crate::error::InputError;
+use crate::error::{InputError, alternatives};
 use crate::lab_core::Opened;
 use crate::run::Run;
 
@@ -31,8 +31,9 @@ impl Run {
     /// The index of one of the lab's metrics.
     pub fn metric(&self, name: &str) -> Result<usize, InputError> {
         let (lab, known) = (self.entry.info.id, self.entry.info.metrics);
-        let unknown =
-            || InputError::new("metric", format!("{lab} has no metric \"{name}\"; it has {}", known.join(", ")));
+        let unknown = || {
+            InputError::new("metric", format!("{lab} has no metric \"{name}\"; it has {}", alternatives(name, known)))
+        };
         known.iter().position(|metric| *metric == name).ok_or_else(unknown)
     }
 

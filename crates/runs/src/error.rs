@@ -5,6 +5,46 @@ use std::fmt::{self, Write as _};
 /// Most characters of a place or a problem that are shown.
 const QUOTED_MAX: usize = 400;
 
+/// Most bytes of a list of names, so that the message around it fits into [`QUOTED_MAX`].
+const LIST_BYTES_MAX: usize = 280;
+
+/// The Jaro similarity from which one name counts as a typo of another.
+const TYPO_SIMILARITY_MIN: f64 = 0.8;
+
+/// The known name that `given` is most likely a typo of, if any.
+#[must_use]
+pub fn closest<'a>(given: &str, known: &[&'a str]) -> Option<&'a str> {
+    let (mut best, mut best_similarity) = (None, TYPO_SIMILARITY_MIN);
+    for &name in known {
+        let similarity = strsim::jaro(given, name);
+        if similarity > best_similarity {
+            (best, best_similarity) = (Some(name), similarity);
+        }
+    }
+    best
+}
+
+/// Lists the valid names for an error about `given`. A list that is too long starts with the closest name, and ends with a
+/// count of the names left out.
+#[must_use]
+pub fn alternatives(given: &str, known: &[&str]) -> String {
+    let all = known.join(", ");
+    if all.len() <= LIST_BYTES_MAX {
+        return all;
+    }
+    let first = closest(given, known).unwrap_or(known[0]);
+    let (mut list, mut left_out) = (first.to_owned(), 0);
+    for name in known.iter().filter(|&&name| name != first) {
+        if left_out == 0 && list.len() + name.len() < LIST_BYTES_MAX {
+            list.push_str(", ");
+            list.push_str(name);
+        } else {
+            left_out += 1;
+        }
+    }
+    if left_out == 0 { list } else { format!("{list} and {left_out} more") }
+}
+
 /// A problem with input: the place it was found in and what is wrong there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InputError {

@@ -5,7 +5,7 @@ use view::lens::LensKind;
 use view::{PaneInfo, Picture};
 
 use crate::challenge::Challenge;
-use crate::error::InputError;
+use crate::error::{InputError, alternatives};
 use crate::goal::{Act, Beat};
 use crate::ops::OpInfo;
 use crate::params::{ParamInfo, Setting};
@@ -222,7 +222,10 @@ impl LabInfo {
     pub fn variant(&'static self, id: &str) -> Result<&'static VariantInfo, InputError> {
         self.variants.iter().find(|variant| variant.id == id).ok_or_else(|| {
             let known: Vec<_> = self.variants.iter().map(|variant| variant.id).collect();
-            InputError::new("variant", format!("{} has no variant \"{id}\"; it has {}", self.id, known.join(", ")))
+            InputError::new(
+                "variant",
+                format!("{} has no variant \"{id}\"; it has {}", self.id, alternatives(id, &known)),
+            )
         })
     }
 }

@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use sim::NodeId;
 
-use crate::error::InputError;
+use crate::error::{InputError, alternatives};
 
 /// What people call the nodes that a run has by now: of [`check::Names`], which go on for ever, so many.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl Names {
     pub fn find(&self, name: &str) -> Result<NodeId, InputError> {
         self.all.find(name).filter(|node| node.index() < self.len).ok_or_else(|| {
             let known: Vec<&str> = (0..self.len as u32).map(|index| self.of(NodeId(index))).collect();
-            InputError::new("", format!("there is no node \"{name}\"; there are {}", known.join(", ")))
+            InputError::new("", format!("there is no node \"{name}\"; there are {}", alternatives(name, &known)))
         })
     }
 

@@ -3,7 +3,7 @@
 use serde_json::Value;
 use sim::{Map, ParamKey};
 
-use crate::error::InputError;
+use crate::error::{InputError, alternatives};
 
 /// What a parameter accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -288,7 +288,10 @@ impl Settings {
 fn find<'a>(params: &'a [ParamInfo], key: &str) -> Result<&'a ParamInfo, InputError> {
     params.iter().find(|param| param.key == key).ok_or_else(|| {
         let known: Vec<_> = params.iter().map(|param| param.key).collect();
-        InputError::new(format!("set.{key}"), format!("is not a parameter of this lab; it has {}", known.join(", ")))
+        InputError::new(
+            format!("set.{key}"),
+            format!("is not a parameter of this lab; it has {}", alternatives(key, &known)),
+        )
     })
 }
 

@@ -1,41 +1,107 @@
-//! The options that describe a run, for calls that read their own command line.
+//! The options that describe a run, shared by the commands that take one.
 
-use labs::Run;
-use labs::statistics::Shard;
+use clap::ValueHint;
+use labs::{Run, link};
 
-use super::{Failure, Options, chosen_run, explore_call, once, text};
+use super::values;
+use crate::exit::Failure;
+use crate::input;
 
-/// `--seed`, `--variant`, `--set`, `--commands` and `--for`.
-#[derive(Default)]
-pub struct RunOptions(Options);
+/// The help of a `RUN` argument.
+pub const RUN_HELP: &str = "A lab, a link or a file; - reads stdin";
 
-impl RunOptions {
-    /// Reads the value of one of them; any other option is an error.
-    pub fn read(&mut self, option: &str, parser: &mut lexopt::Parser) -> Result<(), Failure> {
-        let (name, slot) = match option {
-            "--seed" => ("--seed", &mut self.0.seed),
-            "--variant" => ("--variant", &mut self.0.variant),
-            "--commands" => ("--commands", &mut self.0.commands),
-            "--for" => ("--for", &mut self.0.horizon),
-            "--set" => {
-                self.0.given.push("--set");
-                self.0.set.push(text(parser.value()?)?);
-                return Ok(());
-            }
-            _ => return Err(lexopt::Error::UnexpectedOption(option.to_owned()).into()),
-        };
-        self.0.given.push(name);
-        once(name, slot, parser)
+/// The help of `--for`.
+pub const FOR_HELP: &str = "Simulated time, such as 250ms or 1m [default: 10s, or a later recorded end]";
+
+/// The length of a run without `--for`, in µs.
+const HORIZON_US: u64 = 10_000_000;
+
+/// `--variant` and `--set`.
+#[derive(Clone, Default, clap::Args)]
+pub struct LabOptions {
+    /// A variant of the lab, such as a known bug [default: correct]
+    #[arg(long, value_name = "ID")]
+    pub variant: Option<String>,
+
+    /// Change a setting of the lab; repeatable
+    #[arg(long, value_name = "KEY=VALUE", value_parser = values::assignment)]
+    pub set: Vec<(String, String)>,
+}
+
+impl LabOptions {
+    /// A run of the lab with this variant and these settings.
+    pub fn run(&self, lab: &str) -> Result<Run, Failure> {
+        let mut run = Run::of_entry(input::lab(lab)?.entry()?);
+        if let Some(variant) = &self.variant {
+            run.variant = run.entry.info.variant(variant)?;
+        }
+        for (key, value) in &self.set {
+            run.settings.set(run.entry.info.params, key, value)?;
+        }
+        Ok(run)
     }
 
-    /// The run that they make of a lab, a link or a file, and its horizon in µs.
-    pub fn run(&self, call: &str, what: &str) -> Result<(Box<Run>, u64), Failure> {
-        chosen_run(call, what, &self.0, &[])
+    /// The options as command-line arguments.
+    pub fn to_words(&self) -> Vec<String> {
+        let variant = self.variant.iter().map(|variant| ["--variant".to_owned(), variant.clone()]);
+        let settings = self.set.iter().map(|(key, value)| ["--set".to_owned(), format!("{key}={value}")]);
+        variant.chain(settings).flatten().collect()
     }
 }
 
-/// `--seeds` and `--shard`, as `explore` reads them.
-pub fn shard(run: &Run, seeds: Option<String>, shard: Option<String>) -> Result<Shard, Failure> {
-    let call = explore_call(run.entry.info.id, &Options { seeds, shard, ..Options::default() })?;
-    Ok(Shard { seeds: call.seeds, number: call.shard, of: call.shards })
+/// `--seed`, `--variant`, `--set` and `--commands`.
+#[derive(Default, clap::Args)]
+pub struct RunOptions {
+    /// The seed of all randomness in the run [default: 1]
+    #[arg(long, value_name = "N", value_parser = values::number)]
+    pub seed: Option<u64>,
+
+    #[command(flatten)]
+    pub lab: LabOptions,
+
+    /// A JSON list of timed commands, such as crashes and partitions
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub commands: Option<String>,
+}
+
+impl RunOptions {
+    /// The run that `source` names: a lab with these options, or a link or a file, which takes none of them.
+    pub fn run(&self, source: &str) -> Result<Run, Failure> {
+        if labs::catalogue().find(source).is_err() {
+            // Anything but a link may be a misspelled lab, which is the more useful error.
+            if link::looks_like_link(source) {
+                self.refuse_all()?;
+            }
+            let run = input::run(source)?;
+            self.refuse_all()?;
+            return Ok(run);
+        }
+        let mut run = self.lab.run(source)?;
+        if let Some(seed) = self.seed {
+            run.set_seed(seed)?;
+        }
+        if let Some(path) = &self.commands {
+            let commands = labs::json::parse(input::read_file(path)?.as_bytes(), "not JSON");
+            commands.and_then(|commands| run.set_commands(&commands)).map_err(|error| input::in_file(path, &error))?;
+        }
+        Ok(run)
+    }
+
+    fn refuse_all(&self) -> Result<(), Failure> {
+        let options = [
+            ("--seed", self.seed.is_some()),
+            ("--variant", self.lab.variant.is_some()),
+            ("--set", !self.lab.set.is_empty()),
+            ("--commands", self.commands.is_some()),
+        ];
+        match options.iter().find(|(_, given)| *given) {
+            Some((option, _)) => Err(Failure::input(format!("a recorded run does not take {option}; only a lab does"))),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The length of a run without `--for`, in µs.
+pub fn default_horizon_us(run: &Run) -> u64 {
+    run.end.as_ref().map_or(HORIZON_US, |end| end.time_us.max(HORIZON_US))
 }

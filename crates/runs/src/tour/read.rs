@@ -10,7 +10,7 @@ use super::{
 };
 use crate::catalogue::{Catalogue, Listed};
 use crate::command::{self, Roster, parse_duration};
-use crate::error::InputError;
+use crate::error::{InputError, alternatives};
 use crate::json::{Fields, check_depth, kind_of};
 use crate::run::{Run, SEED_MAX};
 
@@ -503,7 +503,10 @@ fn kind_of_condition(value: &Value, kinds: &[&'static str]) -> Result<&'static s
 fn known(fields: &mut Fields<'_>, key: &'static str, names: &[&'static str]) -> Result<String, InputError> {
     let name = fields.text(key)?;
     if !names.contains(&name) {
-        return Err(InputError::new(key, format!("there is no {key} \"{name}\"; there are {}", names.join(", "))));
+        return Err(InputError::new(
+            key,
+            format!("there is no {key} \"{name}\"; there are {}", alternatives(name, names)),
+        ));
     }
     Ok(name.to_owned())
 }

@@ -1,27 +1,66 @@
-//! `netsplit compare-clocks` and `netsplit import`: vector clocks and logs of other systems.
+//! `netsplit import`: reads the vector-clock log of another system.
 
 use std::collections::BTreeSet;
 use std::fmt;
 use std::io::Write;
 
+use clap::ValueHint;
 use labs::error::OneLine;
-use labs::shiviz::{self, Execution, Imported, Log, Malformed};
+use labs::shiviz::{self, Execution, Imported, Log, LogFile, Malformed};
 use labs::text::escape_controls;
 use serde_json::{Value, json};
 
-use crate::args::{Failure, ImportCall};
+use crate::exit::{self, Failure};
+use crate::help;
+use crate::input::{self, LOG_BYTES_MAX};
+use crate::output::say;
 
-const INPUT: u8 = 2;
+const NOTES: &str = "\
+Reads a log in the format of ShiViz, and counts its hosts, events, messages and concurrent pairs
+of events. Indented lines continue the text of an event. The files may have 64 MiB together.
+
+`--regex` needs the groups `(?<host>…)`, `(?<clock>…)` and `(?<event>…)`. `--delimiter` may name
+each execution with `(?<trace>…)`.
+
+Lines that cannot be read are exit code 2, except with `--lenient`. The first 100 problems are
+listed, or the first 1,000 with `--json`.";
+
+const EXAMPLES: &[(&str, &str)] = &[
+    ("Read a log that netsplit writes", "netsplit trace paxos --for 1s --format shiviz | netsplit import -"),
+    (
+        "Read a format of your own",
+        "echo 'a {\"a\":1} started' | netsplit import - --regex '(?<host>\\S+) (?<clock>{.*}) (?<event>.*)'",
+    ),
+];
 
 /// The most problems that are listed as text, as JSON, and by their lines on stderr.
 const LISTED_MAX: usize = 100;
 const LISTED_AS_JSON_MAX: usize = 1_000;
 const LINES_NAMED_MAX: usize = 10;
 
-/// Says how the events with two vector clocks stand to each other.
-pub fn compare(first: &str, second: &str, out: &mut impl Write) -> Result<u8, Failure> {
-    writeln!(out, "{}", shiviz::compare(first, second)?.name())?;
-    Ok(0)
+/// Check and summarize a ShiViz log of another system
+#[derive(clap::Args)]
+#[command(after_help = help::text(NOTES, EXAMPLES))]
+pub struct Args {
+    /// A file with the log, or one per process; - reads stdin
+    #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
+    files: Vec<String>,
+
+    /// The regular expression that matches one event
+    #[arg(long)]
+    regex: Option<String>,
+
+    /// The regular expression that separates executions [default: a line like === name ===]
+    #[arg(long, value_name = "REGEX")]
+    delimiter: Option<String>,
+
+    /// Skip and count what cannot be read
+    #[arg(long)]
+    lenient: bool,
+
+    /// Print the summary as JSON
+    #[arg(long)]
+    json: bool,
 }
 
 /// What an execution, or a whole log, comes to.
@@ -69,20 +108,34 @@ impl fmt::Display for Counts {
     }
 }
 
-/// Reads a log and says what is in it, execution by execution where there are several. What cannot be read is in the report,
-/// and makes for exit code 2, unless it may be left out: then it is counted.
-pub fn import(call: &ImportCall, out: &mut impl Write) -> Result<u8, Failure> {
-    let Log { executions, warnings } =
-        shiviz::import_files(&call.files, call.regex.as_deref(), call.delimiter.as_deref())?;
-    warnings.iter().for_each(|warning| crate::say(warning));
-    let path = |bad: &Malformed| call.files[bad.file as usize].name.as_str();
+fn read_files(paths: &[String]) -> Result<Vec<LogFile>, Failure> {
+    let (mut files, mut bytes) = (Vec::new(), 0);
+    for path in paths {
+        let text = input::read_at_most(path, LOG_BYTES_MAX)?;
+        bytes += text.len() as u64;
+        if !files.is_empty() && bytes > LOG_BYTES_MAX {
+            return Err(input::in_file(
+                path,
+                &format!("the files together are larger than {} MiB", LOG_BYTES_MAX >> 20),
+            ));
+        }
+        files.push(LogFile { name: input::name(path).to_owned(), text });
+    }
+    Ok(files)
+}
+
+pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
+    let files = read_files(&args.files)?;
+    let Log { executions, warnings } = shiviz::import_files(&files, args.regex.as_deref(), args.delimiter.as_deref())?;
+    warnings.iter().for_each(|warning| say(warning));
+    let path = |bad: &Malformed| files[bad.file as usize].name.as_str();
     let malformed: Vec<&Malformed> = executions.iter().flat_map(|execution| &execution.log.malformed).collect();
     let left_out: usize = executions.iter().map(|execution| execution.log.left_out()).sum();
     let each: Vec<Counts> = executions.iter().map(|execution| Counts::of(&execution.log)).collect();
     let all = Counts::of_all(&executions, &each);
     let several = executions.len() > 1;
     let parts = || executions.iter().zip(&each).filter(|_| several);
-    if call.json {
+    if args.json {
         let mut report = all.to_json();
         if several {
             let part = |(execution, counts): (&Execution, &Counts)| {
@@ -92,13 +145,13 @@ pub fn import(call: &ImportCall, out: &mut impl Write) -> Result<u8, Failure> {
             };
             report["executions"] = parts().map(part).collect();
         }
-        if call.lenient {
+        if args.lenient {
             report["left_out"] = left_out.into();
         }
         if !malformed.is_empty() {
             let entry = |bad: &&Malformed| {
                 let mut entry = json!({"line": bad.line, "problem": bad.problem});
-                if call.files.len() > 1 {
+                if files.len() > 1 {
                     entry["file"] = path(bad).into();
                 }
                 entry
@@ -116,22 +169,22 @@ pub fn import(call: &ImportCall, out: &mut impl Write) -> Result<u8, Failure> {
             writeln!(out, "{}: {counts}", escape_controls(&OneLine(label).to_string()))?;
         }
         for bad in malformed.iter().take(LISTED_MAX) {
-            let file = if call.files.len() > 1 { format!("{}: ", path(bad)) } else { String::new() };
+            let file = if files.len() > 1 { format!("{}: ", path(bad)) } else { String::new() };
             writeln!(out, "{}", escape_controls(&format!("{file}line {}: {}", bad.line, OneLine(&bad.problem))))?;
         }
         if malformed.len() > LISTED_MAX {
             writeln!(out, "and {} more problems", malformed.len() - LISTED_MAX)?;
         }
-        if call.lenient {
+        if args.lenient {
             writeln!(out, "{left_out} left out")?;
         }
     }
-    let Some((first, others)) = malformed.split_first().filter(|_| !call.lenient) else { return Ok(0) };
+    let Some((first, others)) = malformed.split_first().filter(|_| !args.lenient) else { return Ok(exit::OK) };
     let nearby = others.iter().take(LINES_NAMED_MAX).take_while(|other| other.file == first.file);
     let lines: Vec<String> = nearby.map(|other| other.line.to_string()).collect();
     let also = if lines.is_empty() { String::new() } else { format!("; also in lines {}", lines.join(", ")) };
     let total =
         if lines.len() < others.len() { format!("; {} problems in all", malformed.len()) } else { String::new() };
-    crate::say(&format!("{}: line {}: {}{also}{total}", path(first), first.line, first.problem));
-    Ok(INPUT)
+    say(&format!("{}: line {}: {}{also}{total}", path(first), first.line, first.problem));
+    Ok(exit::BAD_INPUT)
 }

@@ -1,68 +1,94 @@
 //! `netsplit explore --exhaustive`: every state of a lab's small scopes, and a summary of what that covers.
 
 use std::io::Write;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
+use std::{panic, thread};
 
 use labs::Run;
 use labs::exhaustive::{Bounds, Cut, Fault, Limits, Network, ScopeResult};
 use labs::sweep::Sweep;
 use serde_json::{Map, Value, json};
 
-use crate::args::{Failure, number};
-use crate::explore::report;
+use super::{Args, print_hit, print_link_hint};
+use crate::args::values;
+use crate::exit::{self, Failure};
+use crate::output::{self, say};
+use crate::parallel::STACK_BYTES;
+use crate::progress::Progress;
 
-/// An exhaustive search.
-pub struct ExhaustiveCall {
-    /// Lab, variant and settings.
-    pub base: Box<Run>,
-    /// Where to give up.
-    pub limits: Limits,
-    /// Shrink a hit.
-    pub shrink: bool,
-    /// As JSON.
-    pub json: bool,
-}
+const SPINNER_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Reads `--depth` and `--states`.
-pub fn limits(depth: Option<&str>, states: Option<&str>) -> Result<Limits, Failure> {
-    let depth = depth.map(|text| number("--depth", text)).transpose()?;
-    match states.map_or(Ok(Limits::default().states), |text| number("--states", text))? {
-        0 => Err(Failure::Input("--states: takes a whole number above zero".into())),
-        states => Ok(Limits { depth, states }),
-    }
+/// `--exhaustive` and its options.
+#[derive(clap::Args)]
+pub struct ExhaustiveOptions {
+    /// Check safety in every state of the lab's small scopes
+    #[arg(long)]
+    pub exhaustive: bool,
+
+    /// Give up beyond this many moves from the start [default: no limit]
+    #[arg(long, value_name = "N", value_parser = values::number)]
+    depth: Option<u64>,
+
+    /// Give up after this many states, which take several KB each
+    #[arg(long, value_name = "N", default_value_t = Limits::default().states, value_parser = values::positive)]
+    states: u64,
 }
 
 /// Searches up to the first violation.
-pub fn search(call: &ExhaustiveCall, out: &mut impl Write) -> Result<u8, Failure> {
-    let (lab, variant) = (call.base.entry.info.id, call.base.variant.id);
-    if call.base.entry.scopes.is_none() {
+pub fn search(args: &Args, base: &Run, out: &mut impl Write) -> Result<u8, Failure> {
+    let limits = Limits { depth: args.exhaustive.depth, states: args.exhaustive.states };
+    let (lab, variant) = (base.entry.info.id, base.variant.id);
+    if base.entry.scopes.is_none() {
         let scoped = labs::catalogue().iter().filter(|lab| lab.entry().is_ok_and(|entry| entry.scopes.is_some()));
         let scoped = scoped.map(|lab| lab.card.id).collect::<Vec<_>>().join(", ");
         return Err(Failure::Input(format!("--exhaustive: {lab} has no small scope to search; these do: {scoped}")));
     }
-    let results = call.base.search(call.limits, Sweep { shrink: call.shrink, ..Sweep::default() })?;
+    let Some(results) = search_until_interrupted(base, limits, args.shrink)? else {
+        say("interrupted; an exhaustive search has no partial result, but --depth or --states ends it sooner");
+        return Ok(exit::INTERRUPTED);
+    };
     let hit = results.iter().find_map(|result| result.hit.as_ref());
     if let Some(hit) = hit {
-        report(hit, call.json, out)?;
+        print_hit(hit, args.json, out)?;
     }
-    let violations = u8::from(hit.is_some());
+    let violations = u64::from(hit.is_some());
     let states: usize = results.iter().map(|result| result.coverage.states.len()).sum();
     let cut = results.iter().rev().find_map(|result| result.coverage.cut);
-    if call.json {
+    if args.json {
         let summary = json!({
             "kind": "summary", "lab": lab, "variant": variant, "exhaustive": true, "states": states,
             "violations": violations, "complete": cut.is_none(), "cut": cut.map(cut_name),
-            "limits": {"depth": call.limits.depth, "states": call.limits.states},
+            "limits": {"depth": limits.depth, "states": limits.states},
             "scopes": results.iter().map(scope_json).collect::<Vec<_>>(),
         });
         writeln!(out, "{summary}")?;
     } else {
-        let ending = ending(cut, call.limits);
-        writeln!(out, "{lab} ({variant}), safety only: {}, {violations} violated, {ending}", count(states))?;
+        let (violated, ending) = (output::violations(violations), ending(cut, limits));
+        writeln!(out, "{lab} ({variant}), safety only: {}, {violated}, {ending}", count(states))?;
         for result in &results {
-            write_scope(result, call.limits, out)?;
+            write_scope(result, limits, out)?;
+        }
+        print_link_hint(hit.is_some(), out)?;
+    }
+    Ok(exit::verdict(hit.is_some()))
+}
+
+/// The search cannot pause, so it runs on its own thread while this one draws a spinner and watches for Ctrl-C.
+fn search_until_interrupted(base: &Run, limits: Limits, shrink: bool) -> Result<Option<Vec<ScopeResult>>, Failure> {
+    let progress = Progress::spinner(&format!("searching up to {} states", limits.states))?;
+    let (base, (sender, receiver)) = (base.clone(), mpsc::channel());
+    let search = move || drop(sender.send(base.search(limits, Sweep { shrink, ..Sweep::default() })));
+    let worker = thread::Builder::new().stack_size(STACK_BYTES).spawn(search);
+    let worker = worker.map_err(|error| Failure::input(format!("cannot start a thread: {error}")))?;
+    while !progress.is_interrupted() {
+        match receiver.recv_timeout(SPINNER_INTERVAL) {
+            Ok(results) => return Ok(Some(results?)),
+            Err(RecvTimeoutError::Timeout) => progress.advance(1),
+            Err(RecvTimeoutError::Disconnected) => panic::resume_unwind(worker.join().expect_err("it sent no result")),
         }
     }
-    Ok(violations)
+    Ok(None)
 }
 
 fn count(states: usize) -> String {

@@ -1,0 +1,106 @@
+//! `netsplit list`: all labs, or the details of one.
+
+use std::io::{self, Write};
+
+use console::style;
+use labs::export::Subject;
+use labs::info::LabInfo;
+use labs::params::ParamInfo;
+use serde_json::Value;
+
+use crate::exit::{self, Failure};
+use crate::{help, input};
+
+const NOTES: &str = "\
+The details of a lab are its variants for `--variant`, its settings for `--set`, its metrics for
+`sweep --metric`, its lenses for `render --lens`, the operations that commands can request, and
+its tours. With `--json`, the list has the details of every lab.";
+
+const EXAMPLES: &[(&str, &str)] = &[
+    ("All labs, by family", "netsplit list"),
+    ("The variants and settings of one lab", "netsplit list raft-election"),
+    ("The same as JSON", "netsplit list raft-election --json"),
+];
+
+/// List the labs, or show the details of one
+#[derive(clap::Args)]
+#[command(after_help = help::text(NOTES, EXAMPLES))]
+pub struct Args {
+    /// The lab to show
+    lab: Option<String>,
+
+    /// Print JSON: a list of labs, or one lab
+    #[arg(long)]
+    json: bool,
+}
+
+pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
+    match (args.lab.as_deref().map(input::lab).transpose()?, args.json) {
+        (None, false) => print_all(out)?,
+        (None, true) => writeln!(out, "{}", labs::catalogue().describe())?,
+        (Some(lab), false) => print_lab(lab.entry()?.info, out)?,
+        (Some(lab), true) => {
+            let index = labs::catalogue().iter().position(|listed| listed.card.id == lab.card.id);
+            writeln!(out, "{}", labs::catalogue().describe()[index.expect("the lab is in the catalogue")])?;
+        }
+    }
+    Ok(exit::OK)
+}
+
+fn print_all(out: &mut impl Write) -> io::Result<()> {
+    let labs = labs::catalogue().labs;
+    let width = labs.iter().map(|lab| lab.card.id.len()).max().unwrap_or(0);
+    for family in labs.chunk_by(|a, b| a.card.family == b.card.family) {
+        writeln!(out, "{}", style(family[0].card.family).bold())?;
+        for lab in family {
+            writeln!(out, "  {:<width$}  {}", style(lab.card.id).cyan(), lab.card.title)?;
+        }
+    }
+    writeln!(out, "\nFor the variants, settings and tours of a lab: netsplit list LAB")
+}
+
+fn print_lab(lab: &'static LabInfo, out: &mut impl Write) -> io::Result<()> {
+    writeln!(out, "{}  {}\n{}", style(lab.id).cyan().bold(), style(lab.title).bold(), lab.summary)?;
+    if !lab.aliases.is_empty() {
+        writeln!(out, "Also called {}.", lab.aliases.join(", "))?;
+    }
+    let variants = lab.variants.iter().map(|variant| {
+        let text = match variant.kind.name() {
+            "correct" => variant.summary.to_owned(),
+            kind => format!("({kind}) {}", variant.summary),
+        };
+        (variant.id.to_owned(), text)
+    });
+    print_table("Variants (--variant)", variants, out)?;
+    print_table("Settings (--set), with their defaults", lab.params.iter().map(describe_setting), out)?;
+    print_table("Operations (--commands)", lab.ops.iter().map(|op| (op.form(), op.title.to_owned())), out)?;
+    let tours = labs::catalogue().tours_of(lab.id).map(|tour| (tour.id.to_owned(), tour.title.to_owned()));
+    print_table("Tours (netsplit tour)", tours, out)?;
+    let lenses: Vec<&str> = Subject::all(lab).into_iter().map(|(id, _)| id).collect();
+    for (heading, names) in [("Metrics (sweep --metric)", lab.metrics), ("Lenses (render --lens)", &lenses)] {
+        writeln!(out, "\n{}\n  {}", style(heading).bold(), names.join(", "))?;
+    }
+    Ok(())
+}
+
+fn describe_setting(param: &ParamInfo) -> (String, String) {
+    let default = match param.to_json(param.default) {
+        Value::String(text) => text,
+        other => other.to_string(),
+    };
+    let values = match param.choices() {
+        [] => format!("{} to {} {}", param.min, param.max, param.unit),
+        choices => choices.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(", "),
+    };
+    (format!("{}={default}", param.key), format!("{}: {}", param.title, values.trim_end()))
+}
+
+fn print_table(heading: &str, rows: impl Iterator<Item = (String, String)>, out: &mut impl Write) -> io::Result<()> {
+    let rows: Vec<_> = rows.collect();
+    let Some(width) = rows.iter().map(|(name, _)| name.chars().count()).max() else { return Ok(()) };
+    writeln!(out, "\n{}", style(heading).bold())?;
+    for (name, text) in rows {
+        writeln!(out, "  {:<width$}  {text}", style(name).cyan())?;
+    }
+    Ok(())
+}

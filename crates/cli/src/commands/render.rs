@@ -1,0 +1,218 @@
+//! `netsplit render`: a moment of a run as a picture, a pane of it as data, or a stretch of it as the frames of a clip.
+
+mod png;
+
+use std::fs;
+use std::io::{self, IsTerminal, Write};
+use std::path::Path;
+
+use clap::ValueHint;
+use labs::command::{TIME_US_MAX, parse_duration};
+use labs::export::{FRAMES_MAX, Subject};
+use labs::{Session, picture};
+use view::{PaneAsk, Theme};
+
+use crate::args::run_options::{RUN_HELP, RunOptions};
+use crate::args::values;
+use crate::exit::{self, Failure};
+use crate::help;
+use crate::input::STANDARD_STREAM;
+
+const NOTES: &str = "\
+The output is SVG, or PNG if the name of the file ends in `.png`. A PNG is drawn with the page's
+own font, so it needs no fonts on the machine.
+
+`--frames` writes `0000.svg`, `0001.svg` and so on into the folder of `-o`: FPS frames for each
+simulated second, from A up to, but not including, B.
+
+`netsplit list LAB` shows the lenses. With `--json`, a pane is printed as data, in which each
+button has an `ask` field; `--ask` presses that button.";
+
+const EXAMPLES: &[(&str, &str)] = &[
+    ("The cluster after one second", "netsplit render raft-election --at 1s -o raft.png"),
+    ("A dark space-time diagram", "netsplit render paxos --at 500ms --lens space-time --theme dark > paxos.svg"),
+    ("Raft's logs as data", "netsplit render raft-log --at 2s --lens log --json"),
+    ("The frames of a clip", "netsplit render raft-election --frames 150ms..200ms@200 -o frames"),
+];
+
+const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
+
+/// The file format of a picture.
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum Format {
+    Svg,
+    Png,
+}
+
+/// Draw a moment of a run as SVG or PNG
+#[derive(clap::Args)]
+#[command(after_help = help::text(NOTES, EXAMPLES))]
+pub struct Args {
+    #[arg(help = RUN_HELP)]
+    run: String,
+
+    /// The moment to draw, such as 0s or 3.2s
+    #[arg(long = "at", value_name = "TIME", value_parser = values::moment)]
+    at_us: Option<u64>,
+
+    /// Draw a series of moments, such as 0s..5s@30
+    #[arg(long, value_name = "A..B@FPS", value_parser = frames)]
+    frames: Option<Frames>,
+
+    /// The file to write, or the folder for --frames [default: stdout]
+    #[arg(short, long, value_name = "PATH", value_hint = ValueHint::AnyPath)]
+    output: Option<String>,
+
+    /// The image format, if the name of the file does not give it
+    #[arg(long, conflicts_with = "json")]
+    format: Option<Format>,
+
+    /// PNG pixels per SVG pixel, from 1 to 8 [default: 2]
+    #[arg(long, value_name = "N", value_parser = values::within(1, 8))]
+    scale: Option<u64>,
+
+    /// The colors
+    #[arg(long, default_value = "light", value_parser = values::choice(THEMES))]
+    theme: Theme,
+
+    /// The view: stage, network, space-time, or a pane of the lab
+    #[arg(long, value_name = "ID", default_value = "stage")]
+    lens: String,
+
+    /// Press a button of the pane; repeatable
+    #[arg(long, value_name = "KEY=VALUE", value_parser = values::assignment)]
+    ask: Vec<(String, String)>,
+
+    /// Print the pane as JSON
+    #[arg(long)]
+    json: bool,
+
+    #[command(flatten)]
+    options: RunOptions,
+
+    /// Refuse moments after this time
+    #[arg(long = "for", value_name = "TIME", value_parser = values::duration)]
+    horizon_us: Option<u64>,
+}
+
+/// The times of the frames, in µs.
+#[derive(Clone)]
+struct Frames(Vec<u64>);
+
+/// Parses `A..B@FPS`.
+fn frames(text: &str) -> Result<Frames, String> {
+    let read = || {
+        let (range, rate) = text.split_once('@')?;
+        let (from, to) = range.split_once("..")?;
+        let (from_us, to_us, rate) = (parse_duration(from)?, parse_duration(to)?, rate.parse::<u64>().ok()?);
+        (from_us < to_us && to_us <= TIME_US_MAX && (1..=1_000_000).contains(&rate)).then_some((from_us, to_us, rate))
+    };
+    let wrong = || format!("takes A..B@FPS with A before B, such as 0s..5s@30, not \"{text}\"");
+    let (from_us, to_us, rate) = read().ok_or_else(wrong)?;
+    let count = ((to_us - from_us) * rate).div_ceil(1_000_000);
+    if count > FRAMES_MAX as u64 {
+        return Err(format!("{text} is {count} frames; {FRAMES_MAX} is the most"));
+    }
+    Ok(Frames((0..count).map(|frame| from_us + frame * 1_000_000 / rate).collect()))
+}
+
+pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
+    let path = args.output.as_deref().filter(|&path| path != STANDARD_STREAM);
+    let unwritable = |error: io::Error| Failure::Input(format!("-o: {}: {error}", path.unwrap_or_default()));
+    let mut renderer = Renderer::new(args)?;
+    match (args.at_us, &args.frames, path) {
+        (Some(at_us), None, path) => {
+            check_horizon(args, "--at", at_us)?;
+            match path {
+                Some(path) => fs::write(path, renderer.draw(at_us)?).map_err(unwritable)?,
+                None if renderer.rasterizer.is_some() && io::stdout().is_terminal() => {
+                    return Err(Failure::input("-o: is missing; a PNG is not written to a terminal"));
+                }
+                None => out.write_all(&renderer.draw(at_us)?)?,
+            }
+        }
+        (None, Some(Frames(times_us)), Some(folder)) => {
+            check_horizon(args, "--frames", times_us.last().copied().unwrap_or_default())?;
+            fs::create_dir_all(folder).map_err(unwritable)?;
+            for (frame, &at_us) in times_us.iter().enumerate() {
+                let file = Path::new(folder).join(format!("{frame:04}.{}", renderer.extension()));
+                fs::write(file, renderer.draw(at_us)?).map_err(unwritable)?;
+            }
+        }
+        (None, Some(_), None) => return Err(Failure::input("-o: is missing; --frames needs a folder, not stdout")),
+        (Some(_), Some(_), _) => return Err(Failure::input("--frames: takes the place of --at; give one of them")),
+        (None, None, _) => return Err(Failure::input("--at: is missing; it says which moment, such as 3.2s")),
+    }
+    Ok(exit::OK)
+}
+
+fn check_horizon(args: &Args, option: &str, at_us: u64) -> Result<(), Failure> {
+    if args.horizon_us.is_some_and(|horizon_us| at_us > horizon_us) {
+        let time = values::format_duration(at_us);
+        return Err(Failure::Input(format!("{option}: {time} lies beyond the end of the run that --for sets")));
+    }
+    Ok(())
+}
+
+/// Draws moments of one run.
+struct Renderer {
+    session: Session,
+    subject: Subject,
+    theme: Theme,
+    ask: PaneAsk,
+    json: bool,
+    /// Present if the output is PNG.
+    rasterizer: Option<png::Rasterizer>,
+}
+
+impl Renderer {
+    fn new(args: &Args) -> Result<Self, Failure> {
+        let run = args.options.run(&args.run)?;
+        let subject = Subject::find(run.entry.info, &args.lens).map_err(|error| error.within("--lens"))?;
+        if args.json && matches!(subject, Subject::Stage(_)) {
+            return Err(Failure::input("--json: prints a pane as data; --lens says which"));
+        }
+        let is_png = match (args.format, &args.output) {
+            (Some(format), _) => format == Format::Png,
+            (None, Some(path)) => !args.json && args.frames.is_none() && path.to_lowercase().ends_with(".png"),
+            (None, None) => false,
+        };
+        if args.scale.is_some() && !is_png {
+            return Err(Failure::input("--scale: is for PNG output"));
+        }
+        let rasterizer = is_png.then(|| png::Rasterizer::new(args.scale.unwrap_or(2) as u32));
+        let mut ask = PaneAsk::default();
+        for (key, value) in &args.ask {
+            ask.args.insert(key.clone(), value.clone());
+        }
+        Ok(Self { session: run.open()?, subject, theme: args.theme, ask, json: args.json, rasterizer })
+    }
+
+    const fn extension(&self) -> &'static str {
+        match self.rasterizer {
+            Some(_) => "png",
+            None if self.json => "json",
+            None => "svg",
+        }
+    }
+
+    /// The contents of the file for a moment. Everything due at or before it has run.
+    fn draw(&mut self, at_us: u64) -> Result<Vec<u8>, Failure> {
+        self.session.seek(at_us);
+        let svg = match self.subject {
+            Subject::Stage(stage) => picture::of(stage, &self.session, at_us as f64, self.theme),
+            Subject::Pane(info) => {
+                let pane = self.session.whole_pane(labs::catalogue(), info.id, &self.ask);
+                let pane = pane.ok_or_else(|| Failure::Input(format!("--lens: {} cannot be worked out", info.id)))?;
+                if self.json {
+                    return Ok(format!("{}\n", serde_json::json!(pane)).into_bytes());
+                }
+                picture::pane(&self.session, info, &pane, self.theme)
+            }
+        };
+        match &self.rasterizer {
+            Some(rasterizer) => rasterizer.to_png(&svg),
+            None => Ok(svg.into_bytes()),
+        }
+    }
+}

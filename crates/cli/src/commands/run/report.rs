@@ -1,0 +1,89 @@
+//! The result of a run, as `run` and `replay` report it.
+
+use std::io::{self, Write};
+
+use console::style;
+use labs::session::Divergence;
+use labs::{Run, Session, link};
+use serde_json::{Map, Value, json};
+
+use crate::exit;
+use crate::output::say;
+
+/// Plays a recorded run to its end, and says on stderr how it differs from its recording.
+pub fn reaches_recorded_end(run: &Run, session: &mut Session) -> bool {
+    let Err(Divergence { step, what }) = session.check_end() else {
+        say_remarks(run);
+        return true;
+    };
+    let remarks: String = run.remarks().iter().map(|remark| format!("; {remark}")).collect();
+    say(&format!("the replay differs from step {step} on: {what}{remarks}"));
+    false
+}
+
+/// Prints the caveats of a recording on stderr.
+pub fn say_remarks(run: &Run) {
+    for remark in run.remarks() {
+        say(&remark);
+    }
+}
+
+/// The result as data. `run` is a link that `replay` takes; `remarks` is present only if the recording has any.
+pub fn to_json(session: &Session, recorded: &Run) -> Map<String, Value> {
+    let state = session.state();
+    let mut report = Map::new();
+    report.insert("lab".into(), state.lab.into());
+    report.insert("variant".into(), state.variant.into());
+    report.insert("seed".into(), state.seed.into());
+    report.insert("set".into(), state.set.clone());
+    report.insert("steps".into(), state.step.into());
+    report.insert("time_us".into(), state.time_us.into());
+    report.insert("digest".into(), state.digest.clone().into());
+    report.insert("metrics".into(), Value::Object(session.metrics()));
+    report.insert("verdicts".into(), json!(state.verdicts));
+    report.insert("state".into(), json!(state));
+    report.insert("run".into(), link::encode(&session.run()).ok().into());
+    let remarks = recorded.remarks();
+    if !remarks.is_empty() {
+        report.insert("remarks".into(), json!(remarks));
+    }
+    report
+}
+
+/// Prints the metrics and the verdicts.
+pub fn print(session: &Session, out: &mut impl Write) -> io::Result<()> {
+    let run = session.run();
+    let (steps, time_us) = (session.step_count(), session.time_us());
+    writeln!(
+        out,
+        "{} ({}), seed {}: {steps} steps in {:.6} s, digest {}",
+        run.entry.info.id,
+        run.variant.id,
+        run.seed,
+        time_us as f64 / 1e6,
+        session.digest()
+    )?;
+    for (name, value) in session.metrics() {
+        writeln!(out, "  {name}: {value}")?;
+    }
+    for verdict in session.verdicts() {
+        let why = match (&verdict.reason, verdict.step) {
+            (Some(reason), Some(step)) => format!(" at step {step}: {reason}"),
+            _ if verdict.suspended.is_some() => format!(": suspended: {}", verdict.basis),
+            _ if verdict.basis.is_empty() => String::new(),
+            _ => format!(": {}", verdict.basis),
+        };
+        let status = match verdict.status {
+            "violated" => style(verdict.status).red().bold(),
+            "holds" | "met" => style(verdict.status).green(),
+            _ => style(verdict.status).yellow(),
+        };
+        writeln!(out, "  {status:<10} {} ({}){why}", verdict.claim, verdict.property)?;
+    }
+    Ok(())
+}
+
+/// 1 if a property is violated, otherwise 0.
+pub fn exit_code(session: &Session) -> u8 {
+    exit::verdict(session.verdicts().iter().any(|verdict| verdict.status == "violated"))
+}

@@ -1,0 +1,132 @@
+//! `netsplit tour`: prints a tour's script, checks it, or turns it into a link.
+
+use std::io::Write;
+
+use labs::error::alternatives;
+use labs::tour::{Plan, Tour, TourError, Wait, link, words};
+
+use crate::exit::{self, Failure};
+use crate::{help, input};
+
+const NOTES: &str = "\
+Without options, prints the words and speaker notes of each step. `netsplit list LAB` shows the
+built-in tours of a lab.
+
+Any problem in a tour is exit code 2, including a wait that never comes true under `--check`.";
+
+const EXAMPLES: &[(&str, &str)] = &[
+    ("Read a built-in tour", "netsplit tour cut-the-leader-off"),
+    (
+        "Start your own from it, check it, and make a link",
+        "netsplit tour cut-the-leader-off --text > mine.toml\nnetsplit tour mine.toml --check --link",
+    ),
+    ("Save the schema for your editor", "netsplit tour --schema > tour.schema.json"),
+];
+
+/// Print a tour, check it, or turn it into a link
+#[derive(clap::Args)]
+#[command(after_help = help::text(NOTES, EXAMPLES))]
+pub struct Args {
+    /// A file, a link or the id of a built-in tour; - reads stdin
+    #[arg(required_unless_present = "schema")]
+    tour: Option<String>,
+
+    /// Play the tour to its end
+    #[arg(long)]
+    check: bool,
+
+    /// Print the tour as a link, to append to the page's address
+    #[arg(long)]
+    link: bool,
+
+    /// Print the tour's TOML source
+    #[arg(long)]
+    text: bool,
+
+    /// Print the JSON Schema of the tour format
+    #[arg(long, conflicts_with_all = ["tour", "check", "link", "text"])]
+    schema: bool,
+}
+
+pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
+    let Some(source) = &args.tour else {
+        out.write_all(include_bytes!("../../../../docs/tour.schema.json"))?;
+        return Ok(exit::OK);
+    };
+    let (origin, text) = read(source)?;
+    let wrong = |error: TourError| input::in_file(origin, &error);
+    let tour = Tour::read(labs::catalogue(), &text).map_err(wrong)?;
+    if args.check {
+        let plan = Plan::of(&tour).map_err(wrong)?;
+        check(&tour, &plan, out)?;
+    }
+    if args.link {
+        writeln!(out, "{}", link::encode(&text).map_err(wrong)?)?;
+    }
+    if args.text {
+        out.write_all(text.as_bytes())?;
+    }
+    if !(args.check || args.link || args.text) {
+        read_out(&tour, out)?;
+    }
+    Ok(exit::OK)
+}
+
+/// The name of a tour's source for error messages, and its text.
+fn read(source: &str) -> Result<(&str, String), Failure> {
+    let fragment = labs::link::fragment(source).unwrap_or(source);
+    if let Ok(built_in) = labs::catalogue().find_tour(source) {
+        Ok((source, built_in.text().unwrap_or_default().to_owned()))
+    } else if input::exists(source) {
+        Ok((source, input::tour(source)?))
+    } else if link::looks_like_tour(fragment) {
+        Ok(("the link", link::decode(fragment)?))
+    } else {
+        let known: Vec<_> = labs::catalogue().tours.iter().map(|tour| tour.id).collect();
+        let known = alternatives(source, &known);
+        Err(Failure::Input(format!("\"{source}\" is neither a file nor a tour; tours are {known}")))
+    }
+}
+
+fn check(tour: &Tour, plan: &Plan, out: &mut impl Write) -> Result<(), Failure> {
+    writeln!(out, "{}: {} steps, {} ({})", tour.id, tour.steps.len(), tour.run().entry.info.id, tour.run().variant.id)?;
+    for (number, (step, stop)) in (1..).zip(tour.steps.iter().zip(&plan.stops)) {
+        let anew = if step.anew { format!(" · anew as {}", step.base.variant.id) } else { String::new() };
+        let predicted = step.prediction.as_ref().map_or_else(String::new, |prediction| {
+            format!(" · {} {}", prediction.question, prediction.answers[prediction.right].says)
+        });
+        let asked = step.attempt.as_ref().map_or_else(String::new, |attempt| format!(" · asks: {}", attempt.label));
+        let goals = step.goals.iter().map(|goal| goal.says.clone());
+        let awaited: Vec<String> = step.wait.iter().map(Wait::describe).chain(goals).collect();
+        let waited = match awaited.as_slice() {
+            [] => " · waits for the reader".to_owned(),
+            _ => format!(" · {} after {} ms", awaited.join(", "), (stop.end_us - stop.start_us) as f64 / 1e3),
+        };
+        writeln!(out, "  {number:>2}  {:>10.3} ms{anew}{predicted}{asked}{waited}", stop.start_us as f64 / 1e3)?;
+        for condition in &step.expected {
+            writeln!(out, "{:21}as expected: {}", "", condition.describe())?;
+        }
+    }
+    Ok(())
+}
+
+fn read_out(tour: &Tour, out: &mut impl Write) -> Result<(), Failure> {
+    writeln!(out, "{}\n{}", tour.title, tour.summary)?;
+    for (number, step) in (1..).zip(&tour.steps) {
+        writeln!(out, "\n{number}. {}", words::plain(&step.words))?;
+        if let Some(prediction) = &step.prediction {
+            let says: Vec<&str> = prediction.answers.iter().map(|answer| answer.says.as_str()).collect();
+            writeln!(out, "\n   {} {}\n   {}", prediction.question, says.join(" · "), prediction.reveal)?;
+        }
+        for goal in &step.goals {
+            writeln!(out, "\n   Goal: {}", goal.says)?;
+        }
+        if let Some(attempt) = &step.attempt {
+            writeln!(out, "\n   [{}]", attempt.label)?;
+        }
+        if !step.notes.is_empty() {
+            writeln!(out, "\n   Notes: {}", step.notes)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,62 @@
+//! `netsplit trace`: every step of a run, for other programs to read.
+
+use std::io::{self, ErrorKind, Write};
+
+use labs::export::{self, TraceFormat};
+
+use crate::args::run_options::{FOR_HELP, RUN_HELP, RunOptions, default_horizon_us};
+use crate::args::values;
+use crate::exit::{self, Failure};
+use crate::help;
+use crate::output::{Output, say};
+
+const NOTES: &str = "\
+`jsonl` is one JSON object per step, `shiviz` a log with vector clocks for ShiViz or `import`, and
+`mermaid` a sequence diagram.
+
+A trace does not judge the run: the exit code is 0 even if a property is violated.";
+
+const EXAMPLES: &[(&str, &str)] = &[
+    ("The first three steps as JSON", "netsplit trace raft-election --format jsonl | head -3"),
+    ("A sequence diagram for Markdown", "netsplit trace two-phase-commit --for 500ms --format mermaid"),
+];
+
+const FORMATS: [(&str, TraceFormat); 3] =
+    [("jsonl", TraceFormat::Jsonl), ("shiviz", TraceFormat::Shiviz), ("mermaid", TraceFormat::Mermaid)];
+
+/// Print every step of a run as JSON lines, a ShiViz log or a Mermaid diagram
+#[derive(clap::Args)]
+#[command(after_help = help::text(NOTES, EXAMPLES))]
+pub struct Args {
+    #[arg(help = RUN_HELP)]
+    run: String,
+
+    /// The output format
+    #[arg(long, value_parser = values::choice(FORMATS))]
+    format: TraceFormat,
+
+    #[command(flatten)]
+    options: RunOptions,
+
+    #[arg(long = "for", value_name = "TIME", value_parser = values::duration, help = FOR_HELP)]
+    horizon_us: Option<u64>,
+}
+
+pub fn run(args: &Args, out: &mut Output) -> Result<u8, Failure> {
+    let run = args.options.run(&args.run)?;
+    let horizon_us = args.horizon_us.unwrap_or_else(|| default_horizon_us(&run));
+    let write = |text: &str| {
+        out.write_all(text.as_bytes())?;
+        // An error is the only way to stop the export.
+        if out.is_closed() { Err(Failure::Output(io::Error::from(ErrorKind::BrokenPipe))) } else { Ok(()) }
+    };
+    match export::trace(&run, horizon_us, args.format, write) {
+        Ok(0) => {}
+        Ok(left_out) => {
+            say(&format!("the diagram leaves {left_out} messages and notes out; --for ends the run sooner"))
+        }
+        Err(Failure::Output(_)) if out.is_closed() => {}
+        Err(failure) => return Err(failure),
+    }
+    Ok(exit::OK)
+}

@@ -1,0 +1,73 @@
+//! Standard output, and messages on standard error. Colors come from `console`, which checks for a terminal and `NO_COLOR`.
+
+use std::io::{self, BufWriter, ErrorKind, StdoutLock, Write};
+
+use console::style;
+use labs::error::OneLine;
+use labs::text::escape_controls;
+
+/// Buffered stdout that discards its input once the reader is gone, so that a closed pipe does not change the exit code.
+pub struct Output {
+    writer: BufWriter<StdoutLock<'static>>,
+    closed: bool,
+}
+
+impl Output {
+    /// Locks stdout.
+    pub fn stdout() -> Self {
+        Self { writer: BufWriter::new(io::stdout().lock()), closed: false }
+    }
+
+    /// Whether the reader is gone. A command may then skip any work that cannot change its exit code.
+    pub const fn is_closed(&self) -> bool {
+        self.closed
+    }
+
+    fn ignore_broken_pipe(&mut self, result: io::Result<()>) -> io::Result<()> {
+        self.closed = result.as_ref().is_err_and(|error| error.kind() == ErrorKind::BrokenPipe);
+        if self.closed { Ok(()) } else { result }
+    }
+}
+
+impl Write for Output {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if !self.closed {
+            let result = self.writer.write_all(bytes);
+            self.ignore_broken_pipe(result)?;
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        if self.closed {
+            return Ok(());
+        }
+        let result = self.writer.flush();
+        self.ignore_broken_pipe(result)
+    }
+}
+
+/// Prints one line of limited length on stderr, whatever the message quotes.
+pub fn say(message: &str) {
+    say_in_full(&OneLine(message).to_string());
+}
+
+/// Prints one line on stderr without shortening it. A closed stderr is ignored.
+pub fn say_in_full(message: &str) {
+    let _ = writeln!(io::stderr(), "{} {}", style("netsplit:").for_stderr().yellow().bold(), escape_controls(message));
+}
+
+/// "3 violated", in red unless the count is zero.
+pub fn violations(count: u64) -> String {
+    let text = style(format!("{count} violated"));
+    if count == 0 { text.green() } else { text.red().bold() }.to_string()
+}
+
+/// Quotes an argument for a POSIX shell, if it needs quotes.
+pub fn shell_quote(argument: &str) -> String {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-/=:,+@".contains(&byte);
+    if !argument.is_empty() && argument.bytes().all(is_plain) {
+        return argument.to_owned();
+    }
+    format!("'{}'", argument.replace('\'', "'\\''"))
+}
