@@ -47,14 +47,10 @@ impl Write for Output {
     }
 }
 
-/// Prints one line of limited length on stderr, whatever the message quotes.
+/// Prints one line of limited length on stderr, whatever the message quotes. A closed stderr is ignored.
 pub fn say(message: &str) {
-    say_in_full(&OneLine(message).to_string());
-}
-
-/// Prints one line on stderr without shortening it. A closed stderr is ignored.
-pub fn say_in_full(message: &str) {
-    let _ = writeln!(io::stderr(), "{} {}", style("netsplit:").for_stderr().yellow().bold(), escape_controls(message));
+    let line = escape_controls(&OneLine(message).to_string());
+    let _ = writeln!(io::stderr(), "{} {line}", style("netsplit:").for_stderr().yellow().bold());
 }
 
 /// "3 violated", in red unless the count is zero.

@@ -11,7 +11,8 @@ const NPM_HINT: &str = "`npx netsplit` serves the page, and `npx netsplit copy D
 
 /// Describes an error in the arguments of `command`, or in the choice of a command if there is none.
 pub fn describe(error: &Error, root: &Command, command: Option<&Command>) -> String {
-    let argument = context(error, ContextKind::InvalidArg).into_iter().next().unwrap_or_default();
+    // Of several missing arguments, the positional ones come last, and are the first to fix.
+    let argument = context(error, ContextKind::InvalidArg).pop().unwrap_or_default();
     // clap names an option together with its placeholder: `--seed <N>`.
     let option = argument.split(' ').next().unwrap_or_default();
     match (error.kind(), command) {
@@ -54,7 +55,7 @@ fn unknown_command(error: &Error, root: &Command) -> String {
         NPM_HINT.to_owned()
     } else if labs::catalogue().find(&name).is_ok() {
         format!("did you mean netsplit run {name}?")
-    } else if let Some(similar) = context(error, ContextKind::SuggestedSubcommand).last() {
+    } else if let Some(similar) = closest(&name, &command_names(root)) {
         format!("did you mean {similar}?")
     } else {
         format!("there are {}; try netsplit --help", command_names(root).join(", "))
@@ -100,7 +101,7 @@ fn invalid_value(error: &Error, option: &str) -> String {
     let valid: Vec<&str> = valid.iter().map(String::as_str).collect();
     let choices = if valid.is_empty() { String::new() } else { format!("; there are {}", valid.join(", ")) };
     if value.is_empty() {
-        return format!("{option}: needs a value{choices}");
+        return format!("{option}: its value is missing{choices}");
     }
     let noun = option.trim_matches(['-', '<', '>']).to_lowercase();
     let hint = closest(&value, &valid).map_or(choices, |similar| format!("; did you mean {similar}?"));

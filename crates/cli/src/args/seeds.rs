@@ -1,12 +1,14 @@
 //! The options that `explore` and `sweep` share: which seeds to run, and on how many threads.
 
+use std::io::{self, Write};
 use std::ops::Range;
 
 use labs::run::SEED_MAX;
 use labs::statistics::Shard;
+use labs::text::escape_controls;
 
 use super::values;
-use crate::output::{say_in_full, shell_quote};
+use crate::output::{say, shell_quote};
 
 const JOBS_MAX: u64 = 1024;
 
@@ -17,11 +19,11 @@ pub struct SeedOptions {
     #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seed_range)]
     seeds: Range<u64>,
 
-    /// Take every Nth seed, starting with the Kth, to share work between machines
+    /// The Kth of N interleaved shares of the seeds, for N machines
     #[arg(long, value_name = "K/N", default_value = "1/1", value_parser = shard)]
     shard: (u64, u64),
 
-    /// The number of threads; the output does not depend on it [default: all cores]
+    /// Threads to use; the output is the same for any N [default: all cores]
     #[arg(short, long, value_name = "N", value_parser = values::within(1, JOBS_MAX))]
     jobs: Option<u64>,
 }
@@ -66,7 +68,8 @@ impl SeedOptions {
             words.extend(["--jobs".to_owned(), jobs.to_string()]);
         }
         let command = words.iter().map(|word| shell_quote(word)).collect::<Vec<_>>().join(" ");
-        say_in_full(&format!("interrupted after {done} of {} seeds; to resume: {command}", self.count()));
+        say(&format!("interrupted after {done} of {} seeds; to resume, run", self.count()));
+        let _ = writeln!(io::stderr(), "  {}", escape_controls(&command));
     }
 }
 

@@ -15,7 +15,7 @@ use crate::args::run_options::{RUN_HELP, RunOptions};
 use crate::args::{self, values};
 use crate::exit::{self, Failure};
 use crate::help;
-use crate::output::{say, say_in_full};
+use crate::output::say;
 
 const NOTES: &str = "\
 Serves the page on 127.0.0.1 until Ctrl-C, prints the run's address, and opens it in the default
@@ -81,7 +81,7 @@ pub fn run(args: &Args, matches: &ArgMatches, out: &mut impl Write) -> Result<u8
         Page::Hosted(url) => (url, None),
         Page::Folder(folder) => {
             let server = server::start(&folder, args.port.map(|port| port as u16))?;
-            say_in_full(&format!("serving {} until Ctrl-C", folder.display()));
+            say(&format!("serving {} until Ctrl-C", folder.display()));
             (server.url(), Some(server))
         }
     };

@@ -180,7 +180,7 @@ impl Renderer {
         if args.scale.is_some() && !is_png {
             return Err(Failure::input("--scale: is for PNG output"));
         }
-        let rasterizer = is_png.then(|| png::Rasterizer::new(args.scale.unwrap_or(2) as u32));
+        let rasterizer = is_png.then(|| png::Rasterizer::new(args.scale.unwrap_or(2) as f32));
         let mut ask = PaneAsk::default();
         for (key, value) in &args.ask {
             ask.args.insert(key.clone(), value.clone());

@@ -152,8 +152,17 @@ fn list_describes_every_lab() {
         }
         assert!(lab["metrics"].as_array().unwrap().iter().all(Value::is_string));
     }
-    let text = good("list").out;
-    assert!(text.contains("raft-election") && text.contains("forgets-vote") && text.contains("latency-ms=5..15"));
+    let (short, labs) = (good("list").out, list.as_array().unwrap());
+    assert!(short.lines().count() < 2 * labs.len());
+    for lab in labs {
+        let id = lab["id"].as_str().unwrap();
+        assert!(short.contains(&format!("\n  {id} ")), "{id}");
+    }
+    assert_eq!(good("list raft-log --json").json(), labs[1]);
+    let one = good("list leader-election").out;
+    for wanted in ["raft-election", "forgets-vote", "latency-ms=5..15", "first-leader-ms", "cut-the-leader-off"] {
+        assert!(one.contains(wanted), "{wanted}: {one}");
+    }
 }
 
 #[test]
@@ -377,7 +386,7 @@ fn wrong_usage_is_one_clear_line() {
     for (line, wanted) in [
         ("", "a command is missing"),
         ("lits", "there is no command \"lits\""),
-        ("list raft-election", "\"raft-election\""),
+        ("list raft-election paxos", "list does not know what to do with \"paxos\""),
         ("list --seed 1", "list does not take --seed"),
         ("run", "run needs a lab"),
         ("replay", "replay needs a link or a file"),
@@ -391,7 +400,7 @@ fn wrong_usage_is_one_clear_line() {
         ("run raft-election --keep-going", "run does not take --keep-going"),
         ("run raft-elections", "neither a lab, nor a link, nor a file"),
         ("replay raft-election", "is a lab"),
-        ("explore raft-elections", "there is no lab \"raft-elections\"; there are raft-election, raft-log"),
+        ("explore raft-elections", "there is no lab \"raft-elections\"; did you mean raft-election?"),
         ("run raft-election --variant corect", "variant: raft-election has no variant \"corect\""),
         ("explore raft-election --variant corect", "variant: raft-election has no variant \"corect\""),
         ("run raft-election --set knodes=3", "set.knodes: is not a parameter of this lab"),
@@ -428,7 +437,7 @@ fn wrong_usage_is_one_clear_line() {
         ("explore raft-election --shard 2", "--shard: takes k/n"),
         ("explore raft-election --for 3s", "explore does not take --for"),
         ("trace", "trace needs a lab"),
-        ("trace raft-election", "--format: is missing; there are jsonl, shiviz and mermaid"),
+        ("trace raft-election", "--format: is missing; there are jsonl, shiviz, mermaid"),
         ("trace raft-election --format csv", "--format: there is no format \"csv\""),
         ("trace raft-election --format jsonl --json", "trace does not take --json"),
         ("run raft-election --format jsonl", "run does not take --format"),
@@ -564,6 +573,24 @@ fn a_hit_stays_a_hit_when_nobody_reads_on() {
     let (reader, writer) = std::io::pipe().unwrap();
     drop(reader);
     assert_eq!(finish(binary().args(["run", &bug()]).stdout(writer)).code, 1);
+}
+
+/// Each output is larger than the buffer, so a write fails before the exit code is known.
+#[test]
+fn a_closed_pipe_does_not_change_the_exit_code() {
+    let noise = file("pipe-noise.log", format!("a {{\"a\":1}}\nstarts\n{}", "noise\n".repeat(2_000)));
+    for (line, code) in [
+        (format!("run {} --explain --digests 1", bug()), 1),
+        (format!("run {} --explain --json", bug()), 1),
+        (format!("import {noise} --json"), 2),
+        ("completions bash".to_owned(), 0),
+    ] {
+        let open = call(&line);
+        assert!(open.code == code && open.out.len() > 8 << 10, "{line}: {} {}", open.code, open.out.len());
+        let (reader, writer) = std::io::pipe().unwrap();
+        drop(reader);
+        assert_eq!(finish(binary().args(line.split_whitespace()).stdout(writer)).code, code, "{line}");
+    }
 }
 
 #[test]
@@ -792,7 +819,7 @@ fn render_says_what_is_wrong() {
         ("render raft-election --at 25h", "--at: "),
         ("render raft-election --at 2000m", "--at: 2000m is too long"),
         ("render raft-election --at 5s --for 2s", "--at: 5s lies beyond the end of the run that --for sets"),
-        ("render raft-election --at 1s --theme blue", "--theme: there is no theme \"blue\"; there are light and dark"),
+        ("render raft-election --at 1s --theme blue", "--theme: there is no theme \"blue\"; there are light, dark"),
         (
             "render raft-election --at 1s --lens ring",
             "--lens: \"ring\" cannot be drawn here; stage, network, space-time, states, log, history can",
@@ -803,7 +830,7 @@ fn render_says_what_is_wrong() {
         ),
         ("render raft-election --at 1s --json", "--json: prints a pane as data; --lens says which"),
         ("render raft-election --at 1s --at 2s", "--at is given twice"),
-        ("render raft-election --at 1s -o a.svg -o b.svg", "-o is given twice"),
+        ("render raft-election --at 1s -o a.svg -o b.svg", "--output is given twice"),
         ("render raft-election --at 1s -o /nowhere/at/all.svg", "-o: /nowhere/at/all.svg: "),
         ("render raft-election --at 1s -o", "-o"),
         ("run raft-election --at 1s", "run does not take --at"),

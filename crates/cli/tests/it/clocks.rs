@@ -35,7 +35,7 @@ fn clocks_are_compared() {
         assert_eq!(call(&["compare-clocks", first, second]), (0, wanted.into(), String::new()));
     }
     refused(&["compare-clocks", "{}"], "needs two clocks");
-    refused(&["compare-clocks", "{}", "{}", "{}"], "does not know what to do with \"{}\"");
+    refused(&["compare-clocks", "{}", "{}", "{}"], "needs two clocks");
     refused(&["compare-clocks", "{}", "{\"A\":-1}"], "the second clock.A: counts events");
     refused(&["compare-clocks", "--json", "{}", "{}"], "does not take --json");
 }
@@ -140,5 +140,5 @@ fn diagrams_for_mermaid_say_when_they_stop() {
         code == 0 && out.len() < 50_000 && err.contains("messages and notes out; --for ends the run sooner"),
         "{err}"
     );
-    refused(&["trace", "raft-log", "--format", "dot"], "there are jsonl, shiviz and mermaid");
+    refused(&["trace", "raft-log", "--format", "dot"], "there are jsonl, shiviz, mermaid");
 }

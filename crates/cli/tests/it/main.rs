@@ -1,11 +1,19 @@
 //! The command line as people call it, in one binary.
 
+mod arguments;
 mod calls;
 mod cli;
 mod clocks;
 mod diff;
+mod help;
 mod history;
 mod inputs;
+#[cfg(target_os = "linux")]
+mod interrupts;
+mod jobs;
+mod manual;
+mod open;
+mod png;
 mod released;
 mod ring;
 mod sweep;

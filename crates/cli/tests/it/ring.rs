@@ -151,7 +151,7 @@ fn bad_input_is_one_clear_line() {
         ("ring --node a --key x --seed 3", "ring does not take --seed"),
         ("ring --node a --key x extra", "ring does not know what to do with \"extra\""),
         ("ring --node a --key", "missing"),
-        ("--json ring --key x", "key"),
+        ("--json ring --key x", "--node: is missing"),
     ] {
         let (code, out, err) = call(line);
         assert_eq!((code, out.as_str(), err.lines().count()), (2, "", 1), "{line}: {err}");

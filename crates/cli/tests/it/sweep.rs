@@ -43,6 +43,24 @@ fn merged_shards_equal_one_run() {
 }
 
 #[test]
+fn a_merge_refuses_a_metric_that_the_lab_lacks() {
+    write("shard-metric", &call(&format!("{SWEEP} --json")).1.replace("first-leader-ms", "speed"));
+    refused("sweep --merge shard-metric", "shard-metric: line 1: metric: raft-election has no metric \"speed\"");
+}
+
+#[test]
+fn a_merge_joins_ranges_only_if_they_are_adjacent_and_of_one_sweep() {
+    let sweep = |more: &str| call(&format!("sweep raft-election --metric elections --for 300ms --json {more}")).1;
+    let start = sweep("--seeds 0..4 --shard 1/2") + &sweep("--seeds 0..9 --shard 2/2");
+    write("shard-parts", &(sweep("--seeds 4..9 --shard 1/2") + &start));
+    assert_eq!(call("sweep --merge shard-parts --json").1, sweep("--seeds 0..9"));
+    for rest in ["--seeds 6..9", "--seeds 2..9", "--seeds 4..9 --set nodes=3"] {
+        write("shard-parts", &(sweep(&format!("{rest} --shard 1/2")) + &start));
+        refused("sweep --merge shard-parts", "belongs to another sweep");
+    }
+}
+
+#[test]
 fn rafts_downtime_runs_from_the_leaders_crash_to_the_next_election() {
     write("sweep-crash.json", r#"[{"at": "500ms", "do": "crash", "node": "n3"}]"#);
     let run = "raft-election --commands sweep-crash.json --for 2s";
@@ -79,5 +97,5 @@ fn experiments_are_read_strictly() {
         assert!(error.starts_with("plots[0].curves[0]") && error.contains("colour"), "{error}");
     }
     refused("sweep raft-election --experiment figure-17", "has no experiment \"figure-17\"; it has figure-16");
-    refused("sweep raft-election --experiment figure-16 --seeds 0..5", "takes only a lab and --json");
+    refused("sweep raft-election --experiment figure-16 --seeds 0..5", "takes only a lab, --jobs and --json");
 }

@@ -8,8 +8,8 @@ use crate::exit::Failure;
 
 const VARIABLE: &str = "NETSPLIT_PAGE";
 
-const NOT_FOUND: &str = "the page was not found. Install the npm package netsplit, or run `cargo xtask build` in a \
-    checkout (see docs/INSTALL.md in the repository); or name its folder or URL with --page or NETSPLIT_PAGE";
+const NOT_FOUND: &str = "the page was not found. Install its npm package, or run `cargo xtask build` in a \
+    checkout; docs/INSTALL.md in the repository describes both. Or name its folder or URL with --page or NETSPLIT_PAGE";
 
 /// The location of the page.
 pub enum Page {

@@ -17,12 +17,12 @@ const PIXELS_MAX: u64 = 100_000_000;
 /// A renderer with the font loaded.
 pub struct Rasterizer {
     options: Options<'static>,
-    scale: u32,
+    scale: f32,
 }
 
 impl Rasterizer {
     /// A renderer that draws `scale` pixels for each pixel of the SVG.
-    pub fn new(scale: u32) -> Self {
+    pub fn new(scale: f32) -> Self {
         let mut options = Options::default();
         options.fontdb_mut().load_font_data(wuff::decompress_woff2(FONT_WOFF2).expect("the font is valid WOFF2"));
         options.font_resolver.select_font = Box::new(|_, fonts| fonts.faces().next().map(|face| face.id));
@@ -40,11 +40,11 @@ impl Rasterizer {
     pub fn to_png(&self, svg: &str) -> Result<Vec<u8>, Failure> {
         let failed = |cause: String| Failure::Input(format!("cannot make a PNG: {cause}"));
         let tree = Tree::from_str(svg, &self.options).map_err(|error| failed(error.to_string()))?;
-        let size = tree.size().to_int_size();
-        let [width, height] = [size.width(), size.height()].map(|length| length.saturating_mul(self.scale));
+        // Rounding up would leave a half-transparent edge.
+        let [width, height] = [tree.size().width(), tree.size().height()].map(|length| (length * self.scale) as u32);
         let pixmap = if u64::from(width) * u64::from(height) <= PIXELS_MAX { Pixmap::new(width, height) } else { None };
         let mut pixmap = pixmap.ok_or_else(|| failed(format!("{width}×{height} pixels are too many; see --scale")))?;
-        resvg::render(&tree, Transform::from_scale(self.scale as f32, self.scale as f32), &mut pixmap.as_mut());
+        resvg::render(&tree, Transform::from_scale(self.scale, self.scale), &mut pixmap.as_mut());
         pixmap.encode_png().map_err(|error| failed(error.to_string()))
     }
 }

@@ -1,0 +1,114 @@
+//! `netsplit open`: how it finds the page, the address of a run, and its server.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+
+use crate::calls::{call, command, data, empty_folder, finish, refused, write};
+
+/// A server that ends with the test.
+struct Server {
+    child: Child,
+    /// `127.0.0.1:PORT`.
+    host: String,
+}
+
+impl Server {
+    fn start(command: &mut Command) -> Self {
+        let child = command.args(["--no-browser", "--port", "0"]).stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
+        let (mut server, mut address) = (Self { child: child.unwrap(), host: String::new() }, String::new());
+        BufReader::new(server.child.stdout.take().unwrap()).read_line(&mut address).unwrap();
+        assert!(address.starts_with("http://127.0.0.1:"), "{address}");
+        server.host = address.split('/').nth(2).unwrap().to_owned();
+        server
+    }
+
+    /// The response, in lower case.
+    fn request(&self, method: &str, path: &str) -> String {
+        let (mut stream, mut response) = (TcpStream::connect(&self.host).unwrap(), String::new());
+        write!(stream, "{method} {path} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n", self.host).unwrap();
+        stream.read_to_string(&mut response).unwrap();
+        response.to_lowercase()
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// Makes a folder that passes for the built page.
+fn make_page(folder: &Path, index: &str) {
+    fs::create_dir_all(folder).unwrap();
+    fs::write(folder.join("index.html"), index).unwrap();
+    fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/../../assets/boot.js"), folder.join("boot.js")).unwrap();
+}
+
+#[test]
+fn the_server_sends_the_files_of_the_page_and_no_others() {
+    let folder = empty_folder("open-serve");
+    make_page(&folder.join("dist"), "the page");
+    fs::write(folder.join("dist/a b.wasm"), "code").unwrap();
+    fs::write(folder.join("outside.txt"), "private").unwrap();
+    let server = Server::start(&mut command("open paxos --page open-serve"));
+    for (method, path, parts) in [
+        ("GET", "/?lab=paxos", &[" 200 ", "content-type: text/html", "content-security-policy: ", "the page"][..]),
+        ("GET", "/a%20b.wasm", &[" 200 ", "content-type: application/wasm", "nosniff", "code"]),
+        ("GET", "/boot.js", &[" 200 ", "content-type: text/javascript"]),
+        ("GET", "/missing.wasm", &[" 404 "]),
+        ("GET", "/../outside.txt", &[" 404 "]),
+        ("GET", "/%2e%2e%2foutside.txt", &[" 404 "]),
+        ("POST", "/", &[" 405 "]),
+    ] {
+        let response = server.request(method, path);
+        assert!(parts.iter().all(|part| response.contains(part)), "{method} {path}: {response}");
+    }
+    assert!(server.request("HEAD", "/").ends_with("\r\n\r\n"));
+    let port = server.host.split_once(':').unwrap().1;
+    refused(&format!("open --page open-serve --no-browser --port {port}"), "--port: cannot use");
+}
+
+#[test]
+fn the_page_is_looked_for_in_order() {
+    let folder = empty_folder("open-find");
+    make_page(&folder.join("node_modules/netsplit/dist"), "installed");
+    make_page(&folder.join("named"), "named");
+    // The output of another project is nearer, but is not the page.
+    fs::create_dir_all(folder.join("site/dist")).unwrap();
+    fs::write(folder.join("site/dist/index.html"), "other").unwrap();
+    for (line, variable, wanted) in
+        [("open", "", "installed"), ("open", "../named", "named"), ("open --page ../named", "missing", "named")]
+    {
+        let server = Server::start(command(line).current_dir(folder.join("site")).env("NETSPLIT_PAGE", variable));
+        assert!(server.request("GET", "/").ends_with(wanted), "{line} with {variable}");
+    }
+    refused("open --page open-find/site/dist", "--page: open-find/site/dist is neither");
+}
+
+#[test]
+fn without_a_page_it_says_how_to_get_one() {
+    // No folder is above the root, and without a path there is no npm to ask.
+    let root = Path::new(env!("CARGO_TARGET_TMPDIR")).ancestors().last().unwrap();
+    let mut call = command("open paxos --no-browser");
+    let (code, _, err) = finish(call.current_dir(root).env_remove("NETSPLIT_PAGE").env("PATH", ""));
+    assert!(code == 2 && err.contains("docs/INSTALL.md") && err.contains("--page"), "{err}");
+}
+
+#[test]
+fn the_address_names_the_same_run() {
+    write("open-crash.json", r#"[{"at": "400ms", "do": "crash", "node": "n2"}]"#);
+    let address = |run: &str| call(&format!("open {run} --page https://example.org/a/ --no-browser")).1;
+    let with_options = "raft-election --seed 7 --variant even-cluster --set latency-ms=1..4 --set pre-vote=on";
+    let others = ["hash-ring", "quorum", with_options, "raft-election --commands open-crash.json"];
+    for run in others {
+        let digest = |run: &str| data(&format!("run {run} --for 1s"), 0)["digest"].clone();
+        assert_eq!(digest(&address(run)), digest(run), "{run}");
+    }
+    assert_eq!(address("paxos --at 1.5s"), "https://example.org/a/?lab=paxos&variant=correct&seed=1&t=1500ms\n");
+    assert_eq!(address(""), "https://example.org/a/\n");
+    refused("open --seed 3", "open without a run does not take --seed");
+}
