@@ -1,5 +1,5 @@
 //! Parts of the page whose code is a file of its own on a published page, fetched when they are first shown.
-//! `docs/ARCHITECTURE.md` draws the tree of these chunks.
+//! `docs/BUILD.md` draws the tree of these chunks.
 //!
 //! The name of a split point says what it builds on: `lenses_on_controls` comes after `controls`, and what both need is in that
 //! one (`tools/split/splitter.patch`). `engine`, `kit`, `widgets` and `shared` have no parts of their own, only what later ones share.
