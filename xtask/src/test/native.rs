@@ -90,8 +90,7 @@ pub fn sim(report: &mut Report) {
     report.suite("sim", tests, count_cargo);
 }
 
-/// What somebody who works on one lab wants to know after each change: its tests, those of what its family shares, and what is
-/// tested of every lab for this one, with fewer seeds.
+/// One lab's own tests, those of its family's shared code, and its part of the tests of all labs, with fewer seeds.
 pub fn lab(report: &mut Report, id: &str) -> Result<(), String> {
     let all = systems::all()?;
     let system = all.iter().find(|system| system.id == id).ok_or_else(|| {

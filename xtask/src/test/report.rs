@@ -119,7 +119,7 @@ pub fn count_cargo(text: &str) -> Count {
     })
 }
 
-/// How the reports of the first failed tests begin: cargo's `---- name stdout ----`, Playwright's `  1) file › name`.
+/// The first lines of each failure report: cargo's `---- name stdout ----`, Playwright's `  1) file › name`.
 fn failures(text: &str) -> impl Iterator<Item = &str> {
     let numbered =
         |line: &str| line.trim().split_once(") e2e").is_some_and(|(number, _)| number.parse::<u32>().is_ok());

@@ -4,7 +4,7 @@
 //! The idea is that of `RetryBudget` in Finagle. There deposits expire after some seconds; here there is a limit to
 //! them, which needs no clock.
 
-/// What a client has left for retries. Over its life there are at most `reserve` of them, and `percent` more for every
+/// A client's retry budget. Over its life it allows at most `reserve` retries, and `percent` more for every
 /// hundred calls. It saves up no more than its reserve, or, if that is smaller, than one deposit and a fraction of a retry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Budget {

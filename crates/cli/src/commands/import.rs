@@ -63,7 +63,7 @@ pub struct Args {
     json: bool,
 }
 
-/// What an execution, or a whole log, comes to.
+/// Totals for one execution, or for a whole log.
 #[derive(Clone, Copy, Debug, Default)]
 struct Counts {
     hosts: usize,

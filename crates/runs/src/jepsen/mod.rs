@@ -31,7 +31,7 @@ use crate::text::escape_controls;
 /// The default budget, in states.
 pub const STATES_MAX: u64 = 10_000_000;
 
-/// What the history is a history of. Values are any JSON. With a field `key`, or with values `[key, value]` as under
+/// The data type that a history is checked against. Values are any JSON. With a field `key`, or with values `[key, value]` as under
 /// `jepsen.independent`, each key is an object of its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Object {

@@ -1,4 +1,4 @@
-//! What replicas promise: strong eventual consistency. And as replicas that drop the same updates are equal too, each value is
+//! Checks strong eventual consistency. Replicas that drop the same updates are equal too, so each value is
 //! also checked against the updates that its replica has received.
 
 mod spec;

@@ -33,7 +33,7 @@ const EPIDEMIC: Property =
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 5] = [NEWEST_WINS, CONVERGENCE, EPIDEMIC, DEADLOCK, ACCURACY];
 
-/// What is counted, as its metrics are called. The first four are about the newest value: the round in which the last node
+/// The metric names. The first four are about the newest value: the round in which the last node
 /// has learned it, 0 until then; the messages sent up to then, and those of them that brought a value; and the share of
 /// nodes that do not have it. Then how often a running node was listed as dead, and how many writes got a lower
 /// version than an earlier write.

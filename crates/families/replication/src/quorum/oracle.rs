@@ -53,7 +53,7 @@ const PROPERTIES: [Property; 9] = [
     ANTI_ENTROPY,
 ];
 
-/// What is counted, as its metrics are called. `mean-ms` includes failed and waiting operations. An operation fails if its
+/// The metric names. `mean-ms` includes failed and waiting operations. An operation fails if its
 /// client gives up or crashes.
 pub(super) const METRICS: [&str; 9] = [
     "reads",

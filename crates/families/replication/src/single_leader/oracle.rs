@@ -45,7 +45,7 @@ const PROPERTIES: [Property; 10] = [
     FAILOVER,
 ];
 
-/// What is counted, as its metrics are called. The percentiles include the posts that still wait or whose client has crashed.
+/// The metric names. The percentiles include the posts that still wait or whose client has crashed.
 /// A read is stale if it lacks a post that was acknowledged before it began.
 pub(crate) const METRICS: [&str; 9] = [
     "acknowledged",

@@ -1,5 +1,5 @@
-//! What bulkheads promise. This counts by itself who is in which pool, from what n1 says of its calls, as far as its
-//! messages and its pools bear that out.
+//! The bulkhead checks. They track the calls in each pool from the caller's notes, as far as its messages and its pools
+//! confirm them.
 
 #[cfg(test)]
 mod tests;

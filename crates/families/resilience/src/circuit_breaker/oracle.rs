@@ -1,5 +1,5 @@
-//! What a breaker promises. This follows calls and results by itself; of the breaker it only hears which state that is in, and
-//! holds that state to the results before it and to the calls after it.
+//! The circuit breaker checks. They follow calls and results on the wire, and compare each state that the breaker reports with the
+//! results before it and the calls after it.
 
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,5 @@
-//! What a registry promises. The checks go by who is dead, the messages that the registry handles, and the lists that it gives
-//! out. Its notes of whom it adds and removes only feed the metrics and the lanes.
+//! The registry checks. They use the crashed instances, the messages that the registry handles, and the lists that it gives
+//! out. Its notes of additions and removals only feed the metrics and the lanes.
 
 use std::collections::VecDeque;
 

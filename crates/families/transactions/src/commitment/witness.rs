@@ -1,4 +1,4 @@
-//! What must hold of atomic commitment whatever the protocol (AC1–AC5 of BHG, ch. 7), judged by disks, messages and answers.
+//! The properties of any atomic commitment protocol (AC1–AC5 of BHG, ch. 7), judged by disks, messages and answers.
 //!
 //! A vote counts when its message leaves. A decision counts as soon as it is on disk, in a message, or in an answer to the
 //! client; one that dies in a crash before that was never made. Locks and balances are read from a participant's writes.

@@ -1,4 +1,4 @@
-//! What three-phase commit promises besides atomic commitment: that a participant that never crashed waits for nobody. Atomic
+//! Checks that three-phase commit is non-blocking: a participant that never crashed waits for nobody. Atomic
 //! commitment rests on the fault model, so this also tracks which transactions were hit by a fault outside it.
 
 use std::ops::Deref;

@@ -7,7 +7,7 @@ use sim::{ClusterConfig, Command, Driver, Outcome, Stamped};
 use super::super::{Config, Msg, Op, Ret};
 use super::*;
 
-/// What T1 and T2 violate by these steps.
+/// The properties that T1 and T2 violate with these steps.
 fn broken(notes: &[Note]) -> Vec<&'static str> {
     let mut oracle = MvccOracle::new(Names::servers_and_clients(1, 2));
     let begin = [1, 2].map(|tx| Note::Began { tx, client: NodeId(tx as u32) });
