@@ -142,7 +142,13 @@ impl Lab for BankLab {
     }
 
     fn is_sound(chosen: Chosen<'_>) -> bool {
-        chosen.config::<Config>().strategy != Strategy::None
+        let config = chosen.config::<Config>();
+        match config.strategy {
+            Strategy::None => false,
+            // A shorter timeout also aborts transfers that only wait behind working ones, and their retries can livelock.
+            Strategy::Timeout => config.timeout_us >= u64::from(config.clients) * config.work_us,
+            Strategy::Detect | Strategy::Ordered => true,
+        }
     }
 
     fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {

@@ -6,7 +6,8 @@
 //! *victim*: whoever has waited too long, or the youngest transaction on a cycle of the wait-for graph.
 //!
 //! What it survives: any fault of machines, disks, clocks and links. Locks are in memory, so a restart of the database aborts
-//! every open transaction. Left out: shared locks, wait-die and wound-wait, cycles across several databases.
+//! every open transaction. A lock wait timeout that is short compared with the work can livelock, which the progress check
+//! reports. Left out: shared locks, wait-die and wound-wait, cycles across several databases.
 
 mod client;
 mod database;
