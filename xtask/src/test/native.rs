@@ -30,7 +30,11 @@ const OF_ONE_LAB: [&str; 10] = [
 const LONG: &[&str] = &[
     "sweeps::correct_survives_and",
     "sweeps::correct_survives_with",
+    "sweeps::a_hit_is_a_run",
     "search::every_",
+    "ten_clients_",
+    "the_incremental_checker_agrees",
+    "shards_add_up_to_one_run",
     "strip::the_strip_is_what_a_replay_shows",
     "gossip::paper::",
 ];
