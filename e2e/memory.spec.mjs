@@ -37,7 +37,13 @@ test("two hundred mounts and unmounts leave memory flat", async ({ page }) => {
   await rounds(ROUNDS);
   const after = await measure();
   console.log(JSON.stringify({ before, after }));
-  expect(after.wasm - before.wasm, "MB of wasm memory").toBeLessThan(0.5);
+  // Wasm memory takes one last step of 0.5 MB at a moment that depends on timing. If that fell in these rounds, it must be the only one.
+  const grown = after.wasm - before.wasm;
+  expect(grown, "MB of wasm memory").toBeLessThan(0.55);
+  if (grown > 0.45) {
+    await rounds(ROUNDS);
+    expect((await measure()).wasm, "MB of wasm memory after as many rounds again").toBe(after.wasm);
+  }
   expect(after.heap - before.heap, "MB of JavaScript's heap").toBeLessThan(0.5);
   expect(after.nodes - before.nodes, "nodes of the document").toBeLessThan(100);
   expect(after.listeners - before.listeners, "listeners").toBeLessThan(25);
