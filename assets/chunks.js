@@ -11,7 +11,7 @@ const CHUNKS = {};
 const LABS = {};
 /** The tours on the shelf: the file of each with its length in bytes, and the lab that it is about. */
 const TOURS = {};
-/** The lab that opens when the address names none; `crates/labs/src/address.rs` decides. */
+/** The lab that opens when the address names none; `crates/catalog/src/address.rs` decides. */
 const LAB_DEFAULT = "raft-election";
 
 /** The chunks that nobody waits for yet and somebody will soon: what can be done to what is picked, and by scripts. */

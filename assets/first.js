@@ -4,15 +4,15 @@
 // Everything that it makes is marked `data-first` and goes when the page itself is there: `style/first.css` hides it in the
 // very frame in which the page's own parts appear, and `boot.js` removes it.
 (() => {
-  /** What there is to say about each lab, in the order of the catalogue; `crates/labs/examples/pictures.rs` writes it. */
+  /** What there is to say about each lab, in the order of the catalogue; `crates/catalog/examples/pictures.rs` writes it. */
   const LABS = [];
   /** Labs to take one after the other: whom for, and which. */
   const PATHS = [];
   /** The hashes in the names of the pictures' files. */
   const PICTURES = {};
-  /** The lab that opens when the address names none; `crates/labs/src/address.rs` decides. */
+  /** The lab that opens when the address names none; `crates/catalog/src/address.rs` decides. */
   const LAB_DEFAULT = "raft-election";
-  /** Parameters that say how to look and not at what; `crates/labs/src/address.rs` has the same. */
+  /** Parameters that say how to look and not at what; `crates/catalog/src/address.rs` has the same. */
   const LOOKS = ["theme", "paused", "embed", "chrome", "present", "debug"];
 
   /** What netsplit is, as `src/components/home.rs` says it. */

@@ -3,8 +3,9 @@
 
 use std::cell::Cell;
 
-use labs::{Entry, InputError, Listed, Run, Session, json, link};
+use lab::{Entry, InputError, json};
 use serde_json::Value;
+use session::{LabListing, Run, Session, link};
 
 use crate::playground::Contrast;
 
@@ -12,7 +13,7 @@ use crate::playground::Contrast;
 #[derive(Clone, Copy)]
 pub struct Codec {
     /// The lab that a run is about, given as data or as a text, for whoever has to fetch its code before reading the rest.
-    pub lab_of: fn(&Value) -> Option<&'static Listed>,
+    pub lab_of: fn(&Value) -> Option<&'static LabListing>,
     /// Reads a run, given as data or as a text.
     pub read: fn(&Value) -> Result<Run, InputError>,
     /// A run as data.
@@ -32,16 +33,16 @@ pub struct Codec {
 
 impl Codec {
     pub const HERE: Self = Self {
-        lab_of: |run| Run::lab_of(labs::catalogue(), run),
+        lab_of: |run| Run::lab_of(catalog::catalog(), run),
         read: |run| match run {
-            Value::String(text) => Run::from_text(labs::catalogue(), text),
-            data => Run::from_json(labs::catalogue(), data),
+            Value::String(text) => Run::from_text(catalog::catalog(), text),
+            data => Run::from_json(catalog::catalog(), data),
         },
         data: Run::to_json,
         link: link::encode_at_length,
         derive: Contrast::derive,
         keep: Session::to_kept,
-        reopen: |kept| Session::of_kept(labs::catalogue(), kept),
+        reopen: |kept| Session::of_kept(catalog::catalog(), kept),
         parse: |text| json::parse(text.as_bytes(), "it is damaged"),
         showcase: Run::of_showcase,
     };

@@ -6,11 +6,12 @@
 //! for the newest counts. When the code does not come, the page says so and offers to try again. A run cannot even be
 //! read without its lab's code, so whoever has the text of one asks which lab it is about, fetches, and reads then.
 
-use labs::address::{Chrome, Opening};
-use labs::{InputError, Listed, LoadError, Run, Shelved};
+use catalog::address::{Chrome, Opening};
+use lab::InputError;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use serde_json::Value;
+use session::{LabListing, LoadError, Run, TourEntry};
 use view::lens::LensKind;
 use view::pane::RunAt;
 
@@ -63,9 +64,9 @@ struct Errand {
 #[derive(Clone, Copy)]
 enum Wanted {
     /// The code of a lab.
-    Lab(&'static Listed),
+    Lab(&'static LabListing),
     /// The text of a tour on the shelf, what leads through it, and the code of its lab.
-    Tour(&'static Shelved, &'static Listed),
+    Tour(&'static TourEntry, &'static LabListing),
     /// What leads through a tour whose text is there.
     Guide,
     /// What reads runs.
@@ -108,7 +109,7 @@ pub struct Desk {
     /// Whether somebody looks at panes, so that what stands there comes with each lab.
     panes: StoredValue<bool>,
     /// The labs that were opened before that; one can go back to their runs.
-    without_panes: StoredValue<Vec<&'static Listed>>,
+    without_panes: StoredValue<Vec<&'static LabListing>>,
     /// Whether somebody works on netsplit itself.
     debug: bool,
 }
@@ -140,18 +141,23 @@ impl Desk {
     }
 
     /// Fetches the code of a lab, for whatever is to be opened with it. `refused` hears when nothing comes of it.
-    pub fn fetch(self, lab: &'static Listed, open: impl FnOnce() + 'static, refused: impl FnOnce(Refusal) + 'static) {
+    pub fn fetch(
+        self,
+        lab: &'static LabListing,
+        open: impl FnOnce() + 'static,
+        refused: impl FnOnce(Refusal) + 'static,
+    ) {
         self.send(Wanted::Lab(lab), move |_| open(), Some(Box::new(refused)));
     }
 
     /// Fetches the text of a tour on the shelf, what leads through it, and the code of its lab.
     pub fn fetch_tour(
         self,
-        tour: &'static Shelved,
+        tour: &'static TourEntry,
         open: impl FnOnce(Guide) + 'static,
         refused: impl FnOnce(Refusal) + 'static,
     ) {
-        match labs::catalogue().find(tour.lab) {
+        match catalog::catalog().find(tour.lab) {
             Ok(lab) => self.send(Wanted::Tour(tour, lab), move |guide| guide.map_or((), open), Some(Box::new(refused))),
             Err(error) => self.notices.report(error.to_string()),
         }
@@ -253,12 +259,12 @@ impl Desk {
         Ok(())
     }
 
-    async fn load_panes(lab: &'static Listed) -> Result<(), LoadError> {
+    async fn load_panes(lab: &'static LabListing) -> Result<(), LoadError> {
         lab.load_panes().await.map_err(|error| Self::why(lab, "_panes", error))
     }
 
     /// The code of a lab, as far as the page is concerned: all that opens runs comes through here.
-    pub async fn load(self, lab: &'static Listed) -> Result<(), LoadError> {
+    pub async fn load(self, lab: &'static LabListing) -> Result<(), LoadError> {
         if self.debug {
             page::rehearse_load(lab.card.id).await.map_err(LoadError)?;
         }
@@ -266,7 +272,7 @@ impl Desk {
     }
 
     /// Why a chunk of a lab has not come, in the words of who fetched it.
-    fn why(lab: &Listed, part: &str, error: LoadError) -> LoadError {
+    fn why(lab: &LabListing, part: &str, error: LoadError) -> LoadError {
         page::why_missing(&(lab.card.id.replace('-', "_") + part)).map_or(error, LoadError)
     }
 
@@ -379,7 +385,7 @@ impl Desk {
 
     /// Opens a fresh run of a lab with the lab's own speed; it plays on if the one before did.
     pub fn start(self, lab: &str) {
-        let listed = match labs::catalogue().find(lab) {
+        let listed = match catalog::catalog().find(lab) {
             Ok(listed) => listed,
             Err(error) => return self.notices.report(error.to_string()),
         };
@@ -410,7 +416,7 @@ impl Desk {
     /// Opens a run that a pane names, with the operations of its clients where its lab shows them.
     pub fn open_at(self, moment: RunAt) {
         let open = move |run: &Run| {
-            let (playground, history) = (self.bring(run, Some(moment.at_us)), LensKind::Pane(&labs::history::HISTORY));
+            let (playground, history) = (self.bring(run, Some(moment.at_us)), LensKind::Pane(&lab::history::HISTORY));
             playground.speed.set(run.entry.info.speed);
             if run.entry.info.lenses.contains(&history) {
                 playground.lenses.set(vec![history, LensKind::Checks]);

@@ -1,11 +1,12 @@
 //! `netsplit.export`: pictures, captions and traces of the open run. They are made from a replay, as the command line makes them, so the
 //! run on the page stays where it is. Each kind is drawn by code that lies beside what shows it on the page, and is fetched when it is wanted.
 
-use labs::command::TIME_US_MAX;
-use labs::export::{self, FRAMES_MAX, Subject, TraceFormat};
-use labs::json::{self, Fields};
-use labs::{InputError, LoadError, Run, Session, picture};
+use formats::export::{self, FRAMES_MAX, Subject, TraceFormat};
+use lab::InputError;
+use lab::command::TIME_US_MAX;
+use lab::json::{self, Fields};
 use serde_json::Value;
+use session::{LoadError, Run, Session, picture};
 use view::{PaneAsk, PaneInfo, Picture, Theme};
 
 use crate::components::parts;
@@ -24,7 +25,7 @@ pub type Trace = fn(&Run, u64, TraceFormat) -> Result<String, InputError>;
 
 /// The [`DrawPane`] that there is.
 pub fn draw_pane(session: &Session, info: &PaneInfo, ask: &PaneAsk, theme: Theme) -> Option<String> {
-    Some(picture::pane(session, info, &session.whole_pane(labs::catalogue(), info.id, ask)?, theme))
+    Some(picture::pane(session, info, &session.whole_pane(catalog::catalog(), info.id, ask)?, theme))
 }
 
 /// The [`Trace`] that there is.

@@ -1,6 +1,6 @@
 //! What the page is at the moment: home or a lab, alone or inside another page, for reading or for talks.
 
-use labs::address::{self, Chrome, Opening};
+use catalog::address::{self, Chrome, Opening};
 use leptos::prelude::*;
 
 use crate::components::tour::Tours;

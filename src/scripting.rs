@@ -1,8 +1,8 @@
 //! What `window.netsplit` does: it speaks of the run that is open, and of two side by side of the first.
 
-use labs::InputError;
-use labs::address;
-use labs::export::Subject;
+use catalog::address;
+use formats::export::Subject;
+use lab::InputError;
 use serde_json::{Value, json};
 use view::lens::LensKind;
 

@@ -2,9 +2,10 @@
 
 use std::cell::RefCell;
 
-use labs::search::{Found, Search, Totals};
-use labs::{InputError, Run, json};
+use lab::{InputError, json};
+use search::{Found, Search, Totals};
 use serde_json::json;
+use session::Run;
 
 /// About how many steps a search executes before it answers.
 const SLICE_STEPS: u64 = 2_000;
@@ -19,7 +20,7 @@ pub fn answer(request: &str) -> Result<String, InputError> {
     let request = json::parse(request.as_bytes(), "not JSON")?;
     let mut search = match (SEARCH.take(), request["seed"].as_u64()) {
         (Some(search), None) => search,
-        (_, seed) => Search::new(&Run::from_json(labs::catalogue(), &request["run"])?, seed.unwrap_or(0)),
+        (_, seed) => Search::new(&Run::from_json(catalog::catalog(), &request["run"])?, seed.unwrap_or(0)),
     };
     let before = search.totals();
     while !search.is_done() && search.totals().hits == before.hits && search.totals().steps < before.steps + SLICE_STEPS

@@ -1,9 +1,9 @@
 //! The wasm half of the add-on `statistics`: it lists a lab's experiments, measures seeds, and summarizes and draws the results.
 //! It keeps no state, so the worker can measure while the page draws.
 
-use labs::distribution::Distribution;
-use labs::experiment::{self, SEEDS_MAX};
-use labs::{InputError, json};
+use lab::{InputError, json};
+use search::distribution::Distribution;
+use search::experiment::{self, SEEDS_MAX};
 use serde_json::Value;
 use view::pane::{self, Block, Cdf, CdfCurve, Histogram, Scale};
 
@@ -21,7 +21,7 @@ pub fn answer(request: &str) -> Result<String, InputError> {
 
 /// `[id, text]` for each experiment of a lab.
 fn experiments(lab: &str) -> Value {
-    let files = labs::EXPERIMENTS.iter().filter(|file| file.lab == lab);
+    let files = catalog::EXPERIMENTS.iter().filter(|file| file.lab == lab);
     files.map(|file| Value::Array(vec![file.id.into(), file.text.into()])).collect()
 }
 
@@ -29,7 +29,7 @@ fn experiments(lab: &str) -> Value {
 fn measure(request: &Value) -> Result<Value, InputError> {
     let (from, to) = (count(&request["from"]), count(&request["to"]));
     let mut curves = Vec::new();
-    for curve in experiment::curves(labs::catalogue(), &request["experiment"])? {
+    for curve in experiment::curves(catalog::catalog(), &request["experiment"])? {
         let mut samples = Vec::new();
         for seed in from..to.min(curve.seeds) {
             let sample = curve.sample(seed)?;

@@ -1,6 +1,6 @@
 //! The whole page.
 
-use labs::address::{self, Chrome};
+use catalog::address::{self, Chrome};
 use leptos::prelude::*;
 
 use crate::desk::{Desk, use_desk};
@@ -181,7 +181,7 @@ fn Home(open: Memo<bool>) -> impl IntoView {
     view! {
         {Part::Introduction.show()}
         {move || open.get().then(run)}
-        {Part::Catalogue.show()}
+        {Part::Catalog.show()}
     }
     .into_any()
 }

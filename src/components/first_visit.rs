@@ -99,7 +99,7 @@ pub fn ShowAll(visit: FirstVisit) -> impl IntoView {
     let tours = expect_context::<Tours>();
     let done = Memo::new(move |_| {
         playground.revision.track();
-        playground.read(labs::Session::can_undo)
+        playground.read(session::Session::can_undo)
     });
     let violated = Memo::new(move |_| {
         playground.verdicts.with(|verdicts| verdicts.iter().any(|verdict| verdict.status == "violated"))

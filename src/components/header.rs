@@ -43,10 +43,10 @@ pub fn Header(help: RwSignal<bool>) -> impl IntoView {
     };
     let labs = {
         let chosen = playground.lab.get_untracked().id;
-        let option = move |lab: &'static labs::Listed| {
+        let option = move |lab: &'static session::LabListing| {
             view! { <option value=lab.card.id selected=lab.card.id == chosen>{lab.card.title}</option> }
         };
-        labs::catalogue().iter().map(option).collect_view()
+        catalog::catalog().iter().map(option).collect_view()
     };
     view! {
         <header>

@@ -2,10 +2,10 @@
 
 use std::cell::Cell;
 
-use labs::{Listed, Shelved};
 use leptos::html::{Canvas, Input};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use session::{LabListing, TourEntry};
 use view::seconds;
 
 use crate::codec::codec;
@@ -54,10 +54,10 @@ pub fn Introduction() -> impl IntoView {
 }
 
 /// The first tour of each family.
-fn first_tours() -> impl Iterator<Item = &'static Shelved> {
-    let catalogue = labs::catalogue();
-    let family = |tour: &Shelved| catalogue.find(tour.lab).map_or("", |lab| lab.card.family);
-    let tours = catalogue.tours;
+fn first_tours() -> impl Iterator<Item = &'static TourEntry> {
+    let catalog = catalog::catalog();
+    let family = |tour: &TourEntry| catalog.find(tour.lab).map_or("", |lab| lab.card.family);
+    let tours = catalog.tours;
     tours
         .iter()
         .enumerate()
@@ -67,7 +67,7 @@ fn first_tours() -> impl Iterator<Item = &'static Shelved> {
 
 /// A tour that begins with a click.
 #[component]
-fn TourLink(tour: &'static Shelved) -> impl IntoView {
+fn TourLink(tour: &'static TourEntry) -> impl IntoView {
     let mode = use_mode();
     view! {
         <a
@@ -167,15 +167,15 @@ fn Heard() -> impl IntoView {
 
 /// All labs, as cards, by what their families are good for, and a search.
 #[component]
-pub fn Catalogue() -> impl IntoView {
+pub fn Catalog() -> impl IntoView {
     let wanted = RwSignal::new(String::new());
     let found = Memo::new(move |_| {
         let wanted = wanted.with(|wanted| wanted.to_ascii_lowercase());
-        let fits = |lab: &&'static Listed| {
+        let fits = |lab: &&'static LabListing| {
             let words = words_of(lab);
             wanted.split_whitespace().all(|word| words.contains(word))
         };
-        labs::catalogue().iter().filter(fits).map(|lab| lab.card.id).collect::<Vec<_>>()
+        catalog::catalog().iter().filter(fits).map(|lab| lab.card.id).collect::<Vec<_>>()
     });
     let said = move || match found.with(Vec::len) {
         0 => "No matching labs.".to_owned(),
@@ -221,7 +221,7 @@ pub fn Catalogue() -> impl IntoView {
 }
 
 /// All that a lab can be found by, as one text in small letters.
-fn words_of(lab: &Listed) -> String {
+fn words_of(lab: &LabListing) -> String {
     let card = &lab.card;
     let mut words = format!("{} {} {} {} {}", card.id, card.title, card.family, lab.family.question, card.summary);
     for alias in card.aliases {
@@ -229,7 +229,7 @@ fn words_of(lab: &Listed) -> String {
         words.push_str(&format!(" {alias} {}", alias.replace('-', " ")));
     }
     let summaries = lab.entry().ok().into_iter().flat_map(|entry| entry.info.variants).map(|variant| variant.summary);
-    let tours = labs::catalogue().tours_of(card.id).map(|tour| tour.title);
+    let tours = catalog::catalog().tours_of(card.id).map(|tour| tour.title);
     for text in card.mistakes.iter().chain(card.topics).copied().chain(summaries).chain(tours) {
         words.push(' ');
         words.push_str(text);
@@ -238,9 +238,9 @@ fn words_of(lab: &Listed) -> String {
 }
 
 /// The first lab of each family.
-fn questions() -> impl Iterator<Item = &'static Listed> {
+fn questions() -> impl Iterator<Item = &'static LabListing> {
     let mut before = "";
-    labs::catalogue().iter().filter(move |lab| std::mem::replace(&mut before, lab.family.id) != lab.family.id)
+    catalog::catalog().iter().filter(move |lab| std::mem::replace(&mut before, lab.family.id) != lab.family.id)
 }
 
 /// What one may look for: a topic of each family.
@@ -250,9 +250,9 @@ fn suggestions() -> impl Iterator<Item = &'static str> {
 
 /// What a family answers, and its labs.
 #[component]
-fn Answers(family: &'static Listed, found: Memo<Vec<&'static str>>) -> impl IntoView {
+fn Answers(family: &'static LabListing, found: Memo<Vec<&'static str>>) -> impl IntoView {
     let labs = Memo::new(move |_| {
-        let of_family = labs::catalogue().iter().filter(|lab| lab.family.id == family.family.id);
+        let of_family = catalog::catalog().iter().filter(|lab| lab.family.id == family.family.id);
         of_family.map(|lab| lab.card.id).filter(|id| found.with(|found| found.contains(id))).collect::<Vec<_>>()
     });
     view! {
@@ -263,7 +263,7 @@ fn Answers(family: &'static Listed, found: Memo<Vec<&'static str>>) -> impl Into
             </div>
             <ul class="cards">
                 <For each=move || labs.get() key=|id| *id let:id>
-                    {labs::catalogue().find(id).ok().map(|lab| view! { <Card lab=lab /> })}
+                    {catalog::catalog().find(id).ok().map(|lab| view! { <Card lab=lab /> })}
                 </For>
             </ul>
         </section>
@@ -273,7 +273,7 @@ fn Answers(family: &'static Listed, found: Memo<Vec<&'static str>>) -> impl Into
 
 /// One lab.
 #[component]
-fn Card(lab: &'static Listed) -> impl IntoView {
+fn Card(lab: &'static LabListing) -> impl IntoView {
     let mode = use_mode();
     let card = &lab.card;
     view! {
@@ -303,7 +303,7 @@ fn Card(lab: &'static Listed) -> impl IntoView {
 /// The lab's picture, and over it a small run of its own showcase, again and again, while it is on the screen. The lab's
 /// code is fetched when the card is first seen, and not before the page itself has what it needs.
 #[component]
-fn Thumbnail(lab: &'static Listed) -> impl IntoView {
+fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
     let desk = use_desk();
     let canvas = NodeRef::<Canvas>::new();
     // What is kept for a card goes with it, also when the lab's code comes only then.
@@ -381,7 +381,7 @@ impl CardPicture {
 }
 
 /// Draws a still of a lab's showcase; returns what plays it, where motion is welcome.
-fn perform(desk: Desk, lab: &'static Listed, mut painter: Painter) -> Option<FrameLoop> {
+fn perform(desk: Desk, lab: &'static LabListing, mut painter: Painter) -> Option<FrameLoop> {
     let entry = lab.entry().ok()?;
     let showcase = &entry.info.showcase;
     let mut session = (codec()?.showcase)(entry).ok()?.open().ok()?;

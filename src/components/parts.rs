@@ -13,7 +13,7 @@ use view::PaneInfo;
 use super::debug::Debug;
 use super::first_signs::FirstSigns;
 use super::help::Help;
-use super::home::{Catalogue, HeroBar, Introduction};
+use super::home::{Catalog, HeroBar, Introduction};
 use super::lenses::checks::Checks;
 use super::lenses::code::CodeLens;
 use super::lenses::commands::CommandList;
@@ -67,7 +67,7 @@ pub enum Part {
     /// Below the live lab of the home page.
     HeroBar,
     /// All labs, as cards.
-    Catalogue,
+    Catalog,
     /// Time axis, branches and the newest sentence.
     Timeline,
     /// How fast it plays.
@@ -145,7 +145,7 @@ fn home(part: Part) -> Option<AnyView> {
     Some(match part {
         Part::Introduction => view! { <Introduction /> }.into_any(),
         Part::HeroBar => view! { <HeroBar /> }.into_any(),
-        Part::Catalogue => view! { <Catalogue /> }.into_any(),
+        Part::Catalog => view! { <Catalog /> }.into_any(),
         _ => return None,
     })
 }
@@ -271,7 +271,7 @@ impl Part {
     pub fn show(self) -> AnyView {
         use Part::*;
         let (chunk, load): (_, arriving::Load) = match &self {
-            Introduction | HeroBar | Catalogue => ("home", || Box::pin(arriving::load_home())),
+            Introduction | HeroBar | Catalog => ("home", || Box::pin(arriving::load_home())),
             Timeline | Speed | Panel | SecondStage | Side | Debug | Ghosts | FirstSigns | Sent => {
                 ("controls", || Box::pin(arriving::load_controls()))
             }
@@ -299,45 +299,45 @@ impl Part {
 
 /// What leads through tours.
 #[cfg(not(split))]
-pub async fn guide() -> Result<Guide, labs::LoadError> {
+pub async fn guide() -> Result<Guide, session::LoadError> {
     Ok(Guide::HERE)
 }
 
 /// Sees to it that there is what reads and writes runs.
 #[cfg(not(split))]
-pub async fn load_codec() -> Result<(), labs::LoadError> {
+pub async fn load_codec() -> Result<(), session::LoadError> {
     Ok(())
 }
 
 /// What explains a violation.
-pub async fn explainer() -> Result<Explain, labs::InputError> {
+pub async fn explainer() -> Result<Explain, lab::InputError> {
     #[cfg(not(split))]
-    let loaded: Result<Explain, labs::LoadError> = Ok(Playground::explain);
+    let loaded: Result<Explain, session::LoadError> = Ok(Playground::explain);
     #[cfg(split)]
     let loaded = arriving::explainer().await;
-    loaded.map_err(|error| labs::InputError::new("", format!("The explanation could not be loaded: {}", error.0)))
+    loaded.map_err(|error| lab::InputError::new("", format!("The explanation could not be loaded: {}", error.0)))
 }
 
 /// What exports panes.
 #[cfg(not(split))]
-pub async fn pane_export() -> Result<DrawPane, labs::LoadError> {
+pub async fn pane_export() -> Result<DrawPane, session::LoadError> {
     Ok(export::draw_pane)
 }
 
 /// What exports diagrams and traces.
 #[cfg(not(split))]
-pub async fn diagram_exports() -> Result<(DrawStage, Trace), labs::LoadError> {
-    Ok((labs::picture::diagram, export::trace))
+pub async fn diagram_exports() -> Result<(DrawStage, Trace), session::LoadError> {
+    Ok((session::picture::diagram, export::trace))
 }
 
 /// A job for add-ons, by the name of its chunk.
 #[cfg(not(split))]
-pub async fn job(name: &str) -> Result<crate::platform::worker::Job, labs::LoadError> {
+pub async fn job(name: &str) -> Result<crate::platform::worker::Job, session::LoadError> {
     match name {
         "seeds" => Ok(crate::search::answer),
         "statistics" => Ok(crate::statistics::answer),
-        "histories" => Ok(labs::jepsen::page::answer),
-        _ => Err(labs::LoadError(format!("there is no job {name}"))),
+        "histories" => Ok(formats::jepsen::page::answer),
+        _ => Err(session::LoadError(format!("there is no job {name}"))),
     }
 }
 
@@ -349,9 +349,10 @@ pub use arriving::{Chunks, diagram_exports, guide, job, load_codec, missing, pan
 mod arriving {
     use std::pin::Pin;
 
-    use labs::{LoadError, Map};
+    use lab::Map;
     use leptos::prelude::*;
     use leptos::task::spawn_local;
+    use session::LoadError;
     use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
     use super::{Make, Part};
@@ -463,7 +464,7 @@ mod arriving {
 
     #[wasm_split(histories_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_histories() -> Result<Job, SplitLoaderError> {
-        Ok(labs::jepsen::page::answer)
+        Ok(formats::jepsen::page::answer)
     }
 
     #[wasm_split(stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine, fallible)]
@@ -473,7 +474,7 @@ mod arriving {
 
     #[wasm_split(traces_on_space_time_on_widgets_on_kit_on_engine, fallible)]
     pub fn load_traces() -> Result<(DrawStage, Trace), SplitLoaderError> {
-        Ok((labs::picture::diagram, export::trace))
+        Ok((session::picture::diagram, export::trace))
     }
 
     /// What exports panes.

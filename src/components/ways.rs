@@ -1,8 +1,9 @@
 //! Ways to a lab on the home page, besides the families' questions: paths through several labs, products that one knows, and
 //! mistakes that one click shows.
 
-use labs::{Headline, Listed};
+use catalog::Headline;
 use leptos::prelude::*;
+use session::LabListing;
 
 use crate::desk::use_desk;
 use crate::mode::use_mode;
@@ -12,7 +13,7 @@ use super::icons::{Glyph, Icon};
 
 /// The name of a lab, which leads to it.
 #[component]
-fn LabLink(lab: &'static Listed) -> impl IntoView {
+fn LabLink(lab: &'static LabListing) -> impl IntoView {
     let (mode, id) = (use_mode(), lab.card.id);
     let go = move |event| {
         if page::is_plain_click(&event) {
@@ -26,19 +27,19 @@ fn LabLink(lab: &'static Listed) -> impl IntoView {
 /// Labs one after the other, for somebody who has something in mind.
 #[component]
 pub fn Paths() -> impl IntoView {
-    let labs = |path: &labs::Path| {
-        let known = path.labs.iter().filter_map(|lab| labs::catalogue().find(lab).ok());
+    let labs = |path: &catalog::Path| {
+        let known = path.labs.iter().filter_map(|lab| catalog::catalog().find(lab).ok());
         known.map(|lab| view! { <li><LabLink lab=lab /></li> }).collect_view()
     };
-    let path = |path: &labs::Path| view! { <div><h3>{path.title}</h3><ol>{labs(path)}</ol></div> }.into_any();
-    view! { <section class="ways paths" aria-label="Paths">{labs::PATHS.iter().map(path).collect_view()}</section> }
+    let path = |path: &catalog::Path| view! { <div><h3>{path.title}</h3><ol>{labs(path)}</ol></div> }.into_any();
+    view! { <section class="ways paths" aria-label="Paths">{catalog::PATHS.iter().map(path).collect_view()}</section> }
         .into_any()
 }
 
 /// What somebody knows already, and what is inside it.
 #[component]
 pub fn Products() -> impl IntoView {
-    let product = |(name, labs): (&'static str, Vec<&'static Listed>)| {
+    let product = |(name, labs): (&'static str, Vec<&'static LabListing>)| {
         let links = labs.into_iter().map(|lab| view! { <li><LabLink lab=lab /></li> }).collect_view();
         view! { <div><h3>{name}</h3><ul>{links}</ul></div> }.into_any()
     };
@@ -48,7 +49,7 @@ pub fn Products() -> impl IntoView {
                 <h3>"You know …"</h3>
                 <p>"What is inside it"</p>
             </div>
-            <div class="ways">{labs::products().map(product).collect_view()}</div>
+            <div class="ways">{catalog::products().map(product).collect_view()}</div>
         </section>
     }
     .into_any()
@@ -63,7 +64,7 @@ pub fn Headlines() -> impl IntoView {
                 <h3>"How did that happen?"</h3>
                 <p>"Mistakes, replayed"</p>
             </div>
-            <ul class="headlines">{labs::HEADLINES.iter().map(|headline| view! { <Shown headline=headline /> }).collect_view()}</ul>
+            <ul class="headlines">{catalog::HEADLINES.iter().map(|headline| view! { <Shown headline=headline /> }).collect_view()}</ul>
         </section>
     }
     .into_any()
@@ -74,7 +75,7 @@ pub fn Headlines() -> impl IntoView {
 fn Shown(headline: &'static Headline) -> impl IntoView {
     let (desk, mode) = (use_desk(), use_mode());
     let Headline { text, lab, variant } = *headline;
-    let title = labs::catalogue().find(lab).map_or("", |lab| lab.card.title);
+    let title = catalog::catalog().find(lab).map_or("", |lab| lab.card.title);
     let show = move |event| {
         if page::is_plain_click(&event) {
             event.prevent_default();

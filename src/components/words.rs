@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use labs::address::SPEED_RANGE;
+use catalog::address::SPEED_RANGE;
 
 /// What the arc around a node is.
 pub const TIMER: &str = "time left on its timer";

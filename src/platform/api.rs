@@ -18,8 +18,8 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
-use labs::InputError;
-use labs::json::DEPTH_MAX;
+use lab::InputError;
+use lab::json::DEPTH_MAX;
 
 use super::page;
 
@@ -153,7 +153,8 @@ pub fn speaks() -> Promise {
 /// Says what makes the methods come: something that leads to [`install`]. Which labs there are can be asked at once.
 pub fn on_asked(bring: impl Fn() + 'static) {
     BRING.set(Some(Box::new(bring)));
-    let labs = answer(|| js_sys::JSON::parse(&labs::catalogue().describe_cards().to_string()).unwrap_or(JsValue::NULL));
+    let labs =
+        answer(|| js_sys::JSON::parse(&catalog::catalog().describe_cards().to_string()).unwrap_or(JsValue::NULL));
     offer(&Object::from_entries(&Array::of1(&Array::of2(&"labs".into(), &labs))).unwrap_or_default());
 }
 
@@ -314,7 +315,7 @@ pub fn install(api: impl Api, tours: impl TourApi) {
             api.step(if count.is_undefined() { 1 } else { whole(&count, "n", STEPS_MAX)? })
         })),
     );
-    method("seek", own!(api => act_on(move |time| api.seek(whole(&time, "us", labs::command::TIME_US_MAX)?))));
+    method("seek", own!(api => act_on(move |time| api.seek(whole(&time, "us", lab::command::TIME_US_MAX)?))));
     method(
         "setSpeed",
         own!(api => act_on(move |speed| {
@@ -355,7 +356,7 @@ pub fn install(api: impl Api, tours: impl TourApi) {
     ] {
         method(name, answer_or_throw(move || tours.call(call).map(|answer| to_js(&answer))));
     }
-    method("labs", answer(|| to_js(&labs::catalogue().describe())));
+    method("labs", answer(|| to_js(&catalog::catalog().describe())));
     method("on", on());
     offer(&methods);
     TO_JS.set(Some(to_js));

@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use labs::Map;
+use lab::Map;
 use view::layout::{HEIGHT, Point, WIDTH};
 use view::shapes::{self, Anchor, Paint, SHADED, Shape};
 use view::theme::FONTS;

@@ -5,7 +5,7 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-use labs::text::{Decoded, decode};
+use lab::text::{Decoded, decode};
 use view::zoom::Zoom;
 
 fn window() -> web_sys::Window {
@@ -285,7 +285,7 @@ pub fn why_missing(_chunk: &str) -> Option<String> {
 
 /// Sees to it that the text of a tour on the shelf is there.
 #[cfg(split)]
-pub async fn fetch_tour(tour: &labs::Shelved) -> Result<(), String> {
+pub async fn fetch_tour(tour: &session::TourEntry) -> Result<(), String> {
     if tour.text().is_some() {
         return Ok(());
     }
@@ -299,7 +299,7 @@ pub async fn fetch_tour(tour: &labs::Shelved) -> Result<(), String> {
 
 /// The same on a page that is one file.
 #[cfg(not(split))]
-pub async fn fetch_tour(_tour: &labs::Shelved) -> Result<(), String> {
+pub async fn fetch_tour(_tour: &session::TourEntry) -> Result<(), String> {
     Ok(())
 }
 
@@ -753,7 +753,7 @@ pub fn power(base: f64, exponent: f64) -> f64 {
     js_sys::Math::pow(base, exponent)
 }
 
-/// Reads JSON that is our own, by the browser. What comes from outside is for `labs::json::parse`, which a first screen does without.
+/// Reads JSON that is our own, by the browser. What comes from outside is for `lab::json::parse`, which a first screen does without.
 pub fn parse_json(text: &str) -> Option<serde_json::Value> {
     serde_wasm_bindgen::from_value(js_sys::JSON::parse(text).ok()?).ok()
 }

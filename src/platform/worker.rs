@@ -1,7 +1,8 @@
 //! How add-ons call the wasm for long jobs, from a worker (`assets/addons/kit/worker.js`) or from the page.
 
 use js_sys::{Error, Promise};
-use labs::{InputError, LoadError};
+use lab::InputError;
+use session::LoadError;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen_futures::future_to_promise;
 
@@ -22,7 +23,7 @@ pub fn ask(job: String, request: String, lab: Option<String>) -> Promise {
         let missing = |LoadError(problem)| Error::new(&problem);
         let wrong = |error: InputError| Error::new(&error.to_string());
         if let Some(lab) = lab {
-            let lab = labs::catalogue().find(&lab).map_err(wrong)?;
+            let lab = catalog::catalog().find(&lab).map_err(wrong)?;
             lab.load().await.map_err(missing)?;
             lab.load_panes().await.map_err(missing)?;
         }

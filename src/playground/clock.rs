@@ -3,7 +3,7 @@
 use super::Playground;
 use super::publish::{notes_since, tell_notes};
 use crate::platform::page;
-use labs::Session;
+use session::Session;
 
 /// Most steps that are simulated within one frame; what is left waits for the next one.
 pub(super) const STEPS_PER_FRAME: u32 = 3_000;

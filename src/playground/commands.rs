@@ -1,10 +1,11 @@
 //! What changes the run: commands, undo, branches, and runs that follow from this one.
 
-use labs::params::distance_on_us;
-use labs::retime::retime;
-use labs::session::Edit;
-use labs::{InputError, Run, picture};
+use lab::InputError;
+use lab::params::distance_on_us;
 use serde_json::Value;
+use session::Edit;
+use session::retime::retime;
+use session::{Run, picture};
 use view::layout::Point;
 
 use super::publish::{notes_since, tell_notes};

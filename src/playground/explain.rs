@@ -1,7 +1,8 @@
 //! Explaining the run's first violation, and trying the run again without one of the messages that led to it.
 
-use labs::{InputError, Session};
+use lab::InputError;
 use serde_json::{Value, json};
+use session::Session;
 use view::Picture;
 
 use super::{Contrast, Playground};

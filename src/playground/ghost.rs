@@ -1,6 +1,6 @@
 //! Another branch as a ghost: how its nodes stand at the moment that is shown. The run itself stays as it is.
 
-use labs::Session;
+use session::Session;
 use view::{Node, Stage};
 
 use super::{Playground, open_session};

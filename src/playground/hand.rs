@@ -1,6 +1,6 @@
 //! A hand that reaches for a message: play slows while it is near one, and a press that comes late still means it.
 
-use labs::picture;
+use session::picture;
 use view::geometry::Spot;
 use view::{Stage, hand, shapes};
 

@@ -1,8 +1,9 @@
 //! The runs that were open before this one, as they were left, with all their branches; and all of them as data, for when the
 //! page is loaded again.
 
-use labs::{InputError, Run, Session};
+use lab::InputError;
 use serde_json::{Value, json};
+use session::{Run, Session};
 
 use super::Playground;
 use crate::codec::Codec;

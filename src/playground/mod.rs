@@ -18,11 +18,12 @@ mod kept;
 mod pair;
 mod publish;
 
-use labs::explanation::Explanation;
-use labs::info::{LabInfo, VariantInfo};
-use labs::state::VerdictState;
-use labs::{InputError, Map, Run, Session, link};
+use lab::info::{LabInfo, VariantInfo};
+use lab::state::VerdictState;
+use lab::{InputError, Map};
 use leptos::prelude::*;
+use session::explanation::Explanation;
+use session::{Run, Session, link};
 use view::geometry::Spot;
 use view::layout::Point;
 use view::lens::LensKind;

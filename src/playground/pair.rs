@@ -5,10 +5,11 @@
 //! derived anew and brought to the same moment. Nothing is given to it alone: what is done on its stage goes to the
 //! first run, and comes back that way.
 
-use labs::params::ParamInfo;
-use labs::{InputError, Run};
+use lab::InputError;
+use lab::params::ParamInfo;
 use leptos::prelude::*;
 use serde_json::Value;
+use session::Run;
 use view::Stage;
 
 use super::clock::STEPS_PER_FRAME;
@@ -93,7 +94,7 @@ impl Contrast {
             }
         }
         // What was done has to make sense there as well: there may be fewer nodes.
-        Run::from_json(labs::catalogue(), &data)
+        Run::from_json(catalog::catalog(), &data)
     }
 
     /// What sets one of the two runs apart from the other, in words.

@@ -1,8 +1,8 @@
 //! From the session to what is shown: signals, sentences, announcements, the canvas, exports.
 
-use labs::state::{NoteState, VerdictState};
-use labs::{Session, picture};
+use lab::state::{NoteState, VerdictState};
 use serde_json::json;
+use session::{Session, picture};
 use view::narration::Weight;
 use view::stage::Change;
 use view::timeline::{Target, Turning};

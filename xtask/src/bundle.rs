@@ -270,7 +270,8 @@ impl Page {
     fn first(&mut self) -> Result<String, String> {
         let drawn = paths::page_work().join("pictures");
         files::remove_dir(&drawn)?;
-        let mut cargo = proc::cargo(&["run", "--locked", "--package", "netsplit-labs", "--example", "pictures", "--"]);
+        let mut cargo =
+            proc::cargo(&["run", "--locked", "--package", "netsplit-catalog", "--example", "pictures", "--"]);
         cargo.arg(&drawn);
         if !proc::compile(cargo, "drawing the labs' pictures", |line| println!("{line}"))?.ok {
             return Err("drawing the labs' pictures failed".into());
@@ -571,7 +572,7 @@ mod tests {
         for script in ["assets/chunks.js", "assets/first.js"] {
             assert_eq!(
                 after(script, "const LAB_DEFAULT"),
-                after("crates/labs/src/address.rs", "const DEFAULT_LAB"),
+                after("crates/catalog/src/address.rs", "const DEFAULT_LAB"),
                 "{script}"
             );
         }
@@ -584,7 +585,7 @@ mod tests {
             let list = text.split_once("const LOOKS").and_then(|(_, rest)| rest.split_once("= [")).expect("the list").1;
             list.split_once(']').expect("its end").0.to_owned()
         };
-        assert_eq!(looks("assets/first.js"), looks("crates/labs/src/address.rs"));
+        assert_eq!(looks("assets/first.js"), looks("crates/catalog/src/address.rs"));
     }
 
     #[test]

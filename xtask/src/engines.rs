@@ -72,7 +72,7 @@ mod tests {
     #[test]
     fn every_earlier_engine_is_listed() {
         let read = |path| files::read_text(&paths::root().join(path)).unwrap();
-        let source = read("crates/runs/src/run.rs");
+        let source = read("crates/session/src/run.rs");
         let (_, rest) = source.split_once("const ENGINE_VERSION: u64 = ").unwrap();
         let current: u64 = rest.split_once(';').unwrap().0.parse().unwrap();
         let listed: Vec<u64> = parse(&read(LIST)).unwrap().iter().map(|(engine, _)| *engine).collect();

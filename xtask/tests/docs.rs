@@ -57,7 +57,7 @@ fn the_readme_lists_every_page() {
 
 #[test]
 fn the_run_format_has_every_field() {
-    let source = read("crates/runs/src/run.rs");
+    let source = read("crates/session/src/run.rs");
     let names = quoted_names(between(&source, "pub fn to_json", "\n    }\n"));
     assert!(names.contains("revision") && names.contains("digest"), "{names:?}");
     assert_documented(&names, between(&read("docs/RUNS.md"), "## Fields", "\n## "));
@@ -65,7 +65,7 @@ fn the_run_format_has_every_field() {
 
 #[test]
 fn the_run_format_has_every_command_with_its_fields() {
-    let (source, page) = (read("crates/runs/src/command.rs"), read("docs/RUNS.md"));
+    let (source, page) = (read("crates/lab/src/command.rs"), read("docs/RUNS.md"));
     let names = quoted_names(between(&source, "fn read_stamped", "pub fn write_stamped"));
     assert!(names.contains("at_us") && names.contains("drift_ppm") && names.contains("torn"), "{names:?}");
     assert_documented(&names, between(&page, "## Commands", "\n## "));
@@ -78,7 +78,7 @@ fn the_run_format_has_every_command_with_its_fields() {
 
 #[test]
 fn the_page_api_has_every_address_parameter() {
-    let (source, boot) = (read("crates/labs/src/address.rs"), read("assets/boot.js"));
+    let (source, boot) = (read("crates/catalog/src/address.rs"), read("assets/boot.js"));
     let mut names = quoted_names(between(&source, "pub fn read(", "\n}\n"));
     for call in ["search).get(\"", "search).has(\""] {
         names.extend(boot.split(call).skip(1).filter_map(|rest| rest.split('"').next()));
@@ -89,7 +89,7 @@ fn the_page_api_has_every_address_parameter() {
 
 #[test]
 fn the_engine_version_is_current() {
-    let source = read("crates/runs/src/run.rs");
+    let source = read("crates/session/src/run.rs");
     let page = read("docs/RUNS.md");
     assert_eq!(between(&page, "simulator, currently ", "."), between(&source, "ENGINE_VERSION: u64 = ", ";"));
 }

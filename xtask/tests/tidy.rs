@@ -13,14 +13,18 @@ use std::process::Command;
 const LONG_LIVED: [&str; 3] = ["src/desk.rs", "src/mode.rs", "src/notices.rs"];
 
 /// Each package of the workspace with those it may depend on. Order matters: tests may use whatever stands further up.
-const ARROWS: [(&str, &[&str]); 22] = [
+const ARROWS: [(&str, &[&str]); 26] = [
     ("derive", &[]),
     ("sim", &["derive"]),
     ("view", &[]),
     ("check", &["sim"]),
     ("algorithms", &["sim", "check"]),
-    ("runs", &["sim", "check", "algorithms", "view"]),
-    ("script", &["sim", "check", "runs"]),
+    ("lab", &["sim", "check", "algorithms", "view"]),
+    ("session", &["sim", "check", "algorithms", "view", "lab"]),
+    ("search", &["sim", "check", "lab", "session"]),
+    ("tours", &["sim", "view", "lab", "session"]),
+    ("formats", &["sim", "check", "algorithms", "view", "lab", "session"]),
+    ("testkit", &["sim", "check", "view", "lab", "session", "search"]),
     ("consensus", FAMILY),
     ("time", FAMILY),
     ("partitioning", FAMILY),
@@ -33,9 +37,12 @@ const ARROWS: [(&str, &[&str]); 22] = [
     ("storage", FAMILY),
     ("parallel", FAMILY),
     (
-        "labs",
+        "catalog",
         &[
-            "runs",
+            "lab",
+            "session",
+            "search",
+            "tours",
             "view",
             "consensus",
             "time",
@@ -50,20 +57,20 @@ const ARROWS: [(&str, &[&str]); 22] = [
             "parallel",
         ],
     ),
-    ("cli", &["labs", "view"]),
-    ("app", &["labs", "view"]),
+    ("cli", &["view", "lab", "session", "search", "tours", "formats", "catalog"]),
+    ("app", &["view", "lab", "session", "search", "tours", "formats", "catalog"]),
     ("xtask", &[]),
 ];
 
 /// Crates whose modules, each a file or a folder of `src/`, build on each other in one direction.
-const ONE_WAY: [&str; 4] = ["sim", "check", "view", "runs"];
+const ONE_WAY: [&str; 8] = ["sim", "check", "view", "lab", "session", "search", "tours", "formats"];
 
 /// Modules that are about each other all the same: crate, both modules, and why.
 const ABOUT_EACH_OTHER: [(&str, &str, &str, &str); 1] =
     [("sim", "disk", "protocol", "a protocol boots from a disk, on which its own cells and entries are")];
 
 /// Families do not know each other.
-const FAMILY: &[&str] = &["sim", "check", "algorithms", "runs", "view"];
+const FAMILY: &[&str] = &["sim", "check", "algorithms", "lab", "view"];
 
 /// Of the web: only the page's own package may have these.
 const WEB: [&str; 9] = [
@@ -255,10 +262,16 @@ fn engine_only(path: &str, text: &str) -> Vec<String> {
     }
     code_lines(text)
         .filter_map(|(number, code, _)| {
-            let word = ["runs", "view"].into_iter().find(|word| code.contains(&format!("{word}::")))?;
+            let word = ["lab", "view"].into_iter().find(|word| names_crate(code, word))?;
             Some(format!("{path}:{number}: `{word}` belongs into the system's `lab`, `words` or `panes`"))
         })
         .collect()
+}
+
+/// Whether a path starts with this crate. A lab's own module `lab` is re-exported with `pub use`.
+fn names_crate(code: &str, name: &str) -> bool {
+    let starts_path = |(at, _): (usize, &str)| !code[..at].ends_with(|letter| in_name(letter) || letter == ':');
+    !code.starts_with("pub use lab::") && code.match_indices(&format!("{name}::")).any(starts_path)
 }
 
 /// A test that is skipped says nothing and looks like one that passes.
@@ -437,10 +450,10 @@ fn a_wrong_arrow_is_seen() {
     for (package, manifest) in [
         ("sim", "[dependencies]\ncheck.workspace = true\n"),
         ("sim", "[dependencies]\nserde = \"1\"\n"),
-        ("sim", "[dev-dependencies]\nnetsplit-labs = { path = \"../labs\" }\n"),
+        ("sim", "[dev-dependencies]\nnetsplit-catalog = { path = \"../catalog\" }\n"),
         ("check", "[dependencies.algorithms]\nworkspace = true\n"),
         ("view", "[dependencies]\nengine = { package = \"netsplit-algorithms\", path = \"../algorithms\" }\n"),
-        ("labs", "[target.'cfg(target_arch = \"wasm32\")'.dependencies]\nweb-sys = \"0.3\"\n"),
+        ("catalog", "[target.'cfg(target_arch = \"wasm32\")'.dependencies]\nweb-sys = \"0.3\"\n"),
         ("cli", "[build-dependencies]\nsim = { workspace = true }\n"),
         ("app", "[dependencies]\nalgorithms.workspace = true\n"),
         ("newcomer", ""),
@@ -469,25 +482,25 @@ fn modules_in_a_circle_are_seen() {
             ("picture.rs", "use crate::session;"),
         ])
     };
-    assert!(circles("runs", &crates("use crate::json; // not crate::link")).is_empty());
+    assert!(circles("session", &crates("use crate::json; // not crate::link")).is_empty());
     for around in ["use crate::link::decode;", "fn open() {\n    crate::encode();\n}", "use crate::{json, link};"] {
-        let found = circles("runs", &crates(around));
-        let one = |from: &str, to: &str| format!("crates/runs/src: {from} uses {to}, which leads back to {from}");
+        let found = circles("session", &crates(around));
+        let one = |from: &str, to: &str| format!("crates/session/src: {from} uses {to}, which leads back to {from}");
         assert_eq!(found, [one("link", "run"), one("run", "link")], "{around}");
     }
-    assert_eq!(circles("runs", &crates("use crate::picture;")).len(), 3, "session, run and picture");
+    assert_eq!(circles("session", &crates("use crate::picture;")).len(), 3, "session, run and picture");
     // Two modules may be about each other, where that is said with a reason.
     let pair = texts(&[("disk.rs", "use crate::protocol::Protocol;"), ("protocol.rs", "use crate::disk::Disk;")]);
-    assert_eq!((circles("sim", &pair).len(), circles("runs", &pair).len()), (0, 2));
+    assert_eq!((circles("sim", &pair).len(), circles("session", &pair).len()), (0, 2));
 }
 
 #[test]
 fn a_protocol_that_knows_its_audience_is_seen() {
-    let bad = "use runs::lab::Names;\nlet x = view::Stage::default();\n";
+    let bad = "use lab::names::Names;\nlet x = view::Stage::default();\n";
     assert_eq!(engine_only("crates/families/time/src/clocks/oracle.rs", bad).len(), 2);
     none(engine_only("crates/families/time/src/clocks/lab.rs", bad));
     none(engine_only("crates/families/time/src/clocks/lab/words.rs", bad));
-    none(engine_only("crates/families/time/src/clocks/mod.rs", "// What runs::here.\nuse sim::World;\n"));
+    none(engine_only("crates/families/time/src/clocks/mod.rs", "// What lab::here.\nuse sim::World;\n"));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-// Drives the guided search of `runs::search` until it has a shrunk violation.
+// Drives the guided search of the crate `search` until it has a shrunk violation.
 
 /** How long it works before it reports progress. */
 const SLICE_MS = 50;

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use labs::InputError;
+use lab::InputError;
 
 /// No property was violated.
 pub const OK: u8 = 0;

@@ -6,8 +6,10 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use labs::error::closest;
-use labs::{InputError, Listed, Run, address, link, text};
+use catalog::address;
+use lab::error::closest;
+use lab::{InputError, text};
+use session::{LabListing, Run, link};
 
 use crate::exit::Failure;
 use crate::output::say;
@@ -68,16 +70,16 @@ pub fn in_file(path: &str, error: &impl Display) -> Failure {
 }
 
 /// The lab with this id or alias.
-pub fn lab(id: &str) -> Result<&'static Listed, Failure> {
-    labs::catalogue().find(id).map_err(|_| Failure::Input(format!("there is no lab \"{id}\"; {}", lab_hint(id))))
+pub fn lab(id: &str) -> Result<&'static LabListing, Failure> {
+    catalog::catalog().find(id).map_err(|_| Failure::Input(format!("there is no lab \"{id}\"; {}", lab_hint(id))))
 }
 
 /// Suggests the lab that a wrong name may have meant.
 fn lab_hint(wrong: &str) -> String {
-    let cards = labs::catalogue().iter().map(|lab| &lab.card);
+    let cards = catalog::catalog().iter().map(|lab| &lab.card);
     let names: Vec<&str> = cards.flat_map(|card| card.aliases.iter().copied().chain([card.id])).collect();
     let similar = closest(&wrong.trim().to_lowercase().replace(['_', ' '], "-"), &names);
-    match similar.and_then(|name| labs::catalogue().find(name).ok()) {
+    match similar.and_then(|name| catalog::catalog().find(name).ok()) {
         Some(lab) => format!("did you mean {}?", lab.card.id),
         None => "netsplit list shows the labs".to_owned(),
     }
@@ -87,8 +89,8 @@ fn lab_hint(wrong: &str) -> String {
 pub fn tour(path: &str) -> Result<String, Failure> {
     let text = read_file(path)?;
     let first_word = text.split_whitespace().next().unwrap_or_default();
-    if labs::tour::link::looks_like_tour(link::fragment(first_word).unwrap_or(first_word)) && !text.contains(" = ") {
-        return labs::tour::link::decode(text.trim()).map_err(|error| in_file(path, &error));
+    if tours::link::looks_like_tour(link::fragment(first_word).unwrap_or(first_word)) && !text.contains(" = ") {
+        return tours::link::decode(text.trim()).map_err(|error| in_file(path, &error));
     }
     Ok(text)
 }
@@ -97,7 +99,7 @@ pub fn tour(path: &str) -> Result<String, Failure> {
 pub fn run(what: &str) -> Result<Run, Failure> {
     if exists(what) {
         let text = read_file(what)?;
-        let run = from_address(&text).unwrap_or_else(|| Run::from_text(labs::catalogue(), &text));
+        let run = from_address(&text).unwrap_or_else(|| Run::from_text(catalog::catalog(), &text));
         if let Ok(count @ 2..) = link::runs_in(&text).map(|runs| runs.len()) {
             say(&format!("{}: has {count} runs; this is the first", name(what)));
         }
@@ -107,7 +109,7 @@ pub fn run(what: &str) -> Result<Run, Failure> {
         return Ok(run?);
     }
     if link::looks_like_link(what.trim()) {
-        return Ok(link::decode(labs::catalogue(), what.trim())?);
+        return Ok(link::decode(catalog::catalog(), what.trim())?);
     }
     Err(Failure::Input(format!("\"{what}\" is neither a lab, nor a link, nor a file; {}", lab_hint(what))))
 }
@@ -127,7 +129,7 @@ fn from_address(text: &str) -> Option<Result<Run, InputError>> {
         return None;
     }
     let mut opening = address::read(&used, "");
-    let run = opening.read_run(|data| Run::from_json(labs::catalogue(), data));
+    let run = opening.read_run(|data| Run::from_json(catalog::catalog(), data));
     if let Some(problem) = opening.problems.first() {
         return Some(Err(InputError::new("address", problem)));
     }

@@ -1,7 +1,7 @@
 //! What the lab dares people to do, below its checks, which tell when it is done. What somebody has achieved is kept in their
 //! browser, and nowhere else.
 
-use labs::Challenge;
+use lab::Challenge;
 use leptos::prelude::*;
 
 use crate::platform::page;

@@ -1,6 +1,6 @@
 //! How the properties stand.
 
-use labs::state::VerdictState;
+use lab::state::VerdictState;
 use leptos::prelude::*;
 use view::lens::LensKind;
 use view::seconds;

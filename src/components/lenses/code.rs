@@ -1,7 +1,7 @@
 //! The algorithm's source. This only says which handler ran last; `assets/addons/code.js` fetches the source and shows it.
 
-use labs::session::Handled;
 use leptos::prelude::*;
+use session::Handled;
 use view::lens::LensKind;
 
 use crate::platform::page;

@@ -1,8 +1,8 @@
 //! What somebody has done to the run, as a list: each command can be muted, moved in time or removed, which makes a branch.
 
-use labs::json;
-use labs::session::{Edit, ListedCommand};
+use lab::json;
 use leptos::prelude::*;
+use session::{Edit, ListedCommand};
 
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::page;

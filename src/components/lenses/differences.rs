@@ -1,9 +1,9 @@
 //! How two runs side by side differ: where they first diverge, and which checks, nodes and fields differ right now.
 
-use labs::Session;
-use labs::session::compare::{Alignment, DivergenceSearch, FieldDiff, FirstDivergence, NodeDiff};
 use leptos::prelude::*;
 use serde_json::Value;
+use session::Session;
+use session::compare::{Alignment, DivergenceSearch, FieldDiff, FirstDivergence, NodeDiff};
 use view::{Sentence, seconds};
 
 use super::checks::status_word;

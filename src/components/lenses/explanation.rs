@@ -1,7 +1,7 @@
 //! The story of a violation, at the top of the panel. The space-time diagram shows its cone meanwhile.
 
-use labs::explanation::Explanation;
 use leptos::prelude::*;
+use session::explanation::Explanation;
 use view::lens::space_time::plan::Axis;
 use view::{Sentence, seconds};
 
@@ -38,7 +38,7 @@ pub fn ExplanationLens() -> impl IntoView {
     on_cleanup(move || diagram.axis.set(axis));
     Effect::new(move |_| {
         playground.revision.track();
-        let violation = playground.read(labs::Session::violation);
+        let violation = playground.read(session::Session::violation);
         let is_stale = |shown: &Explanation| Some(&shown.violation) != violation.as_ref();
         if playground.contrast.with(Option::is_some) {
             playground.close_explanation();

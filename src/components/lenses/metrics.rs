@@ -1,6 +1,6 @@
 //! What the lab counts and measures; where two runs stand side by side, of both.
 
-use labs::state::Figure;
+use lab::state::Figure;
 use leptos::prelude::*;
 use view::lens::LensKind;
 
@@ -15,7 +15,7 @@ pub fn Metrics() -> impl IntoView {
     let playground = use_playground();
     let now = move |playground: Playground| {
         playground.revision.track();
-        playground.read(labs::Session::figures)
+        playground.read(session::Session::figures)
     };
     let figures = Memo::new(move |_| {
         let others = playground.beside.get().map(now);

@@ -30,7 +30,7 @@ pub fn selection(id: &Id) -> Option<Selection> {
 /// Does what an act says.
 pub fn perform(playground: Playground, pane: &'static str, does: &Does) {
     match does {
-        Does::Run(command) => match labs::json::parse(command.as_bytes(), "command") {
+        Does::Run(command) => match lab::json::parse(command.as_bytes(), "command") {
             Ok(command) => playground.command(&command),
             Err(error) => playground.report(error.to_string()),
         },

@@ -1,6 +1,6 @@
 //! What somebody tries on the ring: a virtual node elsewhere, or another number of them. The code comes with what draws it.
 
-use labs::placements::{circle, moved};
+use lab::placements::{circle, moved};
 use view::Picture;
 use view::lens::Ring;
 use view::lens::ring::Shift;

@@ -1,8 +1,8 @@
 //! The comparison: two events, what each clock says of them, and why; or, of one event, all that it could know of and
 //! all that may know of it.
 
-use labs::comparison::wall_reversal;
 use leptos::prelude::*;
+use session::comparison::wall_reversal;
 use view::Picture;
 use view::lens::comparison::Worth;
 use view::lens::space_time::Relation;

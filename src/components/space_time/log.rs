@@ -2,8 +2,10 @@
 
 use std::fmt::Write as _;
 
-use labs::shiviz::{DELIMITER, Execution, Export, FORMATS, Imported, Log, LogFile, Malformed, format_of, import_files};
-use labs::text::escape_controls;
+use formats::shiviz::{
+    DELIMITER, Execution, Export, FORMATS, Imported, Log, LogFile, Malformed, format_of, import_files,
+};
+use lab::text::escape_controls;
 use leptos::prelude::*;
 
 use crate::platform::page;
@@ -117,7 +119,7 @@ pub fn LogForm() -> impl IntoView {
                     log.push_str(&lines);
                 }
             }
-            Ok::<_, labs::InputError>(log)
+            Ok::<_, lab::InputError>(log)
         });
         match log {
             Ok(log) => {

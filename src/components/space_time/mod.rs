@@ -8,10 +8,10 @@ pub mod log;
 
 use std::sync::Arc;
 
-use labs::comparison::compare;
-use labs::space_time::Gathering;
 use leptos::prelude::*;
 use leptos::reactive::owner::WeakOwner;
+use session::comparison::compare;
+use session::space_time::DiagramBuilder;
 use view::Picture;
 use view::lens::space_time::plan::{Axis, Scene, Viewport};
 use view::lens::space_time::{Folded, Index, Relation, SpaceTime};
@@ -54,7 +54,7 @@ pub struct OpenLog {
 /// What is drawn, and what was worked out for it.
 #[derive(Default)]
 struct Kept {
-    gathering: Gathering,
+    gathering: DiagramBuilder,
     /// The executions of a log, and the one that is shown in place of the run.
     recorded: Vec<Recorded>,
     shown: usize,
@@ -314,7 +314,7 @@ impl SpaceTimeState {
             .try_update_value(|kept| {
                 let anew = kept.retelling != retelling;
                 if anew {
-                    (kept.gathering, kept.retelling) = (Gathering::default(), retelling);
+                    (kept.gathering, kept.retelling) = (DiagramBuilder::default(), retelling);
                 }
                 let more = self.playground.read(|session| kept.gathering.follow_to(session, ahead));
                 if anew || more {

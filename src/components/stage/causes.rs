@@ -2,10 +2,10 @@
 //!
 //! The banner comes with the stage; the causes come with a [`Part`], and stand on the timeline as well.
 
-use labs::VariantKind;
-use labs::causes::blames;
-use labs::state::Violation;
+use lab::VariantKind;
+use lab::state::Violation;
 use leptos::prelude::*;
+use session::causes::blames;
 use view::Sentence;
 use view::seconds;
 

@@ -1,10 +1,11 @@
 //! The card beside the cluster: what to try, and, once somebody has, what has just happened. What there is to say is the
-//! lab's ([`labs::goal`]); it follows the run, also back in time.
+//! lab's ([`lab::hints`]); it follows the run, also back in time.
 
-use labs::address::Chrome;
-use labs::{Goal, Session, VariantKind};
+use catalog::address::Chrome;
+use lab::{Goal, VariantKind};
 use leptos::prelude::*;
 use serde_json::Value;
+use session::Session;
 
 use crate::components::icons::{Glyph, Icon};
 use crate::components::ring::use_ring;
@@ -33,9 +34,9 @@ pub fn Invitation() -> impl IntoView {
         let goal = playground.read(|session| session.goal());
         if still {
             // An article tells the rest. What the invitation asks for still has its button.
-            return if goal.done.is_empty() { goal } else { words(lab.invitation) };
+            return if goal.done.is_empty() { goal } else { words(lab.prompt) };
         }
-        let instead = ring.ring.with(|ring| ring.as_ref().and_then(|ring| ring.invitation()));
+        let instead = ring.ring.with(|ring| ring.as_ref().and_then(|ring| ring.prompt()));
         instead.filter(|_| goal.done.is_empty()).map_or(goal, words)
     });
     let steps = move || {

@@ -1,9 +1,9 @@
 //! The time axis: who led, what was done and violated, where we are. One slider lies over it all; marks are buttons.
 
-use labs::session::Edit;
 use leptos::ev;
 use leptos::html::{Div, Input};
 use leptos::prelude::*;
+use session::Edit;
 use view::axis::{self as drawing, Bands, Flag, Sizes};
 use view::seconds;
 use view::shapes::HUES;

@@ -1,6 +1,6 @@
 //! Jumps from one turning point to the next, also to those that nobody has simulated yet.
 
-use labs::Roles;
+use lab::Roles;
 use leptos::prelude::*;
 use view::seconds;
 use view::timeline::{Strip, Target, Turning};

@@ -1,7 +1,7 @@
 //! How fast it plays.
 
-use labs::address::SPEED_RANGE;
-use labs::json;
+use catalog::address::SPEED_RANGE;
+use lab::json;
 use leptos::prelude::*;
 use view::hand::SLOWEST;
 

@@ -1,12 +1,12 @@
 //! Leads through a tour: reads it, shows its scenes in the playground, and says on the card how the step stands.
 //!
-//! What a tour is and how a reader gets through it is [`labs::tour`]'s business.
+//! What a tour is and how a reader gets through it is [`tours`]'s business.
 
-use labs::InputError;
-use labs::tour::words::{Paragraph, Span};
-use labs::tour::{Player, Prediction, Progress, Scene, Standing, Tour, TourError, link};
+use lab::InputError;
 use leptos::prelude::*;
 use serde_json::Value;
+use tours::words::{Paragraph, Span};
+use tours::{Player, Prediction, Progress, Scene, Standing, Tour, TourError, link};
 
 use crate::platform::api::{Settle, TourCall};
 use crate::platform::page;
@@ -62,7 +62,7 @@ impl Tours {
     /// Starts a tour once the code of its lab is there.
     fn begin(self, name: &str, text: String) {
         let name = name.to_owned();
-        match Tour::lab_of(labs::catalogue(), &text) {
+        match Tour::lab_of(catalog::catalog(), &text) {
             Some(lab) => self.desk.fetch(lab, move || self.take(&name, &text, false), drop),
             // Without a lab it cannot be read; reading it says why.
             None => self.take(&name, &text, false),
@@ -80,7 +80,7 @@ impl Tours {
 
     /// Reads a tour and shows a step of it, or its last one. A wrong text changes nothing.
     pub(super) fn lead(self, text: &str, step: usize, plays: bool) -> Result<(), TourError> {
-        let player = Player::new(Tour::read(labs::catalogue(), text)?)?;
+        let player = Player::new(Tour::read(catalog::catalog(), text)?)?;
         let step = step.min(player.tour().steps.len() - 1);
         self.player.set_value(Some(player));
         self.text.set_value(text.to_owned());
@@ -227,7 +227,7 @@ impl Tours {
         let ending = self.player.with_value(|player| {
             let tour = player.as_ref()?.tour();
             let saw = if tour.saw.is_empty() { format!("“{}”", tour.title) } else { tour.saw.clone() };
-            Some(Ending { saw, next: labs::catalogue().tour_after(&tour.id, tour.run().entry.info.id) })
+            Some(Ending { saw, next: catalog::catalog().tour_after(&tour.id, tour.run().entry.info.id) })
         });
         if let Some(playground) = self.desk.open_run() {
             playground.pause();
@@ -317,7 +317,7 @@ enum Offer {
 
 /// A scene that has left the player.
 struct OwnScene {
-    run: labs::Run,
+    run: session::Run,
     time_us: u64,
     until_us: Option<u64>,
     plays: bool,

@@ -4,9 +4,9 @@
 pub mod guide;
 mod remote;
 
-use labs::tour::words::Paragraph;
-use labs::tour::{Player, Prediction, Progress, Standing, link};
 use leptos::prelude::*;
+use tours::words::Paragraph;
+use tours::{Player, Prediction, Progress, Standing, link};
 
 use crate::desk::Desk;
 use crate::platform::page;
@@ -47,7 +47,7 @@ struct Ending {
     /// What there was to see.
     saw: String,
     /// The tour to take next, if there is one.
-    next: Option<&'static labs::Shelved>,
+    next: Option<&'static session::TourEntry>,
 }
 
 /// A step, as the card shows it.
@@ -149,7 +149,7 @@ impl Tours {
 
     /// Starts one of netsplit's own tours.
     fn start(self, id: &str, plays: bool) {
-        match labs::catalogue().find_tour(id) {
+        match catalog::catalog().find_tour(id) {
             Ok(shelved) => self.desk.fetch_tour(
                 shelved,
                 move |guide| {
@@ -200,23 +200,23 @@ pub fn TourMenu() -> impl IntoView {
     let (playground, tours) = (use_playground(), expect_context::<Tours>());
     let open = RwSignal::new(false);
     let lab = Memo::new(move |_| playground.lab.get().id);
-    let count = move || labs::catalogue().tours_of(lab.get()).count();
+    let count = move || catalog::catalog().tours_of(lab.get()).count();
     let press = move |_| {
-        let mut offered = labs::catalogue().tours_of(lab.get_untracked());
+        let mut offered = catalog::catalog().tours_of(lab.get_untracked());
         match (offered.next(), offered.next()) {
             (Some(only), None) => tours.choose(only.id),
             _ => open.update(|open| *open = !*open),
         }
     };
     let choices = move || {
-        let choice = |shelved: &'static labs::Shelved| {
+        let choice = |shelved: &'static session::TourEntry| {
             let start = move |_| {
                 open.set(false);
                 tours.choose(shelved.id);
             };
             view! { <li><button on:click=start>{shelved.title}</button></li> }
         };
-        labs::catalogue().tours_of(lab.get()).map(choice).collect_view()
+        catalog::catalog().tours_of(lab.get()).map(choice).collect_view()
     };
     let anchor = NodeRef::<leptos::html::Div>::new();
     close_elsewhere(open, anchor);

@@ -1,9 +1,9 @@
 //! Tours by remote control: what scripts can ask of them. Presenter, editor and embeds all come this way.
 
-use labs::InputError;
-use labs::tour::{Player, Standing, Tour, link, words};
+use lab::InputError;
 use leptos::prelude::*;
 use serde_json::{Value, json};
+use tours::{Player, Standing, Tour, link, words};
 
 use crate::desk::Refusal;
 use crate::platform::api::{self, Settle, Topic, TourCall};
@@ -20,7 +20,7 @@ impl api::TourApi for Tours {
             (guide.open)(this, text, step, settle);
         };
         let is_name = !text.is_empty() && text.bytes().all(|letter| letter.is_ascii_alphanumeric() || letter == b'-');
-        match labs::catalogue().find_tour(&text) {
+        match catalog::catalog().find_tour(&text) {
             Ok(shelved) => {
                 let open = move |guide| open(guide, shelved.text().unwrap_or_default().to_owned(), settle);
                 self.desk.fetch_tour(shelved, open, refused);
@@ -89,7 +89,7 @@ impl Tours {
             Ok(text) => text,
             Err(error) => return settle(Err(error)),
         };
-        let (lab, refused) = (Tour::lab_of(labs::catalogue(), &text), refuse(&settle));
+        let (lab, refused) = (Tour::lab_of(catalog::catalog(), &text), refuse(&settle));
         let open =
             move || settle(self.lead(&text, step, false).map(|()| Value::Null).map_err(|error| error.as_input()));
         match lab {
@@ -136,7 +136,7 @@ impl Tours {
         });
         let text = self.text.get_value();
         // An edited copy keeps its id, so the text has to match too.
-        let built_in = labs::catalogue().find_tour(&tour.id).is_ok_and(|entry| entry.text() == Some(text.as_str()));
+        let built_in = catalog::catalog().find_tour(&tour.id).is_ok_and(|entry| entry.text() == Some(text.as_str()));
         json!({
             "id": tour.id,
             "title": tour.title,

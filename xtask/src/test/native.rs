@@ -10,9 +10,9 @@ use crate::{parity, proc, recipes, systems};
 const NATIVE: [&str; 3] = ["--workspace", "--exclude", "netsplit-app"];
 
 /// The crates whose tests run many steps, besides the families.
-const ENGINE: [&str; 5] = ["sim", "check", "script", "algorithms", "labs"];
+const ENGINE: [&str; 5] = ["sim", "check", "testkit", "algorithms", "catalog"];
 
-/// The tests of the crate `labs` that look at one lab, when they are told which.
+/// The tests of the crate `catalog` that look at one lab, when they are told which.
 const OF_ONE_LAB: [&str; 10] = [
     "systems::no_system_lacks_anything",
     "cases::every_",
@@ -103,7 +103,7 @@ pub fn lab(report: &mut Report, id: &str) -> Result<(), String> {
     })?;
     let family = system.family().file_name().unwrap_or_default().to_string_lossy();
     let package = format!("netsplit-{family}");
-    let test = |what: &[&str]| proc::cargo(&[&["test", "-p", &package, "-p", "netsplit-labs"], what].concat());
+    let test = |what: &[&str]| proc::cargo(&[&["test", "-p", &package, "-p", "netsplit-catalog"], what].concat());
     // Both at once, so that they compile side by side.
     if !report.step("build", test(&["--lib", "--test", "it", "--no-run"])) {
         return Ok(());

@@ -1,6 +1,6 @@
 //! The system as a lab: what can be set and asked, how it looks, and what is said of it.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Pattern, Row, Table};
 
 use super::{Bugs, Config, Counter, CounterOracle, Msg, Note, Op, Timer};
@@ -21,7 +21,7 @@ static INFO: LabInfo = LabInfo {
     title: "@TITLE@",
     family: "@FAMILY@",
     summary: "Nodes count, and tell each other their numbers; no number ever decreases.",
-    invitation: ("Let a node add.", "The others hear of it one after the other, and take the larger number over."),
+    prompt: ("Let a node add.", "The others hear of it one after the other, and take the larger number over."),
     variants: &[
         correct("Only a larger number is adopted, and it is on disk before any other node learns of it."),
         bug(Bugs::TAKES_ANYTHING),
@@ -37,7 +37,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &["counted", "caught-up"],
     speed: 0.1,
     showcase: Showcase { from_us: 0, until_us: 2_000_000, still_us: 500_000, speed: 0.2, ..LabInfo::BASE.showcase },
-    lenses: runs::lenses![LensKind::Pane(&NUMBERS)],
+    lenses: lab::lenses![LensKind::Pane(&NUMBERS)],
     opening_lenses: &[LensKind::Pane(&NUMBERS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -63,10 +63,10 @@ impl Lab for CounterLab {
     type Protocol = Counter;
     type Oracle = CounterOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let names = check::Names::servers(chosen.count(&NODES));
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
-        let (oracle, layout) = (CounterOracle::new(names.clone()), layout::circle(chosen.count(&NODES) as usize));
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let names = check::Names::servers(run.count(&NODES));
+        let config = Config { bugs: run.bugs(), ..run.config() };
+        let (oracle, layout) = (CounterOracle::new(names.clone()), layout::circle(run.count(&NODES) as usize));
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![ADDITIONS],
@@ -74,7 +74,7 @@ impl Lab for CounterLab {
         }
     }
 
-    fn dress(world: &World<Counter>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Counter>, _: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.hue = Some(id.0 % shapes::HUES);
             if let Some(counter) = world.node(id) {
@@ -115,7 +115,7 @@ impl Lab for CounterLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Count)
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         let row = |id: NodeId| {
             let number = look.world.node(id).map(|node| node.number);
             let down = if number.is_none() { Pattern::Down } else { Pattern::Plain };

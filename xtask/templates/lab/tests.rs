@@ -43,5 +43,5 @@ fn who_asks_is_told_the_sum() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<CounterLab>::new(&ENTRY), "src/@MODULE@/scripts");
+    testkit::check_folder(&testkit::OfLab::<CounterLab>::new(&ENTRY), "src/@MODULE@/scripts");
 }

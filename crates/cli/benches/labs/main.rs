@@ -7,10 +7,10 @@ mod measure;
 
 use std::hint::black_box;
 
-use labs::Session;
-use labs::run::Run;
 use measure::{best_of, cpu_ms, row};
 use serde_json::{Value, json};
+use session::Session;
+use session::run::Run;
 use view::narration::Weight;
 
 const SECOND_US: u64 = 1_000_000;
@@ -20,7 +20,7 @@ fn main() {
     let args: Vec<String> = std::env::args().skip(1).filter(|arg| arg != "--bench").collect();
     let [part, path] = &args[..] else { return eprintln!("run this with `cargo xtask bench`") };
     let inputs: Value = match part.as_str() {
-        "wasm" => labs::catalogue().iter().flat_map(|lab| seeks(lab.card.id)).collect(),
+        "wasm" => catalog::catalog().iter().flat_map(|lab| seeks(lab.card.id)).collect(),
         "scrub" => [10_000, 100_000, 1_000_000].into_iter().map(scrub).collect(),
         "checker" => checker::bench(),
         "memory" => json!([memory()]),
@@ -55,7 +55,7 @@ fn seeks(lab: &str) -> Vec<Value> {
 }
 
 fn seek(lab: &str, seconds: u64) -> Value {
-    let run = Run::of_lab(labs::catalogue(), lab).expect("a listed lab");
+    let run = Run::of_lab(catalog::catalog(), lab).expect("a listed lab");
     let end_us = seconds * SECOND_US;
     let time = |session: &mut Session| cpu_ms(|| seek_and_read(session, end_us));
     let mut session = open(&run);
@@ -75,7 +75,7 @@ fn long_run() -> Run {
         [("crash", at_us), ("restart", at_us + 5 * SECOND_US)]
             .map(|(command, at_us)| json!({"at_us": at_us, "do": command, "node": node}))
     };
-    let mut run = Run::of_lab(labs::catalogue(), "raft-log").expect("a listed lab");
+    let mut run = Run::of_lab(catalog::catalog(), "raft-log").expect("a listed lab");
     run.set_commands(&(0..30).flat_map(outage).collect()).expect("valid commands");
     run
 }

@@ -4,7 +4,7 @@ use std::error::Error as _;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, Error};
-use labs::error::closest;
+use lab::error::closest;
 
 /// The npm package has a program of the same name.
 const NPM_HINT: &str = "`npx netsplit` serves the page, and `npx netsplit copy DIR` copies it into a site";
@@ -53,7 +53,7 @@ fn unknown_command(error: &Error, root: &Command) -> String {
     let name = context(error, ContextKind::InvalidSubcommand).concat();
     let hint = if ["copy", "serve"].contains(&name.as_str()) {
         NPM_HINT.to_owned()
-    } else if labs::catalogue().find(&name).is_ok() {
+    } else if catalog::catalog().find(&name).is_ok() {
         format!("did you mean netsplit run {name}?")
     } else if let Some(similar) = closest(&name, &command_names(root)) {
         format!("did you mean {similar}?")

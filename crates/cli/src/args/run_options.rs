@@ -1,7 +1,7 @@
 //! The options that describe a run, shared by the commands that take one.
 
 use clap::ValueHint;
-use labs::{Run, link};
+use session::{Run, link};
 
 use super::values;
 use crate::exit::Failure;
@@ -67,7 +67,7 @@ pub struct RunOptions {
 impl RunOptions {
     /// The run that `source` names: a lab with these options, or a link or a file, which takes none of them.
     pub fn run(&self, source: &str) -> Result<Run, Failure> {
-        if labs::catalogue().find(source).is_err() {
+        if catalog::catalog().find(source).is_err() {
             // Anything but a link may be a misspelled lab, which is the more useful error.
             if link::looks_like_link(source) {
                 self.refuse_all()?;
@@ -81,7 +81,7 @@ impl RunOptions {
             run.set_seed(seed)?;
         }
         if let Some(path) = &self.commands {
-            let commands = labs::json::parse(input::read_file(path)?.as_bytes(), "not JSON");
+            let commands = lab::json::parse(input::read_file(path)?.as_bytes(), "not JSON");
             commands.and_then(|commands| run.set_commands(&commands)).map_err(|error| input::in_file(path, &error))?;
         }
         Ok(run)

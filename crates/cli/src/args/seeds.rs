@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 use std::ops::Range;
 
-use labs::run::SEED_MAX;
-use labs::statistics::Shard;
-use labs::text::escape_controls;
+use lab::text::escape_controls;
+use search::statistics::Shard;
+use session::run::SEED_MAX;
 
 use super::values;
 use crate::output::{say, shell_quote};

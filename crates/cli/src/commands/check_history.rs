@@ -4,7 +4,7 @@ use std::io::Write;
 
 use clap::ValueHint;
 use console::style;
-use labs::jepsen::{self, Format, History, Object, Report, Verdict};
+use formats::jepsen::{self, Format, History, Object, Report, Verdict};
 
 use crate::args::values;
 use crate::exit::{self, Failure};

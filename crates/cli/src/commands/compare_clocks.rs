@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use labs::shiviz;
+use formats::shiviz;
 
 use crate::exit::{self, Failure};
 use crate::help;

@@ -42,5 +42,5 @@ fn offer_labs(arg: Arg) -> Arg {
     if !["lab", "run", "runs", "sources"].contains(&arg.get_id().as_str()) {
         return arg;
     }
-    arg.value_parser(labs::catalogue().iter().map(|lab| lab.card.id).collect::<Vec<_>>())
+    arg.value_parser(catalog::catalog().iter().map(|lab| lab.card.id).collect::<Vec<_>>())
 }

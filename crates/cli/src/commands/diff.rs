@@ -4,9 +4,9 @@ use std::io::Write;
 
 use clap::{ArgMatches, ValueHint};
 use console::style;
-use labs::error::OneLine;
-use labs::session::diff::{Diff, FieldDiff, Parting};
+use lab::error::OneLine;
 use serde_json::json;
+use session::diff::{Diff, FieldDiff, Parting};
 
 use super::run::report::say_remarks;
 use crate::args::run_options::{FOR_HELP, RunOptions, default_horizon_us};

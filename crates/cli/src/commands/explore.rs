@@ -9,10 +9,10 @@ use std::ops::ControlFlow;
 
 use clap::ArgMatches;
 use console::style;
-use labs::statistics::Shard;
-use labs::sweep::{Hit, SeedResult, Sweep};
-use labs::{Run, link};
+use search::statistics::Shard;
+use search::sweep::{Hit, SeedResult, Sweep};
 use serde_json::json;
+use session::{Run, link};
 
 use crate::args::run_options::LabOptions;
 use crate::args::seeds::SeedOptions;
@@ -134,7 +134,7 @@ impl Totals {
 fn search(args: &Args, base: &Run, out: &mut Output) -> Result<u8, Failure> {
     let sweep = Sweep { shrink: args.shrink, random_settings: args.random_settings };
     let (run, seeds) = (base.clone(), args.seeds.clone());
-    let try_seed = move |index| run.sweep_seed(seeds.seed(index), sweep);
+    let try_seed = move |index| search::sweep::sweep_seed(&run, seeds.seed(index), sweep);
     let (mut totals, progress) = (Totals::default(), Progress::bar(args.seeds.count(), "seeds")?);
     let ending = parallel::for_each_in_order(args.seeds.count(), args.seeds.jobs(), &progress, try_seed, |result| {
         totals.add(&result);

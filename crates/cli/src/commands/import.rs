@@ -5,9 +5,9 @@ use std::fmt;
 use std::io::Write;
 
 use clap::ValueHint;
-use labs::error::OneLine;
-use labs::shiviz::{self, Execution, Imported, Log, LogFile, Malformed};
-use labs::text::escape_controls;
+use formats::shiviz::{self, Execution, Imported, Log, LogFile, Malformed};
+use lab::error::OneLine;
+use lab::text::escape_controls;
 use serde_json::{Value, json};
 
 use crate::exit::{self, Failure};

@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 
 use console::style;
-use labs::export::Subject;
-use labs::info::LabInfo;
-use labs::params::ParamInfo;
+use formats::export::Subject;
+use lab::info::LabInfo;
+use lab::params::ParamInfo;
 use serde_json::Value;
 
 use crate::exit::{self, Failure};
@@ -37,18 +37,18 @@ pub struct Args {
 pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     match (args.lab.as_deref().map(input::lab).transpose()?, args.json) {
         (None, false) => print_all(out)?,
-        (None, true) => writeln!(out, "{}", labs::catalogue().describe())?,
+        (None, true) => writeln!(out, "{}", catalog::catalog().describe())?,
         (Some(lab), false) => print_lab(lab.entry()?.info, out)?,
         (Some(lab), true) => {
-            let index = labs::catalogue().iter().position(|listed| listed.card.id == lab.card.id);
-            writeln!(out, "{}", labs::catalogue().describe()[index.expect("the lab is in the catalogue")])?;
+            let index = catalog::catalog().iter().position(|listed| listed.card.id == lab.card.id);
+            writeln!(out, "{}", catalog::catalog().describe()[index.expect("the lab is in the catalogue")])?;
         }
     }
     Ok(exit::OK)
 }
 
 fn print_all(out: &mut impl Write) -> io::Result<()> {
-    let labs = labs::catalogue().labs;
+    let labs = catalog::catalog().labs;
     let width = labs.iter().map(|lab| lab.card.id.len()).max().unwrap_or(0);
     for family in labs.chunk_by(|a, b| a.card.family == b.card.family) {
         writeln!(out, "{}", style(family[0].card.family).bold())?;
@@ -74,7 +74,7 @@ fn print_lab(lab: &'static LabInfo, out: &mut impl Write) -> io::Result<()> {
     print_table("Variants (--variant)", variants, out)?;
     print_table("Settings (--set), with their defaults", lab.params.iter().map(describe_setting), out)?;
     print_table("Operations (--commands)", lab.ops.iter().map(|op| (op.form(), op.title.to_owned())), out)?;
-    let tours = labs::catalogue().tours_of(lab.id).map(|tour| (tour.id.to_owned(), tour.title.to_owned()));
+    let tours = catalog::catalog().tours_of(lab.id).map(|tour| (tour.id.to_owned(), tour.title.to_owned()));
     print_table("Tours (netsplit tour)", tours, out)?;
     let lenses: Vec<&str> = Subject::all(lab).into_iter().map(|(id, _)| id).collect();
     for (heading, names) in [("Metrics (sweep --metric)", lab.metrics), ("Lenses (render --lens)", &lenses)] {

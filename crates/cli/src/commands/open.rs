@@ -7,8 +7,8 @@ use std::env;
 use std::io::Write;
 
 use clap::{ArgMatches, ValueHint};
-use labs::{Run, link};
 use serde_json::Value;
+use session::{Run, link};
 
 use self::page::Page;
 use crate::args::run_options::{RUN_HELP, RunOptions};

@@ -7,9 +7,9 @@ use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 
 use clap::ValueHint;
-use labs::command::{TIME_US_MAX, parse_duration};
-use labs::export::{FRAMES_MAX, Subject};
-use labs::{Session, picture};
+use formats::export::{FRAMES_MAX, Subject};
+use lab::command::{TIME_US_MAX, parse_duration};
+use session::{Session, picture};
 use view::{PaneAsk, Theme};
 
 use crate::args::run_options::{RUN_HELP, RunOptions};
@@ -202,7 +202,7 @@ impl Renderer {
         let svg = match self.subject {
             Subject::Stage(stage) => picture::of(stage, &self.session, at_us as f64, self.theme),
             Subject::Pane(info) => {
-                let pane = self.session.whole_pane(labs::catalogue(), info.id, &self.ask);
+                let pane = self.session.whole_pane(catalog::catalog(), info.id, &self.ask);
                 let pane = pane.ok_or_else(|| Failure::Input(format!("--lens: {} cannot be worked out", info.id)))?;
                 if self.json {
                     return Ok(format!("{}\n", serde_json::json!(pane)).into_bytes());

@@ -34,7 +34,7 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
-    if labs::catalogue().find(&args.run).is_ok() {
+    if catalog::catalog().find(&args.run).is_ok() {
         return Err(Failure::input(format!("replay takes a link or a file, and {} is a lab; use run", args.run)));
     }
     let run = input::run(&args.run)?;

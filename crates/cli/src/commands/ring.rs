@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::io::Write;
 
 use clap::ArgMatches;
-use labs::hashing::{HashKind, Node, jump};
+use lab::hashing::{HashKind, Node, jump};
 
 use crate::args::{first_given, values};
 use crate::exit::Failure;

@@ -5,8 +5,8 @@ pub mod report;
 use std::io::{self, Write};
 
 use console::style;
-use labs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 use view::narration::Weight;
 
 use crate::args::run_options::{FOR_HELP, RUN_HELP, RunOptions, default_horizon_us};

@@ -8,10 +8,11 @@ use std::ops::ControlFlow;
 
 use clap::{ArgMatches, ValueHint};
 use console::style;
-use labs::Run;
-use labs::distribution::Probe;
-use labs::error::OneLine;
-use labs::statistics::{Shard, Statistics};
+use lab::error::OneLine;
+use search::distribution;
+use search::distribution::Probe;
+use search::statistics::{Shard, Statistics};
+use session::Run;
 
 use crate::args::run_options::{FOR_HELP, LabOptions, RunOptions, default_horizon_us};
 use crate::args::seeds::SeedOptions;
@@ -110,8 +111,9 @@ fn measure(source: &str, args: &Args, out: &mut impl Write) -> Result<u8, Failur
     let time_us = args.horizon_us.unwrap_or_else(|| default_horizon_us(&run));
     // A measurement of no seeds, to which the samples are added.
     let mut statistics = Statistics::measure(&run, time_us, metric, args.seeds.prefix(0))?;
-    let (probe, seeds) = (Probe { metric: run.metric(metric)?, time_us, until: None }, args.seeds.clone());
-    let sample = move |index| Run { seed: seeds.seed(index), ..run.clone() }.sample(probe);
+    let (probe, seeds) =
+        (Probe { metric: distribution::metric_index(&run, metric)?, time_us, until: None }, args.seeds.clone());
+    let sample = move |index| distribution::sample(&Run { seed: seeds.seed(index), ..run.clone() }, probe);
     let progress = Progress::bar(args.seeds.count(), "seeds")?;
     let ending = parallel::for_each_in_order(args.seeds.count(), args.seeds.jobs(), &progress, sample, |sample| {
         let sample = sample?;

@@ -2,8 +2,8 @@
 
 use std::io::Write;
 
-use labs::error::alternatives;
-use labs::tour::{Plan, Tour, TourError, Wait, link, words};
+use lab::error::alternatives;
+use tours::{Plan, Tour, TourError, Wait, link, words};
 
 use crate::exit::{self, Failure};
 use crate::{help, input};
@@ -55,7 +55,7 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     };
     let (origin, text) = read(source)?;
     let wrong = |error: TourError| input::in_file(origin, &error);
-    let tour = Tour::read(labs::catalogue(), &text).map_err(wrong)?;
+    let tour = Tour::read(catalog::catalog(), &text).map_err(wrong)?;
     if args.check {
         let plan = Plan::of(&tour).map_err(wrong)?;
         check(&tour, &plan, out)?;
@@ -74,15 +74,15 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
 
 /// The name of a tour's source for error messages, and its text.
 fn read(source: &str) -> Result<(&str, String), Failure> {
-    let fragment = labs::link::fragment(source).unwrap_or(source);
-    if let Ok(built_in) = labs::catalogue().find_tour(source) {
+    let fragment = session::link::fragment(source).unwrap_or(source);
+    if let Ok(built_in) = catalog::catalog().find_tour(source) {
         Ok((source, built_in.text().unwrap_or_default().to_owned()))
     } else if input::exists(source) {
         Ok((source, input::tour(source)?))
     } else if link::looks_like_tour(fragment) {
         Ok(("the link", link::decode(fragment)?))
     } else {
-        let known: Vec<_> = labs::catalogue().tours.iter().map(|tour| tour.id).collect();
+        let known: Vec<_> = catalog::catalog().tours.iter().map(|tour| tour.id).collect();
         let known = alternatives(source, &known);
         Err(Failure::Input(format!("\"{source}\" is neither a file nor a tour; tours are {known}")))
     }

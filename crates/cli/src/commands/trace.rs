@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind, Write};
 
-use labs::export::{self, TraceFormat};
+use formats::export::{self, TraceFormat};
 
 use crate::args::run_options::{FOR_HELP, RUN_HELP, RunOptions, default_horizon_us};
 use crate::args::values;

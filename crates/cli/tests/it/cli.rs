@@ -242,14 +242,14 @@ fn the_command_line_sees_what_a_session_sees() {
     ]);
     let path = file("session.json", commands.to_string());
     let run = good(&format!("run raft-election --seed 3 --commands {path} --for 2s --json")).json();
-    let mut base = labs::Run::of_lab(labs::catalogue(), "raft-election").unwrap();
+    let mut base = session::Run::of_lab(catalog::catalog(), "raft-election").unwrap();
     base.set_seed(3).unwrap();
     base.set_commands(&commands).unwrap();
     let mut session = base.open().unwrap();
     session.seek(2_000_000);
     assert_eq!(run["state"], serde_json::to_value(session.state()).unwrap());
     // The same by hand, and as a link, and as a file.
-    let mut by_hand = labs::Run { commands: Vec::new(), ..base.clone() }.open().unwrap();
+    let mut by_hand = session::Run { commands: Vec::new(), ..base.clone() }.open().unwrap();
     for command in commands.as_array().unwrap() {
         let mut command = command.as_object().unwrap().clone();
         let at_us = command.remove("at_us").and_then(|at_us| at_us.as_u64()).unwrap_or(800_000);
@@ -260,7 +260,7 @@ fn the_command_line_sees_what_a_session_sees() {
     by_hand.seek(2_000_000);
     assert_eq!(run["digest"], by_hand.digest());
     assert_eq!(run["verdicts"], serde_json::to_value(by_hand.verdicts()).unwrap());
-    let link = labs::link::encode(&session.run()).unwrap();
+    let link = session::link::encode(&session.run()).unwrap();
     let recorded = file("session-run.json", session.run().to_json().to_string());
     for what in [
         link.as_str(),
@@ -522,7 +522,7 @@ fn what_cannot_be_read_is_said() {
         binary().args(["run", &file("colour.json", r#"{"lab":"raft-election","colour":1}"#)]),
         "colour: is not a known field",
     );
-    let whole = labs::link::encode(&labs::Run::of_lab(labs::catalogue(), "raft-election").unwrap()).unwrap();
+    let whole = session::link::encode(&session::Run::of_lab(catalog::catalog(), "raft-election").unwrap()).unwrap();
     refused(binary().args(["run", &whole[..whole.len() / 2]]), "was it copied whole?");
     refused(binary().args(["run", "a\nb"]), "neither a lab");
     let corpus = |name: &str| {
@@ -597,7 +597,7 @@ fn a_closed_pipe_does_not_change_the_exit_code() {
 fn a_recorded_run_goes_on_for_ten_seconds_or_to_its_end() {
     let short = good(&format!("run {} --json", fixture("parity/1.json"))).json();
     assert_eq!(short["time_us"], 10_000_000);
-    let mut session = labs::Run::of_lab(labs::catalogue(), "raft-election").unwrap().open().unwrap();
+    let mut session = session::Run::of_lab(catalog::catalog(), "raft-election").unwrap().open().unwrap();
     session.seek(12_345_678);
     let long = file("long.json", session.run().to_json().to_string());
     assert_eq!(good(&format!("run {long} --json")).json()["time_us"], 12_345_678);

@@ -55,22 +55,22 @@ fn code_list<'a>(ids: impl Iterator<Item = &'a str>) -> String {
 
 #[test]
 fn the_lab_index_is_current() {
-    let catalogue = labs::catalogue();
+    let catalog = catalog::catalog();
     let mut text = format!(
         "# Labs\n\nThere are {} labs and {} tours. The page opens a lab with `?lab=ID`, and the command line with \
          `netsplit run ID`.\nEach lab has the variant `correct`; the variants listed here have a bug or a cost. A lab's link \
          and `netsplit list ID`\nlead to its variants, settings, metrics and lenses.\n",
-        catalogue.labs.len(),
-        catalogue.tours.len()
+        catalog.labs.len(),
+        catalog.tours.len()
     );
-    for family in catalogue.labs.chunk_by(|a, b| a.card.family == b.card.family) {
+    for family in catalog.labs.chunk_by(|a, b| a.card.family == b.card.family) {
         text += &format!(
             "\n## {}\n\n| Lab | Summary | Variants | Tours |\n| --- | --- | --- | --- |\n",
             family[0].card.family
         );
         for lab in family.iter().map(|lab| lab.entry().unwrap().info) {
             let variants = code_list(lab.variants[1..].iter().map(|variant| variant.id));
-            let tours = code_list(catalogue.tours_of(lab.id).map(|tour| tour.id));
+            let tours = code_list(catalog.tours_of(lab.id).map(|tour| tour.id));
             let name = format!("[{}](../{}) (`{}`)", lab.title, readme(lab.id), lab.id);
             text += &format!("| {name} | {} | {variants} | {tours} |\n", lab.summary);
         }

@@ -166,7 +166,7 @@ fn the_link_of_each_variant_opens_and_replays() {
     assert!(links.len() >= 175);
     for [lab, variant, link] in links {
         let run =
-            labs::link::decode(labs::catalogue(), &link).unwrap_or_else(|error| panic!("{lab} {variant}: {error}"));
+            session::link::decode(catalog::catalog(), &link).unwrap_or_else(|error| panic!("{lab} {variant}: {error}"));
         assert_eq!((run.entry.info.id, run.variant.id), (lab.as_str(), variant.as_str()));
         let ended = run.open().unwrap().check_end();
         if run.is_current() {

@@ -90,8 +90,8 @@ fn figure_16_matches_the_paper_except_where_it_says_so() {
 
 #[test]
 fn experiments_are_read_strictly() {
-    let read = |text: &str| labs::experiment::curves(labs::catalogue(), &serde_json::from_str(text).unwrap());
-    for file in labs::EXPERIMENTS {
+    let read = |text: &str| search::experiment::curves(catalog::catalog(), &serde_json::from_str(text).unwrap());
+    for file in catalog::EXPERIMENTS {
         assert!(!read(file.text).unwrap().is_empty(), "{}", file.id);
         let error = read(&file.text.replace("\"label\"", "\"colour\": 1, \"label\"")).unwrap_err().to_string();
         assert!(error.starts_with("plots[0].curves[0]") && error.contains("colour"), "{error}");

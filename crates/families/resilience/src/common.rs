@@ -2,7 +2,7 @@
 //! ended.
 
 use algorithms::traffic::Outcome;
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::Protocol;
 use sim::world::RunningTimer;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};

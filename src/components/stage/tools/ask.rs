@@ -1,6 +1,6 @@
 //! Asks something of a node, as a client would: the operations that a lab offers, with values to edit.
 
-use labs::ops::{ArgInfo, ArgKind, Asked, OpInfo};
+use lab::ops::{ArgInfo, ArgKind, Asked, OpInfo};
 use leptos::prelude::*;
 use serde_json::{Value, json};
 

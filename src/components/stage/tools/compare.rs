@@ -1,6 +1,6 @@
 //! A second run beside the first: the same seed and the same commands, with one difference.
 
-use labs::params::ParamInfo;
+use lab::params::ParamInfo;
 use leptos::prelude::*;
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! The fields of the small forms: a label and a control, and what stands in it.
 
-use labs::json;
+use lab::json;
 use leptos::prelude::*;
 
 use crate::reactive::RwSignal;

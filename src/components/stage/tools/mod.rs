@@ -11,7 +11,7 @@ mod node;
 pub mod settings;
 pub mod split;
 
-use labs::params::DISTANCE;
+use lab::params::DISTANCE;
 use leptos::prelude::*;
 use serde_json::{Value, json};
 use view::Condition;
@@ -40,7 +40,7 @@ pub fn Tools() -> impl IntoView {
     };
     let done = Memo::new(move |_| {
         playground.revision.track();
-        playground.read(labs::Session::can_undo)
+        playground.read(session::Session::can_undo)
     });
     view! {
         <div class="tools" role="toolbar" aria-label="Actions" on:keydown=leave>

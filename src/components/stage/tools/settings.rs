@@ -1,6 +1,6 @@
 //! What can be changed about the algorithm and the network while they run: the lab's live parameters.
 
-use labs::params::{DISTANCE, ParamInfo, Setting};
+use lab::params::{DISTANCE, ParamInfo, Setting};
 use leptos::prelude::*;
 use serde_json::{Value, json};
 

@@ -26,7 +26,7 @@ pub fn Split() -> impl IntoView {
 pub fn SplitForm() -> impl IntoView {
     let playground = use_playground();
     let closer = expect_context::<Closer>();
-    let side = RwSignal::new(labs::Set::<String>::new());
+    let side = RwSignal::new(lab::Set::<String>::new());
     let nodes =
         playground.stage.with_untracked(|stage| stage.nodes.iter().map(|node| node.id.clone()).collect::<Vec<_>>());
     let boxes = nodes.iter().cloned().map(|id| {

@@ -5,10 +5,10 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 use std::{panic, thread};
 
-use labs::Run;
-use labs::exhaustive::{Bounds, Cut, Fault, Limits, Network, ScopeResult};
-use labs::sweep::Sweep;
+use search::exhaustive::{Bounds, Cut, Fault, Limits, Network, ScopeResult};
+use search::sweep::Sweep;
 use serde_json::{Map, Value, json};
+use session::Run;
 
 use super::{Args, print_hit, print_link_hint};
 use crate::args::values;
@@ -40,7 +40,7 @@ pub fn search(args: &Args, base: &Run, out: &mut impl Write) -> Result<u8, Failu
     let limits = Limits { depth: args.exhaustive.depth, states: args.exhaustive.states };
     let (lab, variant) = (base.entry.info.id, base.variant.id);
     if base.entry.scopes.is_none() {
-        let scoped = labs::catalogue().iter().filter(|lab| lab.entry().is_ok_and(|entry| entry.scopes.is_some()));
+        let scoped = catalog::catalog().iter().filter(|lab| lab.entry().is_ok_and(|entry| entry.scopes.is_some()));
         let scoped = scoped.map(|lab| lab.card.id).collect::<Vec<_>>().join(", ");
         return Err(Failure::Input(format!("--exhaustive: {lab} has no small scope to search; these do: {scoped}")));
     }
@@ -78,7 +78,8 @@ pub fn search(args: &Args, base: &Run, out: &mut impl Write) -> Result<u8, Failu
 fn search_until_interrupted(base: &Run, limits: Limits, shrink: bool) -> Result<Option<Vec<ScopeResult>>, Failure> {
     let progress = Progress::spinner(&format!("searching up to {} states", limits.states))?;
     let (base, (sender, receiver)) = (base.clone(), mpsc::channel());
-    let search = move || drop(sender.send(base.search(limits, Sweep { shrink, ..Sweep::default() })));
+    let search =
+        move || drop(sender.send(search::exhaustive::search(&base, limits, Sweep { shrink, ..Sweep::default() })));
     let worker = thread::Builder::new().stack_size(STACK_BYTES).spawn(search);
     let worker = worker.map_err(|error| Failure::input(format!("cannot start a thread: {error}")))?;
     while !progress.is_interrupted() {

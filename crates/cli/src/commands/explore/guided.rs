@@ -2,10 +2,10 @@
 
 use std::io::{self, Write};
 
-use labs::Run;
-use labs::run::SEED_MAX;
-use labs::search::{Search, Totals};
+use search::{Search, Totals};
 use serde_json::json;
+use session::Run;
+use session::run::SEED_MAX;
 
 use super::{Args, print_hit, print_link_hint};
 use crate::args::values;

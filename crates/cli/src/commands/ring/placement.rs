@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use labs::hashing::{Bounded, Ketama, Maglev, Modulo, Node, Placement, Rendezvous, Ring, in_order, jump};
-use labs::text::escape_controls;
+use lab::hashing::{Bounded, Ketama, Maglev, Modulo, Node, Placement, Rendezvous, Ring, in_order, jump};
+use lab::text::escape_controls;
 use serde_json::{Map, Value as Json, json};
 
 use super::{Algorithm, Request};

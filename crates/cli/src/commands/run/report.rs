@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 
 use console::style;
-use labs::session::Divergence;
-use labs::{Run, Session, link};
 use serde_json::{Map, Value, json};
+use session::Divergence;
+use session::{Run, Session, link};
 
 use crate::exit;
 use crate::output::say;

@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 
-use labs::distribution::Distribution;
-use labs::error::OneLine;
-use labs::experiment::{self, Curve};
+use lab::error::OneLine;
+use search::distribution::Distribution;
+use search::experiment::{self, Curve};
 use serde_json::Value;
 
 use super::Args;
@@ -42,13 +42,13 @@ pub fn run(lab: &str, id: &str, args: &Args, out: &mut impl Write) -> Result<u8,
 
 fn find(lab: &str, id: &str) -> Result<Vec<Curve>, Failure> {
     let lab = input::lab(lab)?.card.id;
-    let files = || labs::EXPERIMENTS.iter().filter(|file| file.lab == lab);
+    let files = || catalog::EXPERIMENTS.iter().filter(|file| file.lab == lab);
     let Some(file) = files().find(|file| file.id == id) else {
         let known = files().map(|file| file.id).collect::<Vec<_>>().join(", ");
         let (id, known) = (OneLine(id), if known.is_empty() { "none" } else { &known });
         return Err(Failure::Input(format!("--experiment: {lab} has no experiment \"{id}\"; it has {known}")));
     };
-    Ok(experiment::curves(labs::catalogue(), &labs::json::parse(file.text.as_bytes(), "not JSON")?)?)
+    Ok(experiment::curves(catalog::catalog(), &lab::json::parse(file.text.as_bytes(), "not JSON")?)?)
 }
 
 fn print(curve: &Curve, values: &Distribution, violations: u64, as_json: bool, out: &mut impl Write) -> io::Result<()> {

@@ -1,8 +1,9 @@
 //! `netsplit sweep --merge`: combines the shards of a sweep, and the parts of an interrupted one.
 
-use labs::statistics::Statistics;
-use labs::{InputError, Run};
+use lab::InputError;
+use search::statistics::Statistics;
 use serde_json::Value;
+use session::Run;
 
 use crate::exit::Failure;
 use crate::input;
@@ -12,7 +13,7 @@ pub fn files(paths: &[String]) -> Result<Statistics, Failure> {
     let mut parts = Vec::new();
     for path in paths {
         let text = input::read_at_most(path, input::LOG_BYTES_MAX)?;
-        let result = labs::json::each(&text, &mut |line, value| {
+        let result = lab::json::each(&text, &mut |line, value| {
             parts.push(read(&value).map_err(|error| InputError::new(format!("line {line}"), error.to_string()))?);
             Ok(())
         });
@@ -24,8 +25,8 @@ pub fn files(paths: &[String]) -> Result<Statistics, Failure> {
 fn read(value: &Value) -> Result<Statistics, InputError> {
     let part = Statistics::from_json(value)?;
     // Merging needs no lab, so the shards of a lab that this version lacks are accepted unchecked.
-    if let Some(lab) = Run::lab_of(labs::catalogue(), &value["run"]) {
-        Run::of_entry(lab.entry()?).metric(&part.metric)?;
+    if let Some(lab) = Run::lab_of(catalog::catalog(), &value["run"]) {
+        search::distribution::metric_index(&Run::of_entry(lab.entry()?), &part.metric)?;
     }
     Ok(part)
 }

@@ -1,6 +1,6 @@
 //! Leader election with leases, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{ElectionOracle, METRICS, VACANT_TTLS};
 use super::{Bugs, Config, DRIFT_PPM_MAX, Msg, Node, Note, Op, Place, Timer, panes};
@@ -33,31 +33,31 @@ static INFO: LabInfo = LabInfo {
         "Consul",
         "Chubby",
     ],
-    invitation: (
+    prompt: (
         "Pause the leader.",
         "It leads only while it renews its session. Freeze it, like a long garbage collection would.",
     ),
     offers: &[act("Pause the leader", r#"[{"do": "pause", "node": "{new}"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("pause"),
+    hints: &[
+        hint(
+            Trigger::Given("pause"),
             "No more keep-alives.",
             "When the session expires, the registry wakes the next in line.",
         ),
-        beat(
-            Cue::Note("takeover"),
+        hint(
+            Trigger::Note("takeover"),
             "{new} takes over.",
             "{old} has no idea. It still has token {old#}, and was just about to write.",
         )
-        .offers(&[act("Wake the old leader", r#"[{"do": "resume", "node": "{old}"}]"#)]),
-        beat(
-            Cue::Note("fenced"),
+        .with_actions(&[act("Wake the old leader", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        hint(
+            Trigger::Note("fenced"),
             "The old leader writes.",
             "The database has seen token {new#} and rejects the write. Now try a planned handover.",
         )
-        .offers(&[act("Let the leader resign", r#"[{"do": "request", "node": "{new}", "op": "resign"}]"#)]),
-        beat(
-            Cue::Note("elected"),
+        .with_actions(&[act("Let the leader resign", r#"[{"do": "request", "node": "{new}", "op": "resign"}]"#)]),
+        hint(
+            Trigger::Note("elected"),
             "{who} was next in line.",
             "When a leader resigns, nobody has to wait for its session to expire.",
         )
@@ -99,7 +99,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 2_600_000,
         speed: 0.4,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS)],
+    lenses: lab::lenses![LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS)],
     opening_lenses: &[LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -125,8 +125,8 @@ impl Lab for ElectionLab {
     type Protocol = Node;
     type Oracle = ElectionOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.candidates).and("reg").and("db");
         let last = config.candidates as i32 - 1;
         let places = match config.candidates {
@@ -153,11 +153,11 @@ impl Lab for ElectionLab {
         }
     }
 
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        chosen.config::<Config>().fencing
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        run.config::<Config>().fencing
     }
 
-    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
         let (config, ids) = (world.config(), world.node_ids().collect::<Vec<_>>());
         for (&id, node) in ids.iter().zip(&mut stage.nodes) {
             let (role, remark) = match world.node(id) {
@@ -255,7 +255,7 @@ impl Lab for ElectionLab {
         400_000
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::QUEUE.id { panes::queue(look) } else { panes::leaders(look) }
     }
 }

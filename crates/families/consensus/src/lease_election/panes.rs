@@ -1,6 +1,6 @@
 //! Who leads according to the registry, and who thinks so itself.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Lane, Lanes, Mark, Pattern, Point, Row, Span, Table};
 
 use super::lab::ElectionLab;
@@ -11,7 +11,7 @@ pub(super) const QUEUE: PaneInfo = PaneInfo { id: "queue", title: "Queue", headi
 pub(super) const LEADERS: PaneInfo = PaneInfo { id: "leaders", title: "Leaders", heading: "Who thinks it leads" };
 
 /// A registry that is down shows what is on its disk.
-pub(super) fn queue(Look { world, names, .. }: Look<'_, ElectionLab>) -> Pane {
+pub(super) fn queue(LabContext { world, names, .. }: LabContext<'_, ElectionLab>) -> Pane {
     let (config, id) = (world.config(), world.config().registry());
     let running = world.node(id).and_then(Node::registry);
     let queue = running.map_or_else(|| Registry::on(world.disk(id)).queue, |registry| registry.queue.clone());
@@ -39,7 +39,7 @@ pub(super) fn queue(Look { world, names, .. }: Look<'_, ElectionLab>) -> Pane {
     })])
 }
 
-pub(super) fn leaders(Look { world, oracle, names }: Look<'_, ElectionLab>) -> Pane {
+pub(super) fn leaders(LabContext { world, oracle, names }: LabContext<'_, ElectionLab>) -> Pane {
     let (now_us, config) = (world.time_us(), world.config());
     let window_us = 4 * config.ttl_us;
     let from_us = now_us.saturating_sub(window_us);

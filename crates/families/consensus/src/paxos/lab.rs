@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{METRICS, PaxosOracle, STALL_TIMEOUTS};
 use super::proposer::Phase;
@@ -12,7 +12,7 @@ use super::{Ballot, Bugs, Config, Msg, Node, Note, Op, Proposer, Timer, panes, w
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(runs::exhaustive::Scopes::of::<PaxosLab>()),
+    scopes: Some(lab::erased::scopes::Scopes::of::<PaxosLab>()),
     ..Entry::of::<PaxosLab>(&INFO)
 };
 
@@ -40,23 +40,23 @@ static INFO: LabInfo = LabInfo {
         "Ceph monitors",
         "lightweight transactions",
     ],
-    invitation: ("End the duel.", "p1 wants 10 and p2 wants 20. They keep outbidding each other, so nothing gets chosen."),
+    prompt: ("End the duel.", "p1 wants 10 and p2 wants 20. They keep outbidding each other, so nothing gets chosen."),
     offers: &[act("Add random backoff", r#"[{"do": "set", "key": "backoff", "value": "on"}]"#)],
-    beats: &[
-        beat(Cue::Note("chosen"), "{who} got a value chosen.", "Can it change? Restart p2 so it forgets, cut it off from p1, and have it propose 99.")
-        .offers(&[act(
+    hints: &[
+        hint(Trigger::Note("chosen"), "{who} got a value chosen.", "Can it change? Restart p2 so it forgets, cut it off from p1, and have it propose 99.")
+        .with_actions(&[act(
             "Restart p2, propose 99",
             r#"[{"do": "cut", "from": "p1", "to": "p2"}, {"do": "crash", "node": "p2"}, {"do": "restart", "node": "p2"},
                 {"do": "request", "node": "p2", "op": {"propose": 99}}]"#,
         )]),
-        beat(Cue::Note("adopted"), "The choice is final.", "{who} found the old value in phase 1 and must propose it. More values need more slots.")
-        .offers(&[act(
+        hint(Trigger::Note("adopted"), "The choice is final.", "{who} found the old value in phase 1 and must propose it. More values need more slots.")
+        .with_actions(&[act(
             "Run Multi-Paxos",
             r#"[{"do": "heal", "from": "p1", "to": "p2"}, {"do": "restart", "node": "p1"},
                 {"do": "set", "key": "multi", "value": "on"}, {"do": "request", "node": "p1", "op": {"propose": 31}},
                 {"do": "request", "node": "p1", "op": {"propose": 32}}, {"do": "request", "node": "p1", "op": {"propose": 33}}]"#,
         )]),
-        beat(Cue::Note("skipped-prepare"), "{who} skips phase 1.", "Its promises cover all later slots. Each value now takes one round trip, as in Raft.")
+        hint(Trigger::Note("skipped-prepare"), "{who} skips phase 1.", "Its promises cover all later slots. Each value now takes one round trip, as in Raft.")
         .leads_to("dueling-proposers"),
     ],
     variants: &[
@@ -90,7 +90,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 100_000,
         speed: 0.03,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Pane(&panes::DISKS)],
+    lenses: lab::lenses![LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Pane(&panes::DISKS)],
     opening_lenses: &[LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -130,8 +130,8 @@ impl Lab for PaxosLab {
     type Protocol = Node;
     type Oracle = PaxosOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let acceptors = check::Names::servers(config.acceptors);
         let names = (1..=config.proposers).fold(acceptors, |names, number| names.and(&format!("p{number}")));
         let (oracle, layout) = (PaxosOracle::new(names.clone(), &config), places(&config));
@@ -143,7 +143,7 @@ impl Lab for PaxosLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             let ballot = match world.node(id) {
@@ -222,7 +222,7 @@ impl Lab for PaxosLab {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Start)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::ACCEPTORS.id {
             panes::acceptors(look)
         } else if id == panes::DISKS.id {

@@ -1,6 +1,6 @@
 //! Beside the stage: what each acceptor has promised and accepted, and what is chosen.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 
 use super::lab::{PaxosLab, ballot_hue};
@@ -15,7 +15,7 @@ pub(super) const DISKS: PaneInfo = PaneInfo { id: "disks", title: "Disks", headi
 const SLOTS_SHOWN: usize = 6;
 
 /// An acceptor that is down shows what is on its disk.
-pub(super) fn acceptors(look: Look<'_, PaxosLab>) -> Pane {
+pub(super) fn acceptors(look: LabContext<'_, PaxosLab>) -> Pane {
     let none = || vec![Item::new("none").pattern(Pattern::Faint)];
     let item = |text: String, ballot: Ballot| vec![Item::new(text).hue(ballot_hue(ballot))];
     let row = |id: NodeId| {
@@ -38,7 +38,7 @@ pub(super) fn acceptors(look: Look<'_, PaxosLab>) -> Pane {
     })])
 }
 
-pub(super) fn chosen(look: Look<'_, PaxosLab>) -> Pane {
+pub(super) fn chosen(look: LabContext<'_, PaxosLab>) -> Pane {
     if look.oracle.slots.is_empty() {
         return Pane::of([Block::text([Item::new(
             "Nothing yet. A majority has to accept a value in the same ballot.",
@@ -58,7 +58,7 @@ pub(super) fn chosen(look: Look<'_, PaxosLab>) -> Pane {
     })])
 }
 
-pub(super) fn disks(Look { world, names, .. }: Look<'_, PaxosLab>) -> Pane {
+pub(super) fn disks(LabContext { world, names, .. }: LabContext<'_, PaxosLab>) -> Pane {
     let row = |id: NodeId| {
         let records = match world.disk(id).cells().first() {
             Some(Cell::Acceptor(Acceptor { promised, accepted })) => {

@@ -89,5 +89,5 @@ impl Searchable<Node> for PaxosOracle {
 
 #[test]
 fn exhaustive_search_passes_correct_and_finds_the_bugs() {
-    script::exhaustive::check::<super::lab::PaxosLab>(&super::ENTRY, &[], "src/paxos/scope.txt");
+    testkit::exhaustive::check::<super::lab::PaxosLab>(&super::ENTRY, &[], "src/paxos/scope.txt");
 }

@@ -1,6 +1,6 @@
 //! The narration of each step.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::{Msg, Node, Note, Ret, Timer, Vote};
 

@@ -3,7 +3,7 @@
 use crate::raft::Bugs;
 use crate::raft::common::panes::{HISTORY, LOG, STATES};
 use crate::raft::common::{self as raft, CHECK_QUORUM, CORRECT, ELECTION_TIMEOUT, HEARTBEAT, NODES, PRE_VOTE, RaftLab};
-use runs::prelude::*;
+use lab::prelude::*;
 
 /// One client that writes now and then, so that logs differ.
 const CLIENTS: ParamInfo = ParamInfo { default: Setting::number(1), max: 1, ..raft::CLIENTS };
@@ -22,29 +22,29 @@ static INFO: LabInfo = LabInfo {
     family: "Consensus and leadership",
     summary: "Five servers elect a leader; cut it off, and the majority elects another.",
     topics: &["split brain", "quorum", "consensus", "etcd", "network partition"],
-    invitation: (
+    prompt: (
         "Cut the leader off.",
         "Draw across its links, or around it. The majority elects somebody else. The old leader still thinks it leads.",
     ),
-    beats: &[
-        beat(
-            Cue::CutOff,
+    hints: &[
+        hint(
+            Trigger::CutOff,
             "{who} is cut off.",
             "It does not know. {next}'s timer is the shortest: {next} will ask for votes first.",
         ),
-        beat(
-            Cue::InCharge(2),
+        hint(
+            Trigger::InCharge(2),
             "Two leaders.",
             "{old} leads term {old#} and {new} leads term {new#}. Write to both, or heal.",
         )
-        .offers(&[
+        .with_actions(&[
             act(
                 "Write to both",
                 r#"[{"do": "request", "node": "{old}", "op": {"put": ["x", 1]}}, {"do": "request", "node": "{new}", "op": {"put": ["x", 2]}}]"#,
             ),
             act("Heal", r#"[{"do": "heal-all"}]"#),
         ]),
-        beat(Cue::InCharge(1), "One leader again.", "Whoever hears of a newer term steps down.")
+        hint(Trigger::InCharge(1), "One leader again.", "Whoever hears of a newer term steps down.")
             .leads_to("cut-the-leader-off"),
     ],
     challenges: &[

@@ -5,7 +5,7 @@ use crate::raft::common::panes::{HISTORY, LOG, PROGRESS, STATES};
 use crate::raft::common::{
     self as raft, CHECK_QUORUM, CLIENTS, CORRECT, ELECTION_TIMEOUT, HEARTBEAT, LEASE_READS, NODES, PRE_VOTE, RaftLab,
 };
-use runs::prelude::*;
+use lab::prelude::*;
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<RaftLab>(&INFO);
@@ -22,25 +22,25 @@ static INFO: LabInfo = LabInfo {
     summary: "Clients write through a leader. An entry of its own term commits once a majority has it on disk, and all \
               before it with it.",
     topics: &["quorum", "consensus", "state machine replication", "linearizability", "etcd"],
-    invitation: (
+    prompt: (
         "Watch a write commit.",
         "The leader answers once a majority has it on disk. Crash the leader before that, and see whether the write survives.",
     ),
     offers: &[act("Write x = 1", r#"[{"do": "request", "node": "{new}", "op": {"put": ["x", 1]}}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("put"),
+    hints: &[
+        hint(
+            Trigger::Given("put"),
             "A write is on its way.",
             "It commits once a majority has it on disk. Crash the leader: does the write survive?",
         )
-        .offers(&[act("Crash the leader", r#"[{"do": "crash", "node": "{new}"}]"#)]),
-        beat(
-            Cue::InCharge(0),
+        .with_actions(&[act("Crash the leader", r#"[{"do": "crash", "node": "{new}"}]"#)]),
+        hint(
+            Trigger::InCharge(0),
             "Nobody leads.",
             "The others wait for a heartbeat. Whoever's timer runs out first asks for votes.",
         ),
-        beat(
-            Cue::InCharge(1),
+        hint(
+            Trigger::InCharge(1),
             "{who} leads.",
             "It has every committed write: without them, no majority votes for it.",
         )

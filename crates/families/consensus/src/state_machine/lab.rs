@@ -1,6 +1,6 @@
 //! State machine replication, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{METRICS, MachineOracle, stall_us};
 use super::{Bugs, Config, Machine, Msg, Node, Note, Op, Replica, State, Timer, panes};
@@ -29,32 +29,32 @@ static INFO: LabInfo = LabInfo {
         "Temporal",
         "Schneider",
     ],
-    invitation: (
+    prompt: (
         "Crash a replica.",
         "All replicas apply the same log, and keep their state only in memory. Can one get it back?",
     ),
     offers: &[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("crash"),
+    hints: &[
+        hint(
+            Trigger::Given("crash"),
             "{who} has lost its memory.",
             "A replica restarts in INIT. All it has to go on is the log.",
         )
-        .offers(&[act("Restart it", r#"[{"do": "restart", "node": "{who}"}]"#)]),
-        beat(
-            Cue::Note("replayed"),
+        .with_actions(&[act("Restart it", r#"[{"do": "restart", "node": "{who}"}]"#)]),
+        hint(
+            Trigger::Note("replayed"),
             "Same log, same state.",
             "Even the times match, because they come from the log. What if replicas call now()?",
         )
-        .offers(&[act("Read local clocks", r#"[{"do": "set", "key": "local-clock", "value": "on"}]"#)]),
-        beat(
-            Cue::Given("local-clock"),
+        .with_actions(&[act("Read local clocks", r#"[{"do": "set", "key": "local-clock", "value": "on"}]"#)]),
+        hint(
+            Trigger::Given("local-clock"),
             "One line has changed.",
             "Each replica now reads its own clock. Watch the next command.",
         )
         .expecting_violation(),
-        beat(
-            Cue::Note("read-clock"),
+        hint(
+            Trigger::Note("read-clock"),
             "The replicas fork.",
             "Each applies the command at a slightly different time, and stores a different value.",
         )
@@ -88,7 +88,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 1_010_000,
         speed: 0.3,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::MACHINES), LensKind::Pane(&panes::COMMANDS)],
+    lenses: lab::lenses![LensKind::Pane(&panes::MACHINES), LensKind::Pane(&panes::COMMANDS)],
     opening_lenses: &[LensKind::Pane(&panes::MACHINES), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -112,8 +112,8 @@ impl Lab for MachineLab {
     type Protocol = Node;
     type Oracle = MachineOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.replicas).and("log");
         let replicas: &[(i32, i32)] = match config.replicas {
             2 => &[(190, 420), (450, 420)],
@@ -122,7 +122,7 @@ impl Lab for MachineLab {
         };
         let layout = replicas.iter().chain(&[(320, 170)]).map(|&(x, y)| layout::Point { x, y }).collect();
         let oracle = MachineOracle::new(names.clone());
-        let calm_us = 2 * stall_us(chosen.range_us(&LATENCY).1, chosen.range_us(&DISK_SYNC).1, config.replicas.into());
+        let calm_us = 2 * stall_us(run.range_us(&LATENCY).1, run.range_us(&DISK_SYNC).1, config.replicas.into());
         Setup {
             fault_model: FaultModel { interval_us: 300_000, ..FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us) },
             planned_ops: vec![COMMANDS],
@@ -130,11 +130,11 @@ impl Lab for MachineLab {
         }
     }
 
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        !chosen.config::<Config>().local_clock
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        !run.config::<Config>().local_clock
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let ids: Vec<NodeId> = world.node_ids().collect();
         for ((&id, hue), node) in ids.iter().zip(machine_hues(world)).zip(&mut stage.nodes) {
             match world.node(id) {
@@ -208,7 +208,7 @@ impl Lab for MachineLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Workload)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::MACHINES.id { panes::machines(look) } else { panes::commands(look) }
     }
 }

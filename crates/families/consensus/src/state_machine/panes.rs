@@ -1,6 +1,6 @@
 //! Where each replica's state machine is, and the log that drives them.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{self, Block, Column, Edge, Graph, Item, Layout, Pattern, Row, Table};
 
 use super::lab::{MachineLab, machine_hues};
@@ -17,7 +17,7 @@ const STATES: [(State, (i32, i32)); 3] =
 
 const ENTRIES_SHOWN: usize = 6;
 
-pub(super) fn machines(Look { world, names, .. }: Look<'_, MachineLab>) -> Pane {
+pub(super) fn machines(LabContext { world, names, .. }: LabContext<'_, MachineLab>) -> Pane {
     let replicas: Vec<(Item, Option<&Replica>)> = world
         .node_ids()
         .zip(machine_hues(world))
@@ -79,7 +79,7 @@ pub(super) fn machines(Look { world, names, .. }: Look<'_, MachineLab>) -> Pane 
 }
 
 /// What is on the log's disk, whether or not it is running.
-pub(super) fn commands(Look { world, names, .. }: Look<'_, MachineLab>) -> Pane {
+pub(super) fn commands(LabContext { world, names, .. }: LabContext<'_, MachineLab>) -> Pane {
     let log = Log::on(world.disk(world.config().log()));
     if log.entries.is_empty() {
         return Pane::of([Block::text([Item::new("The log is empty. Send a command to any replica.")])]);

@@ -1,6 +1,6 @@
 //! The CAP theorem, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{METRICS, ShopOracle};
 use super::{Bugs, Config, Msg, Note, Ret, Site, Store, Timer, panes};
@@ -35,27 +35,27 @@ static INFO: LabInfo = LabInfo {
         "DynamoDB",
         "inventory",
     ],
-    invitation: (
+    prompt: (
         "Cut a site off.",
         "Three sites sell the same tickets and agree on each sale. Cut n1 off before they sell out.",
     ),
     offers: &[act("Cut n1 off", r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}]"#)],
-    beats: &[
-        beat(
-            Cue::Note("refused"),
+    hints: &[
+        hint(
+            Trigger::Note("refused"),
             "{who} refuses a customer.",
             "Without a majority, it cannot tell which tickets are still for sale.",
         )
-        .offers(&[act("Sell anyway", r#"[{"do": "set", "key": "store", "value": "ap"}]"#)]),
-        beat(
-            Cue::Given("store"),
+        .with_actions(&[act("Sell anyway", r#"[{"do": "set", "key": "store", "value": "ap"}]"#)]),
+        hint(
+            Trigger::Given("store"),
             "Now everybody sells.",
             "Each site trusts its own count. Wait until they sell out, then heal the partition.",
         )
         .expecting_violation()
-        .offers(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
-        beat(
-            Cue::Note("apologises"),
+        .with_actions(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
+        hint(
+            Trigger::Note("apologises"),
             "Here is the bill.",
             "Both sides have sold the same tickets, and some customers get none.",
         )
@@ -87,7 +87,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 2_250_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::BOOKS)],
+    lenses: lab::lenses![LensKind::Pane(&panes::BOOKS)],
     opening_lenses: &[LensKind::Pane(&panes::BOOKS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -102,10 +102,10 @@ impl Lab for ShopLab {
     type Protocol = Site;
     type Oracle = ShopOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let nodes = chosen.count(&NODES);
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let nodes = run.count(&NODES);
         let names = check::Names::servers(nodes);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let oracle = ShopOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
@@ -114,11 +114,11 @@ impl Lab for ShopLab {
     }
 
     /// The AP store oversells by design.
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        chosen.config::<Config>().store == Store::Cp
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        run.config::<Config>().store == Store::Cp
     }
 
-    fn dress(world: &World<Site>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Site>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         let lefts: Vec<_> = world.node_ids().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
         for ((id, node), hue) in world.node_ids().zip(&mut stage.nodes).zip(hues(&lefts)) {
@@ -177,7 +177,7 @@ impl Lab for ShopLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Customer)
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         panes::books(look)
     }
 }

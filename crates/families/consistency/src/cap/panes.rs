@@ -1,6 +1,6 @@
 //! What each site has sold, and what the whole shop has.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Pattern, Row, Table};
 
 use super::lab::ShopLab;
@@ -10,7 +10,7 @@ pub(super) const BOOKS: PaneInfo =
     PaneInfo { id: "books", title: "Books", heading: "What is sold, and who was refused" };
 
 /// The pane [`BOOKS`].
-pub(super) fn books(look: Look<'_, ShopLab>) -> Pane {
+pub(super) fn books(look: LabContext<'_, ShopLab>) -> Pane {
     let (world, config, names) = (look.world, look.world.config(), look.names);
     let lefts: Vec<_> = config.sites().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
     let number = |counts: &sim::Map<NodeId, u64>, id| counts.get(&id).copied().unwrap_or(0);

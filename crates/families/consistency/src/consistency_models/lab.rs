@@ -1,7 +1,7 @@
 //! Consistency models, as a lab.
 
-use runs::history::HISTORY;
-use runs::prelude::*;
+use lab::history::HISTORY;
+use lab::prelude::*;
 
 use super::client::authors;
 use super::oracle::{METRICS, TalkOracle};
@@ -39,29 +39,26 @@ pub(super) static INFO: LabInfo = LabInfo {
         "ZooKeeper",
         "etcd",
     ],
-    invitation: (
-        "Use the eventual store.",
-        "c1 asks, c2 and c3 answer. For now, every read and write goes through n1.",
-    ),
+    prompt: ("Use the eventual store.", "c1 asks, c2 and c3 answer. For now, every read and write goes through n1."),
     offers: &[act("Use the eventual store", r#"[{"do": "set", "key": "store", "value": "eventual"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("store"),
+    hints: &[
+        hint(
+            Trigger::Given("store"),
             "Now nobody waits.",
             "Each replica serves what it has received. Slow a link down and watch the threads.",
         )
-        .offers(&[act(
+        .with_actions(&[act(
             "Slow messages from n1 to n3",
             r#"[{"do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 400000}]"#,
         )]),
-        beat(
-            Cue::Note("misses-comment"),
+        hint(
+            Trigger::Note("misses-comment"),
             "{who} sees an answer but no question.",
             "The answer has overtaken the question. A causal store holds it back.",
         )
-        .offers(&[act("Use the causal store", r#"[{"do": "set", "key": "store", "value": "causal"}]"#)]),
-        beat(
-            Cue::Note("waits"),
+        .with_actions(&[act("Use the causal store", r#"[{"do": "set", "key": "store", "value": "causal"}]"#)]),
+        hint(
+            Trigger::Note("waits"),
             "{who} holds an answer back.",
             "It shows the answer once the question arrives, still without coordination.",
         )
@@ -94,7 +91,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         still_us: 1_300_000,
         speed: 0.15,
     },
-    lenses: runs::lenses![
+    lenses: lab::lenses![
         LensKind::Pane(&panes::THREADS),
         LensKind::Pane(&panes::GUARANTEES),
         LensKind::Pane(&HISTORY),
@@ -117,9 +114,9 @@ impl Lab for TalkLab {
     type Protocol = Node;
     type Oracle = TalkOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(PEOPLE, PEOPLE);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let oracle = TalkOracle::new(names.clone());
         let places = PLACES.iter().map(|&(x, y)| layout::Point { x, y }).collect();
         Setup {
@@ -128,7 +125,7 @@ impl Lab for TalkLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let newest = world.node_ids().filter_map(|id| Some(world.node(id)?.server()?.newest())).max().unwrap_or(0);
         let has: Vec<_> = world.node_ids().map(|id| Some(authors(&world.node(id)?.server()?.thread(newest)))).collect();
         for ((id, node), (has, hue)) in world.node_ids().zip(&mut stage.nodes).zip(has.iter().zip(hues(&has))) {
@@ -205,7 +202,7 @@ impl Lab for TalkLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Thread)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, ask: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
         if id == panes::THREADS.id {
             panes::threads(look)
         } else if id == HISTORY.id {

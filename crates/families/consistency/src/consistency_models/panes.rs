@@ -5,8 +5,8 @@ mod stores;
 use check::Property;
 use check::memory::Access;
 use check::transcript::{Call, Datum};
-use runs::history;
-use runs::prelude::*;
+use lab::history;
+use lab::prelude::*;
 use view::pane::{Block, Column, Does, Fact, Facts, Group, Item, Mark, Pattern, Row, Table};
 
 use super::lab::TalkLab;
@@ -28,7 +28,7 @@ fn facts(facts: Vec<Fact>) -> Block {
 }
 
 /// The pane [`GUARANTEES`].
-pub(super) fn guarantees(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
+pub(super) fn guarantees(look: LabContext<'_, TalkLab>, ask: &PaneAsk) -> Pane {
     let now = look.world.config().store;
     let cell = |store: Store, place: usize, property: &Property| {
         let broken = look.oracle.broken(property).filter(|_| store == look.oracle.broken_by[place].unwrap_or(now));
@@ -70,7 +70,7 @@ pub(super) fn guarantees(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
 }
 
 /// The pane [`history::HISTORY`], with a button for the witness against each guarantee that is broken.
-pub(super) fn operations(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
+pub(super) fn operations(look: LabContext<'_, TalkLab>, ask: &PaneAsk) -> Pane {
     let broken = || PROPERTIES.iter().filter(|property| look.oracle.broken(property).is_some());
     let shown = broken().find(|property| ask.arg(WITNESS) == Some(property.id)).or_else(|| broken().next());
     let mut pane = history::pane(&transcript(look, shown), look.world.time_us());
@@ -88,7 +88,7 @@ pub(super) fn operations(look: Look<'_, TalkLab>, ask: &PaneAsk) -> Pane {
 }
 
 /// What clients were told, and the witness against a guarantee.
-fn transcript(look: Look<'_, TalkLab>, against: Option<&Property>) -> Transcript {
+fn transcript(look: LabContext<'_, TalkLab>, against: Option<&Property>) -> Transcript {
     let mut transcript = Transcript::of(&look.oracle.clients, look.names, |operation| {
         let value = match operation.op.1 {
             Access::Write(value) => Some(value),
@@ -128,7 +128,7 @@ fn transcript(look: Look<'_, TalkLab>, against: Option<&Property>) -> Transcript
 }
 
 /// The pane [`THREADS`].
-pub(super) fn threads(look: Look<'_, TalkLab>) -> Pane {
+pub(super) fn threads(look: LabContext<'_, TalkLab>) -> Pane {
     let world = look.world;
     let servers = || (0..PEOPLE).map(NodeId).filter_map(|id| Some((id, world.node(id)?.server()?)));
     let newest = servers().map(|(_, server)| server.newest()).max().unwrap_or(0).max(1);

@@ -1,6 +1,6 @@
 //! Replicated data types as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{CrdtOracle, METRICS};
 use super::text::LETTERS_MAX;
@@ -54,7 +54,7 @@ static INFO: LabInfo = LabInfo {
         "Riak",
         "Redis Enterprise",
     ],
-    invitation: (
+    prompt: (
         "Type across a partition.",
         "Cut n1 off from the others. Everyone keeps writing, and nobody waits.",
     ),
@@ -62,20 +62,20 @@ static INFO: LabInfo = LabInfo {
         "Cut, and type",
         r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}, {"do": "request", "node": "n1", "op": {"insert": [0, "milk "]}}, {"do": "request", "node": "n2", "op": {"insert": [0, "eggs "]}}]"#,
     )],
-    beats: &[
-        beat(Cue::Given("partition"), "Two texts.", "Each side sees only its own edits. Now heal the partition.")
-            .offers(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
-        beat(
-            Cue::Given("heal-all"),
+    hints: &[
+        hint(Trigger::Given("partition"), "Two texts.", "Each side sees only its own edits. Now heal the partition.")
+            .with_actions(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
+        hint(
+            Trigger::Given("heal-all"),
             "The texts merge.",
             "No vote, no leader: each letter points to the one it follows. Now try a register.",
         )
-        .offers(&[act(
+        .with_actions(&[act(
             "Write a register twice",
             r#"[{"do": "set", "key": "type", "value": "register"}, {"do": "request", "node": "n1", "op": {"write": "red"}}, {"do": "request", "node": "n2", "op": {"write": "blue"}}]"#,
         )]),
-        beat(
-            Cue::Given("write"),
+        hint(
+            Trigger::Given("write"),
             "One of two is lost.",
             "Replicas converge on the later write and silently drop the other.",
         )
@@ -115,7 +115,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 800_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&REPLICAS)],
+    lenses: lab::lenses![LensKind::Pane(&REPLICAS)],
     opening_lenses: &[LensKind::Pane(&REPLICAS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -149,12 +149,12 @@ impl Lab for CrdtLab {
     type Protocol = Replica;
     type Oracle = CrdtOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let nodes = chosen.count(&NODES);
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let nodes = run.count(&NODES);
         let names = check::Names::servers(nodes);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         // Long enough for everybody to send their state to everybody three times.
-        let calm_us = 3 * u64::from(nodes) * chosen.us(&GOSSIP) + 3_000_000;
+        let calm_us = 3 * u64::from(nodes) * run.us(&GOSSIP) + 3_000_000;
         let oracle = CrdtOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
@@ -163,7 +163,7 @@ impl Lab for CrdtLab {
         }
     }
 
-    fn dress(world: &World<Replica>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Replica>, _: &Names, stage: &mut Stage) {
         let shown = world.config().shown;
         let values: Vec<_> = world.node_ids().map(|id| world.node(id).map(|replica| replica.value(shown))).collect();
         for ((id, node), (value, hue)) in world.node_ids().zip(&mut stage.nodes).zip(values.iter().zip(hues(&values))) {
@@ -234,7 +234,7 @@ impl Lab for CrdtLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Update)
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         panes::replicas(look)
     }
 }

@@ -2,7 +2,7 @@
 
 use algorithms::clocks::VectorClock;
 use algorithms::crdt::{Letter, LetterId, LwwRegister, Rga};
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Cell, Column, Editor, Grid, Item, Line, Mark, Pattern, Row, Table};
 
 use super::lab::CrdtLab;
@@ -15,7 +15,7 @@ const LETTERS: usize = 13;
 const LOST: usize = 3;
 
 /// The pane.
-pub(super) fn replicas(look: Look<'_, CrdtLab>) -> Pane {
+pub(super) fn replicas(look: LabContext<'_, CrdtLab>) -> Pane {
     let config = look.world.config();
     let mut blocks = match config.shown {
         Type::Text => text(look),
@@ -36,7 +36,7 @@ pub(super) fn replicas(look: Look<'_, CrdtLab>) -> Pane {
 }
 
 /// The value of each replica, and what else is to be said of it.
-fn table(look: Look<'_, CrdtLab>, columns: Vec<Column>, cells: impl Fn(&Replica) -> Vec<Vec<Item>>) -> Block {
+fn table(look: LabContext<'_, CrdtLab>, columns: Vec<Column>, cells: impl Fn(&Replica) -> Vec<Vec<Item>>) -> Block {
     let shown = look.world.config().shown;
     let ids = || look.world.node_ids();
     let values: Vec<_> = ids().map(|id| look.world.node(id).map(|replica| replica.value(shown))).collect();
@@ -66,7 +66,7 @@ fn lit(text: String, differs: bool) -> Item {
     Item::new(text).pattern(if differs { Pattern::Tentative } else { Pattern::Plain })
 }
 
-fn running<'a>(look: Look<'a, CrdtLab>) -> impl Iterator<Item = &'a Replica> {
+fn running<'a>(look: LabContext<'a, CrdtLab>) -> impl Iterator<Item = &'a Replica> {
     look.world.node_ids().filter_map(|id| look.world.node(id))
 }
 
@@ -76,7 +76,7 @@ fn vector(clock: &VectorClock, names: &Names) -> Vec<Item> {
     vec![Item::new(clock.entries().map(entry).collect::<Vec<_>>().join(" "))]
 }
 
-fn counter(look: Look<'_, CrdtLab>) -> Vec<Block> {
+fn counter(look: LabContext<'_, CrdtLab>) -> Vec<Block> {
     let columns = look.world.node_ids().map(|id| Column::of_numbers(&format!("By {}", look.names.of(id))));
     let cells = |replica: &Replica| {
         let by = |replica: &Replica, id| {
@@ -93,7 +93,7 @@ fn counter(look: Look<'_, CrdtLab>) -> Vec<Block> {
     vec![table(look, columns.collect(), cells)]
 }
 
-fn written<T>(look: Look<'_, CrdtLab>, register: impl Fn(&State) -> &LwwRegister<T>) -> Vec<Block> {
+fn written<T>(look: LabContext<'_, CrdtLab>, register: impl Fn(&State) -> &LwwRegister<T>) -> Vec<Block> {
     let cells = |replica: &Replica| {
         let stamp = register(&replica.state).stamp;
         let differs = running(look).any(|other| register(&other.state).stamp != stamp);
@@ -103,7 +103,7 @@ fn written<T>(look: Look<'_, CrdtLab>, register: impl Fn(&State) -> &LwwRegister
     vec![table(look, vec![Column::of_words("Written at")], cells)]
 }
 
-fn set(look: Look<'_, CrdtLab>) -> Vec<Block> {
+fn set(look: LabContext<'_, CrdtLab>) -> Vec<Block> {
     let cells = |replica: &Replica| {
         let tag = |tag: &(String, algorithms::clocks::Dot)| {
             let (item, dot) = tag;
@@ -115,7 +115,7 @@ fn set(look: Look<'_, CrdtLab>) -> Vec<Block> {
     vec![table(look, vec![Column::of_words("Tags"), Column::of_words("Tags seen")], cells)]
 }
 
-fn text(look: Look<'_, CrdtLab>) -> Vec<Block> {
+fn text(look: LabContext<'_, CrdtLab>) -> Vec<Block> {
     let texts: Vec<&Rga> = running(look).filter_map(|it| it.text.as_ref()).map(|text| &text.letters).collect();
     let find = |text: &Rga, id: LetterId| text.letters().iter().find(|letter| letter.id == id).copied();
     let shows = |text: &Rga, id| find(text, id).is_some_and(|letter| !letter.deleted);

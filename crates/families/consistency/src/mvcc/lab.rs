@@ -3,8 +3,8 @@
 #[cfg(test)]
 mod tests;
 
-use runs::info::VariantKind;
-use runs::prelude::*;
+use lab::info::VariantKind;
+use lab::prelude::*;
 
 use super::oracle::{METRICS, MvccOracle, name};
 use super::panes::{DEPENDENCIES, TRANSACTIONS, VERSIONS};
@@ -30,7 +30,7 @@ const TOPICS: [(&str, &str); 5] = [
     ("orders", "Orders"),
 ];
 
-const BOTH_LEAVE: runs::goal::Act = act(
+const BOTH_LEAVE: lab::hints::Act = act(
     "Let both leave",
     r#"[{"do": "request", "node": "c1", "op": {"leave": "alice"}}, {"do": "request", "node": "c2", "op": {"leave": "bob"}}]"#,
 );
@@ -71,26 +71,30 @@ pub(super) static INFO: LabInfo = LabInfo {
         "Hermitage",
         "Elle",
     ],
-    invitation: (
+    prompt: (
         "Two doctors want to leave.",
         "Each may, if the other one stays. They ask at once, and the database refuses one.",
     ),
     offers: &[BOTH_LEAVE],
-    beats: &[
-        beat(
-            Cue::Note("refused"),
+    hints: &[
+        hint(
+            Trigger::Note("refused"),
             "One was refused.",
             "What it had read has changed. It tries again, and finds that out.",
         )
-        .offers(&[act("Use snapshot isolation", r#"[{"do": "set", "key": "isolation", "value": "snapshot"}]"#)]),
-        beat(
-            Cue::Given("isolation"),
+        .with_actions(&[act("Use snapshot isolation", r#"[{"do": "set", "key": "isolation", "value": "snapshot"}]"#)]),
+        hint(
+            Trigger::Given("isolation"),
             "Now only writes are compared.",
             "What a transaction has read does not matter any more.",
         )
-        .offers(&[BOTH_LEAVE]),
-        beat(Cue::Note("nobody-on-call"), "Nobody is on call.", "Each saw the other one on call, in its own snapshot.")
-            .leads_to("two-correct-doctors"),
+        .with_actions(&[BOTH_LEAVE]),
+        hint(
+            Trigger::Note("nobody-on-call"),
+            "Nobody is on call.",
+            "Each saw the other one on call, in its own snapshot.",
+        )
+        .leads_to("two-correct-doctors"),
     ],
     variants: &[
         correct("Serializable snapshot isolation: it also matters what a transaction has read."),
@@ -154,7 +158,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         still_us: 700_000,
         speed: 0.1,
     },
-    lenses: runs::lenses![LensKind::Pane(&TRANSACTIONS), LensKind::Pane(&VERSIONS), LensKind::Pane(&DEPENDENCIES)],
+    lenses: lab::lenses![LensKind::Pane(&TRANSACTIONS), LensKind::Pane(&VERSIONS), LensKind::Pane(&DEPENDENCIES)],
     opening_lenses: &[LensKind::Pane(&TRANSACTIONS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -195,9 +199,9 @@ impl Lab for MvccLab {
     type Protocol = Node;
     type Oracle = MvccOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let layout = [(430, 290), (130, 130), (130, 290), (130, 450)].map(|(x, y)| layout::Point { x, y });
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
@@ -206,7 +210,7 @@ impl Lab for MvccLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             match world.node(id) {
                 Some(Node::Database(database)) => {
@@ -288,7 +292,7 @@ impl Lab for MvccLab {
         before_first(world, 5_000, |_, timer| timer == Timer::Turn)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         super::panes::pane(id, look)
     }
 }

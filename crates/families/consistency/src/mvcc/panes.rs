@@ -1,7 +1,7 @@
 //! What stands beside the stage: transactions in time, versions and who sees them, and who has to come before whom.
 
 use check::dependencies::Edge;
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::Set;
 use view::pane::{
     Block, Column, Graph, Id, Item, Lane, Lanes, Mark, Node as Vertex, Pattern, Point, Row as Line, Span, Table,
@@ -26,7 +26,7 @@ const WINDOW_US: u64 = 400_000;
 /// So many of the latest transactions are shown as a graph.
 const LATEST: usize = 7;
 
-pub(super) fn pane(id: &str, look: Look<'_, MvccLab>) -> Pane {
+pub(super) fn pane(id: &str, look: LabContext<'_, MvccLab>) -> Pane {
     match id {
         "versions" => versions(look),
         "dependencies" => dependencies(look.oracle),
@@ -39,8 +39,8 @@ fn transaction(tx: u64) -> Item {
     Item::new(format!("T{tx}")).hue(hue(tx)).id(Id::Own(format!("T{tx}")))
 }
 
-fn transactions(look: Look<'_, MvccLab>) -> Pane {
-    let Look { world, oracle, names } = look;
+fn transactions(look: LabContext<'_, MvccLab>) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let now_us = world.time_us();
     let all = || oracle.ended.iter().map(|told| &**told).chain(oracle.open.values());
     let recent = |told: &&Told| told.ended_us.is_none_or(|ended_us| ended_us + WINDOW_US > now_us);
@@ -80,7 +80,7 @@ fn transactions(look: Look<'_, MvccLab>) -> Pane {
     pane
 }
 
-fn versions(look: Look<'_, MvccLab>) -> Pane {
+fn versions(look: LabContext<'_, MvccLab>) -> Pane {
     let Some(Node::Database(database)) = look.world.node(DATABASE) else {
         return Pane::of([Block::text([Item::new("The database is down.")])]);
     };

@@ -139,5 +139,5 @@ fn who_asks_again_after_a_crash_learns_whether_it_has_committed() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<lab::MvccLab>::new(&ENTRY), "src/mvcc/scripts");
+    testkit::check_folder(&testkit::OfLab::<lab::MvccLab>::new(&ENTRY), "src/mvcc/scripts");
 }

@@ -3,8 +3,8 @@
 #[cfg(test)]
 mod tests;
 
-use runs::history::{self, HISTORY};
-use runs::prelude::*;
+use lab::history::{self, HISTORY};
+use lab::prelude::*;
 
 use super::oracle::{ChainOracle, METRICS};
 use super::server::Server;
@@ -42,31 +42,31 @@ static INFO: LabInfo = LabInfo {
         "Delta",
         "3FS",
     ],
-    invitation: (
+    prompt: (
         "Crash the tail.",
         "n4 is the last to get each write, and alone answers reads. See who does when it is gone.",
     ),
     offers: &[act("Crash n4", r#"[{"do": "crash", "node": "n4"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("crash"),
+    hints: &[
+        hint(
+            Trigger::Given("crash"),
             "A gap in the chain.",
             "cfg closes it once that server’s lease is over. Until then, writes wait.",
         ),
-        beat(
-            Cue::Note("new-chain"),
+        hint(
+            Trigger::Note("new-chain"),
             "The gap is closed.",
             "Nothing that was done is lost: each server has all that those behind it have.",
         )
-        .offers(&[act("Restart n4", r#"[{"do": "restart", "node": "n4"}]"#)]),
-        beat(
-            Cue::Note("joined"),
+        .with_actions(&[act("Restart n4", r#"[{"do": "restart", "node": "n4"}]"#)]),
+        hint(
+            Trigger::Note("joined"),
             "{who} is the tail now.",
             "It has copied the tail before it, and joined behind it. Can the others answer reads, too?",
         )
-        .offers(&[act("Read anywhere", r#"[{"do": "set", "key": "craq", "value": "on"}]"#)]),
-        beat(
-            Cue::Given("craq"),
+        .with_actions(&[act("Read anywhere", r#"[{"do": "set", "key": "craq", "value": "on"}]"#)]),
+        hint(
+            Trigger::Given("craq"),
             "All servers answer reads.",
             "Where a write is not known to be done, a server asks the tail which version counts.",
         )
@@ -106,7 +106,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 600_000,
         speed: 0.15,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Pane(&HISTORY)],
+    lenses: lab::lenses![LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -135,8 +135,8 @@ impl Lab for ChainLab {
     type Protocol = Node;
     type Oracle = ChainOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.servers, config.clients).and("cfg");
         let (oracle, layout) = (ChainOracle::new(names.clone(), &config), places(&config));
         let faults = FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US);
@@ -147,7 +147,7 @@ impl Lab for ChainLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             match world.node(id) {
@@ -241,7 +241,7 @@ impl Lab for ChainLab {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == HISTORY.id {
             history::pane(&panes::transcript(look), look.world.time_us())
         } else if id == panes::VERSIONS.id {
@@ -251,7 +251,7 @@ impl Lab for ChainLab {
         }
     }
 
-    fn transcript(look: Look<'_, Self>) -> Option<Transcript> {
+    fn transcript(look: LabContext<'_, Self>) -> Option<Transcript> {
         Some(panes::transcript(look))
     }
 }

@@ -2,7 +2,7 @@
 
 use check::models::{RegisterOp, RegisterRet};
 use check::transcript::Datum;
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 
 use super::lab::{ChainLab, newest_view, version};
@@ -18,7 +18,7 @@ fn item(write: &Write) -> Item {
 }
 
 /// The servers from head to tail, and behind them those that are outside.
-pub(super) fn versions(look: Look<'_, ChainLab>) -> Pane {
+pub(super) fn versions(look: LabContext<'_, ChainLab>) -> Pane {
     let (world, chain) = (look.world, newest_view(look.world).chain);
     let service = world.config().service();
     let is_server = |id: &NodeId| id.0 < world.config().servers || *id > service;
@@ -41,7 +41,7 @@ pub(super) fn versions(look: Look<'_, ChainLab>) -> Pane {
 }
 
 /// The last epochs, the newest first.
-pub(super) fn epochs(look: Look<'_, ChainLab>) -> Pane {
+pub(super) fn epochs(look: LabContext<'_, ChainLab>) -> Pane {
     let row = |(since_us, view): &(u64, super::View)| {
         let last = view.chain.len().saturating_sub(1);
         let member = |(place, &id): (usize, &NodeId)| {
@@ -67,7 +67,7 @@ pub(super) fn epochs(look: Look<'_, ChainLab>) -> Pane {
 }
 
 /// What clients were told.
-pub(super) fn transcript(look: Look<'_, ChainLab>) -> Transcript {
+pub(super) fn transcript(look: LabContext<'_, ChainLab>) -> Transcript {
     Transcript::of(&look.oracle.requests, look.names, |operation| {
         let value = match (operation.op, operation.answer()) {
             (RegisterOp::Write(value), _) => Some(value),

@@ -123,5 +123,5 @@ fn a_server_hears_only_the_one_before_it_in_its_epoch() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<ChainLab>::new(&ENTRY), "src/chain/scripts");
+    testkit::check_folder(&testkit::OfLab::<ChainLab>::new(&ENTRY), "src/chain/scripts");
 }

@@ -1,8 +1,9 @@
 //! Test-only mutants: a lab's real oracle watches a run whose records or configuration are altered.
 
 use check::{Oracle, Status};
-use runs::lab::{Lab, Setup};
-use runs::{Entry, Run};
+use lab::Entry;
+use lab::definition::{Lab, Setup};
+use session::Run;
 use sim::{Driver, Observer, Protocol, Record, Stamped, World};
 
 /// Passes each record to an oracle after altering it.
@@ -22,7 +23,7 @@ impl<O: Observer<P>, P: Protocol> Observer<P> for Altered<O, P> {
 
 /// The cluster of a lab with its default settings.
 pub(crate) fn setup<L: Lab>(entry: &'static Entry) -> Setup<L> {
-    Setup::of(Run::of_entry(entry).chosen())
+    Setup::of(Run::of_entry(entry).config())
 }
 
 /// Plays 20 seconds, and lists the violated properties.

@@ -1,6 +1,6 @@
 //! Gossip, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{GossipOracle, METRICS};
 use super::swim::Standing;
@@ -39,22 +39,22 @@ static INFO: LabInfo = LabInfo {
         "Redis Cluster",
         "Demers",
     ],
-    invitation: (
+    prompt: (
         "Only n1 has the value.",
         "Every few seconds each node that has it tells a random neighbour. Write a newer one meanwhile.",
     ),
     offers: &[act("Write at n4", r#"[{"do": "request", "node": "n4", "op": "write"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("write"),
+    hints: &[
+        hint(
+            Trigger::Given("write"),
             "A newer value.",
             "Wherever two values meet, the newer one stays. Now let n2 miss it:",
         )
-        .offers(&[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)]),
-        beat(Cue::Given("crash"), "n2 hears nothing now.", "Nobody keeps a list of what it misses.")
-            .offers(&[act("Restart n2", r#"[{"do": "restart", "node": "n2"}]"#)]),
-        beat(
-            Cue::Given("restart"),
+        .with_actions(&[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)]),
+        hint(Trigger::Given("crash"), "n2 hears nothing now.", "Nobody keeps a list of what it misses.")
+            .with_actions(&[act("Restart n2", r#"[{"do": "restart", "node": "n2"}]"#)]),
+        hint(
+            Trigger::Given("restart"),
             "n2 is back, with what it had.",
             "Some neighbour will tell it the rest, by chance.",
         )
@@ -66,7 +66,7 @@ static INFO: LabInfo = LabInfo {
             id: "rumour-without-anti-entropy",
             title: "rumours without anti-entropy",
             summary: "A node loses interest once it tells one that already knows. That saves messages, and some nodes never hear.",
-            kind: runs::VariantKind::Cost,
+            kind: lab::VariantKind::Cost,
             overrides: &[
                 ("nodes", Setting::number(100)),
                 ("rumour", Setting::number(Rumour::Coin as u64)),
@@ -109,7 +109,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 10_000_000,
         speed: 2.0,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::SPREAD), LensKind::Pane(&panes::NODES)],
+    lenses: lab::lenses![LensKind::Pane(&panes::SPREAD), LensKind::Pane(&panes::NODES)],
     opening_lenses: &[LensKind::Pane(&panes::SPREAD), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -176,12 +176,12 @@ impl Lab for GossipLab {
     type Protocol = Node;
     type Oracle = GossipOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config: Config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.nodes);
         let (oracle, layout) = (GossipOracle::new(names.clone(), config.round_us()), places(&config));
         // Long enough for everything that is promised in time.
-        let (converges_us, accurate_us) = config.limits_us(chosen.range_us(&LATENCY).1);
+        let (converges_us, accurate_us) = config.limits_us(run.range_us(&LATENCY).1);
         let calm_us = if config.swim { accurate_us } else { converges_us };
         let calm_us = calm_us.saturating_add(1_000_000).min(CALM_MAX_US);
         Setup {
@@ -191,7 +191,7 @@ impl Lab for GossipLab {
         }
     }
 
-    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
         let (config, ids) = (world.config(), world.node_ids().collect::<Vec<_>>());
         let crowd = (config.nodes >= CROWD).then(|| radius(config));
         let listed = |id: NodeId| {
@@ -270,7 +270,7 @@ impl Lab for GossipLab {
         before_first(world, 500_000, |node, timer| node == NodeId(0) && timer == Timer::Gossip)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::NODES.id { panes::nodes(look) } else { panes::spread(look) }
     }
 }

@@ -1,6 +1,6 @@
 //! What stands beside the stage of gossip: how many have the newest value over time, and who is listed as what.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{
     Block, Cell, Chart, Column, Fact, Facts, Grid, Group, Item, Limit, Line, Mark, Pattern, Point, Row, Series, Table,
 };
@@ -28,8 +28,8 @@ pub(super) fn theory(config: &Config) -> Option<(u64, &'static str)> {
     plain.then_some(((rounds * 1_000.0) as u64, formula))
 }
 
-pub(super) fn spread(look: Look<'_, GossipLab>) -> Pane {
-    let Look { world, oracle, names } = look;
+pub(super) fn spread(look: LabContext<'_, GossipLab>) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let (config, now_us, spread) = (world.config(), world.time_us(), &oracle.spread);
     let theory = theory(config);
     let due_us = theory.map(|(rounds, _)| spread.since_us + rounds * config.round_us() / 1_000);
@@ -69,8 +69,8 @@ pub(super) fn spread(look: Look<'_, GossipLab>) -> Pane {
     Pane::of([Block::Chart(chart), Block::Facts(Facts { groups: vec![Group { title, facts }] })])
 }
 
-pub(super) fn nodes(look: Look<'_, GossipLab>) -> Pane {
-    let Look { world, oracle, names } = look;
+pub(super) fn nodes(look: LabContext<'_, GossipLab>) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let config = world.config();
     let shown: Vec<NodeId> = world.node_ids().take(SHOWN).collect();
     let row = |&id: &NodeId| {
@@ -96,7 +96,7 @@ pub(super) fn nodes(look: Look<'_, GossipLab>) -> Pane {
 }
 
 /// Who lists whom as what.
-fn members(Look { world, names, .. }: Look<'_, GossipLab>, shown: &[NodeId]) -> Grid {
+fn members(LabContext { world, names, .. }: LabContext<'_, GossipLab>, shown: &[NodeId]) -> Grid {
     let looks = |standing: Standing| match standing {
         Standing::Alive => ("alive", Pattern::Plain),
         Standing::Suspect => ("suspected", Pattern::Tentative),

@@ -137,5 +137,5 @@ fn only_a_node_itself_raises_its_incarnation() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<GossipLab>::new(&ENTRY), "src/gossip/scripts");
+    testkit::check_folder(&testkit::OfLab::<GossipLab>::new(&ENTRY), "src/gossip/scripts");
 }

@@ -1,6 +1,6 @@
 //! Multi-leader replication, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{LeadersOracle, METRICS};
 use super::{Bugs, Config, Conflicts, Leader, Msg, Note, Timer, Topology, neighbours, panes};
@@ -39,7 +39,7 @@ static INFO: LabInfo = LabInfo {
         "PostgreSQL BDR",
         "DynamoDB global tables",
     ],
-    invitation: (
+    prompt: (
         "Change the title at two servers.",
         "Each server accepts writes immediately and replicates them later.",
     ),
@@ -47,15 +47,15 @@ static INFO: LabInfo = LabInfo {
         "Change it at n1 and n2",
         r#"[{"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}, {"do": "set", "key": "write-every-ms", "value": 0}]"#,
     )],
-    beats: &[
-        beat(Cue::Note("conflict"), "A conflict.", "The writes were concurrent, so both titles stay until someone decides.")
-            .offers(&[act("Decide at n3", r#"[{"do": "request", "node": "n3", "op": {"write": "Welcome"}}]"#)]),
-        beat(Cue::Given("write"), "{who} decides.", "Its write replaces the titles it has seen. Many databases pick a winner instead.")
-            .offers(&[act(
+    hints: &[
+        hint(Trigger::Note("conflict"), "A conflict.", "The writes were concurrent, so both titles stay until someone decides.")
+            .with_actions(&[act("Decide at n3", r#"[{"do": "request", "node": "n3", "op": {"write": "Welcome"}}]"#)]),
+        hint(Trigger::Given("write"), "{who} decides.", "Its write replaces the titles it has seen. Many databases pick a winner instead.")
+            .with_actions(&[act(
                 "Let the last write win",
                 r#"[{"do": "set", "key": "conflicts", "value": "last-write-wins"}, {"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
             )]),
-        beat(Cue::Note("dropped"), "One of them is gone.", "Its author was told it was saved, and nobody is told it was lost.")
+        hint(Trigger::Note("dropped"), "One of them is gone.", "Its author was told it was saved, and nobody is told it was lost.")
             .leads_to("the-later-write-loses"),
     ],
     variants: &[
@@ -88,7 +88,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 640_000,
         speed: 0.1,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES)],
+    lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES)],
     opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -102,11 +102,11 @@ impl Lab for LeadersLab {
     type Protocol = Leader;
     type Oracle = LeadersOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let nodes = chosen.count(&NODES);
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let nodes = run.count(&NODES);
         let names = check::Names::servers(nodes);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
-        let calm_us = 2_000_000 + u64::from(nodes) * (2 * chosen.us(&COPY) + 200_000);
+        let config = Config { bugs: run.bugs(), ..run.config() };
+        let calm_us = 2_000_000 + u64::from(nodes) * (2 * run.us(&COPY) + 200_000);
         let oracle = LeadersOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
@@ -115,11 +115,11 @@ impl Lab for LeadersLab {
     }
 
     /// Last write wins loses one of two concurrent writes by design.
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        chosen.config::<Config>().conflicts != Conflicts::LastWriteWins
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        run.config::<Config>().conflicts != Conflicts::LastWriteWins
     }
 
-    fn dress(world: &World<Leader>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Leader>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         let titles: Vec<_> =
             world.node_ids().map(|id| world.node(id).map(|leader| leader.title(config.conflicts))).collect();
@@ -183,7 +183,7 @@ impl Lab for LeadersLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Write)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::WRITES.id { panes::writes(look) } else { panes::replicas(look) }
     }
 }

@@ -1,6 +1,6 @@
 //! What each server has, and what became of each change.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 
 use super::lab::LeadersLab;
@@ -13,7 +13,7 @@ pub(super) const WRITES: PaneInfo = PaneInfo { id: "writes", title: "Writes", he
 const SHOWN: usize = 8;
 
 /// The pane [`REPLICAS`].
-pub(super) fn replicas(look: Look<'_, LeadersLab>) -> Pane {
+pub(super) fn replicas(look: LabContext<'_, LeadersLab>) -> Pane {
     let (world, names) = (look.world, look.names);
     let titles: Vec<_> =
         world.node_ids().map(|id| world.node(id).map(|leader| leader.title(Conflicts::Keep))).collect();
@@ -48,7 +48,7 @@ pub(super) fn replicas(look: Look<'_, LeadersLab>) -> Pane {
 }
 
 /// The pane [`WRITES`].
-pub(super) fn writes(look: Look<'_, LeadersLab>) -> Pane {
+pub(super) fn writes(look: LabContext<'_, LeadersLab>) -> Pane {
     let (bugs, names) = (look.world.config().bugs, look.names);
     let ms = |us: u64| format!("{}.{:03}", us / 1_000, us % 1_000);
     let writes = &look.oracle.writes;

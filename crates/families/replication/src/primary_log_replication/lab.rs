@@ -1,7 +1,7 @@
 //! Log replication by a primary, as a lab.
 
-use runs::history::HISTORY;
-use runs::prelude::*;
+use lab::history::HISTORY;
+use lab::prelude::*;
 
 use crate::single_leader::lab::{COMMITS_ON_APPEND, FAILOVER, POST, POSTS, READ, ROLES, ReplicationLab};
 use crate::single_leader::oracle::METRICS;
@@ -34,7 +34,7 @@ static INFO: LabInfo = LabInfo {
         "Kafka",
         "etcd",
     ],
-    invitation: (
+    prompt: (
         "Cut two of the five servers off.",
         "An entry commits once three servers have it. See how many the primary can do without.",
     ),
@@ -42,20 +42,20 @@ static INFO: LabInfo = LabInfo {
         "Cut n4 and n5 off",
         r#"[{"do": "partition", "groups": [["n1", "n2", "n3", "c1", "c2", "m1"], ["n4", "n5"]]}]"#,
     )],
-    beats: &[
-        beat(
-            Cue::Given("partition"),
+    hints: &[
+        hint(
+            Trigger::Given("partition"),
             "Nobody notices.",
             "Three servers are left, which is still a majority. Now crash one more.",
         )
-        .offers(&[act("Crash n3", r#"[{"do": "crash", "node": "n3"}]"#)]),
-        beat(
-            Cue::Given("crash"),
+        .with_actions(&[act("Crash n3", r#"[{"do": "crash", "node": "n3"}]"#)]),
+        hint(
+            Trigger::Given("crash"),
             "Nothing commits any more.",
             "n1 has appended the next posts, but two of five are not a majority.",
         )
-        .offers(&[act("Heal, and restart n3", r#"[{"do": "heal-all"}, {"do": "restart", "node": "n3"}]"#)]),
-        beat(Cue::Given("restart"), "They catch up.", "A replica that is too far behind gets a snapshot.")
+        .with_actions(&[act("Heal, and restart n3", r#"[{"do": "heal-all"}, {"do": "restart", "node": "n3"}]"#)]),
+        hint(Trigger::Given("restart"), "They catch up.", "A replica that is too far behind gets a snapshot.")
             .leads_to("most-of-them-have-it"),
     ],
     variants: &[correct("An entry is committed once a majority has it on disk."), COMMITS_ON_APPEND],
@@ -79,7 +79,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 1_330_000,
         speed: 0.1,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
+    lenses: lab::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::LOG), LensKind::Checks],
     ..LabInfo::BASE
 };

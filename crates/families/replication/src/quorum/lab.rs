@@ -1,7 +1,7 @@
 //! The system as a lab: what can be set and asked, and how it looks.
 
-use runs::history::{self, HISTORY};
-use runs::prelude::*;
+use lab::history::{self, HISTORY};
+use lab::prelude::*;
 
 use super::oracle::{METRICS, QuorumOracle};
 use super::{Bugs, Config, KEYS_MAX, Msg, Node, Op, Stored, Timer, panes, words};
@@ -43,14 +43,14 @@ static INFO: LabInfo = LabInfo {
         "PBS",
         "eventual consistency",
     ],
-    invitation: ("Crash two replicas.", "Three of five have to store a write, and three have to answer a read."),
+    prompt: ("Crash two replicas.", "Three of five have to store a write, and three have to answer a read."),
     offers: &[act("Crash n4 and n5", r#"[{"do": "crash", "node": "n4"}, {"do": "crash", "node": "n5"}]"#)],
-    beats: &[
-        beat(Cue::Given("crash"), "Clients hardly notice.", "Three replicas are left. What the others miss is kept at n6 and n7.")
-            .offers(&[act("Restart both", r#"[{"do": "restart", "node": "n4"}, {"do": "restart", "node": "n5"}]"#)]),
-        beat(Cue::Given("restart"), "They catch up.", "Hints, reads and the other replicas bring them what they have missed.")
-            .offers(&[act("Count spare servers, too", r#"[{"do": "set", "key": "sloppy", "value": "on"}]"#)]),
-        beat(Cue::Given("sloppy"),
+    hints: &[
+        hint(Trigger::Given("crash"), "Clients hardly notice.", "Three replicas are left. What the others miss is kept at n6 and n7.")
+            .with_actions(&[act("Restart both", r#"[{"do": "restart", "node": "n4"}, {"do": "restart", "node": "n5"}]"#)]),
+        hint(Trigger::Given("restart"), "They catch up.", "Hints, reads and the other replicas bring them what they have missed.")
+            .with_actions(&[act("Count spare servers, too", r#"[{"do": "set", "key": "sloppy", "value": "on"}]"#)]),
+        hint(Trigger::Given("sloppy"),
             "Writes hardly ever stop now.",
             "n6 and n7 count as well. But whoever reads elsewhere may miss what they have.",
         )
@@ -109,7 +109,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.05,
     showcase: Showcase { from_us: 0, until_us: 1_500_000, still_us: 330_000, speed: 0.1, ..LabInfo::BASE.showcase },
-    lenses: runs::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY)],
+    lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -126,8 +126,8 @@ impl Lab for QuorumLab {
     type Protocol = Node;
     type Oracle = QuorumOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.servers(), config.clients);
         let (oracle, layout) = (QuorumOracle::new(names.clone()), places(&config));
         Setup {
@@ -137,13 +137,13 @@ impl Lab for QuorumLab {
     }
 
     /// Linearizability needs strict, overlapping quorums and the write-back; Convergence needs anti-entropy.
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        let config: Config = chosen.config();
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        let config: Config = run.config();
         let overlap = config.read_quorum() + config.write_quorum() > config.n as usize;
         overlap && !config.sloppy && config.spreads(config.write_back) && config.anti_entropy
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         // Of a single key everybody shows what they have.
         let shows = |node: &mut view::Node, stored: Option<Stored>| {
@@ -237,7 +237,7 @@ impl Lab for QuorumLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::REPLICAS.id {
             panes::replicas(look)
         } else {
@@ -245,7 +245,7 @@ impl Lab for QuorumLab {
         }
     }
 
-    fn transcript(look: Look<'_, Self>) -> Option<Transcript> {
+    fn transcript(look: LabContext<'_, Self>) -> Option<Transcript> {
         Some(panes::transcript(look))
     }
 }

@@ -2,7 +2,7 @@
 
 use check::operations::End;
 use check::transcript::Datum;
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Cell, Fact, Facts, Grid, Group, Item, Line, Pattern, Sign};
 
 use super::lab::QuorumLab;
@@ -24,7 +24,7 @@ fn newest(world: &World<Node>) -> Table {
 }
 
 /// The pane [`REPLICAS`].
-pub(super) fn replicas(look: Look<'_, QuorumLab>) -> Pane {
+pub(super) fn replicas(look: LabContext<'_, QuorumLab>) -> Pane {
     let (world, config) = (look.world, look.world.config());
     let newest = newest(world);
     let keys: Vec<u64> = (1..=KEYS_MAX).filter(|key| *key <= config.keys.min(8) || newest.contains_key(key)).collect();
@@ -110,7 +110,7 @@ pub(super) fn fresh_ppm(n: u64, r: u64, w: u64) -> u64 {
 }
 
 /// What clients were told.
-pub(super) fn transcript(look: Look<'_, QuorumLab>) -> Transcript {
+pub(super) fn transcript(look: LabContext<'_, QuorumLab>) -> Transcript {
     let versions = &look.oracle.versions;
     let rank =
         |version: &Option<_>| versions.values().filter(|other| other.is_some() && *other <= version).count() as u64;

@@ -1,6 +1,6 @@
 //! What happens among replicas and clients, in words.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::{Msg, Node, Note, Op, Ret, Stored, Timer, Why};
 

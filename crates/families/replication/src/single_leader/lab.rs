@@ -3,9 +3,9 @@
 #[cfg(test)]
 mod tests;
 
-use runs::history::{self, HISTORY};
-use runs::info::VariantKind;
-use runs::prelude::*;
+use lab::history::{self, HISTORY};
+use lab::info::VariantKind;
+use lab::prelude::*;
 
 use super::oracle::{METRICS, ReplicationOracle};
 use super::server::Role;
@@ -76,29 +76,29 @@ static INFO: LabInfo = LabInfo {
         "Redis",
         "RPO",
     ],
-    invitation: (
+    prompt: (
         "Crash the primary.",
         "Clients post to it, and two replicas follow its log. See who takes over, and whether a post is lost.",
     ),
     offers: &[act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#)],
-    beats: &[
-        beat(
-            Cue::Note("takes-over"),
+    hints: &[
+        hint(
+            Trigger::Note("takes-over"),
             "{new} has taken over.",
             "Every acknowledged post was already on a replica. What if the primary does not wait?",
         )
-        .offers(&[act(
+        .with_actions(&[act(
             "Restart n1, go asynchronous",
             r#"[{"do": "restart", "node": "n1"}, {"do": "set", "key": "mode", "value": "async"}]"#,
         )]),
-        beat(
-            Cue::Given("restart"),
+        hint(
+            Trigger::Given("restart"),
             "{who} rejoins as a replica.",
             "Wait until the primary’s log is ahead of the others, then crash it.",
         )
-        .offers(&[act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#)]),
-        beat(
-            Cue::Note("takes-over"),
+        .with_actions(&[act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#)]),
+        hint(
+            Trigger::Note("takes-over"),
             "{new} has taken over.",
             "Any post that had not been replicated to it is gone, acknowledged or not.",
         )
@@ -149,7 +149,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 2_400_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
+    lenses: lab::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -178,10 +178,10 @@ impl Lab for ReplicationLab {
     type Protocol = Node;
     type Oracle = ReplicationOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let servers = chosen.count(&REPLICAS) + 1;
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let servers = run.count(&REPLICAS) + 1;
         let names = check::Names::servers_and_clients(servers, CLIENTS).and("m1");
-        let config = Config { bugs: chosen.bugs(), ..chosen.config_with(&NOT_OFFERED) };
+        let config = Config { bugs: run.bugs(), ..run.config_with(&NOT_OFFERED) };
         let oracle = ReplicationOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
@@ -191,12 +191,12 @@ impl Lab for ReplicationLab {
 
     /// Asynchronous replication gives up Durability. Without waiting, replicas and replaced primaries give up the session
     /// guarantees.
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        let config: Config = chosen.config_with(&NOT_OFFERED);
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        let config: Config = run.config_with(&NOT_OFFERED);
         config.mode != Mode::Async && config.session == Session::Wait
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         let newest = world.node(config.monitor()).and_then(Node::monitor).map_or(0, |monitor| monitor.epoch);
         let posts = |feed: &Feed| format!("{} posts", feed.values().map(|posts| posts.count).sum::<u64>());
@@ -306,7 +306,7 @@ impl Lab for ReplicationLab {
         OPENING_US
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == HISTORY.id {
             history::pane(&panes::transcript(look), look.world.time_us())
         } else if id == panes::LAG.id {
@@ -316,7 +316,7 @@ impl Lab for ReplicationLab {
         }
     }
 
-    fn transcript(look: Look<'_, Self>) -> Option<Transcript> {
+    fn transcript(look: LabContext<'_, Self>) -> Option<Transcript> {
         Some(panes::transcript(look))
     }
 }

@@ -2,7 +2,7 @@
 
 use check::sessions::GUARANTEES;
 use check::transcript::{CALLS_MAX, Call, Datum};
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Cell, Chart, Fact, Facts, Grid, Group, Item, Line, Mark, Pattern, Series, Sign};
 
 use super::lab::ReplicationLab;
@@ -18,8 +18,8 @@ const COLUMNS: u64 = 9;
 const WINDOW_US: u64 = 8_000_000;
 
 /// The ends of all logs, and what clients were told of them.
-pub(super) fn log(look: Look<'_, ReplicationLab>) -> Pane {
-    let Look { world, names, oracle } = look;
+pub(super) fn log(look: LabContext<'_, ReplicationLab>) -> Pane {
+    let LabContext { world, names, oracle } = look;
     let config = world.config();
     // Of who is down one sees the disk.
     let log_of = |id: NodeId| match (world.node(id), world.disk(id).cell("log")) {
@@ -85,8 +85,8 @@ pub(super) fn log(look: Look<'_, ReplicationLab>) -> Pane {
 }
 
 /// The age of the oldest entry that each replica lacks.
-pub(super) fn lag(look: Look<'_, ReplicationLab>) -> Pane {
-    let Look { world, names, oracle } = look;
+pub(super) fn lag(look: LabContext<'_, ReplicationLab>) -> Pane {
+    let LabContext { world, names, oracle } = look;
     let now_us = world.time_us();
     let series = |id: NodeId| Series {
         item: Item::node(names.of(id)).hue(hue(u64::from(id.0) + 1)),
@@ -120,7 +120,7 @@ pub(super) fn lag(look: Look<'_, ReplicationLab>) -> Pane {
 }
 
 /// What clients were told, and the first session guarantee that broke.
-pub(super) fn transcript(Look { names, oracle, .. }: Look<'_, ReplicationLab>) -> Transcript {
+pub(super) fn transcript(LabContext { names, oracle, .. }: LabContext<'_, ReplicationLab>) -> Transcript {
     let count = |datum: &Datum| datum.version.unwrap_or(0);
     let posts = |datum: &Datum| format!("{} of {}", count(datum), names.of(NodeId(datum.key as u32)));
     let words = |call: &Call| match (call.writes, call.answered) {

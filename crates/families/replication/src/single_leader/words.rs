@@ -1,6 +1,6 @@
 //! What happens, in sentences.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::{Msg, Note};
 

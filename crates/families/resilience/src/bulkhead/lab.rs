@@ -4,7 +4,7 @@
 mod tests;
 
 use algorithms::traffic::{Outcome, Pool};
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Chart, Column, Item, Row, Series, Table};
 use view::stage::{self, Running, Waiting};
 
@@ -37,7 +37,7 @@ static INFO: LabInfo = LabInfo {
     family: "Resilience",
     summary: "Each service that is called has its own workers and queue, so that a slow one cannot take all of them.",
     topics: &["thread pool", "queue", "isolation", "load shedding", "cascading failure", "Hystrix", "resilience4j"],
-    invitation: (
+    prompt: (
         "Slow shipping down.",
         "n1 calls n2 for payments and n3 for shipping, each with workers of its own. See who has to wait.",
     ),
@@ -45,15 +45,19 @@ static INFO: LabInfo = LabInfo {
         act("Slow n3 down", r#"[{"do": "request", "node": "n3", "op": {"slow": 1000}}]"#),
         act("18 shipments at once", r#"[{"do": "request", "node": "c1", "op": {"call": ["n3", 18]}}]"#),
     ],
-    beats: &[
-        beat(
-            Cue::Note("rejected"),
+    hints: &[
+        hint(
+            Trigger::Note("rejected"),
             "Shipping is full.",
             "{who} rejects what has no room. Payments have workers of their own.",
         )
-        .offers(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)]),
-        beat(Cue::Given("works"), "{who} is fast again.", "Its queue drains. Payments never waited for its workers.")
-            .leads_to("full-compartment"),
+        .with_actions(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)]),
+        hint(
+            Trigger::Given("works"),
+            "{who} is fast again.",
+            "Its queue drains. Payments never waited for its workers.",
+        )
+        .leads_to("full-compartment"),
     ],
     variants: &[
         correct("A call takes a worker or a place in line of its own kind only, and leaves when its client gives up."),
@@ -86,7 +90,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 2_400_000,
         speed: 0.3,
     },
-    lenses: runs::lenses![LensKind::Pane(&POOLS), LensKind::Pane(&CALLS)],
+    lenses: lab::lenses![LensKind::Pane(&POOLS), LensKind::Pane(&CALLS)],
     opening_lenses: &[LensKind::Pane(&POOLS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -126,9 +130,9 @@ impl Lab for BulkheadLab {
     type Protocol = Node;
     type Oracle = BulkheadOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         // Clients on the left, services on the right, and n1 between them, with room for three pools beside it.
         let layout = [(320, 370), (505, 250), (505, 490), (110, 230), (110, 370), (110, 510)];
         let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
@@ -139,7 +143,7 @@ impl Lab for BulkheadLab {
         }
     }
 
-    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = id.0 >= SERVERS;
             match world.node(id) {
@@ -218,7 +222,7 @@ impl Lab for BulkheadLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id != CALLS.id {
             return Pane::of([Block::Chart(waits(look)), Block::Table(pools_in_numbers(look))]);
         }
@@ -296,7 +300,7 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> Option<(String, Weight)> {
 }
 
 /// How long clients have waited for answers, by kind.
-fn waits(look: Look<'_, BulkheadLab>) -> Chart {
+fn waits(look: LabContext<'_, BulkheadLab>) -> Chart {
     let now_us = look.world.time_us();
     let series = |&kind: &Kind| {
         let ended = look.oracle.ended.iter().filter(|ended| ended.call.kind == kind);
@@ -318,7 +322,7 @@ fn waits(look: Look<'_, BulkheadLab>) -> Chart {
     }
 }
 
-fn pools_in_numbers(look: Look<'_, BulkheadLab>) -> Table {
+fn pools_in_numbers(look: LabContext<'_, BulkheadLab>) -> Table {
     let row = |&kind: &Kind| {
         let account = look.oracle.account(kind);
         let counts = [account.busy.into(), account.waiting.into(), account.rejected, account.timed_out];

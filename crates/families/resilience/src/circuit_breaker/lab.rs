@@ -5,7 +5,7 @@ mod tests;
 
 use algorithms::traffic::Outcome;
 use algorithms::traffic::breaker::State;
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Edge, Graph, Item, Lane, Lanes, Layout, Node as Spot, Pattern, Span, time};
 use view::stage::{Pool, Waiting};
 
@@ -26,7 +26,7 @@ const BREAKERS: PaneInfo = PaneInfo { id: "breakers", title: "Breakers", heading
 const PATTERNS: [(&str, &str); 3] =
     [("steady", "Steady"), ("three-of-five", "20, in turn 3 fail, 2 succeed"), ("seventy-percent", "20, 70 % fail")];
 
-const RECOVER: runs::goal::Act = act("Let n2 recover", r#"[{"do": "request", "node": "n2", "op": "works"}]"#);
+const RECOVER: lab::hints::Act = act("Let n2 recover", r#"[{"do": "request", "node": "n2", "op": "works"}]"#);
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -36,7 +36,7 @@ static INFO: LabInfo = LabInfo {
     family: "Resilience",
     summary: "After three failures in a row calls to a service are rejected at once, until a few probes have succeeded.",
     topics: &["cascading failure", "fail fast", "half-open", "timeout", "Hystrix", "resilience4j", "Polly"],
-    invitation: (
+    prompt: (
         "Make n2 fail.",
         "n1 calls it for its clients. After three failures in a row it stops, and rejects their requests at once.",
     ),
@@ -44,12 +44,12 @@ static INFO: LabInfo = LabInfo {
         act("Make n2 fail", r#"[{"do": "request", "node": "n2", "op": "fails"}]"#),
         act("Make n2 slow", r#"[{"do": "request", "node": "n2", "op": {"slow": 2000}}]"#),
     ],
-    beats: &[
-        beat(Cue::Note("open"), "The breaker is open.", "{who} rejects calls at once. n2 is left alone.")
-            .offers(&[RECOVER]),
-        beat(Cue::Note("half-open"), "Half-open.", "Two calls may pass as probes. One that fails opens it again.")
-            .offers(&[RECOVER]),
-        beat(Cue::Note("closed"), "Closed again.", "Both probes have succeeded, so all calls pass.")
+    hints: &[
+        hint(Trigger::Note("open"), "The breaker is open.", "{who} rejects calls at once. n2 is left alone.")
+            .with_actions(&[RECOVER]),
+        hint(Trigger::Note("half-open"), "Half-open.", "Two calls may pass as probes. One that fails opens it again.")
+            .with_actions(&[RECOVER]),
+        hint(Trigger::Note("closed"), "Closed again.", "Both probes have succeeded, so all calls pass.")
             .leads_to("one-of-twenty"),
     ],
     variants: &[
@@ -86,7 +86,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 1_650_000,
         speed: 0.25,
     },
-    lenses: runs::lenses![LensKind::Pane(&BREAKERS), LensKind::Pane(&CALLS)],
+    lenses: lab::lenses![LensKind::Pane(&BREAKERS), LensKind::Pane(&CALLS)],
     opening_lenses: &[LensKind::Pane(&BREAKERS), LensKind::Pane(&CALLS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -114,9 +114,9 @@ impl Lab for BreakerLab {
     type Protocol = Node;
     type Oracle = BreakerOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         // Clients on the left, services on the right, and n1 between them.
         let layout = [(320, 370), (530, 260), (530, 480), (110, 230), (110, 370), (110, 510)];
         let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
@@ -127,7 +127,7 @@ impl Lab for BreakerLab {
         }
     }
 
-    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
         let (caller, config) = (world.node(CALLER).and_then(Node::caller), world.config());
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = id.0 >= SERVERS;
@@ -215,7 +215,7 @@ impl Lab for BreakerLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id != CALLS.id {
             return breakers(look);
         }
@@ -249,8 +249,8 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
 }
 
 /// The states of a breaker: which breaker is in which, and how often they went from one to another.
-fn states(look: Look<'_, BreakerLab>) -> Graph {
-    let Look { world, oracle, names } = look;
+fn states(look: LabContext<'_, BreakerLab>) -> Graph {
+    let LabContext { world, oracle, names } = look;
     let (config, now_us) = (world.config(), world.time_us());
     let caller = world.node(CALLER).and_then(Node::caller);
     let state_of = |service: &NodeId| Some(caller?.guards[config.guard_of(*service)].breaker.state());
@@ -289,8 +289,8 @@ fn states(look: Look<'_, BreakerLab>) -> Graph {
     Graph { caption: String::new(), layout: Layout::Given, nodes, edges, cycle: Vec::new() }
 }
 
-fn breakers(look: Look<'_, BreakerLab>) -> Pane {
-    let Look { world, oracle, names } = look;
+fn breakers(look: LabContext<'_, BreakerLab>) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let lane = |service: NodeId| {
         let span = |state, from| {
             let pattern = match state {

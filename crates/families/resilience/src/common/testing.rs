@@ -1,8 +1,8 @@
 //! A test rig that runs a lab's protocol under its real oracle, and can mislead the oracle to make a mutant.
 
 use check::{Oracle, Property, Status};
-use runs::Run;
-use runs::prelude::{Entry, Lab, Setup};
+use lab::prelude::{Entry, Lab, Setup};
+use session::Run;
 use sim::{Command, Observer, ParamKey, Protocol, Record, World};
 
 type Op<L> = <<L as Lab>::Protocol as Protocol>::Op;
@@ -34,7 +34,7 @@ impl<L: Lab> Rig<L> {
         for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
             run.settings.set(entry.info.params, key, value).unwrap();
         }
-        let Setup { config, cluster, oracle, .. } = Setup::<L>::of(run.chosen());
+        let Setup { config, cluster, oracle, .. } = Setup::<L>::of(run.config());
         let mut observer = Tamper { oracle, alter: |_| {} };
         Self { world: World::new(1, config, cluster, &mut observer), observer }
     }

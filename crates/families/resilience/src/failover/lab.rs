@@ -4,7 +4,7 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table, time};
 
 use super::oracle::{FailoverOracle, METRICS, Move};
@@ -43,7 +43,7 @@ static INFO: LabInfo = LabInfo {
         "hysteresis",
         "Route 53",
     ],
-    invitation: (
+    prompt: (
         "Crash n2.",
         "It takes all writes, and copies them to n3 and n4 twice a second. See what becomes of the last ones.",
     ),
@@ -51,18 +51,18 @@ static INFO: LabInfo = LabInfo {
         act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#),
         act("Make n2 fail", r#"[{"do": "request", "node": "n2", "op": "fails"}]"#),
     ],
-    beats: &[
-        beat(
-            Cue::Note("failed-over"),
+    hints: &[
+        hint(
+            Trigger::Note("failed-over"),
             "{new} has taken over.",
             "It lacks the last writes of n2. Reads went on all the time.",
         )
-        .offers(&[act(
+        .with_actions(&[act(
             "Bring n2 back",
             r#"[{"do": "restart", "node": "n2"}, {"do": "request", "node": "n2", "op": "works"}]"#,
         )]),
-        beat(Cue::Note("hands-over"), "n2 is healthy again.", "n1 rejects writes until n2 has all of them."),
-        beat(Cue::Note("failed-back"), "n2 is the primary again.", "This time no write was lost.")
+        hint(Trigger::Note("hands-over"), "n2 is healthy again.", "n1 rejects writes until n2 has all of them."),
+        hint(Trigger::Note("failed-back"), "n2 is the primary again.", "This time no write was lost.")
             .leads_to("data-or-time"),
     ],
     variants: &[
@@ -105,7 +105,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 3_900_000,
         speed: 0.4,
     },
-    lenses: runs::lenses![LensKind::Pane(&STORES), LensKind::Pane(&CALLS)],
+    lenses: lab::lenses![LensKind::Pane(&STORES), LensKind::Pane(&CALLS)],
     opening_lenses: &[LensKind::Pane(&STORES), LensKind::Pane(&CALLS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -133,9 +133,9 @@ impl Lab for FailoverLab {
     type Protocol = Node;
     type Oracle = FailoverOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         // A map: clients and n1 are in Europe, and latency grows with distance.
         let layout = [(330, 250), (415, 345), (95, 390), (545, 500), (215, 170), (330, 130), (445, 170)];
         let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
@@ -147,11 +147,11 @@ impl Lab for FailoverLab {
     }
 
     /// Shallow checks cannot see a gray failure, so writes need not recover.
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        chosen.config::<Config>().deep_checks
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        run.config::<Config>().deep_checks
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let router = world.node(ROUTER).and_then(Node::router);
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = id.0 >= SERVERS;
@@ -246,7 +246,7 @@ impl Lab for FailoverLab {
         OPENING_US
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id != CALLS.id {
             return Pane::of([Block::Table(stores(look)), Block::Table(moves(look))]);
         }
@@ -281,8 +281,8 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> Option<(String, Weight)> {
 }
 
 /// What each region has, and how its checks went.
-fn stores(look: Look<'_, FailoverLab>) -> Table {
-    let Look { world, names, .. } = look;
+fn stores(look: LabContext<'_, FailoverLab>) -> Table {
+    let LabContext { world, names, .. } = look;
     let router = world.node(ROUTER).and_then(Node::router);
     let region = |region: NodeId| world.node(region).and_then(Node::region);
     let newest = REGIONS.into_iter().filter_map(region).map(|region| region.store).max().unwrap_or(Store::EMPTY);
@@ -312,7 +312,7 @@ fn stores(look: Look<'_, FailoverLab>) -> Table {
 }
 
 /// Each time another region took over: data lost against time down.
-fn moves(look: Look<'_, FailoverLab>) -> Table {
+fn moves(look: LabContext<'_, FailoverLab>) -> Table {
     let row = |moved: &Move| {
         let lost =
             Item::new(moved.lost.to_string()).pattern(if moved.lost > 0 { Pattern::Strong } else { Pattern::Plain });

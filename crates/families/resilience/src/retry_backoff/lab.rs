@@ -4,8 +4,8 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use runs::info::VariantKind;
-use runs::prelude::*;
+use lab::info::VariantKind;
+use lab::prelude::*;
 use view::pane::{Block, Chart, Column, Item, Row, Series, Table};
 use view::stage::{Pool, Running, Waiting};
 
@@ -38,15 +38,15 @@ static INFO: LabInfo = LabInfo {
     family: "Resilience",
     summary: "Failed calls are tried again after longer and longer waits, within a deadline and a budget.",
     topics: &["jitter", "retry storm", "retry budget", "idempotent", "optimistic locking", "Polly", "resilience4j"],
-    invitation: (
+    prompt: (
         "Make n1 fail.",
         "Clients call n3, n3 calls n2, and n2 calls n1. Each of them retries. See how much more n1 gets to do.",
     ),
     offers: &[act("Make n1 fail", r#"[{"do": "request", "node": "n1", "op": "fails"}]"#)],
-    beats: &[
-        beat(Cue::Note("failed"), "The budget is spent.", "Few calls are tried again now, and n1 is spared.")
-            .offers(&[act("Let n1 recover", r#"[{"do": "request", "node": "n1", "op": "works"}]"#)]),
-        beat(Cue::Given("works"), "{who} is back.", "The budget kept retries from piling up while it was failing.")
+    hints: &[
+        hint(Trigger::Note("failed"), "The budget is spent.", "Few calls are tried again now, and n1 is spared.")
+            .with_actions(&[act("Let n1 recover", r#"[{"do": "request", "node": "n1", "op": "works"}]"#)]),
+        hint(Trigger::Given("works"), "{who} is back.", "The budget kept retries from piling up while it was failing.")
             .leads_to("twenty-seven-calls"),
     ],
     variants: &[
@@ -97,7 +97,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 900_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&CALLS)],
+    lenses: lab::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&CALLS)],
     opening_lenses: &[LensKind::Pane(&LOAD), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -135,8 +135,8 @@ impl Lab for RetryLab {
     type Protocol = Node;
     type Oracle = RetryOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let (servers, clients) = (config.servers(), config.clients);
         let names = check::Names::servers_and_clients(servers, clients);
         let mut setup = Setup {
@@ -148,7 +148,7 @@ impl Lab for RetryLab {
         setup
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         let crowd = (config.clients > CROWD).then_some((600 / config.clients).clamp(3, 14));
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
@@ -233,7 +233,7 @@ impl Lab for RetryLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id != CALLS.id {
             let load = Block::Chart(load(look));
             let updates = look.world.config().scenario == Scenario::Row;
@@ -299,7 +299,7 @@ fn tell_note(note: &Note, me: &str) -> (String, Weight) {
 }
 
 /// What clients want, and what reaches the service, in each tenth of a second.
-fn load(look: Look<'_, RetryLab>) -> Chart {
+fn load(look: LabContext<'_, RetryLab>) -> Chart {
     let now_us = look.world.time_us();
     let series = |(what, name, ink): (usize, &str, Option<u32>)| {
         let mut line = Vec::new();
@@ -325,7 +325,7 @@ fn load(look: Look<'_, RetryLab>) -> Chart {
 }
 
 /// How much each caller retries.
-fn callers(look: Look<'_, RetryLab>) -> Table {
+fn callers(look: LabContext<'_, RetryLab>) -> Table {
     let row = |(&node, &(calls, retries)): (&NodeId, &(u64, u64))| {
         let cells = [calls, retries].map(|count| vec![Item::new(count.to_string())]);
         Row::new(Item::node(look.names.of(node)), cells.into())

@@ -5,8 +5,8 @@ mod tests;
 
 use algorithms::traffic::Outcome;
 use algorithms::traffic::breaker::State;
-use runs::info::VariantKind;
-use runs::prelude::*;
+use lab::info::VariantKind;
+use lab::prelude::*;
 use view::pane::{Block, Chart, Column, Item, Lane, Lanes, Limit, Pattern, Point, Row, Series, Span, Table};
 use view::stage::{Pool, Running, Waiting};
 
@@ -41,16 +41,21 @@ static INFO: LabInfo = LabInfo {
         "tracing",
         "gRPC",
     ],
-    invitation: (
-        "Slow n4 down.",
-        "n1 needs n2, n3 and n4 for each page, and has eight threads. See what becomes of them.",
-    ),
+    prompt: ("Slow n4 down.", "n1 needs n2, n3 and n4 for each page, and has eight threads. See what becomes of them."),
     offers: &[act("Slow n4 down", r#"[{"do": "request", "node": "n4", "op": {"slow": 5000}}]"#)],
-    beats: &[
-        beat(Cue::Note("partial"), "A page without n4.", "It has a fallback for that part, so nobody waits for long."),
-        beat(Cue::Note("open"), "n1 does not ask n4 any more.", "Its breaker is open. Pages are as fast as before.")
-            .offers(&[act("Let n4 recover", r#"[{"do": "request", "node": "n4", "op": "works"}]"#)]),
-        beat(Cue::Note("closed"), "Complete again.", "Two probes have succeeded, and n1 asks n4 as before.")
+    hints: &[
+        hint(
+            Trigger::Note("partial"),
+            "A page without n4.",
+            "It has a fallback for that part, so nobody waits for long.",
+        ),
+        hint(
+            Trigger::Note("open"),
+            "n1 does not ask n4 any more.",
+            "Its breaker is open. Pages are as fast as before.",
+        )
+        .with_actions(&[act("Let n4 recover", r#"[{"do": "request", "node": "n4", "op": "works"}]"#)]),
+        hint(Trigger::Note("closed"), "Complete again.", "Two probes have succeeded, and n1 asks n4 as before.")
             .leads_to("more-threads-fall-later"),
     ],
     variants: &[
@@ -99,7 +104,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 1_400_000,
         speed: 0.3,
     },
-    lenses: runs::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&THREADS)],
+    lenses: lab::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&THREADS)],
     opening_lenses: &[LensKind::Pane(&TRACE), LensKind::Pane(&THREADS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -128,9 +133,9 @@ impl Lab for PagesLab {
     type Protocol = Node;
     type Oracle = PagesOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         // Clients on the left, services on the right with room for their queues, and n1 between them with its threads above.
         let layout = [(265, 365), (440, 215), (440, 365), (440, 515), (85, 245), (85, 365), (85, 485)];
         let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
@@ -142,14 +147,14 @@ impl Lab for PagesLab {
     }
 
     /// Something has to limit retries, or a retry storm need not end. Few enough threads are such a limit too.
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        let config: Config = chosen.config();
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        let config: Config = run.config();
         let calls = config.share().min(config.threads as usize) as u64;
         let are_few = calls * config.service_us * 3 / 2 <= config.timeout_us;
         config.deadline || config.budget || config.breaker || config.retries == 0 || are_few
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let (server, config) = (world.node(SERVER).and_then(Node::server), world.config());
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = id.0 >= SERVERS;
@@ -245,7 +250,7 @@ impl Lab for PagesLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == THREADS.id {
             return Pane::of([Block::Chart(threads(look)), Block::Chart(pages(look)), Block::Table(calls(look))]);
         }
@@ -299,7 +304,7 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> Option<(String, Weight)> {
 }
 
 /// The trace of a page: its calls, and below each what its service did with them.
-fn waterfall(trace: &Trace, look: Look<'_, PagesLab>) -> Lanes {
+fn waterfall(trace: &Trace, look: LabContext<'_, PagesLab>) -> Lanes {
     let (now_us, names) = (look.world.time_us(), look.names);
     let since = |us: u64| us - trace.from_us;
     // What goes on ends at the present moment, with a dashed outline.
@@ -359,13 +364,13 @@ fn waterfall(trace: &Trace, look: Look<'_, PagesLab>) -> Lanes {
 }
 
 /// A chart of the last seconds.
-fn chart(caption: &str, look: Look<'_, PagesLab>, series: Vec<Series>) -> Chart {
+fn chart(caption: &str, look: LabContext<'_, PagesLab>, series: Vec<Series>) -> Chart {
     let now_us = look.world.time_us();
     let from = now_us.saturating_sub(WINDOW_US);
     Chart { caption: caption.into(), from, until: from + WINDOW_US, now: Some(now_us), series, ..Chart::default() }
 }
 
-fn threads(look: Look<'_, PagesLab>) -> Chart {
+fn threads(look: LabContext<'_, PagesLab>) -> Chart {
     let busy = look.oracle.parts.iter().map(|part| (part.from_us, Some(part.busy.into())));
     let busy = Series { item: Item::new("busy"), line: busy.collect(), band: Vec::new() };
     let threads = i64::from(look.world.config().threads);
@@ -373,7 +378,7 @@ fn threads(look: Look<'_, PagesLab>) -> Chart {
     Chart { limits, reach: (0, threads), ..chart("Threads of n1", look, vec![busy]) }
 }
 
-fn pages(look: Look<'_, PagesLab>) -> Chart {
+fn pages(look: LabContext<'_, PagesLab>) -> Chart {
     let now_us = look.world.time_us();
     let series = |(name, answers): (&str, &[Answer])| {
         // The part that has only begun would look like a drop.
@@ -395,7 +400,7 @@ fn pages(look: Look<'_, PagesLab>) -> Chart {
     Chart { reach: (0, 4), ..chart("Pages in each half second", look, series.into()) }
 }
 
-fn calls(look: Look<'_, PagesLab>) -> Table {
+fn calls(look: LabContext<'_, PagesLab>) -> Table {
     let row = |(service, counts): (NodeId, &[u64; 3])| {
         let cells = counts.map(|count| vec![Item::new(count.to_string())]);
         Row::new(Item::node(look.names.of(service)), cells.into())

@@ -4,7 +4,7 @@ use crate::clocks::{
     Bugs, By, ClocksOracle, Config, EventId, EventKind, Msg, Note, Op, Process, Ret, Stamp, WALL_AT_START_US, machine,
 };
 use algorithms::clocks::{Order, VectorClock};
-use runs::prelude::*;
+use lab::prelude::*;
 use view::lens::space_time;
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
@@ -23,19 +23,19 @@ static INFO: LabInfo = LabInfo {
     family: "Time and order",
     summary: "One run, timestamped by wall, Lamport, vector and hybrid logical clocks; only vectors always tell what is concurrent.",
     topics: &["causality", "happened before", "HLC", "CockroachDB", "clock skew"],
-    invitation: (
+    prompt: (
         "Ask, and look at the clocks.",
         "n1’s wall clock is ahead and n2’s behind. Let n1 ask n2: by the wall clocks the answer comes before its question.",
     ),
     offers: &[act("Let n1 ask n2", r#"[{"do": "request", "node": "n1", "op": {"send": "n2"}}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("send"),
+    hints: &[
+        hint(
+            Trigger::Given("send"),
             "{who} has asked.",
             "The question carries the time of four clocks. Whoever gets it answers at once.",
         ),
-        beat(
-            Cue::Note("said-before"),
+        hint(
+            Trigger::Note("said-before"),
             "{who} compares two events.",
             "Vectors tell it which came first. Wall clocks may say the opposite: click two dots.",
         )
@@ -87,7 +87,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 320_000,
         speed: 0.1,
     },
-    lenses: runs::lenses![LensKind::Comparison],
+    lenses: lab::lenses![LensKind::Comparison],
     opening_lenses: &[LensKind::Comparison, LensKind::Checks],
     revision: 2,
     ..LabInfo::BASE
@@ -122,9 +122,9 @@ impl Lab for ClocksLab {
 
     const FORGETS: bool = true;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let nodes = chosen.count(&NODES);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let nodes = run.count(&NODES);
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let oracle = ClocksOracle::new(&config);
         Setup {
             fault_model: FaultModel {
@@ -138,7 +138,7 @@ impl Lab for ClocksLab {
         }
     }
 
-    fn dress(world: &World<Process>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Process>, _: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.hue = Some(id.0 % shapes::HUES);
             match world.node(id) {

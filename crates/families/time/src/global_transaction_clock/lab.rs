@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{METRICS, OrderOracle, delivery_us};
 use super::{Bugs, Config, Msg, Node, Note, Numbered, Store, Timer, Tx, panes};
@@ -32,7 +32,7 @@ static INFO: LabInfo = LabInfo {
         "CORFU",
         "Défago",
     ],
-    invitation: (
+    prompt: (
         "Crash the sequencer.",
         "Every transaction gets its number from seq. What can the replicas do without it?",
     ),
@@ -40,23 +40,31 @@ static INFO: LabInfo = LabInfo {
         "Crash seq",
         r#"[{"do": "crash", "node": "seq"}, {"do": "request", "node": "n1", "op": {"deposit": 100}}]"#,
     )],
-    beats: &[
-        beat(
-            Cue::Note("stalled"),
+    hints: &[
+        hint(
+            Trigger::Note("stalled"),
             "{who} is stuck.",
             "Without a number, a replica cannot even apply its own transaction.",
         )
-        .offers(&[act("Restart seq", r#"[{"do": "restart", "node": "seq"}]"#)]),
-        beat(
-            Cue::Note("recovered"),
+        .with_actions(&[act("Restart seq", r#"[{"do": "restart", "node": "seq"}]"#)]),
+        hint(
+            Trigger::Note("recovered"),
             "seq picks up where it left off.",
             "Its log is on disk, so no number is used twice. Now lose a replica instead.",
         )
-        .offers(&[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)]),
-        beat(Cue::Given("crash"), "Nobody waits for a replica.", "Let it miss a few transactions, then bring it back.")
-            .offers(&[act("Restart n2", r#"[{"do": "restart", "node": "n2"}]"#)]),
-        beat(Cue::Note("caught-up"), "{who} has caught up.", "Its last number told seq exactly what it had missed.")
-            .leads_to("take-a-number"),
+        .with_actions(&[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)]),
+        hint(
+            Trigger::Given("crash"),
+            "Nobody waits for a replica.",
+            "Let it miss a few transactions, then bring it back.",
+        )
+        .with_actions(&[act("Restart n2", r#"[{"do": "restart", "node": "n2"}]"#)]),
+        hint(
+            Trigger::Note("caught-up"),
+            "{who} has caught up.",
+            "Its last number told seq exactly what it had missed.",
+        )
+        .leads_to("take-a-number"),
     ],
     variants: &[
         correct(
@@ -92,7 +100,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 1_162_000,
         speed: 0.08,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::ORDER)],
+    lenses: lab::lenses![LensKind::Pane(&panes::ORDER)],
     opening_lenses: &[LensKind::Pane(&panes::ORDER), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -107,8 +115,8 @@ impl Lab for SequencerLab {
     type Protocol = Node;
     type Oracle = OrderOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.replicas).and("seq");
         let places: &[_] = match config.replicas {
             2 => &[(430, 200), (430, 440)],
@@ -117,14 +125,14 @@ impl Lab for SequencerLab {
             _ => &[(260, 125), (430, 175), (510, 320), (430, 460), (260, 500)],
         };
         let layout = places.iter().chain(&[(130, 320)]).map(|&(x, y)| layout::Point { x, y }).collect();
-        let bound_us = delivery_us(chosen.range_us(&LATENCY).1, chosen.range_us(&DISK_SYNC).1, config.retry_us);
+        let bound_us = delivery_us(run.range_us(&LATENCY).1, run.range_us(&DISK_SYNC).1, config.retry_us);
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, bound_us + SPARE_US),
             ..Setup::new(names.clone(), config, OrderOracle::new(names), layout)
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let (hub, bypassed) = (world.config().sequencer(), world.config().bugs.lamport_as_sequencer);
         for (id, node) in world.node_ids().zip(&mut stage.nodes).filter(|(id, _)| *id <= hub) {
             let role = if id == hub { "sequencer" } else { "replica" };
@@ -193,7 +201,7 @@ impl Lab for SequencerLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Workload && world.config().workload_us > 0)
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         panes::order(look)
     }
 }

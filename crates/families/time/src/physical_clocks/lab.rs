@@ -6,7 +6,7 @@ use crate::physical_clocks::{
     Added, Bugs, Claim, Config, HardwareClock, Msg, Node, Note, Op, PhysicalOracle, Ret, SERVER, Scheme, Timer,
     reference_us, towards,
 };
-use runs::prelude::*;
+use lab::prelude::*;
 
 const NODES: ParamInfo = params::number("nodes", "Nodes, including the server", 4, (2, 7), "");
 const SCHEME: ParamInfo = live(
@@ -33,19 +33,19 @@ static INFO: LabInfo = LabInfo {
     family: "Time and order",
     summary: "Cristian, Berkeley, NTP and a PTP-like protocol correct drifting clocks; no message reveals which direction was slow.",
     topics: &["TrueTime", "Spanner", "clock skew", "clock drift", "IEEE 1588"],
-    invitation: (
+    prompt: (
         "Slow one direction.",
         "Under Settings, set the extra latency to n1 to 50 ms. After eight polls all clients measure no offset, and are 25 ms off.",
     ),
     offers: &[act("Slow one direction", r#"[{"do": "set", "key": "towards-ms", "value": 50}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("towards-ms"),
+    hints: &[
+        hint(
+            Trigger::Given("towards-ms"),
             "The path to n1 is slow.",
             "A client sees only the round trip. It assumes half of it for each direction.",
         ),
-        beat(
-            Cue::Note("slewing"),
+        hint(
+            Trigger::Note("slewing"),
             "{who} corrects its clock.",
             "It is off by half of the difference between the directions. No message can show that.",
         )
@@ -165,12 +165,12 @@ impl Lab for PhysicalClocksLab {
     type Protocol = Node;
     type Oracle = PhysicalOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let nodes = chosen.count(&NODES);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let nodes = run.count(&NODES);
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let (names, calm_us) = (check::Names::servers(nodes), CALM_US.max(24 * config.poll_us));
         let mut setup = Setup::new(names.clone(), config, PhysicalOracle::new(names), layout::fan(nodes as usize));
-        setup.cluster.link.towards = towards(chosen.us(&TOWARDS));
+        setup.cluster.link.towards = towards(run.us(&TOWARDS));
         setup.fault_model = FaultModel {
             interval_us: 200_000,
             drift_ppm_max: 800,
@@ -182,7 +182,7 @@ impl Lab for PhysicalClocksLab {
         setup
     }
 
-    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
         let scheme = world.config().scheme;
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.hue = Some(id.0 % shapes::HUES);
@@ -249,7 +249,7 @@ impl Lab for PhysicalClocksLab {
         before_first(world, OPENING_LEAD_US, |id, timer| polls(id) && timer == Timer::Poll)
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, ask: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
         panes::clock_error(look, ask)
     }
 }

@@ -1,7 +1,7 @@
 //! Clock error: a chart over the run, and what each clock estimates of its own now.
 
-use runs::lab::Look;
-use runs::prelude::*;
+use lab::definition::LabContext;
+use lab::prelude::*;
 use sim::NodeId;
 use view::pane::{
     Block, Chart, Column, Does, Fact, Facts, Group, Item, Limit, Pane, PaneInfo, Pattern, Row, Series, Table,
@@ -23,7 +23,7 @@ const WINDOWS: [(u64, &str); 4] = [
 ];
 
 /// The pane [`CLOCK_ERROR`]. `window` is asked for by its place among [`WINDOWS`].
-pub(crate) fn clock_error(look: Look<'_, PhysicalClocksLab>, ask: &PaneAsk) -> Pane {
+pub(crate) fn clock_error(look: LabContext<'_, PhysicalClocksLab>, ask: &PaneAsk) -> Pane {
     let chosen = ask.arg("window").and_then(|place| place.parse().ok()).unwrap_or(WINDOWS.len()).min(WINDOWS.len());
     let (window_us, shown) = WINDOWS.get(chosen).copied().unwrap_or((u64::MAX, "the whole run"));
     let asks = |place: usize| Does::Ask("window".to_owned(), place.to_string());
@@ -43,7 +43,7 @@ pub(crate) fn clock_error(look: Look<'_, PhysicalClocksLab>, ask: &PaneAsk) -> P
 }
 
 /// A clock, in its hue.
-fn clock(look: Look<'_, PhysicalClocksLab>, id: NodeId) -> Item {
+fn clock(look: LabContext<'_, PhysicalClocksLab>, id: NodeId) -> Item {
     let down = if look.world.is_up(id) { Pattern::Plain } else { Pattern::Down };
     Item::node(look.names.of(id)).hue(Some(id.0 % shapes::HUES)).pattern(down)
 }
@@ -54,8 +54,8 @@ fn band((error_us, bound_us): (i64, u64)) -> (i64, i64) {
     (error_us.saturating_sub(bound_us), error_us.saturating_add(bound_us))
 }
 
-fn chart(look: Look<'_, PhysicalClocksLab>, window_us: u64) -> Chart {
-    let Look { world, oracle, .. } = look;
+fn chart(look: LabContext<'_, PhysicalClocksLab>, window_us: u64) -> Chart {
+    let LabContext { world, oracle, .. } = look;
     let now_us = world.time_us();
     let series = |id: NodeId| {
         let before = oracle.samples().filter(|sample| sample.at_us < now_us);
@@ -94,7 +94,7 @@ fn chart(look: Look<'_, PhysicalClocksLab>, window_us: u64) -> Chart {
 }
 
 /// The same as numbers, now.
-fn table(look: Look<'_, PhysicalClocksLab>) -> Table {
+fn table(look: LabContext<'_, PhysicalClocksLab>) -> Table {
     let row = |id: NodeId| {
         let now = stands(look.world, id);
         let error = match now {

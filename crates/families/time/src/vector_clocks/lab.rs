@@ -6,7 +6,7 @@ use crate::vector_clocks::{
     TEXT_CHARS_MAX, Taken, Timer, VALUE_MAX, Version,
 };
 use algorithms::clocks::{Order, VectorClock};
-use runs::prelude::*;
+use lab::prelude::*;
 use view::lens::space_time;
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
@@ -51,7 +51,7 @@ static INFO: LabInfo = LabInfo {
     family: "Time and order",
     summary: "Posts wait for what they depend on, and concurrent writes are kept as siblings: vectors tell which is which.",
     topics: &["causality", "siblings", "conflicts", "Dynamo", "Riak", "anti-entropy"],
-    invitation: (
+    prompt: (
         "Let a comment overtake its photo.",
         "Make n1 → n3 slow, let n1 post and n2 reply: at n3 the reply waits. Switch causal delivery off, and it does not.",
     ),
@@ -62,14 +62,18 @@ static INFO: LabInfo = LabInfo {
         ),
         act("n2 replies", r#"[{"do": "request", "node": "n2", "op": {"reply": "nice"}}]"#),
     ],
-    beats: &[
-        beat(
-            Cue::Note("waits"),
+    hints: &[
+        hint(
+            Trigger::Note("waits"),
             "{who} holds a post back.",
             "It depends on another post, which {who} has not shown yet.",
         ),
-        beat(Cue::Note("shown-late"), "{who} shows it now.", "What it depends on came first: that is causal order.")
-            .leads_to("photo-and-comment"),
+        hint(
+            Trigger::Note("shown-late"),
+            "{who} shows it now.",
+            "What it depends on came first: that is causal order.",
+        )
+        .leads_to("photo-and-comment"),
     ],
     challenges: &[
         challenge(
@@ -125,7 +129,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 720_000,
         speed: 0.1,
     },
-    lenses: runs::lenses![LensKind::Comparison],
+    lenses: lab::lenses![LensKind::Comparison],
     opening_lenses: &[LensKind::Comparison, LensKind::Checks],
     revision: 2,
     ..LabInfo::BASE
@@ -179,11 +183,11 @@ impl Lab for VectorClocksLab {
 
     const FORGETS: bool = true;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let nodes = chosen.count(&NODES);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let nodes = run.count(&NODES);
+        let config = Config { bugs: run.bugs(), ..run.config() };
         // Long enough for everybody to ask everybody twice.
-        let calm_us = 4 * u64::from(nodes) * config.ask_us + 32 * chosen.range_us(&LATENCY).1 + 2_000_000;
+        let calm_us = 4 * u64::from(nodes) * config.ask_us + 32 * run.range_us(&LATENCY).1 + 2_000_000;
         let oracle = FeedOracle::new();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, calm_us),
@@ -192,11 +196,11 @@ impl Lab for VectorClocksLab {
         }
     }
 
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        chosen.config::<Config>().prune_after == 0
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        run.config::<Config>().prune_after == 0
     }
 
-    fn dress(world: &World<Process>, names: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Process>, names: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.hue = Some(id.0 % shapes::HUES);
             match world.node(id) {

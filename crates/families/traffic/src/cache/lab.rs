@@ -3,8 +3,8 @@
 #[cfg(test)]
 mod tests;
 
-use runs::info::VariantKind;
-use runs::prelude::*;
+use lab::info::VariantKind;
+use lab::prelude::*;
 use view::pane::{Block, Chart, Column, Fact, Facts, Group, Item, Mark, Row, Series, Table};
 use view::stage::{Pool, Running, Waiting};
 
@@ -46,25 +46,25 @@ static INFO: LabInfo = LabInfo {
         "Varnish",
         "CDN",
     ],
-    invitation: (
+    prompt: (
         "Everybody at once.",
         "Each time the value at n1 expires, all clients read n2. Let one fetch it, and the others wait.",
     ),
     offers: &[act("Let one fetch it", r#"[{"do": "set", "key": "single-flight", "value": "on"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("single-flight"),
+    hints: &[
+        hint(
+            Trigger::Given("single-flight"),
             "One call for all.",
             "Whoever comes meanwhile waits at n1 for what it brings.",
         )
-        .offers(&[act("Crash the cache", r#"[{"do": "crash", "node": "n1"}]"#)]),
-        beat(
-            Cue::Given("crash"),
+        .with_actions(&[act("Crash the cache", r#"[{"do": "crash", "node": "n1"}]"#)]),
+        hint(
+            Trigger::Given("crash"),
             "No cache, all load.",
             "Clients soon read n2 by themselves, which is far too much for it.",
         )
-        .offers(&[act("Restart the cache", r#"[{"do": "restart", "node": "n1"}]"#)]),
-        beat(Cue::Note("filled"), "Warm again.", "The cache came back empty, and one call has filled it.")
+        .with_actions(&[act("Restart the cache", r#"[{"do": "restart", "node": "n1"}]"#)]),
+        hint(Trigger::Note("filled"), "Warm again.", "The cache came back empty, and one call has filled it.")
             .leads_to("everybody-at-once"),
     ],
     variants: &[
@@ -106,7 +106,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 2_400_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&VALUES)],
+    lenses: lab::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&VALUES)],
     opening_lenses: &[LensKind::Pane(&LOAD), LensKind::Checks],
     revision: 2,
     ..LabInfo::BASE
@@ -138,9 +138,9 @@ impl Lab for CacheLab {
     type Protocol = Node;
     type Oracle = CacheOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
-        let config: Config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let oracle = CacheOracle::new(names.clone(), config.ttl_us, config.keys);
         // Clients on the left, the cache above the database, and room for their queues on the right.
         let layout = [(300, 235), (300, 465), (75, 225), (75, 350), (75, 475)].map(|(x, y)| layout::Point { x, y });
@@ -151,7 +151,7 @@ impl Lab for CacheLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         // Of a single value everybody shows which version they have.
         let shows = |node: &mut view::Node, version: u64| {
@@ -255,7 +255,7 @@ impl Lab for CacheLab {
         OPENING_US
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == VALUES.id { values(look) } else { load(look) }
     }
 }
@@ -296,7 +296,7 @@ fn tell_note(note: &Note, me: &str) -> (String, Weight) {
 }
 
 /// Reads, and calls to n2, in each tenth of a second.
-fn load(look: Look<'_, CacheLab>) -> Pane {
+fn load(look: LabContext<'_, CacheLab>) -> Pane {
     let (oracle, now_us) = (look.oracle, look.world.time_us());
     let series = |name: &str, ink: Option<u32>, count: fn(Load) -> u32| {
         let mut line = Vec::new();
@@ -339,7 +339,7 @@ fn load(look: Look<'_, CacheLab>) -> Pane {
 }
 
 /// The first keys, as n1 and n2 have them.
-fn values(look: Look<'_, CacheLab>) -> Pane {
+fn values(look: LabContext<'_, CacheLab>) -> Pane {
     let (world, now_us) = (look.world, look.world.time_us());
     let cache = world.node(CACHE).and_then(Node::cache);
     let database = world.node(DATABASE).and_then(Node::database);

@@ -4,7 +4,7 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::ParamKey;
 use view::pane::{Block, Cell, Column, Grid, Item, Line, Pattern, Row, Table};
 use view::stage::{Pool, Running};
@@ -48,7 +48,7 @@ static INFO: LabInfo = LabInfo {
         "Flagger",
         "LaunchDarkly",
     ],
-    invitation: (
+    prompt: (
         "Roll out the new version.",
         "n1 gives it to more users step by step, unless its error rate is over 5 points above the old one’s.",
     ),
@@ -56,11 +56,11 @@ static INFO: LabInfo = LabInfo {
         act("Roll out", r#"[{"do": "set", "key": "rollout", "value": "on"}]"#),
         act("Half of the users", r#"[{"do": "set", "key": "percent", "value": 50}]"#),
     ],
-    beats: &[
-        beat(Cue::Note("grows"), "More users have it.", "Whoever had it before keeps it. But what if it fails?")
-            .offers(&[act("Make it fail", r#"[{"do": "set", "key": "new-fails-percent", "value": 100}]"#)]),
-        beat(
-            Cue::Note("rolled-back"),
+    hints: &[
+        hint(Trigger::Note("grows"), "More users have it.", "Whoever had it before keeps it. But what if it fails?")
+            .with_actions(&[act("Make it fail", r#"[{"do": "set", "key": "new-fails-percent", "value": 100}]"#)]),
+        hint(
+            Trigger::Note("rolled-back"),
             "Rolled back.",
             "{who} has seen the errors. Everybody has the old version again.",
         )
@@ -100,7 +100,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 11_000_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&PLACES), LensKind::Pane(&VERSIONS)],
+    lenses: lab::lenses![LensKind::Pane(&PLACES), LensKind::Pane(&VERSIONS)],
     opening_lenses: &[LensKind::Pane(&PLACES), LensKind::Pane(&VERSIONS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -143,8 +143,8 @@ impl Lab for CanaryLab {
     type Protocol = Node;
     type Oracle = CanaryOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(SERVERS as u32 + 1, CLIENTS);
         // Clients on the left, servers on the right, and n1 between them.
         let layout = [(290, 360), (530, 195), (530, 305), (530, 415), (530, 525), (95, 240), (95, 360), (95, 480)];
@@ -156,7 +156,7 @@ impl Lab for CanaryLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let router = world.node(ROUTER).and_then(Node::router);
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = Config::number_of(id).is_none() && id != ROUTER;
@@ -228,7 +228,7 @@ impl Lab for CanaryLab {
         OPENING_US
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == PLACES.id {
             Pane::of([Block::Grid(places(look))])
         } else {
@@ -257,7 +257,7 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
 }
 
 /// The hundred places, each with its users, and which version those got.
-fn places(look: Look<'_, CanaryLab>) -> Grid {
+fn places(look: LabContext<'_, CanaryLab>) -> Grid {
     let (config, release) = match look.world.node(ROUTER).and_then(Node::router) {
         Some(router) => (look.world.config(), router.plan.release),
         None => return Grid { caption: "n1 is down".into(), corner: "Bucket".into(), ..Grid::default() },
@@ -302,7 +302,7 @@ fn places(look: Look<'_, CanaryLab>) -> Grid {
 }
 
 /// What each version does since the last step.
-fn versions(look: Look<'_, CanaryLab>) -> Table {
+fn versions(look: LabContext<'_, CanaryLab>) -> Table {
     let row = |new: bool| {
         let results = look.oracle.results[usize::from(new)];
         let users = look.oracle.users.iter().filter(|user| user.new == Some(new)).count();
@@ -324,7 +324,7 @@ fn versions(look: Look<'_, CanaryLab>) -> Table {
 }
 
 /// Who got which release first.
-fn firsts(look: Look<'_, CanaryLab>) -> Table {
+fn firsts(look: LabContext<'_, CanaryLab>) -> Table {
     let row = |(release, users): &(u32, Vec<u64>)| {
         let names: Vec<String> = users.iter().map(u64::to_string).collect();
         Row::new(Item::new(format!("v{release}")), vec![vec![Item::new(names.join(", "))]])

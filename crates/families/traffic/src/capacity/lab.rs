@@ -4,7 +4,7 @@
 mod tests;
 mod theory;
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Pattern, Row, Table};
 
 use super::oracle::{CapacityOracle, METRICS};
@@ -38,16 +38,24 @@ static INFO: LabInfo = LabInfo {
         "headroom",
         "capacity planning",
     ],
-    invitation: (
+    prompt: (
         "Busy for 70 % of the time.",
         "So n1 seems to have room. Let a few more requests come, until it is busy for 90 %.",
     ),
     offers: &[act("Go to 90 %", r#"[{"do": "set", "key": "arrivals-per-s", "value": 90}]"#)],
-    beats: &[
-        beat(Cue::Given("arrivals-per-s"), "29 % more requests.", "On average, each will take three times as long.")
-            .offers(&[act("Go to 110 %", r#"[{"do": "set", "key": "arrivals-per-s", "value": 110}]"#)]),
-        beat(Cue::Given("arrivals-per-s"), "Watch the queue.", "Above 100 %, requests arrive faster than they leave.")
-            .leads_to("the-last-percents"),
+    hints: &[
+        hint(
+            Trigger::Given("arrivals-per-s"),
+            "29 % more requests.",
+            "On average, each will take three times as long.",
+        )
+        .with_actions(&[act("Go to 110 %", r#"[{"do": "set", "key": "arrivals-per-s", "value": 110}]"#)]),
+        hint(
+            Trigger::Given("arrivals-per-s"),
+            "Watch the queue.",
+            "Above 100 %, requests arrive faster than they leave.",
+        )
+        .leads_to("the-last-percents"),
     ],
     variants: &[
         correct("The time of a request begins when it comes, and all workers share a queue."),
@@ -77,7 +85,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 3_300_000,
         speed: 0.05,
     },
-    lenses: runs::lenses![LensKind::Pane(&THEORY), LensKind::Pane(&LOADS), LensKind::Pane(&PLAN)],
+    lenses: lab::lenses![LensKind::Pane(&THEORY), LensKind::Pane(&LOADS), LensKind::Pane(&PLAN)],
     opening_lenses: &[LensKind::Pane(&THEORY), LensKind::Pane(&LOADS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -102,8 +110,8 @@ impl Lab for CapacityLab {
     type Protocol = Node;
     type Oracle = CapacityOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config: Config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(1, CLIENTS);
         let oracle = CapacityOracle::new(names.clone(), config.servers);
         // Clients on the left, and room for a queue on the right.
@@ -115,7 +123,7 @@ impl Lab for CapacityLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = id != SERVER;
@@ -133,7 +141,7 @@ impl Lab for CapacityLab {
         stage.links.retain(|link| link.a == SERVER.index());
     }
 
-    fn busy_ppm(look: Look<'_, Self>, node: NodeId) -> Option<u32> {
+    fn busy_ppm(look: LabContext<'_, Self>, node: NodeId) -> Option<u32> {
         (node == SERVER).then(|| look.oracle.usage.ppm(look.world.config().servers, look.world.time_us()))
     }
 
@@ -187,7 +195,7 @@ impl Lab for CapacityLab {
         OPENING_US
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         let config = look.world.config();
         match id {
             "loads" => loads(config),
@@ -202,7 +210,7 @@ fn ms(time_us: u64) -> String {
     format!("{}.{} ms", time_us / 1_000, time_us % 1_000 / 100)
 }
 
-fn theory(look: Look<'_, CapacityLab>) -> Pane {
+fn theory(look: LabContext<'_, CapacityLab>) -> Pane {
     let (oracle, config) = (look.oracle, look.world.config());
     let [wait_us, response_us, busy_ppm] = oracle.metrics()[..3] else { unreachable!("there are more metrics") };
     let load_ppm = theory::load_ppm(config);

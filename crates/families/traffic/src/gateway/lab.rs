@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Fact, Facts, Group, Item, Lane, Lanes, Pattern, Point, Span, time};
 use view::stage::{Pool, Running};
 
@@ -42,19 +42,19 @@ static INFO: LabInfo = LabInfo {
         "trace waterfall",
         "GraphQL",
     ],
-    invitation: (
+    prompt: (
         "One slow part is enough.",
         "One part of a hundred is slow, and yet one page of nine. Send pages without what is late.",
     ),
     offers: &[act("Wait for 150 ms only", r#"[{"do": "set", "key": "timeout-ms", "value": 150}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("timeout-ms"),
+    hints: &[
+        hint(
+            Trigger::Given("timeout-ms"),
             "Nobody waits for long.",
             "After 150 ms a page is sent with the parts that are there.",
         )
-        .offers(&[act("Slow n4 down", r#"[{"do": "request", "node": "n4", "op": "slow"}]"#)]),
-        beat(Cue::Note("partial"), "Most of a page.", "{who} sends what it has. All other parts were in time.")
+        .with_actions(&[act("Slow n4 down", r#"[{"do": "request", "node": "n4", "op": "slow"}]"#)]),
+        hint(Trigger::Note("partial"), "Most of a page.", "{who} sends what it has. All other parts were in time.")
             .leads_to("the-slowest-part"),
     ],
     variants: &[
@@ -85,7 +85,7 @@ static INFO: LabInfo = LabInfo {
         speed: 0.15,
         ..LabInfo::BASE.showcase
     },
-    lenses: runs::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&TIMES)],
+    lenses: lab::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&TIMES)],
     opening_lenses: &[LensKind::Pane(&TRACE), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -110,9 +110,9 @@ impl Lab for GatewayLab {
     type Protocol = Node;
     type Oracle = GatewayOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         // Clients on the left, services on the right, and n1 between them.
         let layout = [(270, 350), (470, 215), (470, 350), (470, 485), (75, 225), (75, 350), (75, 475)];
         Setup {
@@ -127,7 +127,7 @@ impl Lab for GatewayLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = id.0 >= SERVERS;
             match world.node(id) {
@@ -199,7 +199,7 @@ impl Lab for GatewayLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == TIMES.id { times(look) } else { trace(look) }
     }
 }
@@ -223,7 +223,7 @@ fn tell_note(note: &Note, me: &str) -> (String, Weight) {
 const LANES: usize = 12;
 
 /// The slowest of the latest pages, part by part, on a scale of time since its request.
-fn trace(look: Look<'_, GatewayLab>) -> Pane {
+fn trace(look: LabContext<'_, GatewayLab>) -> Pane {
     let took_us = |trace: &&Trace| trace.ended.map_or(0, |(took_us, _)| took_us);
     let Some(trace) = look.oracle.recent.iter().max_by_key(took_us) else {
         return Pane::of([Block::text([Item::new("No page has been answered yet.")])]);
@@ -273,7 +273,7 @@ fn theory_ppm(config: &Config) -> u64 {
     ((u128::from(ONE - fast) * 1_000_000 + u128::from(ONE / 2)) / u128::from(ONE)) as u64
 }
 
-fn times(look: Look<'_, GatewayLab>) -> Pane {
+fn times(look: LabContext<'_, GatewayLab>) -> Pane {
     let (oracle, config) = (look.oracle, look.world.config());
     let percent = |ppm: u64| Item::new(format!("{}.{} %", ppm / 10_000, ppm / 1_000 % 10));
     let facts = vec![

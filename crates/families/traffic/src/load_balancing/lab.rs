@@ -4,7 +4,7 @@
 mod tests;
 
 use algorithms::traffic::{Arrivals, Outcome, Service};
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Mark, Pattern, Row, Table};
 
 use super::oracle::{BalanceOracle, METRICS};
@@ -50,17 +50,17 @@ static INFO: LabInfo = LabInfo {
         "HAProxy",
         "Envoy",
     ],
-    invitation: (
+    prompt: (
         "Some wait, others idle.",
         "n1 picks a server at random for each request. Let it look at two, and take the shorter queue.",
     ),
     offers: &[act("Look at two", r#"[{"do": "set", "key": "policy", "value": "p2c"}]"#)],
-    beats: &[
-        beat(Cue::Given("policy"), "One more look.", "The long queues drain, and soon hardly anybody waits.")
-            .offers(&[act("Make n3 fail", r#"[{"do": "request", "node": "n3", "op": "fails"}]"#)]),
-        beat(Cue::Note("down"), "It has failed a health check.", "{who} gives it no calls until it works again.")
-            .offers(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)]),
-        beat(Cue::Note("up"), "It is back.", "It has passed a health check, and gets calls again.")
+    hints: &[
+        hint(Trigger::Given("policy"), "One more look.", "The long queues drain, and soon hardly anybody waits.")
+            .with_actions(&[act("Make n3 fail", r#"[{"do": "request", "node": "n3", "op": "fails"}]"#)]),
+        hint(Trigger::Note("down"), "It has failed a health check.", "{who} gives it no calls until it works again.")
+            .with_actions(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)]),
+        hint(Trigger::Note("up"), "It is back.", "It has passed a health check, and gets calls again.")
             .leads_to("one-more-look"),
     ],
     variants: &[
@@ -100,7 +100,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 20_400_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&TIMES), LensKind::Pane(&SERVERS)],
+    lenses: lab::lenses![LensKind::Pane(&TIMES), LensKind::Pane(&SERVERS)],
     opening_lenses: &[LensKind::Pane(&TIMES), LensKind::Pane(&SERVERS), LensKind::Checks],
     revision: 2,
     ..LabInfo::BASE
@@ -147,8 +147,8 @@ impl Lab for BalanceLab {
     type Protocol = Node;
     type Oracle = BalanceOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config: Config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.servers + 1, CLIENTS);
         let (oracle, layout) = (BalanceOracle::new(names.clone(), &config), layout(config.servers));
         Setup {
@@ -158,7 +158,7 @@ impl Lab for BalanceLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         let up = |number: usize| {
             let dispatcher = world.node(BALANCER).and_then(Node::dispatcher);
@@ -191,7 +191,7 @@ impl Lab for BalanceLab {
         stage.links.retain(|link| link.a == BALANCER.index());
     }
 
-    fn busy_ppm(look: Look<'_, Self>, node: NodeId) -> Option<u32> {
+    fn busy_ppm(look: LabContext<'_, Self>, node: NodeId) -> Option<u32> {
         let number = look.world.config().number_of(node)?;
         Some(look.oracle.servers[number].usage.ppm(1, look.world.time_us()))
     }
@@ -249,7 +249,7 @@ impl Lab for BalanceLab {
         OPENING_US
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == SERVERS.id { servers(look) } else { times(look) }
     }
 }
@@ -294,8 +294,8 @@ fn ms(time_us: u64) -> Item {
     Item::new(format!("{} ms", time_us / 1_000))
 }
 
-fn times(look: Look<'_, BalanceLab>) -> Pane {
-    let Look { world, oracle, .. } = look;
+fn times(look: LabContext<'_, BalanceLab>) -> Pane {
+    let LabContext { world, oracle, .. } = look;
     let (requests, now_us) = (&oracle.requests, world.time_us());
     let latencies = requests.latencies();
     let [p50, p95, p99] = quantiles(&latencies);
@@ -310,8 +310,8 @@ fn times(look: Look<'_, BalanceLab>) -> Pane {
     Pane::of([serving::percentiles(&requests.times, now_us), Block::Facts(Facts { groups })])
 }
 
-fn servers(look: Look<'_, BalanceLab>) -> Pane {
-    let Look { world, oracle, names } = look;
+fn servers(look: LabContext<'_, BalanceLab>) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let row = |(number, seen): (usize, &super::oracle::Seen)| {
         let id = Config::server(number);
         let server = world.node(id).and_then(Node::server);

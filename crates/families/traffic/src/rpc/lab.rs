@@ -4,7 +4,7 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 use view::stage::{Pool, Running, Waiting};
 
@@ -46,22 +46,22 @@ static INFO: LabInfo = LabInfo {
         "Thrift",
         "Sun RPC",
     ],
-    invitation: ("Was it executed?", "Clients have n1 add numbers. When no answer comes, they cannot know."),
+    prompt: ("Was it executed?", "Clients have n1 add numbers. When no answer comes, they cannot know."),
     offers: &[act("Lose half of all messages", r#"[{"do": "set", "key": "loss-ppm", "value": 500000}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("loss-ppm"),
+    hints: &[
+        hint(
+            Trigger::Given("loss-ppm"),
             "Every other message is lost.",
             "Clients call again, so some calls reach n1 twice.",
         ),
-        beat(
-            Cue::Note("repeated"),
+        hint(
+            Trigger::Note("repeated"),
             "n1 knew this call.",
             "It sent the same answer again, and did not execute it twice.",
         )
-        .offers(&[act("Shut n1 down", r#"[{"do": "request", "node": "n1", "op": "shut-down"}]"#)]),
-        beat(
-            Cue::Note("stopped"),
+        .with_actions(&[act("Shut n1 down", r#"[{"do": "request", "node": "n1", "op": "shut-down"}]"#)]),
+        hint(
+            Trigger::Note("stopped"),
             "n1 has ended what it had begun.",
             "New calls are refused. It starts again in two seconds.",
         )
@@ -102,7 +102,7 @@ static INFO: LabInfo = LabInfo {
         speed: 0.2,
         ..LabInfo::BASE.showcase
     },
-    lenses: runs::lenses![LensKind::Pane(&CALLS)],
+    lenses: lab::lenses![LensKind::Pane(&CALLS)],
     opening_lenses: &[LensKind::Pane(&CALLS), LensKind::Checks],
     revision: 2,
     ..LabInfo::BASE
@@ -130,20 +130,20 @@ impl Lab for RpcLab {
     type Protocol = Node;
     type Oracle = RpcOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let layout = [(430, 345), (170, 205), (170, 345), (170, 485)].map(|(x, y)| layout::Point { x, y }).into();
         let mut setup = Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![PLANNED],
             ..Setup::new(names.clone(), config, RpcOracle::new(names), layout)
         };
-        setup.cluster.link.loss_ppm = chosen.count(&LOSS);
+        setup.cluster.link.loss_ppm = run.count(&LOSS);
         setup
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let time_us = world.time_us();
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             match world.node(id) {
@@ -233,7 +233,7 @@ impl Lab for RpcLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         let table = Table {
             caption: "The newest first".into(),
             corner: "Call".into(),

@@ -4,7 +4,7 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Lane, Lanes, Pattern, Row, Span, Table};
 
 use super::oracle::{DiscoveryOracle, METRICS, Standing};
@@ -40,16 +40,20 @@ static INFO: LabInfo = LabInfo {
         "ZooKeeper",
         "Kubernetes endpoints",
     ],
-    invitation: ("Who is still there?", "n1 lists the instances that it hears from. One of them is about to crash."),
-    beats: &[
-        beat(Cue::Note("crashed"), "{who} has crashed, and n1 still lists it.", "Clients call it, and wait in vain."),
-        beat(
-            Cue::Note("expired"),
+    prompt: ("Who is still there?", "n1 lists the instances that it hears from. One of them is about to crash."),
+    hints: &[
+        hint(
+            Trigger::Note("crashed"),
+            "{who} has crashed, and n1 still lists it.",
+            "Clients call it, and wait in vain.",
+        ),
+        hint(
+            Trigger::Note("expired"),
             "Now it is off the list.",
             "Five seconds without a heartbeat, and a sweep. Stopping is quicker:",
         )
-        .offers(&[act("Stop n5 gracefully", r#"[{"do": "request", "node": "n5", "op": "stop"}]"#)]),
-        beat(Cue::Note("deregistered"), "It has said that it stops.", "It was off the list before it ended.")
+        .with_actions(&[act("Stop n5 gracefully", r#"[{"do": "request", "node": "n5", "op": "stop"}]"#)]),
+        hint(Trigger::Note("deregistered"), "It has said that it stops.", "It was off the list before it ended.")
             .leads_to("the-registry-lists-the-dead"),
     ],
     variants: &[
@@ -82,7 +86,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 3_000_000,
         speed: 1.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&LIST)],
+    lenses: lab::lenses![LensKind::Pane(&LIST)],
     opening_lenses: &[LensKind::Pane(&LIST), LensKind::Checks],
     revision: 2,
     ..LabInfo::BASE
@@ -132,8 +136,8 @@ impl Lab for DiscoveryLab {
     type Protocol = Node;
     type Oracle = DiscoveryOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config: Config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.instances + 1, CLIENTS);
         let (oracle, layout) = (DiscoveryOracle::new(names.clone(), config.instances), layout(config.instances));
         Setup {
@@ -143,7 +147,7 @@ impl Lab for DiscoveryLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             match world.node(id) {
@@ -233,7 +237,7 @@ impl Lab for DiscoveryLab {
         before_first(world, 400_000, |_, timer| timer == Timer::Crash)
     }
 
-    fn pane(_: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         let shown = (look.world.config().instances as usize).min(SHOWN);
         let lanes = (0..shown).map(|number| lane(look, number)).collect();
         let lanes = Lanes::recent("The last 20 seconds", look.world.time_us(), WINDOW_US, lanes);
@@ -282,7 +286,7 @@ fn standing_item(standing: Standing) -> Item {
 }
 
 /// How an instance stood over time.
-fn lane(look: Look<'_, DiscoveryLab>, number: usize) -> Lane {
+fn lane(look: LabContext<'_, DiscoveryLab>, number: usize) -> Lane {
     let turns = look.oracle.turns.iter().filter(|turn| turn.1 == number);
     let mut spans: Vec<Span> = Vec::new();
     for &(from, _, standing) in turns {
@@ -294,8 +298,8 @@ fn lane(look: Look<'_, DiscoveryLab>, number: usize) -> Lane {
 }
 
 /// When the registry has heard whom, against the expiry.
-fn heartbeats(look: Look<'_, DiscoveryLab>, shown: usize) -> Table {
-    let Look { world, oracle, names } = look;
+fn heartbeats(look: LabContext<'_, DiscoveryLab>, shown: usize) -> Table {
+    let LabContext { world, oracle, names } = look;
     let config = world.config();
     let registry = world.node(REGISTRY).and_then(Node::registry);
     let now_us = world.clock(REGISTRY).monotonic_us(world.time_us());

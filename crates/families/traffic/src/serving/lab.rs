@@ -1,6 +1,6 @@
 //! What the labs of this family offer and draw alike.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::Protocol;
 use view::pane::{Block, Chart, Fact, Group, Item, Scale, Series};
 use view::stage::{Pool, Running, Waiting};

@@ -7,7 +7,7 @@ use std::marker::PhantomData;
 use std::ops::Deref;
 
 use check::Oracle;
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::Set;
 
 use super::{COORDINATOR, Commitment, Ledger, Msg, Note, Timer, Tx, Witness, panes, words};
@@ -29,7 +29,7 @@ pub(crate) const BASE: LabInfo =
             number: "transaction",
             turning: "Vote",
         }),
-        lenses: runs::lenses![
+        lenses: lab::lenses![
             LensKind::Pane(&panes::TRANSACTIONS),
             LensKind::Pane(&panes::LOCKS),
             LensKind::Pane(&panes::DISKS)
@@ -82,8 +82,8 @@ impl<P: Staged> Lab for CommitLab<P> {
     type Protocol = P;
     type Oracle = P::Oracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = super::Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = super::Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.participants + 1);
         let fault_model = P::fault_model(&config);
         let oracle = P::oracle(names.clone(), &fault_model);
@@ -93,7 +93,7 @@ impl<P: Staged> Lab for CommitLab<P> {
         Setup { fault_model, ..Setup::new(names, config, oracle, layout) }
     }
 
-    fn dress(world: &World<P>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<P>, _: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.in_charge = world.node(id).map_or(id == COORDINATOR, P::leads);
             let Some(state) = world.node(id) else { continue };
@@ -162,7 +162,7 @@ impl<P: Staged> Lab for CommitLab<P> {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Workload)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _ask: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _ask: &PaneAsk) -> Pane {
         if id == panes::TRANSACTIONS.id {
             panes::transactions(look)
         } else if id == panes::DISKS.id {

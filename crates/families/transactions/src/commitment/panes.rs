@@ -1,7 +1,7 @@
 //! Who has voted what, who holds which lock, and what is on each disk.
 
-use runs::kit::hue;
-use runs::lab::Look;
+use lab::definition::LabContext;
+use lab::kit::hue;
 use sim::NodeId;
 use view::pane::{Block, Column, Id, Item, Lane, Lanes, Mark, Pane, PaneInfo, Pattern, Row, Span, Table};
 
@@ -26,8 +26,8 @@ const WINDOW_US: u64 = 500_000;
 const RECORDS_SHOWN: usize = 2;
 
 /// The pane [`TRANSACTIONS`]: the newest, and those in doubt.
-pub(crate) fn transactions<P: Staged>(look: Look<'_, CommitLab<P>>) -> Pane {
-    let Look { world, oracle, names } = look;
+pub(crate) fn transactions<P: Staged>(look: LabContext<'_, CommitLab<P>>) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let said = &oracle.said;
     let nodes = world.config().nodes();
     let newest: Vec<Tx> = said.keys().rev().take(SHOWN / 2).copied().collect();
@@ -68,8 +68,8 @@ fn cell(said: &Said, node: NodeId) -> Vec<Item> {
 }
 
 /// The pane [`LOCKS`].
-pub(crate) fn locks<P: Staged>(look: Look<'_, CommitLab<P>>) -> Pane {
-    let Look { world, oracle, names } = look;
+pub(crate) fn locks<P: Staged>(look: LabContext<'_, CommitLab<P>>) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let now = world.time_us();
     let from = now.saturating_sub(WINDOW_US);
     let span = |Lock { tx, from_us, until_us, .. }: Lock| {
@@ -93,7 +93,7 @@ pub(crate) fn locks<P: Staged>(look: Look<'_, CommitLab<P>>) -> Pane {
 }
 
 /// The pane [`DISKS`]. It reads the disks, so it also shows nodes that are down, and nothing that still waits for a sync.
-pub(crate) fn disks<P: Staged>(Look { world, names, .. }: Look<'_, CommitLab<P>>) -> Pane {
+pub(crate) fn disks<P: Staged>(LabContext { world, names, .. }: LabContext<'_, CommitLab<P>>) -> Pane {
     let row = |node: NodeId| {
         let down = if world.is_up(node) { Pattern::Plain } else { Pattern::Down };
         Row::new(Item::node(names.of(node)).pattern(down), logged(world.disk(node).cells()))

@@ -1,7 +1,7 @@
 //! What happens in atomic commitment, in words.
 
 use super::{COORDINATOR, Commitment, Msg, Note, Parts, Ret, Why};
-use runs::prelude::*;
+use lab::prelude::*;
 
 /// What a transaction does: "n2 −10, n3 +10".
 pub fn changes(parts: &Parts, names: &Names) -> String {

@@ -1,7 +1,7 @@
 //! Test support: runs a lab's real oracle over a real run whose records are altered on the way.
 
 use check::{Oracle, Status};
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::{Driver, Observer, Stamped};
 
 /// The lab under test.
@@ -9,11 +9,11 @@ pub(crate) type LabEntry = &'static Entry;
 
 /// A lab's `correct` variant under settings such as `clients=3 work-ms=10`.
 pub(crate) fn setup<L: Lab>(entry: LabEntry, settings: &str) -> Setup<L> {
-    let mut run = runs::Run::of_entry(entry);
+    let mut run = session::Run::of_entry(entry);
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
         run.settings.set(entry.info.params, key, value).unwrap();
     }
-    Setup::of(run.chosen())
+    Setup::of(run.config())
 }
 
 #[derive(Clone)]

@@ -1,6 +1,6 @@
 //! Distributed locks, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{LockOracle, METRICS, bound_us};
 use super::store::Duty;
@@ -9,7 +9,7 @@ use super::{Answer, Bugs, Config, DATABASE, Msg, Node, Note, Op, PRIMARY, Timer,
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(runs::exhaustive::Scopes::of::<LockLab>()),
+    scopes: Some(lab::erased::scopes::Scopes::of::<LockLab>()),
     ..Entry::of::<LockLab>(&INFO)
 };
 
@@ -34,25 +34,25 @@ static INFO: LabInfo = LabInfo {
         "Chubby",
         "Kleppmann",
     ],
-    invitation: (
+    prompt: (
         "Pause the lock holder.",
         "It has to keep renewing its lease. Freeze it, like a long garbage collection would.",
     ),
     offers: &[act("Pause the holder", r#"[{"do": "pause", "node": "{new}"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("pause"),
+    hints: &[
+        hint(
+            Trigger::Given("pause"),
             "No more renewals.",
             "The store cannot tell paused from dead. Watch the lease run out.",
         ),
-        beat(
-            Cue::Note("new-token"),
+        hint(
+            Trigger::Note("new-token"),
             "Both hold the lock.",
             "{new} has token {new#}. {old} still has token {old#}, and was just about to write.",
         )
-        .offers(&[act("Wake the old holder", r#"[{"do": "resume", "node": "{old}"}]"#)]),
-        beat(
-            Cue::Note("fenced"),
+        .with_actions(&[act("Wake the old holder", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        hint(
+            Trigger::Note("fenced"),
             "The write is rejected.",
             "The lock could not stop it. The database did, because it had seen a higher token.",
         )
@@ -106,7 +106,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 6_000_000,
         speed: 0.6,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::LEASES), LensKind::Pane(&panes::DISKS)],
+    lenses: lab::lenses![LensKind::Pane(&panes::LEASES), LensKind::Pane(&panes::DISKS)],
     opening_lenses: &[LensKind::Pane(&panes::LEASES), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -127,8 +127,8 @@ impl Lab for LockLab {
     type Protocol = Node;
     type Oracle = LockOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let stores: &[(i32, i32)] = match config.store {
             Topology::Single => &[(320, 160)],
             Topology::Replicated => &[(220, 180), (420, 180)],
@@ -157,11 +157,11 @@ impl Lab for LockLab {
         }
     }
 
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        chosen.config::<Config>().fencing
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        run.config::<Config>().fencing
     }
 
-    fn dress(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
         let (config, now_us) = (world.config(), world.time_us());
         let mut clients = Vec::new();
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
@@ -272,7 +272,7 @@ impl Lab for LockLab {
         300_000
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::DISKS.id { panes::disks(look) } else { panes::leases(look) }
     }
 }

@@ -1,6 +1,6 @@
 //! Who believed when that it held the lock, and what the database made of it.
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Lane, Lanes, Mark, Pattern, Point, Row, Span, Table};
 
 use super::lab::LockLab;
@@ -12,7 +12,7 @@ pub(super) const DISKS: PaneInfo =
     PaneInfo { id: "disks", title: "Disks", heading: "What the stores and db have on disk" };
 
 /// The pane [`LEASES`].
-pub(super) fn leases(Look { world, oracle, names }: Look<'_, LockLab>) -> Pane {
+pub(super) fn leases(LabContext { world, oracle, names }: LabContext<'_, LockLab>) -> Pane {
     let (now_us, config) = (world.time_us(), world.config());
     let window_us = 4 * config.ttl_us;
     let from_us = now_us.saturating_sub(window_us);
@@ -60,7 +60,7 @@ pub(super) fn leases(Look { world, oracle, names }: Look<'_, LockLab>) -> Pane {
 }
 
 /// The pane [`DISKS`].
-pub(super) fn disks(Look { world, names, .. }: Look<'_, LockLab>) -> Pane {
+pub(super) fn disks(LabContext { world, names, .. }: LabContext<'_, LockLab>) -> Pane {
     let row = |id: NodeId| {
         let (record, token) = match world.disk(id).cells().first() {
             Some(Cell::Lock(lock)) => (

@@ -67,7 +67,7 @@ impl Searchable<Node> for LockOracle {
 
 #[test]
 fn exhaustive_search_passes_correct_and_finds_the_bugs() {
-    script::exhaustive::check::<super::lab::LockLab>(
+    testkit::exhaustive::check::<super::lab::LockLab>(
         &super::ENTRY,
         &["no-ttl", "clock-based-version"],
         "src/distributed_lock/scope.txt",

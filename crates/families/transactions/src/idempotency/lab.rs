@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 use view::stage::{Pool, Running};
 
@@ -30,7 +30,7 @@ static INFO: LabInfo = LabInfo {
     family: "Transactions and coordination",
     summary: "The receipt is lost, so the client retries. A key lets the server recognize the retry and charge only once.",
     topics: &["double charge", "retry", "deduplication", "exactly once", "unique constraint", "Stripe", "Helland"],
-    invitation: (
+    prompt: (
         "Retry, but pay once.",
         "Clients retry a payment until they get a receipt. What if only the receipt is lost?",
     ),
@@ -38,27 +38,30 @@ static INFO: LabInfo = LabInfo {
         "Lose c1's receipts",
         r#"[{"do": "cut", "from": "n1", "to": "c1", "both": false}, {"do": "request", "node": "c1", "op": {"pay": 50}}]"#,
     )],
-    beats: &[
-        beat(
-            Cue::Given("cut"),
+    hints: &[
+        hint(
+            Trigger::Given("cut"),
             "No receipt gets through.",
             "The client cannot tell whether it has paid, so it retries with the same key.",
         ),
-        beat(
-            Cue::Note("replayed"),
+        hint(
+            Trigger::Note("replayed"),
             "n1 recognized the key.",
             "It resent the stored receipt. The tries go up, but there is only one charge.",
         )
-        .offers(&[act("Turn keys off", r#"[{"do": "set", "key": "key", "value": "off"}]"#)]),
-        beat(
-            Cue::Note("no-key"),
+        .with_actions(&[act("Turn keys off", r#"[{"do": "set", "key": "key", "value": "off"}]"#)]),
+        hint(
+            Trigger::Note("no-key"),
             "Now every retry is a new charge.",
             "Without a key, n1 cannot tell a retry from a second purchase.",
         )
         .expecting_violation()
-        .offers(&[act("Heal, and use keys", r#"[{"do": "set", "key": "key", "value": "on"}, {"do": "heal-all"}]"#)]),
-        beat(
-            Cue::Given("heal-all"),
+        .with_actions(&[act(
+            "Heal, and use keys",
+            r#"[{"do": "set", "key": "key", "value": "on"}, {"do": "heal-all"}]"#,
+        )]),
+        hint(
+            Trigger::Given("heal-all"),
             "Receipts get through again.",
             "The client sees one payment. Any extra charges are still on the card.",
         )
@@ -97,7 +100,7 @@ static INFO: LabInfo = LabInfo {
         speed: 0.2,
         ..LabInfo::BASE.showcase
     },
-    lenses: runs::lenses![LensKind::Pane(&PAYMENTS), LensKind::Pane(&KEYS)],
+    lenses: lab::lenses![LensKind::Pane(&PAYMENTS), LensKind::Pane(&KEYS)],
     opening_lenses: &[LensKind::Pane(&PAYMENTS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -122,26 +125,26 @@ impl Lab for IdempotencyLab {
     type Protocol = Node;
     type Oracle = ChargeOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let layout = [(440, 340), (160, 235), (160, 445)].map(|(x, y)| layout::Point { x, y }).into();
         let mut setup = Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![PLANNED],
             ..Setup::new(names.clone(), config, ChargeOracle::new(names), layout)
         };
-        setup.cluster.link.loss_ppm = chosen.count(&LOSS);
+        setup.cluster.link.loss_ppm = run.count(&LOSS);
         setup
     }
 
     /// Keys have to be on, and to outlive a client's retries.
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        let config: Config = chosen.config();
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        let config: Config = run.config();
         config.key && config.ttl_us > RETRY_FOR_US
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             match world.node(id) {
                 Some(Node::Server(server)) => {
@@ -209,7 +212,7 @@ impl Lab for IdempotencyLab {
         before_first(world, 10_000, |_, timer| timer == Timer::NextPayment)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         let table = if id == KEYS.id { keys(look.world, look.names) } else { payments(look.oracle, look.names) };
         Pane::of([Block::Table(table)])
     }

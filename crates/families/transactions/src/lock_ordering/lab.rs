@@ -1,6 +1,6 @@
 //! Lock ordering, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::oracle::{BankOracle, METRICS, progress_us};
 use super::{ACCOUNTS, Bugs, Config, DATABASE, Msg, Node, Note, Op, Strategy, Timer, name, panes};
@@ -28,33 +28,33 @@ static INFO: LabInfo = LabInfo {
         "PostgreSQL",
         "InnoDB",
     ],
-    invitation: (
+    prompt: (
         "Cause a deadlock.",
         "c1 moves money from A to B, c2 from B to A. Both lock A first. What if each starts with its payer?",
     ),
     offers: &[act("Lock the payer first", r#"[{"do": "set", "key": "strategy", "value": "none"}]"#)],
-    beats: &[
-        beat(
-            Cue::Given("strategy"),
+    hints: &[
+        hint(
+            Trigger::Given("strategy"),
             "The rule is gone.",
             "Each transfer now locks its payer first. Wait for two to start together.",
         ),
-        beat(
-            Cue::Note("deadlocked"),
+        hint(
+            Trigger::Note("deadlocked"),
             "Deadlock.",
             "Each has the lock that the other needs. Nothing has crashed, and nothing moves.",
         )
-        .offers(&[act("Detect deadlocks", r#"[{"do": "set", "key": "strategy", "value": "detect"}]"#)])
+        .with_actions(&[act("Detect deadlocks", r#"[{"do": "set", "key": "strategy", "value": "detect"}]"#)])
         .expecting_violation(),
-        beat(
-            Cue::Note("victim"),
+        hint(
+            Trigger::Note("victim"),
             "One has to lose.",
             "The database aborts a victim, which starts over. The next pair will deadlock too.",
         )
-        .offers(&[act("Sort the locks", r#"[{"do": "set", "key": "strategy", "value": "ordered"}]"#)])
+        .with_actions(&[act("Sort the locks", r#"[{"do": "set", "key": "strategy", "value": "ordered"}]"#)])
         .expecting_violation(),
-        beat(
-            Cue::Given("strategy"),
+        hint(
+            Trigger::Given("strategy"),
             "A before B, always.",
             "Whoever waits for A holds nothing yet, so no cycle can form.",
         )
@@ -96,7 +96,7 @@ static INFO: LabInfo = LabInfo {
         still_us: 800_000,
         speed: 0.2,
     },
-    lenses: runs::lenses![LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
+    lenses: lab::lenses![LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
     opening_lenses: &[LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
     ..LabInfo::BASE
 };
@@ -116,8 +116,8 @@ impl Lab for BankLab {
     type Protocol = Node;
     type Oracle = BankOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let places: &[(i32, i32)] = match config.clients {
             2 => &[(320, 210), (150, 390), (490, 390)],
             3 => &[(320, 210), (130, 350), (320, 440), (510, 350)],
@@ -141,8 +141,8 @@ impl Lab for BankLab {
         }
     }
 
-    fn is_sound(chosen: Chosen<'_>) -> bool {
-        let config = chosen.config::<Config>();
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        let config = run.config::<Config>();
         match config.strategy {
             Strategy::None => false,
             // A shorter timeout also aborts transfers that only wait behind working ones, and their retries can livelock.
@@ -151,7 +151,7 @@ impl Lab for BankLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let locks = world.node(DATABASE).and_then(Node::database).map(|database| &database.locks);
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = id != DATABASE;
@@ -220,7 +220,7 @@ impl Lab for BankLab {
         before_first(world, 100_000, |_, timer| timer == Timer::Transfer)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::LOCKS.id { panes::locks(look) } else { panes::wait_for(look) }
     }
 }

@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use runs::prelude::*;
+use lab::prelude::*;
 use view::pane::{Block, Column, Item, Lane, Lanes, Mark, Pattern, Row, Span, Table};
 
 use super::oracle::{METRICS, SagaOracle, Seen};
@@ -46,30 +46,27 @@ static INFO: LabInfo = LabInfo {
         "Step Functions",
         "Garcia-Molina",
     ],
-    invitation: (
-        "Undo half an order.",
-        "An order charges a card, reserves stock and ships. What if the last step fails?",
-    ),
+    prompt: ("Undo half an order.", "An order charges a card, reserves stock and ships. What if the last step fails?"),
     offers: &[act("Make shipping fail", r#"[{"do": "request", "node": "n1", "op": {"failing-order": 3}}]"#)],
-    beats: &[
-        beat(
-            Cue::Note("declined"),
+    hints: &[
+        hint(
+            Trigger::Note("declined"),
             "A service declined the order.",
             "The earlier steps have already committed. Each one needs a compensation.",
         ),
-        beat(
-            Cue::Note("aborted"),
+        hint(
+            Trigger::Note("aborted"),
             "Compensated in reverse order.",
             "The customer has the money back. Now try a step that never replies.",
         )
-        .offers(&[act("Make a payment hang", r#"[{"do": "request", "node": "n1", "op": "hanging-order"}]"#)]),
-        beat(
-            Cue::Note("timed-out"),
+        .with_actions(&[act("Make a payment hang", r#"[{"do": "request", "node": "n1", "op": "hanging-order"}]"#)]),
+        hint(
+            Trigger::Note("timed-out"),
             "The order timed out.",
             "n1 cannot tell whether the card was charged, so it asks for a refund anyway.",
         ),
-        beat(
-            Cue::Note("compensated"),
+        hint(
+            Trigger::Note("compensated"),
             "The “failed” step had charged the card.",
             "A timeout means unknown. Compensate that step too.",
         )
@@ -102,7 +99,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.06,
     showcase: Showcase { from_us: 30_000, until_us: 350_000, still_us: 140_000, speed: 0.06, ..LabInfo::BASE.showcase },
-    lenses: runs::lenses![LensKind::Pane(&EFFECTS), LensKind::Pane(&LOG)],
+    lenses: lab::lenses![LensKind::Pane(&EFFECTS), LensKind::Pane(&LOG)],
     opening_lenses: &[LensKind::Pane(&EFFECTS), LensKind::Checks],
     ..LabInfo::BASE
 };
@@ -131,8 +128,8 @@ impl Lab for SagaLab {
     type Protocol = Node;
     type Oracle = SagaOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.nodes(), 0);
         let places = [(110, 325), (400, 170), (490, 325), (400, 480), (290, 325)];
         let layout = places[..config.nodes() as usize].iter().map(|&(x, y)| layout::Point { x, y }).collect();
@@ -144,7 +141,7 @@ impl Lab for SagaLab {
         }
     }
 
-    fn dress(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         // Services come first on the stage, but some may have been removed.
         let used = world.node_ids().filter(|id| id.0 < config.nodes()).count();
@@ -212,7 +209,7 @@ impl Lab for SagaLab {
         before_first(world, 10_000, |_, timer| timer == Timer::NextOrder)
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == LOG.id { log(look.world) } else { effects(look.oracle, look.world.time_us()) }
     }
 }

@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::participant::Doubt;
 use super::{Bugs, Config, Node, ThreePhaseOracle, way_max_us};
@@ -13,7 +13,7 @@ use crate::commitment::lab::{BASE, CommitLab, PARTICIPANTS, Staged, TIMEOUT, TRA
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(runs::exhaustive::Scopes::of::<CommitLab<Node>>()),
+    scopes: Some(lab::erased::scopes::Scopes::of::<CommitLab<Node>>()),
     ..Entry::of::<CommitLab<Node>>(&INFO)
 };
 
@@ -27,7 +27,7 @@ static INFO: LabInfo = LabInfo {
     aliases: &["3pc", "non-blocking-commit"],
     topics: &["distributed transactions", "non-blocking", "termination protocol", "network partition"],
     summary: "Nobody waits for a machine that has crashed. But a cut link looks like a crash, and then half of them commit.",
-    invitation: (
+    prompt: (
         "Crash the coordinator.",
         "Wait until everybody who takes part has voted yes, and crash n1. Then try the same with a cut instead of a crash.",
     ),
@@ -35,14 +35,14 @@ static INFO: LabInfo = LabInfo {
         act("Slow messages down", r#"[{"do": "set", "key": "latency-ms", "value": 30}]"#),
         act("Crash n1", r#"[{"do": "crash", "node": "n1"}]"#),
     ],
-    beats: &[
-        beat(
-            Cue::Note("took-over"),
+    hints: &[
+        hint(
+            Trigger::Note("took-over"),
             "{who} takes over.",
             "It asks everyone who still runs how far they are, and decides. Nobody is blocked.",
         )
-        .offers(&[act("Restart n1", r#"[{"do": "restart", "node": "n1"}]"#)]),
-        beat(Cue::Given("restart"), "n1 is back.", "It asks what was decided. Now try a cut in place of a crash.")
+        .with_actions(&[act("Restart n1", r#"[{"do": "restart", "node": "n1"}]"#)]),
+        hint(Trigger::Given("restart"), "n1 is back.", "It asks what was decided. Now try a cut in place of a crash.")
             .leads_to("half-committed"),
     ],
     challenges: &[

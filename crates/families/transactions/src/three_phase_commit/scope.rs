@@ -51,7 +51,7 @@ impl Searchable<Node> for ThreePhaseOracle {
 
 #[test]
 fn exhaustive_search_passes_correct_and_finds_the_bugs() {
-    script::exhaustive::check::<crate::commitment::lab::CommitLab<Node>>(
+    testkit::exhaustive::check::<crate::commitment::lab::CommitLab<Node>>(
         &super::ENTRY,
         &[],
         "src/three_phase_commit/scope.txt",

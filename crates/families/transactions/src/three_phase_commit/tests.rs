@@ -179,5 +179,5 @@ fn what_participants_may_have_decided_is_asked_for_before_they_forget_it() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<CommitLab<Node>>::new(&ENTRY), "src/three_phase_commit/scripts");
+    testkit::check_folder(&testkit::OfLab::<CommitLab<Node>>::new(&ENTRY), "src/three_phase_commit/scripts");
 }

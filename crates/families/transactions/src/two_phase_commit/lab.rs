@@ -1,6 +1,6 @@
 //! Two-phase commit, as a lab.
 
-use runs::prelude::*;
+use lab::prelude::*;
 
 use super::{Bugs, Config, Node, TwoPhaseOracle};
 use crate::commitment::Tx;
@@ -9,7 +9,7 @@ use crate::commitment::lab::{BASE, CommitLab, PARTICIPANTS, Staged, TIMEOUT, TRA
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(runs::exhaustive::Scopes::of::<CommitLab<Node>>()),
+    scopes: Some(lab::erased::scopes::Scopes::of::<CommitLab<Node>>()),
     ..Entry::of::<CommitLab<Node>>(&INFO)
 };
 
@@ -23,7 +23,7 @@ static INFO: LabInfo = LabInfo {
     aliases: &["2pc", "atomic-commit"],
     summary: "All commit or all abort. After a yes vote a participant waits for the outcome with its lock held, however long that takes.",
     topics: &["distributed transactions", "XA", "blocking", "Spanner"],
-    invitation: (
+    prompt: (
         "Crash the coordinator.",
         "Wait until everybody who takes part has voted yes, and crash n1. Who may still decide?",
     ),
@@ -31,16 +31,20 @@ static INFO: LabInfo = LabInfo {
         act("Slow messages down", r#"[{"do": "set", "key": "latency-ms", "value": 60}]"#),
         act("Crash n1", r#"[{"do": "crash", "node": "n1"}]"#),
     ],
-    beats: &[
-        beat(
-            Cue::Note("asked"),
+    hints: &[
+        hint(
+            Trigger::Note("asked"),
             "{who} waits for the outcome.",
             "It has voted yes, so it may not decide alone. It asks, and its account stays locked.",
         ),
-        beat(Cue::Note("blocked"), "Nobody may move.", "All of them have voted yes, and only n1 can know the outcome.")
-            .offers(&[act("Restart n1", r#"[{"do": "restart", "node": "n1"}]"#)]),
-        beat(
-            Cue::Note("ended"),
+        hint(
+            Trigger::Note("blocked"),
+            "Nobody may move.",
+            "All of them have voted yes, and only n1 can know the outcome.",
+        )
+        .with_actions(&[act("Restart n1", r#"[{"do": "restart", "node": "n1"}]"#)]),
+        hint(
+            Trigger::Note("ended"),
             "The locks are gone.",
             "n1 has told everybody the outcome. If it found none on its disk, it aborted.",
         )

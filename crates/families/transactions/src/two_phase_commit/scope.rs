@@ -64,7 +64,7 @@ impl Searchable<Node> for TwoPhaseOracle {
 
 #[test]
 fn exhaustive_search_passes_correct_and_finds_the_bugs() {
-    script::exhaustive::check::<crate::commitment::lab::CommitLab<Node>>(
+    testkit::exhaustive::check::<crate::commitment::lab::CommitLab<Node>>(
         &super::ENTRY,
         &[],
         "src/two_phase_commit/scope.txt",

@@ -141,5 +141,5 @@ fn what_cannot_be_done_is_refused() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<CommitLab<Node>>::new(&ENTRY), "src/two_phase_commit/scripts");
+    testkit::check_folder(&testkit::OfLab::<CommitLab<Node>>::new(&ENTRY), "src/two_phase_commit/scripts");
 }

@@ -247,7 +247,7 @@ impl Ring {
 
     /// What to try where there are no arcs to drag.
     #[must_use]
-    pub const fn invitation(&self) -> Option<(&'static str, &'static str)> {
+    pub const fn prompt(&self) -> Option<(&'static str, &'static str)> {
         match self.scheme {
             Scheme::Rendezvous => {
                 Some(("Add a server.", "Each server scores each key by hash, and the highest scores hold it."))

@@ -1,7 +1,7 @@
 //! What is said about sessions, the queue and fencing, checked against the lab.
 
-use runs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 
 use super::ENTRY;
 

@@ -1,6 +1,6 @@
 //! What "Paxos Made Simple" says of whole clusters.
 
-use runs::Run;
+use session::Run;
 
 use super::*;
 

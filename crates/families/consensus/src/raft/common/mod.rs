@@ -3,7 +3,7 @@
 pub mod panes;
 pub mod words;
 
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::Set;
 
 use crate::raft::{Bugs, Config, KEY_BYTES_MAX, KvOp, Msg, Note, Op, Payload, Raft, RaftOracle, Role, Server, Timer};
@@ -34,13 +34,13 @@ pub const ROLES: Roles =
     Roles { holder: "leader", holds: "", seeker: "candidate", seeks: "candidate", number: "term", turning: "Election" };
 
 /// The cluster of a Raft lab.
-fn setup(chosen: Chosen<'_>) -> Setup<RaftLab> {
-    let members_change = chosen.info.ops.iter().any(|op| op.id == ADD_SERVER.id);
+fn setup(run: RunConfig<'_>) -> Setup<RaftLab> {
+    let members_change = run.info.ops.iter().any(|op| op.id == ADD_SERVER.id);
     let config = Config {
         // The basic algorithm of the paper has no such guard; whoever removes servers needs it.
-        vote_guard: members_change && chosen.variant.id != "no-vote-guard",
-        bugs: chosen.bugs(),
-        ..chosen.config_with(&[LEASE_READS, SNAPSHOT_EVERY])
+        vote_guard: members_change && run.variant.id != "no-vote-guard",
+        bugs: run.bugs(),
+        ..run.config_with(&[LEASE_READS, SNAPSHOT_EVERY])
     };
     let Config { servers, clients, .. } = config;
     let names = check::Names::servers_and_clients(servers, clients);
@@ -53,14 +53,10 @@ fn setup(chosen: Chosen<'_>) -> Setup<RaftLab> {
         vec![TRANSFERS]
     };
     // The other mistakes need no joint changes, and are found sooner without.
-    if members_change && [CORRECT.id, Bugs::SKIPS_JOINT.name].contains(&chosen.variant.id) {
+    if members_change && [CORRECT.id, Bugs::SKIPS_JOINT.name].contains(&run.variant.id) {
         planned_ops.push(JOINT_CHANGES);
     }
-    Setup {
-        planned_ops,
-        fault_model: fault_model(chosen.variant, &config),
-        ..Setup::new(names, config, oracle, layout)
-    }
+    Setup { planned_ops, fault_model: fault_model(run.variant, &config), ..Setup::new(names, config, oracle, layout) }
 }
 
 /// What Raft claims to survive: everything but clocks that run wild and disks that forget what was
@@ -168,7 +164,7 @@ pub const CHANGE_MEMBERS: OpInfo = op(
 const SERVERS_MAX: usize = 9;
 
 /// Fills in what servers and clients look like.
-fn dress(world: &World<Raft>, names: &Names, stage: &mut Stage) {
+fn decorate_stage(world: &World<Raft>, names: &Names, stage: &mut Stage) {
     let newest_led = world
         .node_ids()
         .filter_map(|id| world.node(id).and_then(Raft::server))
@@ -331,12 +327,12 @@ impl Lab for RaftLab {
     type Protocol = Raft;
     type Oracle = RaftOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        setup(chosen)
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        setup(run)
     }
 
-    fn dress(world: &World<Raft>, names: &Names, stage: &mut Stage) {
-        dress(world, names, stage);
+    fn decorate_stage(world: &World<Raft>, names: &Names, stage: &mut Stage) {
+        decorate_stage(world, names, stage);
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -368,7 +364,7 @@ impl Lab for RaftLab {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Election)
     }
 
-    fn pane(id: &str, Look { world, oracle, names }: Look<'_, Self>, ask: &PaneAsk) -> Pane {
+    fn pane(id: &str, LabContext { world, oracle, names }: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
         match id {
             _ if id == panes::PROGRESS.id => panes::progress(world, names, ask),
             _ if id == panes::STATES.id => panes::states(world, oracle, names),

@@ -1,7 +1,7 @@
 //! What happens in Raft, in words.
 
 use crate::raft::{AppendOutcome, LogEnd, Members, Msg, Note, Op, Payload, Raft, Refusal, Ret, StepDown, Timer, Why};
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::{Aside, Set};
 
 /// A step that boots a node, delivers a message, runs a timer or handles a request.

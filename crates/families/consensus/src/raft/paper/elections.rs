@@ -117,11 +117,11 @@ fn an_election_runs_as_described() {
     let told = check(&by_hand(5), &[time_out(0, N2)], 1_000 * MS);
     let (won_us, _) =
         *told.notes(N2).iter().find(|(_, note)| *note == Note::BecameLeader { term: 1, votes: 3 }).unwrap();
-    let beats =
+    let hints =
         told.log().sent.iter().filter(|(time_us, _, _, msg)| {
             *time_us == won_us + MS && matches!(msg, Msg::AppendEntries { term: 1, .. })
         });
-    assert_eq!(beats.map(|(_, _, to, _)| *to).collect::<Vec<_>>(), [N1, N3, N4, N5]);
+    assert_eq!(hints.map(|(_, _, to, _)| *to).collect::<Vec<_>>(), [N1, N3, N4, N5]);
 }
 
 /// Figure 4: the states of a server and the ways between them.
@@ -309,8 +309,8 @@ fn only_a_leader_or_a_granted_vote_resets_the_timeout() {
     };
     let told = check(&by_hand(5), &[time_out(0, N1), time_out(5, N2)], 200 * MS);
     assert_eq!(resets(&told, N3, |msg| matches!(msg, Msg::RequestVote { .. })), [true, false]);
-    let beats = resets(&told, N3, |msg| matches!(msg, Msg::AppendEntries { .. }));
-    assert!(beats.len() > 2 && beats.iter().all(|&reset| reset));
+    let hints = resets(&told, N3, |msg| matches!(msg, Msg::AppendEntries { .. }));
+    assert!(hints.len() > 2 && hints.iter().all(|&reset| reset));
 }
 
 /// §5.2: when "many followers become candidates at the same time, votes could be split so that no
@@ -402,7 +402,7 @@ fn heartbeats_keep_followers_following() {
                     .all(|(time_us, note)| *time_us <= elected || !matches!(note, Note::BecameCandidate { .. }))
             );
         }
-        let beats: Vec<u64> = told
+        let hints: Vec<u64> = told
             .log()
             .sent
             .iter()
@@ -411,7 +411,7 @@ fn heartbeats_keep_followers_following() {
             })
             .map(|(time_us, ..)| *time_us)
             .collect();
-        assert!(beats.windows(2).all(|pair| pair[1] - pair[0] == 50 * MS), "every 50 ms");
+        assert!(hints.windows(2).all(|pair| pair[1] - pair[0] == 50 * MS), "every 50 ms");
     }
 }
 

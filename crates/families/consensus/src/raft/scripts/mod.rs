@@ -22,8 +22,8 @@
 //! ```
 
 use check::Names;
-use script::{Options, Script, Setup};
 use sim::NodeId;
+use testkit::{Options, Script, Setup};
 
 use super::common::words::sides;
 use super::{Bugs, Config, Msg, Note, Payload, Raft, RaftOracle, Reads, Refusal, Ret, Role, Why};
@@ -171,5 +171,5 @@ fn reason(why: Why) -> String {
 
 #[test]
 fn scripts() {
-    script::check_folder(&Words, "src/raft/scripts");
+    testkit::check_folder(&Words, "src/raft/scripts");
 }

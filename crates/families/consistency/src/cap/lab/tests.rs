@@ -1,7 +1,7 @@
 //! What is said of consistency and availability, held against the lab.
 
-use runs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 use sim::NodeId;
 use sim::testing::{Bench, Unsynced};
 
@@ -114,5 +114,5 @@ fn switching_back_to_the_cp_store_does_not_cancel_the_bill() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<ShopLab>::new(&ENTRY), "src/cap/scripts");
+    testkit::check_folder(&testkit::OfLab::<ShopLab>::new(&ENTRY), "src/cap/scripts");
 }

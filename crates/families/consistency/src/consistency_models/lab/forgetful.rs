@@ -1,9 +1,9 @@
 //! A mutant lab whose store forgets old threads silently, and a sweep that finds it through long runs and client restarts.
 
 use check::{Oracle, Verdict};
-use runs::Run;
-use runs::prelude::{Chosen, Entry, Lab, MessageShape, Setup, Stage, Telling, Value};
-use runs::sweep::Sweep;
+use lab::prelude::{Entry, Lab, MessageShape, RunConfig, Setup, Stage, Telling, Value};
+use search::sweep::{Sweep, sweep_seed};
+use session::Run;
 use sim::{Observer, Outcome, Record, World};
 
 use super::super::oracle::TalkOracle;
@@ -45,24 +45,24 @@ impl Lab for ForgetfulLab {
     type Protocol = Node;
     type Oracle = Forgetful;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let Setup { names, config, oracle, layout, fault_model, .. } = TalkLab::setup(chosen);
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let Setup { names, config, oracle, layout, fault_model, .. } = TalkLab::setup(run);
         Setup { fault_model, ..Setup::new(names, config, Forgetful(oracle), layout) }
     }
 
-    fn dress(world: &World<Node>, names: &runs::prelude::Names, stage: &mut Stage) {
-        TalkLab::dress(world, names, stage);
+    fn decorate_stage(world: &World<Node>, names: &lab::prelude::Names, stage: &mut Stage) {
+        TalkLab::decorate_stage(world, names, stage);
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         TalkLab::message_look(msg)
     }
 
-    fn detail(node: &Node, names: &runs::prelude::Names) -> Value {
+    fn detail(node: &Node, names: &lab::prelude::Names) -> Value {
         TalkLab::detail(node, names)
     }
 
-    fn tell(record: &Record<Node>, names: &runs::prelude::Names) -> Telling {
+    fn tell(record: &Record<Node>, names: &lab::prelude::Names) -> Telling {
         TalkLab::tell(record, names)
     }
 
@@ -79,7 +79,7 @@ impl Lab for ForgetfulLab {
 fn a_sweep_finds_a_store_that_forgets_old_threads_silently() {
     static FORGETFUL: Entry = Entry::of::<ForgetfulLab>(&INFO);
     let sweep =
-        |entry, seed| Run::of_entry(entry).sweep_seed(seed, Sweep { shrink: false, random_settings: false }).hit;
+        |entry, seed| sweep_seed(&Run::of_entry(entry), seed, Sweep { shrink: false, random_settings: false }).hit;
     let (seed, hit) = (0..3_000).find_map(|seed| Some((seed, sweep(&FORGETFUL, seed)?))).expect("a sweep finds it");
     assert_eq!(hit.verdict.property, "linearizability");
     assert!(sweep(&ENTRY, seed).is_none(), "seed {seed}");

@@ -1,7 +1,7 @@
 //! Which store keeps which promise, in many runs, and what it costs.
 
-use runs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 use sim::NodeId;
 use sim::testing::Bench;
 
@@ -128,5 +128,5 @@ fn the_table_lists_what_is_checked() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<TalkLab>::new(&ENTRY), "src/consistency_models/scripts");
+    testkit::check_folder(&testkit::OfLab::<TalkLab>::new(&ENTRY), "src/consistency_models/scripts");
 }

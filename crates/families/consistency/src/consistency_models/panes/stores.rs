@@ -3,8 +3,8 @@
 use std::cell::OnceCell;
 
 use check::judge::{GUARANTEES, Ruling, judge};
-use runs::history;
-use runs::prelude::*;
+use lab::history;
+use lab::prelude::*;
 use view::pane::{Block, Cell, Column, Does, Fact, Grid, Item, Line, Mark, Pattern, Row, RunAt, Table};
 
 /// Arguments: the stores that are picked, with commas between them and the one that is explained last; and whose witness is shown.
@@ -114,9 +114,9 @@ pub(in super::super) fn stores(ask: &PaneAsk) -> Pane {
     };
     let kind = |stores: &[Store]| Fact::new(stores[0].kind, stores.iter().fold(Item::new(""), offer));
     let choice = super::facts(STORES.chunk_by(|one, other| one.kind == other.kind).map(kind).collect());
-    let invitation =
+    let prompt =
         Item::new("Choose a store. A short run of its lab is checked: that can refute a guarantee, but not prove it.");
-    let mut pane = Pane::of([Block::text([invitation]), choice]);
+    let mut pane = Pane::of([Block::text([prompt]), choice]);
     let mut rows = Vec::new();
     for (place, store) in STORES.iter().enumerate().filter(|(_, store)| picked.contains(&store.id)) {
         let (need, explained) = (store.at(store.until_us), picked.last() == Some(&store.id));

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use runs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 use sim::testing::{Bench, Unsynced};
 use sim::{ClusterConfig, LinkProfile, NodeId, World};
 
@@ -195,5 +195,5 @@ fn without_causal_delivery_an_answer_may_come_before_its_question() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<CrdtLab>::new(&ENTRY), "src/crdt/scripts");
+    testkit::check_folder(&testkit::OfLab::<CrdtLab>::new(&ENTRY), "src/crdt/scripts");
 }

@@ -1,6 +1,6 @@
 //! Which anomaly shows at which isolation level: Berenson et al., table 4, and Hermitage's for PostgreSQL.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 

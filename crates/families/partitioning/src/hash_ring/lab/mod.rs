@@ -9,7 +9,7 @@ use std::any::Any;
 use crate::hash_ring::{
     Bugs, Change, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Msg, Op, Server, Timer, VNODES_MAX, WEIGHT_MAX,
 };
-use runs::prelude::*;
+use lab::prelude::*;
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<HashRingLab>(&INFO);
@@ -25,29 +25,29 @@ static INFO: LabInfo = LabInfo {
     family: "Partitioning",
     summary: "Each key belongs to the next server clockwise; when a server joins or leaves, only the keys in its arcs change owner.",
     topics: &["Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],
-    invitation: (
+    prompt: (
         "Drag a server.",
         "Some keys get another owner, and all others keep theirs. With one virtual node each, n4 owns more than half.",
     ),
     offers: &[act("Take n2 off", r#"[{"do": "request", "node": "a1", "op": {"remove-server": "n2"}}]"#)],
-    beats: &[
-        beat(
-            Cue::Note("change-started"),
+    hints: &[
+        hint(
+            Trigger::Note("change-started"),
             "Keys move.",
             "Only those that get a new server. Until they have arrived, the old ring holds as well.",
         ),
-        beat(
-            Cue::Note("change-ended"),
+        hint(
+            Trigger::Note("change-ended"),
             "The new ring holds.",
             "Other keys kept their owner. With one virtual node each, one neighbour’s share changes.",
         )
-        .offers(&[act("8 virtual nodes", r#"[{"do": "request", "node": "a1", "op": {"virtual-nodes": 8}}]"#)]),
-        beat(
-            Cue::Given("virtual-nodes"),
+        .with_actions(&[act("8 virtual nodes", r#"[{"do": "request", "node": "a1", "op": {"virtual-nodes": 8}}]"#)]),
+        hint(
+            Trigger::Given("virtual-nodes"),
             "Look at the shares.",
             "More virtual nodes, more even shares. Whoever leaves now hands keys to several others.",
         )
-        .offers(&[act("Take n4 off", r#"[{"do": "request", "node": "a1", "op": {"remove-server": "n4"}}]"#)])
+        .with_actions(&[act("Take n4 off", r#"[{"do": "request", "node": "a1", "op": {"remove-server": "n4"}}]"#)])
         .leads_to("one-server-leaves"),
     ],
     challenges: &[
@@ -177,8 +177,8 @@ impl Lab for HashRingLab {
     type Protocol = HashRing;
     type Oracle = HashRingOracle;
 
-    fn setup(chosen: Chosen<'_>) -> Setup<Self> {
-        let mut config = Config { bugs: chosen.bugs(), ..chosen.config() };
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let mut config = Config { bugs: run.bugs(), ..run.config() };
         config.replicas = config.replicas.min(config.servers);
         config.write_quorum = config.write_quorum.min(config.replicas);
         config.read_quorum = config.read_quorum.min(config.replicas);
@@ -196,7 +196,7 @@ impl Lab for HashRingLab {
         }
     }
 
-    fn dress(world: &World<HashRing>, _: &Names, stage: &mut Stage) {
+    fn decorate_stage(world: &World<HashRing>, _: &Names, stage: &mut Stage) {
         let config = world.config();
         let crowd = view::lens::ring::crowd(world.node_ids().filter(|&id| config.is_server(id)).count());
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
@@ -298,12 +298,12 @@ impl Lab for HashRingLab {
         vec![answered, asked, oracle.changes(), oracle.keys_moved(), oracle.hints()]
     }
 
-    fn answer(question: &dyn Any, look: Look<'_, Self>) -> Option<Box<dyn Any>> {
+    fn answer(question: &dyn Any, look: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         let ask = question.downcast_ref()?;
         Some(Box::new(ring::ring(look.world, look.oracle, look.names, ask)))
     }
 
-    fn pane(id: &str, look: Look<'_, Self>, ask: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
         if id == panes::SHARES.id { panes::shares(look, ask) } else { panes::placements(look, ask) }
     }
 

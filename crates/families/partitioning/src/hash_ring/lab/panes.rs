@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use runs::placements::{KEYS, Placements, Row as SchemeRow, Way, ideal};
-use runs::prelude::*;
-use runs::recent::Recent;
+use lab::memo::Recent;
+use lab::placements::{KEYS, Placements, Row as SchemeRow, Way, ideal};
+use lab::prelude::*;
 use view::lens::ring::{Circle, Membership, grouped, percent};
 use view::pane::{Block, Column, Does, Item, Mark, Pattern, Row, Table};
 
@@ -28,8 +28,8 @@ const PIECES: usize = 14;
 const MUCH: u32 = 4;
 
 /// The pane [`SHARES`]. With `token` (`n1#0@2147483648`) or `virtual-nodes` it shows what would be.
-pub(super) fn shares(look: Look<'_, HashRingLab>, ask: &PaneAsk) -> Pane {
-    let Look { world, names, .. } = look;
+pub(super) fn shares(look: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pane {
+    let LabContext { world, names, .. } = look;
     let config = world.config();
     let view = newest_view(world);
     let members = view.next.as_ref().unwrap_or(&view.now);
@@ -89,10 +89,10 @@ fn tried(now: &Circle, ask: &PaneAsk) -> Option<Arc<Circle>> {
     if let Some(token) = ask.arg("token") {
         let (token, position) = token.split_once('@')?;
         let (name, index) = token.split_once('#')?;
-        return runs::placements::moved(now, now.member(name)?, index.parse().ok()?, position.parse().ok()?);
+        return lab::placements::moved(now, now.member(name)?, index.parse().ok()?, position.parse().ok()?);
     }
     let vnodes = ask.arg("virtual-nodes")?.parse().ok().filter(|vnodes| (1..=VNODES_MAX).contains(vnodes))?;
-    Some(runs::placements::circle(now.of.with_vnodes(vnodes)))
+    Some(lab::placements::circle(now.of.with_vnodes(vnodes)))
 }
 
 thread_local! {
@@ -101,8 +101,8 @@ thread_local! {
 
 /// The pane [`PLACEMENTS`]: what the last change does; before there is any, or where `compare` is `join`, what one more
 /// server would.
-pub(super) fn placements(look: Look<'_, HashRingLab>, ask: &PaneAsk) -> Pane {
-    let Look { world, oracle, names } = look;
+pub(super) fn placements(look: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pane {
+    let LabContext { world, oracle, names } = look;
     let config = world.config();
     let last = oracle.last_change();
     let join = last.is_none() || ask.arg("compare") == Some("join");

@@ -13,8 +13,8 @@ use view::Condition;
 use view::lens::ring::{Ask, Change, Circle, Key, Membership, NewOwners, Ring, Scheme, Server};
 
 use super::words;
-use runs::names::Names;
-use runs::recent::Recent;
+use lab::memo::Recent;
+use lab::names::Names;
 
 /// Most keys that are shown.
 const KEYS_MAX: usize = 12_000;
@@ -77,7 +77,7 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
         let (before, after) = (membership(config, before), membership(config, after));
         let by_arcs = matches!(scheme(config), Scheme::Clockwise | Scheme::Unsorted);
         let count = || {
-            let [before, after] = [&before, &after].map(|of| runs::placements::circle(of.clone()));
+            let [before, after] = [&before, &after].map(|of| lab::placements::circle(of.clone()));
             NewOwners::count(keys.iter().map(|key| key.position), &before, &after)
         };
         Change { what: words::change(change, names), owners: by_arcs.then(count), before, after }
@@ -156,7 +156,7 @@ thread_local! {
 pub(super) fn circle(config: &Config, members: &Members) -> Arc<Circle> {
     let (scheme, of) = (scheme(config), membership(config, members));
     match scheme {
-        Scheme::Clockwise | Scheme::Unsorted => runs::placements::circle(of),
+        Scheme::Clockwise | Scheme::Unsorted => lab::placements::circle(of),
         Scheme::Rendezvous | Scheme::Modulo => COUNTED.with_borrow_mut(|counted| {
             counted.of((scheme, of), |(_, of)| Arc::new(count(config, members, of.clone()))).clone()
         }),

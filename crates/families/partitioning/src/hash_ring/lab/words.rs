@@ -1,7 +1,7 @@
 //! What happens on the hash ring, in words.
 
 use crate::hash_ring::{Change, HashRing, KeyOp, Msg, Note, Ret, Timer, Why};
-use runs::prelude::*;
+use lab::prelude::*;
 
 /// An operation: `k1=5` or `k1`.
 pub fn key_op(op: &KeyOp) -> String {

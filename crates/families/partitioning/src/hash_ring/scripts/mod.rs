@@ -12,7 +12,7 @@
 //! ```
 
 use check::Names;
-use script::{Options, Script, Setup, plain};
+use testkit::{Options, Script, Setup, plain};
 
 use super::oracles::some_config;
 use super::{Bugs, Config, HashRing, HashRingOracle, Note, Ret};
@@ -70,5 +70,5 @@ impl Script for Words {
 
 #[test]
 fn scripts() {
-    script::check_folder(&Words, "src/hash_ring/scripts");
+    testkit::check_folder(&Words, "src/hash_ring/scripts");
 }

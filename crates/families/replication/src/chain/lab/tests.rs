@@ -1,6 +1,6 @@
 //! What the papers say of whole chains.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 use crate::mutant;

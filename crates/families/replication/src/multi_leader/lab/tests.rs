@@ -1,7 +1,7 @@
 //! What one server does, event by event, and what is said of several.
 
-use runs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 use sim::NodeId;
 use sim::testing::{Bench, Unsynced};
 
@@ -158,5 +158,5 @@ fn a_shorter_delay_applies_to_writes_that_already_wait() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<LeadersLab>::new(&ENTRY), "src/multi_leader/scripts");
+    testkit::check_folder(&testkit::OfLab::<LeadersLab>::new(&ENTRY), "src/multi_leader/scripts");
 }

@@ -1,7 +1,7 @@
 //! What is said of a majority, held against the lab.
 
-use runs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 
 use super::super::ENTRY;
 use crate::single_leader::lab::ReplicationLab;
@@ -61,5 +61,5 @@ fn what_is_committed_when_appended_goes_with_the_primary() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<ReplicationLab>::new(&ENTRY), "src/primary_log_replication/scripts");
+    testkit::check_folder(&testkit::OfLab::<ReplicationLab>::new(&ENTRY), "src/primary_log_replication/scripts");
 }

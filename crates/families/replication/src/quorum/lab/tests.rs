@@ -1,7 +1,7 @@
 //! What quorums are said to do, held against the lab.
 
-use runs::{Run, Session};
-use script::{OfLab, Options, Script};
+use session::{Run, Session};
+use testkit::{OfLab, Options, Script};
 
 use super::*;
 use crate::quorum::Note;
@@ -114,9 +114,9 @@ impl Script for Words {
     type Protocol = Node;
     type Oracle = QuorumOracle;
 
-    fn cluster(&self, options: &mut Options<'_>) -> script::Setup<Self> {
-        let script::Setup { config, cluster, oracle, names, sound } = OfLab::<QuorumLab>::new(&ENTRY).cluster(options);
-        script::Setup { config, cluster, oracle, names, sound }
+    fn cluster(&self, options: &mut Options<'_>) -> testkit::Setup<Self> {
+        let testkit::Setup { config, cluster, oracle, names, sound } = OfLab::<QuorumLab>::new(&ENTRY).cluster(options);
+        testkit::Setup { config, cluster, oracle, names, sound }
     }
 
     fn note(note: &Note, names: &check::Names) -> Option<String> {
@@ -135,5 +135,5 @@ impl Script for Words {
 
 #[test]
 fn scripts() {
-    script::check_folder(&Words, "src/quorum/scripts");
+    testkit::check_folder(&Words, "src/quorum/scripts");
 }

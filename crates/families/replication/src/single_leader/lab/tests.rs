@@ -1,8 +1,8 @@
 //! What is said of replication, held against the lab, and what one server does, event by event.
 
 use algorithms::client::Origin;
-use runs::{Run, Session};
 use serde_json::{Value, json};
+use session::{Run, Session};
 use sim::NodeId;
 use sim::testing::{Bench, Unsynced};
 
@@ -134,5 +134,5 @@ fn disks_that_are_slow_from_the_start_excuse_recovery() {
 
 #[test]
 fn scripts() {
-    script::check_folder(&script::OfLab::<ReplicationLab>::new(&ENTRY), "src/single_leader/scripts");
+    testkit::check_folder(&testkit::OfLab::<ReplicationLab>::new(&ENTRY), "src/single_leader/scripts");
 }

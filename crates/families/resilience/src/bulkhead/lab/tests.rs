@@ -1,6 +1,6 @@
 //! The figures of the scenarios, and what the variants do.
 
-use runs::Run;
+use session::Run;
 
 use super::*;
 

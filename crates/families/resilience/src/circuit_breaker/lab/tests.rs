@@ -1,6 +1,6 @@
 //! The figures of the patterns, and what the variants cost.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! What a failover costs, and what the variants cost more.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 

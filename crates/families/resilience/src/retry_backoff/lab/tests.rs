@@ -2,7 +2,7 @@
 
 mod model;
 
-use runs::Run;
+use session::Run;
 
 use super::*;
 

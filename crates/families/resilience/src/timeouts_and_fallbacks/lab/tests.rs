@@ -1,6 +1,6 @@
 //! The figures of the catalogue, how a storm of retries stays, and what ends it.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! What a sequencer buys, and what it costs.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! What caches are said to do, held against the lab.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 use sim::testing::Bench;
 
 use super::*;

@@ -1,6 +1,6 @@
 //! Who gets a new version, and what it costs them.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 

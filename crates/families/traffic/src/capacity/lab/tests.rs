@@ -1,6 +1,6 @@
 //! What queueing theory says, held against the lab.
 
-use runs::Run;
+use session::Run;
 
 use super::*;
 
@@ -10,7 +10,7 @@ fn play(variant: &str, settings: &str, requests: u64) -> CapacityOracle {
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
         run.settings.set(INFO.params, key, value).unwrap();
     }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<CapacityLab>::of(run.chosen());
+    let Setup { config, cluster, mut oracle, .. } = Setup::<CapacityLab>::of(run.config());
     let mut world = World::new(run.seed, config, cluster, &mut oracle);
     while oracle.times.all.count() < requests {
         world.step(&mut oracle);
@@ -23,7 +23,7 @@ fn config(settings: &str) -> Config {
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
         run.settings.set(INFO.params, key, value).unwrap();
     }
-    run.chosen().config()
+    run.config().config()
 }
 
 /// A million requests wait as theory says, within 5 %.

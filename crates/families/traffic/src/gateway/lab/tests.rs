@@ -1,6 +1,6 @@
 //! What many parts do to the time of the whole, held against the lab.
 
-use runs::{Run, Session};
+use session::{Run, Session};
 
 use super::*;
 

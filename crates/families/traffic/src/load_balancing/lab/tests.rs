@@ -10,11 +10,11 @@ fn play(variant: &str, settings: &str, until_us: u64) -> (World<Node>, BalanceOr
 }
 
 fn play_seed(seed: u64, variant: &str, settings: &str, until_us: u64) -> (World<Node>, BalanceOracle) {
-    let mut run = runs::Run { seed, variant: INFO.variant(variant).unwrap(), ..runs::Run::of_entry(&ENTRY) };
+    let mut run = session::Run { seed, variant: INFO.variant(variant).unwrap(), ..session::Run::of_entry(&ENTRY) };
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
         run.settings.set(INFO.params, key, value).unwrap();
     }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<BalanceLab>::of(run.chosen());
+    let Setup { config, cluster, mut oracle, .. } = Setup::<BalanceLab>::of(run.config());
     let mut world = World::new(run.seed, config, cluster, &mut oracle);
     while world.next_event_us().is_some_and(|at_us| at_us <= until_us) {
         world.step(&mut oracle);

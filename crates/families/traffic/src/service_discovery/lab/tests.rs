@@ -4,11 +4,11 @@ use super::*;
 
 /// The metrics of a run in which this is done, at times in ms, played for so many seconds.
 fn play(seed: u64, settings: &str, commands: &[(u64, Command<Op>)], until_s: u64) -> [u64; METRICS.len()] {
-    let mut run = runs::Run { seed, ..runs::Run::of_entry(&ENTRY) };
+    let mut run = session::Run { seed, ..session::Run::of_entry(&ENTRY) };
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
         run.settings.set(INFO.params, key, value).unwrap();
     }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<DiscoveryLab>::of(run.chosen());
+    let Setup { config, cluster, mut oracle, .. } = Setup::<DiscoveryLab>::of(run.config());
     let mut world = World::new(run.seed, config, cluster, &mut oracle);
     let end = (until_s * 1_000, Command::HealAll);
     for (at_ms, command) in commands.iter().chain([&end]) {

@@ -1,7 +1,7 @@
 //! Plays a lab to its oracle through a filter that alters records, so that tests can show it faulty behavior.
 
 use check::{Oracle, Status};
-use runs::prelude::*;
+use lab::prelude::*;
 use sim::{LossReason, Observer, Outcome, Protocol};
 
 /// A script of commands, at times in ms.
@@ -34,11 +34,11 @@ pub(crate) fn violated_by<L: Lab>(
     until_ms: u64,
     mutate: Mutation<L::Protocol>,
 ) -> Vec<&'static str> {
-    let mut run = runs::Run::of_entry(entry);
+    let mut run = session::Run::of_entry(entry);
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
         run.settings.set(entry.info.params, key, value).unwrap();
     }
-    let Setup { config, cluster, oracle, .. } = Setup::<L>::of(run.chosen());
+    let Setup { config, cluster, oracle, .. } = Setup::<L>::of(run.config());
     let mut observers = (oracle.clone(), Mutant { oracle, mutate });
     let mut world = World::new(run.seed, config, cluster, &mut observers);
     for (at_ms, command) in script.iter().chain([&(until_ms, Command::HealAll)]) {

@@ -1,7 +1,8 @@
 //! The protocols against each other: the same crash at the same moment.
 
-use runs::{Entry, Run, Session};
+use lab::Entry;
 use serde_json::json;
+use session::{Run, Session};
 use view::pane::{Block, PaneAsk};
 
 /// One transfer, during which n1 crashes. It is back after 5 s.

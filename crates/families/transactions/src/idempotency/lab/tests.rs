@@ -8,11 +8,11 @@ use crate::mutants;
 
 /// The metrics after a minute, and whether a check failed.
 fn play(settings: &str) -> ([u64; METRICS.len()], bool) {
-    let mut run = runs::Run::of_entry(&ENTRY);
+    let mut run = session::Run::of_entry(&ENTRY);
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
         run.settings.set(INFO.params, key, value).unwrap();
     }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<IdempotencyLab>::of(run.chosen());
+    let Setup { config, cluster, mut oracle, .. } = Setup::<IdempotencyLab>::of(run.config());
     let mut world = World::new(run.seed, config, cluster, &mut oracle);
     while world.next_event_us().is_some_and(|at_us| at_us <= 60_000_000) {
         world.step(&mut oracle);

@@ -1,7 +1,7 @@
 //! What is said of each strategy, held against the lab.
 
-use runs::Run;
 use serde_json::{Value, json};
+use session::Run;
 
 use super::ENTRY;
 

@@ -9,11 +9,11 @@ use crate::mutants;
 
 /// Plays 20 s with these commands, at times in ms.
 fn play(style: &str, settings: &str, commands: &[(u64, Command<Op>)]) -> SagaOracle {
-    let mut run = runs::Run::of_entry(&ENTRY);
+    let mut run = session::Run::of_entry(&ENTRY);
     for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')).chain([("style", style)]) {
         run.settings.set(INFO.params, key, value).unwrap();
     }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<SagaLab>::of(run.chosen());
+    let Setup { config, cluster, mut oracle, .. } = Setup::<SagaLab>::of(run.config());
     let mut world = World::new(run.seed, config, cluster, &mut oracle);
     for (at_ms, command) in commands.iter().chain([&(20_000, Command::HealAll)]) {
         while world.next_event_us().is_some_and(|at_us| at_us <= at_ms * 1_000) {

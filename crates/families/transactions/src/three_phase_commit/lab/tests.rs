@@ -1,6 +1,6 @@
 //! What BHG, ch. 7.5, says of all nodes at any moment, in runs under the fault plans of sweeps.
 
-use runs::Run;
+use session::Run;
 use sim::{Driver, Observer};
 
 use super::*;
@@ -40,7 +40,7 @@ fn nobody_commits_while_anybody_who_runs_is_uncertain() {
             run.settings.set(run.entry.info.params, key, value).unwrap();
         }
         for seed in 0..60 {
-            let Setup { config, cluster, oracle, fault_model, .. } = Setup::<CommitLab<Node>>::of(run.chosen());
+            let Setup { config, cluster, oracle, fault_model, .. } = Setup::<CommitLab<Node>>::of(run.config());
             let plan = fault_model.plan(seed, cluster.nodes);
             let mut driver = Driver::new(seed, config, cluster, (oracle, NoCommitInDoubt::default()));
             driver.run_until(&plan, fault_model.horizon_us);

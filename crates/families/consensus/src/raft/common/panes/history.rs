@@ -9,7 +9,7 @@ use view::pane::{
 use view::seconds;
 
 use crate::raft::{KvOp, KvRet, Raft, RaftOracle};
-use runs::names::Names;
+use lab::names::Names;
 
 use super::words;
 

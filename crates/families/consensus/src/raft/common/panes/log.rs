@@ -4,8 +4,8 @@ use crate::raft::{Cell, Entry, Payload, Progress, Raft, Server};
 use sim::{NodeId, World};
 use view::pane::{self, Block, Grid, Item, Line, Mark, Page, Pane, PaneAsk, PaneInfo, Pattern, Sign};
 
-use runs::kit::hue;
-use runs::names::Names;
+use lab::kit::hue;
+use lab::names::Names;
 
 use super::super::role_name;
 use super::super::words::sides;

@@ -6,8 +6,8 @@ use crate::raft::{Progress, Raft, Server, Term};
 use sim::{Map, NodeId, World};
 use view::pane::{Block, Column, Does, Fact, Facts, Group, Item, Mark, Pane, PaneAsk, PaneInfo, Pattern, Row, Table};
 
-use runs::kit::hue;
-use runs::names::Names;
+use lab::kit::hue;
+use lab::names::Names;
 
 /// How far the servers are as a leader knows, and what is committed on that account.
 pub const PROGRESS: PaneInfo = PaneInfo { id: "progress", title: "Progress", heading: "What the leader knows" };

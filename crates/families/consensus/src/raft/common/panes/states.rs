@@ -4,8 +4,8 @@ use crate::raft::{Raft, RaftOracle, Stance};
 use sim::World;
 use view::pane::{Block, Edge, Graph, Item, Layout, Node, Pane, PaneInfo, Pattern};
 
-use runs::kit::hue;
-use runs::names::Names;
+use lab::kit::hue;
+use lab::names::Names;
 
 /// Figure 4 of the paper, with crashes.
 pub const STATES: PaneInfo = PaneInfo { id: "states", title: "States", heading: "States" };

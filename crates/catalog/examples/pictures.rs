@@ -1,0 +1,48 @@
+//! Writes what the published page shows before its code is there, into the folder that it is given: for each lab its opening
+//! moment and its card, light and dark (`LAB-opening-light.svg`), and `labs.json` and `paths.json`, what there is to say about
+//! the labs in the meantime. `cargo xtask build` runs it.
+//!
+//! It is a program of its own because it needs every lab as native code, which a draft of the page does not wait for.
+
+extern crate netsplit_catalog as catalog;
+
+use std::error::Error;
+use std::fs;
+use std::path::PathBuf;
+
+use serde_json::json;
+use session::picture;
+use view::Theme;
+
+fn main() -> Result<(), Box<dyn Error>> {
+    let out = PathBuf::from(std::env::args_os().nth(1).ok_or("it takes the folder to write to")?);
+    fs::create_dir_all(&out)?;
+    let mut listing = Vec::new();
+    for lab in catalog::catalog().iter() {
+        let entry = lab.entry().map_err(|error| error.to_string())?;
+        let info = entry.info;
+        for theme in [Theme::Light, Theme::Dark] {
+            for (what, picture) in [("opening", picture::opening(entry, theme)), ("card", picture::card(entry, theme))]
+            {
+                let picture = picture.map_err(|error| format!("{}: {error}", info.id))?;
+                fs::write(out.join(format!("{}-{what}-{}.svg", info.id, theme.name())), picture)?;
+            }
+        }
+        listing.push(json!({
+            "id": info.id,
+            "title": info.title,
+            "aliases": info.aliases,
+            "family": info.family,
+            "question": lab.family.question,
+            "summary": info.summary,
+            "bugs": info.card().bugs,
+            "invitation": [info.prompt.0, info.prompt.1],
+            "stage": info.picture.id(),
+            "tour": catalog::catalog().tours_of(info.id).next().map(|tour| [tour.id, tour.title]),
+        }));
+    }
+    fs::write(out.join("labs.json"), serde_json::to_string(&listing)?)?;
+    let paths: Vec<_> = catalog::PATHS.iter().map(|path| json!([path.title, path.labs])).collect();
+    fs::write(out.join("paths.json"), serde_json::to_string(&paths)?)?;
+    Ok(())
+}

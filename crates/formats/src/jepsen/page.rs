@@ -1,0 +1,143 @@
+//! What the dialog *Check a history* asks for, in JSON: a verdict with a row for each operation, or a drawing of some rows.
+
+use serde_json::{Value, json};
+use view::pane::{Axis, Block, Item, Lane, Lanes, Mark, Pattern, Span};
+use view::shapes::Shape;
+
+use super::explain::Explainer;
+use super::objects::by_key;
+use super::read::{self, Event, Operation, Outcome};
+use super::verdict::{Evidence, History};
+use super::words::{self, State};
+use super::{Format, Object, STATES_MAX, initial};
+use lab::error::InputError;
+
+/// Checks `{text, format, model, init}`, detecting what is left empty, or draws `{lanes, from, lines, width}`.
+pub fn answer(request: &str) -> Result<String, InputError> {
+    let request = lab::json::parse(request.as_bytes(), "not JSON")?;
+    match request["text"].as_str() {
+        Some(text) => check(text, &request),
+        None => Ok(draw(&request)),
+    }
+}
+
+fn check(text: &str, request: &Value) -> Result<String, InputError> {
+    let format = Format::ALL.into_iter().find(|&(name, _)| request["format"] == name).map(|(_, format)| format);
+    let object = Object::ALL.into_iter().find(|&(name, _)| request["model"] == name).map(|(_, object)| object);
+    let init = request["init"].as_str().filter(|text| !text.is_empty()).map(initial).unwrap_or_default();
+    let history = History::read(text, format, object)?;
+    let verdict = history.judge(&init, STATES_MAX)?;
+    let mut explainer = Explainer::new(history.object, &init, STATES_MAX);
+
+    let mut keys = by_key(&history.operations);
+    let violated = verdict.evidence.as_ref().map(|evidence| evidence.key);
+    if let Some(place) = violated {
+        keys[..=place].rotate_right(1);
+    }
+    let event = verdict.evidence.as_ref().map_or(u32::MAX, |evidence| evidence.event);
+    let mut parts = Vec::new();
+    for (place, indices) in keys.iter().enumerate() {
+        let operations = history.select(indices);
+        let evidence = verdict.evidence.as_ref().filter(|_| place == 0);
+        let order = match evidence {
+            Some(evidence) => evidence.violation.order.clone(),
+            None => verdict.report.linearizable.and_then(|_| explainer.order(&operations, event, None)),
+        };
+        parts.push(part(&operations, order.as_deref(), State::new(history.object, &init), evidence));
+    }
+    let mut checked = verdict.to_json();
+    checked["excerpt"] = verdict.excerpt.into();
+    Ok(with_list(&checked, "parts", &parts))
+}
+
+/// An object as JSON, with one more field whose items are JSON already. A long history would take ten times the memory as
+/// values.
+fn with_list(object: &Value, name: &str, items: &[String]) -> String {
+    let object = object.to_string();
+    format!("{},\"{name}\":[{}]}}", &object[..object.len() - 1], items.join(","))
+}
+
+/// One key as JSON: a row for each operation, and the line of each event. A row's `from` and `until` count these events.
+fn part(operations: &[Operation], order: Option<&[usize]>, mut state: State, evidence: Option<&Evidence>) -> String {
+    let events = operations.iter().flat_map(|it| std::iter::once(&it.call).chain(&it.end));
+    let events = sim::order::sorted_pairs(events.map(|event| (event.order, event.line as u32)));
+    let place = |event: &Event| events.partition_point(|&(order, _)| order < event.order);
+    let row = |index: usize| {
+        let it = &operations[index];
+        let outcome = match it.outcome {
+            Outcome::Ok | Outcome::Mismatch => "ok",
+            Outcome::Failed => "failed",
+            Outcome::Unknown | Outcome::Unseen => "unknown",
+        };
+        let mut row = json!({
+            "process": words::process(it), "label": words::label(it), "outcome": outcome,
+            "from": place(&it.call), "until": it.end.as_ref().map_or(events.len(), place),
+            "lines": [it.call.line, it.end.as_ref().map(|end| end.line)],
+        });
+        match evidence {
+            Some(evidence) if evidence.index == index => row["role"] = "unexplained".into(),
+            Some(evidence) if evidence.violation.conflict == Some(index) => row["role"] = "conflict".into(),
+            _ => {}
+        }
+        row
+    };
+    let (mut rows, mut now) = (vec![String::new(); operations.len()], 0);
+    for (rank, &index) in (1_u32..).zip(order.unwrap_or_default()) {
+        let (operation, mut row) = (&operations[index], row(index));
+        state.apply(operation);
+        row["rank"] = rank.into();
+        row["state"] = state.text().into();
+        // An operation that timed out lasts until it takes effect.
+        now = place(&operation.call).max(now);
+        if operation.end.as_ref().is_some_and(|end| place(end) <= now) {
+            row["until"] = (now + 1).into();
+        }
+        rows[index] = row.to_string();
+    }
+    for (index, unordered) in rows.iter_mut().enumerate().filter(|(_, text)| text.is_empty()) {
+        *unordered = row(index).to_string();
+    }
+    let key = operations.first().filter(|it| !it.key.is_null()).map(|it| words::value(&it.key));
+    let lines: Vec<u32> = events.iter().map(|&(_, line)| line).collect();
+    with_list(&json!({"key": key, "ordered": order.map(<[usize]>::len), "lines": lines}), "rows", &rows)
+}
+
+fn span(row: &Value) -> Span {
+    let (label, rank) = (row["label"].as_str().unwrap_or_default(), row["rank"].as_u64());
+    let item = Item::new(rank.map_or_else(|| label.to_owned(), |rank| format!("{rank}. {label}"))).hue(rank.map(|_| 0));
+    let item = match (row["role"].as_str(), row["outcome"].as_str()) {
+        (Some("unexplained"), _) => item.hue(None).pattern(Pattern::Fault).mark(Some(Mark::No)),
+        (Some(_), _) => item.pattern(Pattern::Fault),
+        (_, Some("failed")) => item.pattern(Pattern::Off),
+        (_, Some("unknown")) => item.pattern(Pattern::Tentative),
+        _ => item,
+    };
+    let from = row["from"].as_u64().unwrap_or(0);
+    Span { item: item.full(from.to_string()), from, until: row["until"].as_u64() }
+}
+
+/// Lanes of rows as SVG, from the event `from` on; `lines` has the line of each event in view. A row's group has `data-from`.
+fn draw(request: &Value) -> String {
+    let list = |value| read::items(value).unwrap_or_default();
+    let lane = |rows| {
+        let spans = list(rows).iter().map(span).collect();
+        Lane { head: Item::new(rows[0]["process"].as_str().unwrap_or_default()), spans, ..Lane::default() }
+    };
+    let (from, lines) = (request["from"].as_u64().unwrap_or(0), list(&request["lines"]));
+    let (until, lanes) = (from + lines.len() as u64, list(&request["lanes"]).iter().map(lane).collect());
+    let block = Block::Lanes(Lanes { axis: Axis::Order, from, until, lanes, ..Lanes::default() });
+    let drawing = block.draw(request["width"].as_f64().unwrap_or(0.0));
+    let (width, height) = (drawing.width as u32, drawing.height as u32);
+    let mut svg = format!("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\">");
+    for mut part in drawing.parts {
+        // The axis counts events, but people look for lines.
+        if let (None, Some(Shape::Text { text, .. })) = (&part.item, part.shapes.last_mut()) {
+            let line = text.parse().ok().and_then(|event: u64| lines.get(event.checked_sub(from)? as usize));
+            *text = line.map(Value::to_string).unwrap_or_default();
+        }
+        svg += &format!("<g data-from=\"{}\">", part.item.and_then(|item| item.full).unwrap_or_default());
+        part.shapes.iter().for_each(|shape| view::svg::draw(&mut svg, shape));
+        svg += "</g>";
+    }
+    svg + "</svg>"
+}

@@ -1,0 +1,70 @@
+//! Checks the field `time` against the order of the lines, which is the order that counts.
+
+use serde_json::Value;
+
+use super::at_line;
+use lab::error::InputError;
+
+#[derive(Default)]
+pub(super) struct Times {
+    /// The time of each operation's invocation, if it is a number.
+    invoked: Vec<Option<f64>>,
+    longest_operation: f64,
+    /// The latest time so far, and its line.
+    latest: (Value, usize),
+    first_step_back: Option<StepBack>,
+    largest_step_back: Option<StepBack>,
+}
+
+#[derive(Clone, Copy)]
+struct StepBack {
+    line: usize,
+    /// An earlier line with a later time.
+    other_line: usize,
+    /// Zero for times that are text.
+    length: f64,
+}
+
+impl Times {
+    /// Notes an event of the operation with this index. Operations are invoked in the order of their indices.
+    pub(super) fn add(&mut self, index: usize, line: usize, time: Value) {
+        match (self.invoked.get(index), time.as_f64()) {
+            (None, time) => self.invoked.push(time),
+            (Some(Some(invoked)), Some(time)) => self.longest_operation = self.longest_operation.max(time - invoked),
+            _ => {}
+        }
+        let (latest, other_line) = (&self.latest.0, self.latest.1);
+        let length = match (latest.as_f64().zip(time.as_f64()), latest.as_str().zip(time.as_str())) {
+            (Some((latest, time)), _) if time < latest => latest - time,
+            // ISO 8601 times of the same precision sort as text.
+            (_, Some((latest, time))) if time.len() == latest.len() && time < latest => 0.0,
+            _ if time.is_null() => return,
+            _ => {
+                self.latest = (time, line);
+                return;
+            }
+        };
+        let step = StepBack { line, other_line, length };
+        self.first_step_back.get_or_insert(step);
+        if self.largest_step_back.is_none_or(|largest| largest.length < length) {
+            self.largest_step_back = Some(step);
+        }
+    }
+
+    /// Refuses a history in which time goes back by more than any operation lasts. A smaller step back can be a race between
+    /// threads that log, and gets a warning.
+    pub(super) fn check(&self) -> Result<Option<String>, InputError> {
+        if let Some(StepBack { line, other_line, length }) = self.largest_step_back
+            && length > self.longest_operation
+        {
+            let problem = format!(
+                "time: is earlier than on line {other_line}, by more than any operation lasts. Were several files joined? \
+                 Sort the events by time, or remove the field if the lines are in real-time order"
+            );
+            return Err(at_line(line, problem));
+        }
+        Ok(self.first_step_back.map(|StepBack { line, other_line, .. }| {
+            format!("line {line}: time is earlier than on line {other_line}; the check follows the order of the lines")
+        }))
+    }
+}

@@ -1,0 +1,140 @@
+//! A history that has been read, and the verdict on it as the page and the command line give it.
+
+use std::borrow::Cow;
+
+use serde_json::{Value, json};
+
+use super::explain::{Explainer, Violation};
+use super::objects::{self, Solution, by_key};
+use super::read::{self, Operation, Outcome, Paired};
+use super::{Format, Object, Report, workload};
+use lab::error::InputError;
+use lab::text::{escape_controls, normalize};
+
+/// The most characters of a line that a verdict quotes.
+const EXCERPT_MAX: usize = 200;
+
+/// A history with at least one operation to check.
+pub struct History<'a> {
+    text: Cow<'a, str>,
+    format: Format,
+    pub(super) object: Object,
+    pub(super) operations: Vec<Operation>,
+    skipped_lines: usize,
+    warnings: Vec<String>,
+}
+
+/// A [`Report`] with what it rests on.
+pub struct Verdict {
+    /// The result of the search.
+    pub report: Report,
+    /// The name of the format, given or detected.
+    pub format: &'static str,
+    /// The name of the model, given or detected.
+    pub model: &'static str,
+    /// The operations that count: all but those that failed and reads without a result.
+    pub checked: usize,
+    /// Lines without an event of a client, such as the nemesis's. Blank lines are not counted.
+    pub skipped_lines: usize,
+    /// Assumptions made in reading the history.
+    pub warnings: Vec<String>,
+    /// The start of the first unexplained line.
+    pub excerpt: Option<String>,
+    pub(super) evidence: Option<Evidence>,
+}
+
+/// A violation and its place.
+pub(super) struct Evidence {
+    /// The position of its key in [`by_key`].
+    pub(super) key: usize,
+    /// The unexplained operation, among those of its key.
+    pub(super) index: usize,
+    /// The order of its completion among all events.
+    pub(super) event: u32,
+    pub(super) violation: Violation,
+}
+
+impl<'a> History<'a> {
+    /// Reads a history. A format or model that is not given is detected.
+    ///
+    /// # Errors
+    ///
+    /// If a line cannot be read, the history does not fit the model, or no operation succeeded.
+    pub fn read(text: &'a str, format: Option<Format>, object: Option<Object>) -> Result<Self, InputError> {
+        let text = normalize(text);
+        let format = format.unwrap_or_else(|| Format::of(&text));
+        let mut paired = read::pair(&text, format, object)?;
+        let object = object.unwrap_or_else(|| workload::detect(&paired.operations));
+        workload::fit(&mut paired, object)?;
+        let Paired { operations, skipped_lines, warnings } = paired;
+        Ok(Self { text, format, object, operations, skipped_lines, warnings })
+    }
+
+    /// Checks the history as [`check`](super::check) does, and explains a violation within a second budget of the same size.
+    ///
+    /// # Errors
+    ///
+    /// If `init` does not fit the model.
+    pub fn judge(&self, init: &Value, states_max: u64) -> Result<Verdict, InputError> {
+        let Solution { report, unexplained, .. } = objects::verdict(&self.operations, self.object, init, states_max)?;
+        let name_of_format = Format::ALL.into_iter().find(|&(_, format)| format == self.format);
+        let name_of_model = Object::ALL.into_iter().find(|&(_, object)| object == self.object);
+        Ok(Verdict {
+            report,
+            format: name_of_format.map_or("", |(name, _)| name),
+            model: name_of_model.map_or("", |(name, _)| name),
+            checked: self.operations.iter().filter(|it| it.matters() || it.outcome == Outcome::Unseen).count(),
+            skipped_lines: self.skipped_lines,
+            warnings: self.warnings.clone(),
+            excerpt: report.first_unexplained.map(|line| self.excerpt(line)),
+            evidence: unexplained.and_then(|index| self.evidence(index, init, states_max)),
+        })
+    }
+
+    pub(super) fn select(&self, indices: &[usize]) -> Vec<Operation> {
+        indices.iter().map(|&index| self.operations[index].clone()).collect()
+    }
+
+    fn evidence(&self, unexplained: usize, init: &Value, states_max: u64) -> Option<Evidence> {
+        let keys = by_key(&self.operations);
+        let place = |(key, indices): (usize, &Vec<usize>)| Some((key, indices.binary_search(&unexplained).ok()?));
+        let (key, index) = keys.iter().enumerate().find_map(place)?;
+        let violation = Explainer::new(self.object, init, states_max).violation(&self.select(&keys[key]), index);
+        Some(Evidence { key, index, event: self.operations[unexplained].answer()?.order, violation })
+    }
+
+    fn excerpt(&self, line: usize) -> String {
+        let text = self.text.lines().nth(line - 1).unwrap_or_default().trim();
+        match text.char_indices().nth(EXCERPT_MAX) {
+            Some((end, _)) => escape_controls(&text[..end]) + "…",
+            None => escape_controls(text),
+        }
+    }
+}
+
+impl Verdict {
+    /// The explanation of a violation, in sentences.
+    #[must_use]
+    pub fn reason(&self) -> Option<&str> {
+        self.evidence.as_ref().map(|evidence| evidence.violation.why.as_str())
+    }
+
+    /// An initial value, as JSON, that would explain the first unexplained line.
+    #[must_use]
+    pub fn suggested_init(&self) -> Option<String> {
+        let init = self.evidence.as_ref()?.violation.suggested_init.as_ref()?;
+        Some(escape_controls(&init.to_string())).filter(|text| text.len() <= EXCERPT_MAX)
+    }
+
+    /// The output of `check-history --json`.
+    #[must_use]
+    pub fn to_json(&self) -> Value {
+        let Report { linearizable, operations, states, first_unexplained, complete } = self.report;
+        json!({
+            "linearizable": linearizable, "operations": operations, "states": states,
+            "first_unexplained": first_unexplained, "checked": self.checked, "skipped_lines": self.skipped_lines,
+            "complete": complete, "format": self.format, "model": self.model, "reason": self.reason(),
+            "suggested_init": self.suggested_init(), "warnings": self.warnings,
+        })
+    }
+}

@@ -1,0 +1,122 @@
+//! Operations and states in a few words. Nothing here decides a verdict.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use serde_json::Value;
+
+use super::Object;
+use super::read::{Operation, Outcome, items};
+use lab::text::isolate;
+
+/// How many characters are kept at each end of a long text.
+const KEPT: usize = 20;
+/// How many items of a collection are listed.
+const LISTED: usize = 5;
+
+/// A text without its middle, if it is long.
+fn short(text: &str) -> String {
+    match (text.char_indices().nth(KEPT), text.char_indices().nth_back(KEPT - 1)) {
+        (Some((head, _)), Some((tail, _))) if head + 1 < tail => format!("{}…{}", &text[..head], &text[tail..]),
+        _ => text.to_owned(),
+    }
+}
+
+pub(super) fn value(value: &Value) -> String {
+    isolate(&short(&value.to_string()))
+}
+
+pub(super) fn process(operation: &Operation) -> String {
+    isolate(&short(operation.process.trim_matches('"')))
+}
+
+/// `write 2`, `read → 2`, `cas 1→2`.
+pub(super) fn label(operation: &Operation) -> String {
+    let (f, payload) = (operation.f, value(operation.payload()));
+    match f {
+        "read" | "get" | "dequeue" if operation.answer().is_some() => format!("{f} → {payload}"),
+        "read" | "get" | "dequeue" | "acquire" | "release" => f.to_owned(),
+        "cas" => {
+            let result = if operation.outcome == Outcome::Mismatch { ": false" } else { "" };
+            format!("cas {}→{payload}{result}", value(&operation.call.value[0]))
+        }
+        _ => format!("{f} {payload}"),
+    }
+}
+
+/// An operation within a sentence, with the line of its completion.
+pub(super) fn cite(operation: &Operation) -> String {
+    let line = operation.end.as_ref().unwrap_or(&operation.call).line;
+    format!("“{}” (process {}, line {line})", label(operation), process(operation))
+}
+
+/// An object on which a linearization is replayed.
+pub(super) enum State {
+    Value(Value),
+    Mutex(bool),
+    Queue(VecDeque<String>),
+    Set(BTreeSet<Box<str>>),
+}
+
+impl State {
+    pub(super) fn new(object: Object, init: &Value) -> Self {
+        match object {
+            Object::Register | Object::CasRegister | Object::Kv => Self::Value(init.clone()),
+            Object::Mutex => Self::Mutex(init.as_bool().unwrap_or(false)),
+            Object::Queue => Self::Queue(items(init).unwrap_or_default().iter().map(Value::to_string).collect()),
+            Object::Set => Self::Set(members(init)),
+        }
+    }
+
+    pub(super) fn apply(&mut self, operation: &Operation) {
+        let payload = operation.payload();
+        match (self, operation.f) {
+            (Self::Value(held), "append") => match (held, payload) {
+                (Value::String(text), Value::String(more)) => text.push_str(more),
+                (Value::Array(list), _) => list.push(payload.clone()),
+                (held, Value::String(_)) => *held = payload.clone(),
+                (held, _) => *held = Value::Array(vec![payload.clone()]),
+            },
+            (Self::Value(held), "cas") if *held != operation.call.value[0] => {}
+            (Self::Value(held), _) => *held = payload.clone(),
+            (Self::Mutex(held), f) => *held = f == "acquire",
+            (Self::Queue(queue), "enqueue") => queue.push_back(payload.to_string()),
+            (Self::Queue(queue), _) => _ = queue.pop_front(),
+            (Self::Set(set), "add") => _ = set.insert(payload.to_string().into()),
+            (Self::Set(_), _) => {}
+        }
+    }
+
+    pub(super) const fn noun(&self) -> &'static str {
+        match self {
+            Self::Value(_) => "value",
+            Self::Mutex(_) => "mutex",
+            Self::Queue(_) => "queue",
+            Self::Set(_) => "set",
+        }
+    }
+
+    pub(super) fn text(&self) -> String {
+        match self {
+            Self::Value(Value::String(text)) => isolate(&Value::String(short(text)).to_string()),
+            Self::Value(Value::Array(items)) => format!("[{}]", list(items.iter().map(Value::to_string))),
+            Self::Value(held) => value(held),
+            Self::Mutex(held) => if *held { "held" } else { "free" }.to_owned(),
+            Self::Queue(queue) => format!("[{}]", list(queue.iter().cloned())),
+            Self::Set(set) => format!("{{{}}}", list(set.iter().map(|member| String::from(&**member)))),
+        }
+    }
+}
+
+/// The items of a list, as JSON. A lab has a set of `String`, and code shared with it would move to the page's main file.
+pub(super) fn members(list: &Value) -> BTreeSet<Box<str>> {
+    // Collecting would compile a sort.
+    let mut members = BTreeSet::new();
+    members.extend(items(list).unwrap_or_default().iter().map(|item| item.to_string().into_boxed_str()));
+    members
+}
+
+fn list(items: impl ExactSizeIterator<Item = String>) -> String {
+    let more = items.len().saturating_sub(LISTED);
+    let listed = items.take(LISTED).map(|item| isolate(&short(&item))).collect::<Vec<_>>().join(", ");
+    if more == 0 { listed } else { format!("{listed} and {more} more") }
+}

@@ -1,0 +1,402 @@
+//! Reads the events of one execution of a ShiViz log.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use algorithms::clocks::{Order, VectorClock};
+use regex_lite::Regex;
+use sim::NodeId;
+use sim::order::sorted_pairs;
+use view::lens::space_time::{Event, Message, SpaceTime, Stamp, Standing};
+use view::narration::Weight;
+
+use super::Hosts;
+use super::formats::after_clock;
+use lab::error::InputError;
+use lab::json::parse;
+use lab::text::isolate;
+
+/// Most events of a log.
+const EVENTS_MAX: usize = 200_000;
+
+/// Most lines of an execution that cannot be read.
+const MALFORMED_MAX: usize = 1_000_000;
+
+/// An execution that somebody recorded.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Imported {
+    /// The hosts that events are of, and after them others that clocks name.
+    pub hosts: Vec<String>,
+    /// The events, in the order of the log.
+    pub events: Vec<ImportedEvent>,
+    /// What is wrong, in the order of lines. Nothing that the log says is missing from events without being here.
+    pub malformed: Vec<Malformed>,
+}
+
+/// One event of a log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ImportedEvent {
+    /// The file that has it, by number.
+    pub file: u32,
+    /// The line of the log at which it starts, from 1.
+    pub line: u32,
+    /// The host, by number.
+    pub host: u32,
+    /// Its vector clock.
+    pub clock: VectorClock,
+    /// What happened.
+    pub text: String,
+}
+
+/// What is wrong with a line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Malformed {
+    /// The file, by number.
+    pub file: u32,
+    /// The line, from 1.
+    pub line: u32,
+    /// What is wrong.
+    pub problem: String,
+}
+
+/// One of the executions of a log.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Execution {
+    /// What the separator before it calls it; empty where that has no group `trace`, and for what stands before the first.
+    pub label: String,
+    /// What is in it. There may be no events in what stands before the first separator.
+    pub log: Imported,
+}
+
+/// Follows which lines belong to events, and complains about the others.
+#[derive(Debug)]
+struct Lines<'a> {
+    text: &'a str,
+    file: u32,
+    /// Everything before has been looked at: a position, and the number of its line.
+    at: usize,
+    line: u32,
+    /// Where the last event ended.
+    end: usize,
+}
+
+impl<'a> Lines<'a> {
+    /// An event goes from `start` to `end`: complains about lines before it that are of no event, and returns the
+    /// number of its first line.
+    fn take(&mut self, start: usize, end: usize, malformed: &mut Vec<Malformed>) -> u32 {
+        // The line in which the last event ended, or the file began, may go on.
+        while let Some(length) = self.text[self.at..].find('\n').filter(|length| self.at + length < start) {
+            let line_end = self.at + length;
+            self.complain(line_end, malformed);
+            self.at = line_end + 1;
+            self.line += 1;
+        }
+        if start == self.text.len() {
+            self.complain(start, malformed);
+        }
+        self.end = end;
+        self.line
+    }
+
+    fn complain(&self, line_end: usize, malformed: &mut Vec<Malformed>) {
+        let touched = self.end > self.at;
+        if !touched && malformed.len() <= MALFORMED_MAX && !self.text[self.at..line_end].trim().is_empty() {
+            malformed.push(Malformed { file: self.file, line: self.line, problem: "belongs to no event".into() });
+        }
+    }
+}
+
+/// Collects the events of one execution, file by file.
+#[derive(Debug, Default)]
+pub(super) struct Reader {
+    hosts: Hosts,
+    pub(super) events: Vec<ImportedEvent>,
+    pub(super) malformed: Vec<Malformed>,
+}
+
+/// Whether a line continues the text of the line above it, as in a stack trace.
+fn is_continuation(line: &str) -> bool {
+    line.starts_with([' ', '\t']) && !line.trim().is_empty() && after_clock(line).is_none()
+}
+
+/// Widens the text of an event by the indented lines that belong to it. `free` is the part of the log that no other event has.
+fn widen(log: &str, mut text: Range<usize>, whole: &Range<usize>, free: &Range<usize>) -> Range<usize> {
+    if text.end == whole.end {
+        let following = log[text.end..free.end].strip_prefix('\n').unwrap_or_default().split_inclusive('\n');
+        // A line that runs into the next event is that event's.
+        let lines = following.map_while(|line| line.strip_suffix('\n').or((free.end == log.len()).then_some(line)));
+        text.end += lines.take_while(|line| is_continuation(line)).map(|line| 1 + line.len()).sum::<usize>();
+    }
+    while text.start <= whole.start && is_continuation(log[text.start..text.end].lines().next().unwrap_or_default()) {
+        let above = log[free.start..text.start].strip_suffix('\n').and_then(|before| before.rsplit('\n').next());
+        let Some(above) = above.filter(|line| !line.trim().is_empty() && after_clock(line).is_none()) else { break };
+        text.start -= above.len() + 1;
+    }
+    text
+}
+
+impl Reader {
+    /// Reads a part of a file that starts in `first_line`. Returns the line of the first event with a text of several lines.
+    pub(super) fn read(
+        &mut self,
+        file: u32,
+        log: &str,
+        first_line: u32,
+        regex: &Regex,
+    ) -> Result<Option<u32>, InputError> {
+        let (mut lines, mut continued) = (Lines { text: log, file, at: 0, line: first_line, end: 0 }, None);
+        let mut matches = regex.captures_iter(log).peekable();
+        while let Some(found) = matches.next() {
+            let group = |name: &str| found.name(name).map_or("", |part| part.as_str());
+            let whole = found.get(0).map_or(0..0, |whole| whole.range());
+            let next = matches.peek().and_then(|next| next.get(0)).map_or(log.len(), |next| next.start());
+            let matched = found.name("event").map_or(whole.end..whole.end, |event| event.range());
+            let text = widen(log, matched.clone(), &whole, &(lines.end..next));
+            let line = lines.take(whole.start.min(text.start), whole.end.max(text.end), &mut self.malformed);
+            if text != matched {
+                continued.get_or_insert(line);
+            }
+            if let Err(error) = self.event(file, line, group("host").trim(), group("clock"), &log[text]) {
+                let InputError { place, problem } = error;
+                let problem = if place.is_empty() { problem } else { format!("{place}: {problem}") };
+                self.malformed.push(Malformed { file, line, problem });
+            }
+            self.check_limits()?;
+        }
+        lines.take(log.len(), log.len(), &mut self.malformed);
+        self.check_limits().map(|()| continued)
+    }
+
+    fn check_limits(&self) -> Result<(), InputError> {
+        if self.events.len() > EVENTS_MAX {
+            return Err(InputError::new("", format!("there are more than {EVENTS_MAX} events")));
+        }
+        if self.malformed.len() > MALFORMED_MAX {
+            let first = self.malformed[0].line;
+            return Err(InputError::new(
+                "",
+                format!("more than {MALFORMED_MAX} lines cannot be read, the first is line {first}"),
+            ));
+        }
+        Ok(())
+    }
+
+    fn event(&mut self, file: u32, line: u32, host: &str, clock: &str, text: &str) -> Result<(), InputError> {
+        if host.is_empty() {
+            return Err(InputError::new("", "has no host"));
+        }
+        if text.split_once(" {").is_some_and(|(host, _)| !host.contains(' '))
+            && after_clock(text.trim_end()) == Some("")
+        {
+            return Err(InputError::new("", "has another host and clock in place of the event's text"));
+        }
+        // TLA+ writes its quotation marks with backslashes.
+        let problem = format!("the clock of {host} is no JSON");
+        let value = parse(clock.as_bytes(), &problem)
+            .or_else(|error| parse(clock.replace("\\\"", "\"").as_bytes(), "").map_err(|_| error))?;
+        let number = self.hosts.number(host)?;
+        let clock = self.hosts.clock(&value).map_err(|error| error.within("the clock"))?;
+        if clock.get(number) == 0 {
+            return Err(InputError::new("", format!("the clock of {host} does not count its own events")));
+        }
+        self.events.push(ImportedEvent { file, line, host: number.0, clock, text: text.trim().to_owned() });
+        Ok(())
+    }
+
+    /// Checks that the clocks belong together, and leaves out what is there twice.
+    pub(super) fn finish(mut self, file_names: &[&str]) -> Imported {
+        let mut chains: Vec<BTreeMap<u64, u32>> = vec![BTreeMap::new(); self.hosts.names.len()];
+        let mut kept: Vec<ImportedEvent> = Vec::with_capacity(self.events.len());
+        for event in self.events {
+            let own = event.clock.get(NodeId(event.host));
+            let chain = &mut chains[event.host as usize];
+            if let Some(&other) = chain.get(&own) {
+                let (host, ImportedEvent { file, line, .. }) =
+                    (&self.hosts.names[event.host as usize], &kept[other as usize]);
+                let of =
+                    if *file == event.file { String::new() } else { format!(" of {}", file_names[*file as usize]) };
+                let problem = format!("event {own} of {host} is in line {line}{of} already");
+                self.malformed.push(Malformed { file: event.file, line: event.line, problem });
+            } else {
+                chain.insert(own, kept.len() as u32);
+                kept.push(event);
+            }
+        }
+        for (host, chain) in chains.iter().enumerate() {
+            let name = &self.hosts.names[host];
+            let (mut expected, mut before): (u64, Option<&VectorClock>) = (1, None);
+            for (&own, &number) in chain {
+                let event = &kept[number as usize];
+                let mut complain =
+                    |problem: String| self.malformed.push(Malformed { file: event.file, line: event.line, problem });
+                if own != expected {
+                    complain(format!("event {own} of {name} follows event {}", expected - 1));
+                }
+                if before.is_some_and(|before| !before.at_most(&event.clock)) {
+                    complain(format!("event {own} of {name} has forgotten what event {} knew", expected - 1));
+                }
+                for (other, count) in event.clock.entries() {
+                    let news = before.is_none_or(|before| before.get(other) < count) && other.index() != host;
+                    let known = news.then(|| chains[other.index()].get(&count)).flatten();
+                    let other_name = &self.hosts.names[other.index()];
+                    match known {
+                        None if news => {
+                            complain(format!(
+                                "event {own} of {name} knows of event {count} of {other_name}, which is not here"
+                            ));
+                        }
+                        Some(&cause) if !kept[cause as usize].clock.at_most(&event.clock) => {
+                            complain(format!(
+                                "event {own} of {name} knows of event {count} of {other_name}, but not of all that it knew"
+                            ));
+                        }
+                        Some(&cause) if kept[cause as usize].clock == event.clock => {
+                            complain(format!(
+                                "event {own} of {name} knows of event {count} of {other_name}, which knows of it in turn"
+                            ));
+                        }
+                        _ => {}
+                    }
+                }
+                (expected, before) = (own.saturating_add(1), Some(&event.clock));
+            }
+        }
+        view::order::by_key(&mut self.malformed, |bad| (bad.file, bad.line));
+        Imported { hosts: self.hosts.names, events: kept, malformed: self.malformed }
+    }
+}
+
+impl Imported {
+    /// How many lines, and events that cannot be read, are left out: what is wrong with others is only said.
+    #[must_use]
+    pub fn left_out(&self) -> usize {
+        let kept = sorted_pairs(self.events.iter().map(|event| (event.file, event.line)));
+        self.malformed.iter().filter(|bad| kept.binary_search(&(bad.file, bad.line)).is_err()).count()
+    }
+
+    /// How two events stand to each other.
+    #[must_use]
+    pub fn order(&self, first: u32, second: u32) -> Order {
+        self.events[first as usize].clock.compare(&self.events[second as usize].clock)
+    }
+
+    /// How many hosts have events.
+    #[must_use]
+    pub fn hosts_with_events(&self) -> usize {
+        self.events.iter().map(|event| event.host).collect::<sim::Set<_>>().len()
+    }
+
+    /// The events of each host in their order there: how many there were before, and which.
+    fn chains(&self) -> Vec<Vec<(u64, u32)>> {
+        let mut chains: Vec<BTreeMap<u64, u32>> = vec![BTreeMap::new(); self.hosts.len()];
+        for (number, event) in (0u32..).zip(&self.events) {
+            chains[event.host as usize].insert(event.clock.get(NodeId(event.host)), number);
+        }
+        let list = |chain: &BTreeMap<u64, u32>| chain.iter().map(|(&own, &number)| (own, number)).collect();
+        chains.iter().map(list).collect()
+    }
+
+    /// How many pairs of events are concurrent: all, less those of which one knows of the other.
+    #[must_use]
+    pub fn concurrent_pairs(&self) -> u64 {
+        let chains = self.chains();
+        let mut ordered = 0;
+        for event in &self.events {
+            for (host, count) in event.clock.entries() {
+                let chain = &chains[host.index()];
+                ordered += chain.partition_point(|&(own, _)| own <= count) as u64;
+            }
+            // Itself.
+            ordered -= 1;
+        }
+        let count = self.events.len() as u64;
+        (count * count.saturating_sub(1) / 2).saturating_sub(ordered)
+    }
+
+    /// The messages that the clocks show: for each event, what it knows more than the event before it at its host, by
+    /// the shortest way. A message that brings nothing new leaves no trace in clocks.
+    #[must_use]
+    pub fn messages(&self) -> Vec<(u32, u32)> {
+        let chains = self.chains();
+        let mut messages = Vec::new();
+        for chain in &chains {
+            let mut before: Option<&VectorClock> = None;
+            for &(_, number) in chain {
+                let event = &self.events[number as usize];
+                let news: Vec<(NodeId, u64, u32)> = event
+                    .clock
+                    .entries()
+                    .filter(|(host, count)| {
+                        host.0 != event.host && before.is_none_or(|before| before.get(*host) < *count)
+                    })
+                    .filter_map(|(host, count)| {
+                        let chain = &chains[host.index()];
+                        let place = chain.partition_point(|&(own, _)| own <= count).checked_sub(1)?;
+                        Some((host, chain[place].0, chain[place].1))
+                    })
+                    .collect();
+                for &(host, own, sent) in &news {
+                    let through = |other: &(NodeId, u64, u32)| {
+                        other.2 != sent && self.events[other.2 as usize].clock.get(host) >= own
+                    };
+                    if !news.iter().any(through) {
+                        messages.push((sent, number));
+                    }
+                }
+                before = Some(&event.clock);
+            }
+        }
+        sorted_pairs(messages)
+    }
+
+    /// The log as a diagram. There is no time in a log: events stand where logical time puts them, one step apart.
+    #[must_use]
+    pub fn space_time(&self) -> SpaceTime {
+        // Whatever comes before another knows of less.
+        let known = |event: &ImportedEvent| event.clock.entries().map(|(_, count)| u128::from(count)).sum::<u128>();
+        let known: Vec<u128> = self.events.iter().map(known).collect();
+        let mut order: Vec<u32> = (0..known.len() as u32).collect();
+        view::order::by_key(&mut order, |&number| known[number as usize]);
+        let mut place_of = vec![0u32; order.len()];
+        for (place, &number) in (0u32..).zip(&order) {
+            place_of[number as usize] = place;
+        }
+        let processes: Vec<String> = self.hosts.iter().map(|host| isolate(host)).collect();
+        let events = (1u64..).zip(&order).map(|(step, &number)| {
+            let event = &self.events[number as usize];
+            let text = isolate(&event.text.lines().map(str::trim).collect::<Vec<_>>().join(" "));
+            let vector = event.clock.entries().map(|(host, count)| (processes[host.index()].clone(), count));
+            Event {
+                process: event.host,
+                step,
+                time_us: 0,
+                label: text.clone(),
+                text,
+                weight: Weight::Event,
+                topic: ("event", "events"),
+                standing: Standing::Same,
+                stamp: Stamp { vector: vector.collect(), ..Stamp::default() },
+            }
+        });
+        let messages = self.messages().into_iter().map(|(from, to)| Message {
+            id: String::new(),
+            kind: String::new(),
+            sender: self.events[from as usize].host,
+            receiver: self.events[to as usize].host,
+            from: Some(place_of[from as usize]),
+            to: Some(place_of[to as usize]),
+            lost: false,
+            due_us: None,
+        });
+        let mut diagram = SpaceTime {
+            processes: processes.clone(),
+            events: events.collect(),
+            messages: messages.collect(),
+            left_out: 0,
+        };
+        for (event, step) in diagram.logical_steps().into_iter().enumerate() {
+            diagram.events[event].time_us = u64::from(step);
+        }
+        diagram
+    }
+}

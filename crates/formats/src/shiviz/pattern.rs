@@ -1,0 +1,146 @@
+//! Regular expressions for logs, written as for JavaScript, and the header in which a log brings its own.
+
+use regex_lite::{Regex, RegexBuilder};
+
+use lab::error::InputError;
+
+/// Longest regular expression, in bytes.
+const REGEX_BYTES_MAX: usize = 2_000;
+
+/// The first event of a log lies within so many bytes.
+const FIRST_EVENT_BYTES_MAX: usize = 64 * 1024;
+
+/// The regular expressions with which a log begins, if it does, as ShiViz has it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Header<'a> {
+    /// For events.
+    pub(super) events: Option<&'a str>,
+    /// For what separates executions; the line may be blank or missing.
+    pub(super) delimiter: Option<&'a str>,
+    /// The length of the header, in bytes.
+    pub(super) length: usize,
+}
+
+impl<'a> Header<'a> {
+    pub(super) fn of(text: &'a str) -> Self {
+        let mut lines = text.split_inclusive('\n');
+        let (first, second) = (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
+        if !first.contains("(?<host>") || !first.contains("(?<clock>") {
+            return Self::default();
+        }
+        let header = Self { events: Some(first.trim_end()), delimiter: None, length: first.len() };
+        let body = &text[first.len()..text.floor_char_boundary(first.len() + FIRST_EVENT_BYTES_MAX)];
+        let first_event = header.regex().and_then(|regex| Some(regex.ok()?.find(body)?.start()));
+        if !second.contains("(?<trace>") && first_event.is_some_and(|start| start < second.trim_end().len()) {
+            return header;
+        }
+        let delimiter = Some(second.trim_end()).filter(|line| !line.is_empty());
+        Self { delimiter, length: first.len() + second.len(), ..header }
+    }
+
+    /// The regular expression for events, which has to match whole lines.
+    pub(super) fn regex(&self) -> Option<Result<Regex, InputError>> {
+        self.events.map(|line| compile(&format!("^{line}$")).map_err(|error| error.within("line 1")))
+    }
+}
+
+/// The regular expression of events.
+pub(super) fn compile(pattern: &str) -> Result<Regex, InputError> {
+    for name in ["host", "clock", "event"] {
+        if !pattern.contains(&format!("(?<{name}>")) && !pattern.contains(&format!("(?P<{name}>")) {
+            return Err(InputError::new("", format!("has no group (?<{name}>…); it takes host, clock and event")));
+        }
+    }
+    // Unanchored, the empty rest of a clock's line passes for an event whenever the next text ends in braces.
+    if pattern.starts_with(r"(?<event>.*)\n") { build(&format!("^{pattern}")) } else { build(pattern) }
+}
+
+/// As JavaScript would read it.
+pub(super) fn build(pattern: &str) -> Result<Regex, InputError> {
+    let wrong = |problem: String| InputError::new("", problem);
+    if pattern.len() > REGEX_BYTES_MAX {
+        return Err(wrong(format!("is longer than {REGEX_BYTES_MAX} bytes")));
+    }
+    let mut builder = RegexBuilder::new(&from_javascript(pattern));
+    builder.multi_line(true).build().map_err(|error| wrong(format!("cannot be read: {error}")))
+}
+
+/// JavaScript takes a brace that counts nothing for a brace, and so a bracket within brackets. The end of a line also matches
+/// trailing blanks.
+fn from_javascript(pattern: &str) -> String {
+    let mut out = String::with_capacity(pattern.len() + 8);
+    let (mut in_class, mut rest) = (false, pattern);
+    while let Some(character) = rest.chars().next() {
+        let mut taken = character.len_utf8();
+        match character {
+            '\\' => {
+                taken += rest[1..].chars().next().map_or(0, char::len_utf8);
+                match &rest[..taken] {
+                    // A slash needs no escape anywhere else.
+                    "\\/" => out.push('/'),
+                    "\\n" if !in_class => out.push_str("(?:[ \\t]*\\n)"),
+                    escape => out.push_str(escape),
+                }
+            }
+            '$' if !in_class => out.push_str("[ \\t]*$"),
+            '[' if in_class => out.push_str("\\["),
+            '[' => {
+                in_class = true;
+                out.push('[');
+            }
+            ']' => {
+                in_class = false;
+                out.push(']');
+            }
+            '{' if !in_class => match quantifier(rest) {
+                Some(length) => {
+                    taken = length;
+                    out.push_str(&rest[..length]);
+                }
+                None => out.push_str("\\{"),
+            },
+            '}' if !in_class => out.push_str("\\}"),
+            other => out.push(other),
+        }
+        rest = &rest[taken..];
+    }
+    out
+}
+
+/// The length of `{2}`, `{2,}` or `{2,5}` at the start of a pattern.
+fn quantifier(rest: &str) -> Option<usize> {
+    let end = rest.find('}')?;
+    let (low, high) = rest[1..end].split_once(',').unwrap_or((&rest[1..end], "0"));
+    let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+    (!low.is_empty() && digits(low) && digits(high)).then_some(end + 1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::shiviz::FORMATS;
+
+    #[test]
+    fn patterns_of_javascript_are_understood() {
+        for (javascript, ours) in [
+            ("(?<clock>{.*})", r"(?<clock>\{.*\})"),
+            (r"(?<clock>\{.*\})", r"(?<clock>\{.*\})"),
+            (r"\d{2}:\d{1,3}:\d{4,}", r"\d{2}:\d{1,3}:\d{4,}"),
+            ("{,3}", r"\{,3\}"),
+            ("[^{}[]+", r"[^{}\[]+"),
+            (r"a\/b", "a/b"),
+        ] {
+            assert_eq!(from_javascript(javascript), ours);
+        }
+        assert!(FORMATS.iter().all(|format| compile(format.regex).is_ok()));
+    }
+
+    #[test]
+    fn a_pattern_that_cannot_work_says_why() {
+        let problem = |pattern: &str| compile(pattern).unwrap_err().to_string();
+        assert!(problem("(?<host>a)(?<clock>b)").contains("no group (?<event>"));
+        assert!(problem("(?<host>a)(?<clock>b)(?<event>c").contains("cannot be read"));
+        assert!(problem("(?<host>a)(?<clock>b)(?<event>c)(?=d)").contains("cannot be read"));
+        assert!(build(&"x".repeat(3_000)).unwrap_err().to_string().contains("longer than"));
+    }
+}

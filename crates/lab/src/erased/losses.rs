@@ -1,0 +1,56 @@
+//! Messages that were lost lately: where they are on their way to that, and where they burst.
+//!
+//! They are found out while a run is simulated and travel with its keyframes, so that they are the same at any moment,
+//! however one got there.
+
+use sim::{MessageId, Net, NodeId};
+use view::{Loss, MessageShape};
+
+/// Most that are remembered; of more the newest are shown.
+const LOSSES_MAX: usize = 200;
+
+/// A message that was lost.
+#[derive(Clone, Debug)]
+pub struct Lost {
+    /// The sender.
+    pub from: NodeId,
+    /// The receiver.
+    pub to: NodeId,
+    /// The rest, with ends that are not numbered yet.
+    pub look: Loss,
+}
+
+/// Those of the last moments, oldest first.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Losses(Vec<Lost>);
+
+impl Losses {
+    pub(super) fn all(&self) -> &[Lost] {
+        &self.0
+    }
+
+    /// A message was lost just now, so much of its way behind it; without that it was lost as it was sent, and flies to
+    /// the cut, or halfway where the network lost it.
+    pub(super) fn enter(
+        &mut self,
+        net: &Net,
+        id: MessageId,
+        look: (MessageShape, Option<u32>),
+        passed_ppm: Option<u32>,
+    ) {
+        let (now_us, way_us) = (net.time_us(), net.longest_way_us(id.from, id.to));
+        // As `view::shapes::cut_mark` has it.
+        let one_way_cut = !net.link_up(id.from, id.to) && net.link_up(id.to, id.from);
+        let at_ppm = passed_ppm.unwrap_or(if one_way_cut { 750_000 } else { 500_000 });
+        let flies_us = if passed_ppm.is_some() { 0 } else { way_us / 1_000 * u64::from(at_ppm) / 1_000 };
+        self.0.retain(|lost| lost.look.gone_us() > now_us);
+        if self.0.len() == LOSSES_MAX {
+            self.0.remove(0);
+        }
+        let (shape, hue) = look;
+        let lost_us = now_us.saturating_add(flies_us);
+        let look =
+            Loss { from: 0, to: 0, shape, hue, lost_us, at_ppm, flies_us, bursts_us: way_us.saturating_mul(3) / 2 };
+        self.0.push(Lost { from: id.from, to: id.to, look });
+    }
+}

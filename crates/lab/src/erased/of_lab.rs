@@ -1,0 +1,281 @@
+//! A session's core over the types of its lab.
+
+use std::any::Any;
+
+use check::fault_plan::PlannedOps;
+use check::transcript::Transcript;
+use check::{FaultModel, Oracle, Verdict};
+use serde_json::Value;
+use sim::disk::DiskManners;
+use sim::timeline::Facts;
+use sim::{BranchId, Command, MessageId, Named, Net, NodeId, ParamKey, Stamped, Timeline, World};
+use view::pane::{Pane, PaneAsk};
+use view::stage::Stage;
+
+use super::losses::Lost;
+use super::operations::{read_op, read_ops, write_ops};
+use super::watch::Watch;
+use super::{Core, InFlightMessage, NodeSnapshot, Opened, Position, records};
+use crate::bands::Spans;
+use crate::command::ADDED_MAX;
+use crate::definition::{Lab, LabContext, RunConfig, Setup};
+use crate::error::InputError;
+use crate::hints::Progress;
+use crate::info::{LabInfo, VariantKind};
+use crate::names::Names;
+use crate::plain::PlainRecord;
+
+/// A run of one lab.
+struct OfLab<L: Lab> {
+    timeline: Timeline<L::Protocol, (L::Oracle, Watch<L>)>,
+}
+
+/// Opens the run of a seed under these commands at time 0.
+pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Value>]) -> Result<Opened, InputError> {
+    let setup = Setup::<L>::of(run);
+    let names = Names::from(setup.names);
+    let commands = read_ops::<L>(commands, &names.with_added(ADDED_MAX), run.info.ops)?;
+    // A wrong variant is there to be broken; what the lab invites to is about the right one.
+    let hints = if run.variant.kind == VariantKind::Correct { run.info.hints } else { &[] };
+    let watch = Watch::new(Progress::new(hints, setup.fault_model.servers));
+    let timeline = Timeline::new(seed, setup.config, setup.cluster, (setup.oracle, watch), commands);
+    let opening_us = L::opening_us(timeline.world());
+    Ok(Opened { core: Box::new(OfLab::<L> { timeline }), names, layout: setup.layout, opening_us })
+}
+
+/// The fault model, the number of nodes, and the requests that a seed plans.
+pub(crate) fn workload<L: Lab>(run: RunConfig<'_>, seed: u64) -> (FaultModel, u32, Vec<Stamped<Value>>) {
+    let setup = Setup::<L>::of(run);
+    let requests = PlannedOps::draw(&setup.planned_ops, seed, setup.cluster.nodes);
+    let requests = write_ops::<L>(&requests, &Names::from(setup.names).with_added(ADDED_MAX));
+    (setup.fault_model, setup.cluster.nodes, requests)
+}
+
+impl<L: Lab> OfLab<L> {
+    fn of(core: &dyn Core) -> &Self {
+        core.as_any().downcast_ref().expect("a lab's panes are asked about its own runs")
+    }
+
+    /// What the lab may look at, as things stand.
+    fn now<'a>(&'a self, names: &'a Names) -> LabContext<'a, L> {
+        LabContext { world: self.timeline.world(), oracle: &self.timeline.observer().0, names }
+    }
+}
+
+/// What stands in a pane of a run of this lab.
+pub(crate) fn pane<L: Lab>(core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
+    L::pane(id, OfLab::<L>::of(core).now(names), ask)
+}
+
+/// The history of the clients of a run of this lab.
+pub(crate) fn transcript<L: Lab>(core: &dyn Core, names: &Names) -> Option<Transcript> {
+    let look = OfLab::<L>::of(core).now(names);
+    let mut transcript = L::transcript(look)?;
+    transcript.whole &= transcript.calls.iter().all(|call| look.world.incarnation(call.client) == 0);
+    Some(transcript)
+}
+
+/// A node's state as data; null while it is down.
+pub(crate) fn detail<L: Lab>(core: &dyn Core, node: NodeId, names: &Names) -> Value {
+    OfLab::<L>::of(core).timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
+}
+
+/// Everything about a node, now or right after a step of this branch; none where nobody has been.
+pub(crate) fn snapshot<L: Lab>(
+    core: &dyn Core,
+    step: Option<u64>,
+    node: NodeId,
+    names: &Names,
+) -> Option<NodeSnapshot> {
+    let timeline = &OfLab::<L>::of(core).timeline;
+    let world = match step {
+        Some(step) => &timeline.world_after(step)?,
+        None => timeline.world(),
+    };
+    (node.index() < world.net().machine_count()).then(|| inside_of::<L>(world, node, names))
+}
+
+/// What the engine holds for a run.
+pub(crate) fn facts<L: Lab>(core: &dyn Core) -> Facts {
+    OfLab::<L>::of(core).timeline.facts()
+}
+
+fn inside_of<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> NodeSnapshot {
+    let (clock, stored) = (world.clock(node), world.disk(node));
+    let left_us = |due_us: u64| due_us.saturating_sub(world.time_us());
+    NodeSnapshot {
+        detail: world.node(node).map_or(Value::Null, |state| L::detail(state, names)),
+        actor: world.node(node).map_or("", sim::Protocol::actor),
+        timers: world.timers(node).map(|running| (running.timer.name(), left_us(running.due_us))).collect(),
+        presence: world.presence(node),
+        up: world.is_up(node),
+        paused: world.is_paused(node),
+        clock: (clock.offset_us(), clock.drift_ppm()),
+        disk: world.disk_mode(node),
+        records: stored.entries().len(),
+        cells: stored.cells().iter().map(Named::name).collect(),
+        torn: stored.torn_tail(),
+        unsynced: world.unsynced_writes(node),
+        incarnation: world.incarnation(node),
+    }
+}
+
+impl<L: Lab> Core for OfLab<L> {
+    fn net(&self) -> &Net {
+        self.timeline.world().net()
+    }
+
+    fn digest(&self) -> u64 {
+        self.timeline.world().digest()
+    }
+
+    fn position(&self) -> Position {
+        Position {
+            branch: self.timeline.branch(),
+            explored_us: self.timeline.explored_us(),
+            explored_step: self.timeline.explored_step(),
+            applied: self.timeline.applied(),
+            would_fork: self.timeline.would_fork(),
+        }
+    }
+
+    fn branches(&self) -> Vec<(BranchId, Option<BranchId>, u64)> {
+        self.timeline.branches().collect()
+    }
+
+    fn course(&self, branch: BranchId, names: &Names) -> (Vec<Stamped<Value>>, u64) {
+        let (commands, explored_us) = self.timeline.course(branch).unwrap_or_default();
+        (write_ops::<L>(commands, names), explored_us)
+    }
+
+    fn command_times_us(&self) -> Vec<u64> {
+        self.timeline.commands().iter().map(|stamped| stamped.at_us).collect()
+    }
+
+    fn step_until(&mut self, time_us: u64) -> bool {
+        self.timeline.step_until(time_us)
+    }
+
+    fn settle(&mut self, time_us: u64) {
+        self.timeline.settle(time_us);
+    }
+
+    fn next_us(&mut self) -> Option<u64> {
+        self.timeline.next_us()
+    }
+
+    fn next_pick(&mut self, horizon_us: u64) -> Option<&mut MessageId> {
+        self.timeline.next_pick(horizon_us)
+    }
+
+    fn seek_step(&mut self, step: u64) {
+        self.timeline.seek_step(step);
+    }
+
+    fn seek(&mut self, time_us: u64) {
+        self.timeline.seek(time_us);
+    }
+
+    fn apply(&mut self, command: Command<Value>, names: &Names, info: &LabInfo) -> Result<(), InputError> {
+        self.timeline.apply(command.try_map_op(|op| read_op::<L>(&op, names, info.ops))?);
+        Ok(())
+    }
+
+    fn would_set(&self, key: ParamKey, value: (u64, u64)) -> bool {
+        self.timeline.world().would_set(key, value)
+    }
+
+    fn disk_mode(&self, node: NodeId) -> DiskManners {
+        self.timeline.world().disk_mode(node)
+    }
+
+    fn pause_for(&mut self, node: NodeId, length_us: u64) {
+        self.timeline.pause_for(node, length_us);
+    }
+
+    fn fork(&mut self) {
+        self.timeline.fork();
+    }
+
+    fn undo(&mut self) -> bool {
+        self.timeline.undo()
+    }
+
+    fn revise(
+        &mut self,
+        commands: &[Stamped<Value>],
+        parts_us: u64,
+        names: &Names,
+        info: &LabInfo,
+    ) -> Result<(), InputError> {
+        self.timeline.revise(read_ops::<L>(commands, names, info.ops)?, parts_us);
+        Ok(())
+    }
+
+    fn switch(&mut self, branch: BranchId) {
+        self.timeline.switch(branch);
+    }
+
+    fn verdicts(&self) -> Vec<Verdict> {
+        self.timeline.observer().0.verdicts(self.net().time_us())
+    }
+
+    fn violated(&self) -> bool {
+        self.timeline.observer().0.violated()
+    }
+
+    fn suspension(&self, property: &check::Property) -> Option<&'static str> {
+        self.timeline.observer().0.suspension(property)
+    }
+
+    fn metrics(&self) -> Vec<u64> {
+        L::metrics(&self.timeline.observer().0)
+    }
+
+    fn spans(&self) -> &Spans {
+        self.timeline.observer().1.spans()
+    }
+
+    fn progress(&self) -> &Progress {
+        self.timeline.observer().1.progress()
+    }
+
+    fn look(&self, step: u64, names: &Names, info: &LabInfo) -> Option<PlainRecord> {
+        let record = self.timeline.observer().1.turning_point(step).or_else(|| self.timeline.record(step))?;
+        Some(records::plain::<L>(&record, names, info))
+    }
+
+    fn in_flight(&self) -> Vec<InFlightMessage> {
+        let flights = self.timeline.world().flights().into_iter();
+        let in_flight = flights.map(|flight| {
+            let (shape, hue) = L::message_look(flight.msg);
+            let (kind, carries) = (flight.msg.name(), L::carries(flight.msg));
+            InFlightMessage { flight: (*flight).clone(), kind, shape, hue, carries }
+        });
+        in_flight.collect()
+    }
+
+    fn losses(&self) -> &[Lost] {
+        self.timeline.observer().1.losses()
+    }
+
+    fn decorate_stage(&self, names: &Names, stage: &mut Stage) {
+        let look = self.now(names);
+        L::decorate_stage(look.world, names, stage);
+        for (id, node) in look.world.node_ids().zip(&mut stage.nodes) {
+            node.work.busy_ppm = node.work.busy_ppm.or_else(|| L::busy_ppm(look, id));
+        }
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+
+    fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>> {
+        L::answer(question, self.now(names))
+    }
+
+    fn forgets(&self) -> bool {
+        L::FORGETS
+    }
+}

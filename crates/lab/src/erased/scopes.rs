@@ -1,0 +1,61 @@
+//! Exhaustive search over the types of a lab. It is only compiled for labs whose entry names it.
+
+use check::exhaustive::{Bounds, Coverage, Limits, Searchable, Space};
+use check::{run_seed, shrink};
+use serde_json::Value;
+use sim::Stamped;
+
+use super::operations::write_ops;
+use super::sweeps::Sweep;
+use crate::definition::{Lab, RunConfig, Setup};
+use crate::names::Names;
+use crate::state::{End, VerdictState, digest_text};
+
+/// A lab's small scopes, without its types.
+#[derive(Clone, Copy, Debug)]
+pub struct Scopes {
+    /// The name and the settings of each.
+    pub list: fn() -> Vec<(&'static str, &'static str)>,
+    /// Searches one, by its index.
+    pub search: fn(usize, RunConfig<'_>, u64, Limits, Sweep) -> Searched,
+}
+
+impl Scopes {
+    /// The scopes of a lab, for its entry.
+    #[must_use]
+    pub const fn of<L: Lab<Oracle: Searchable<L::Protocol>>>() -> Self {
+        Self { list: || L::Oracle::SCOPES.iter().map(|scope| (scope.name, scope.set)).collect(), search: search::<L> }
+    }
+}
+
+pub struct Searched {
+    pub requests: usize,
+    pub bounds: Bounds,
+    pub coverage: Coverage,
+    pub hit: Option<(VerdictState, Vec<Stamped<Value>>, End)>,
+}
+
+fn search<L>(index: usize, chosen: RunConfig<'_>, seed: u64, limits: Limits, sweep: Sweep) -> Searched
+where
+    L: Lab<Oracle: Searchable<L::Protocol>>,
+{
+    let Setup { config, cluster, oracle, names, .. } = Setup::<L>::of(chosen);
+    let scope = &L::Oracle::SCOPES[index];
+    let (requests, bounds) = ((scope.requests)(&config).len(), (scope.bounds)(&config));
+    let (coverage, path) = Space::new(scope, seed, config.clone(), cluster.clone(), oracle.clone()).search(limits);
+    let run = |commands: &[Stamped<_>]| {
+        let commands = &mut commands.to_vec();
+        run_seed(seed, config.clone(), cluster.clone(), oracle.clone(), commands, bounds.horizon_us).finding
+    };
+    let hit = path.map(|mut commands| {
+        let mut finding = run(&commands).expect("the same commands give the same run");
+        if sweep.shrink {
+            let property = finding.verdict.property;
+            commands = shrink(&commands, |kept| run(kept).is_some_and(|found| found.verdict.property == property));
+            finding = run(&commands).expect("shrinking keeps the violation");
+        }
+        let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
+        (finding.verdict.into(), write_ops::<L>(&commands, &Names::from(names)), end)
+    });
+    Searched { requests, bounds, coverage, hit }
+}

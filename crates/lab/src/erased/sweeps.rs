@@ -1,0 +1,49 @@
+//! Sweeps over the types of a lab: one seed at a time.
+
+use check::fault_plan::PlannedOps;
+use check::run_seed;
+use check::sweep_plan::{Cluster, SweepPlan};
+use serde_json::Value;
+use sim::Stamped;
+
+use super::operations::write_ops;
+use crate::command::ADDED_MAX;
+use crate::definition::{Lab, RunConfig, Setup};
+use crate::names::Names;
+use crate::state::{End, VerdictState, digest_text};
+
+/// Options of a sweep.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Sweep {
+    /// Take away whatever the violation does not need.
+    pub shrink: bool,
+    /// Each seed draws its own settings.
+    pub random_settings: bool,
+}
+
+/// What one seed came to.
+#[derive(Clone, Debug)]
+pub struct Swept {
+    /// Steps executed.
+    pub steps: u64,
+    /// The first violation, with the commands and the end of the run that shows it.
+    pub hit: Option<(VerdictState, Vec<Stamped<Value>>, End)>,
+    /// Identifiers of the `Sometimes` properties that were seen.
+    pub seen: Vec<&'static str>,
+}
+
+/// Runs one seed under the fault plan that it makes.
+pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64) -> Swept {
+    let Setup { config, cluster, oracle, names, fault_model, planned_ops, .. } = Setup::<L>::of(run);
+    let requests = PlannedOps::draw(&planned_ops, seed, cluster.nodes);
+    let SweepPlan { commands: mut plan, horizon_us } = fault_model.sweep_plan(seed, &Cluster::of(&names), requests);
+    let result = run_seed(seed, config, cluster, oracle, &mut plan, horizon_us);
+    let Some(finding) = result.finding else {
+        return Swept { steps: result.steps, hit: None, seen: result.seen };
+    };
+    // Commands after the violation have no part in it.
+    let commands: Vec<_> = plan.into_iter().filter(|stamped| stamped.at_us <= finding.time_us).collect();
+    let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
+    let commands = write_ops::<L>(&commands, &Names::from(names).with_added(ADDED_MAX));
+    Swept { steps: result.steps, hit: Some((finding.verdict.into(), commands, end)), seen: result.seen }
+}

@@ -1,0 +1,124 @@
+//! Who is in charge, how far a run has come with its lab's goal, and what was lost, found out while it is simulated.
+
+use std::rc::Rc;
+
+use sim::{Command, Event, Named, NodeId, Observer, Outcome, Record, World};
+
+use crate::bands::{RoleChange, Spans};
+use crate::command;
+use crate::definition::Lab;
+use crate::hints::{Cast, Progress, Trigger};
+
+use super::losses::{Losses, Lost};
+
+/// How many of the latest commands and role changes keep their records.
+const TURNING_POINTS_MAX: usize = 32;
+
+/// Watches a run: knows what a lab's notes mean for its nodes' roles.
+pub(super) struct Watch<L: Lab> {
+    spans: Spans,
+    losses: Losses,
+    progress: Progress,
+    /// The story mentions them after every seek, however old they are; each would cost a replay of its own.
+    turning_points: Vec<Rc<Record<L::Protocol>>>,
+}
+
+impl<L: Lab> Clone for Watch<L> {
+    fn clone(&self) -> Self {
+        Self {
+            spans: self.spans.clone(),
+            progress: self.progress.clone(),
+            losses: self.losses.clone(),
+            turning_points: self.turning_points.clone(),
+        }
+    }
+}
+
+impl<L: Lab> Watch<L> {
+    pub(super) fn new(progress: Progress) -> Self {
+        Self { spans: Spans::new(), progress, losses: Losses::default(), turning_points: Vec::new() }
+    }
+
+    pub(super) const fn progress(&self) -> &Progress {
+        &self.progress
+    }
+
+    pub(super) const fn spans(&self) -> &Spans {
+        &self.spans
+    }
+
+    pub(super) fn losses(&self) -> &[Lost] {
+        self.losses.all()
+    }
+
+    /// The record of a step, if it is one of the latest turning points.
+    pub(super) fn turning_point(&self, step: u64) -> Option<Rc<Record<L::Protocol>>> {
+        self.turning_points.iter().find(|record| record.step == step).cloned()
+    }
+
+    /// Who did what the goal waits for, if that has come true with this step.
+    fn reached(
+        &self,
+        cue: Trigger,
+        record: &Record<L::Protocol>,
+        world: &World<L::Protocol>,
+    ) -> Option<Option<NodeId>> {
+        let [_, new] = self.spans.in_charge();
+        match cue {
+            Trigger::Note(name) => record.noted().find(|(_, note)| note.name() == name).map(|(node, _)| Some(node)),
+            Trigger::Given(name) => match &record.event {
+                Event::Command(command) if command::is_called(command, name) => Some(command.node()),
+                _ => None,
+            },
+            Trigger::InCharge(count) => (self.spans.count_in_charge() == count).then(|| new.map(|(node, _)| node)),
+            Trigger::CutOff => {
+                let (node, _) = new?;
+                self.progress.is_cut_off(world.net(), node).then_some(Some(node))
+            }
+        }
+    }
+
+    /// The server whose timer runs out first, among those that hear nobody in charge.
+    fn next(&self, world: &World<L::Protocol>) -> Option<NodeId> {
+        let waits = |node: &NodeId| node.0 < self.progress.servers && !self.spans.hears_holder(*node, world.net());
+        let due = |node: NodeId| Some((world.timers(node).map(|running| running.due_us).min()?, node));
+        world.node_ids().filter(waits).filter_map(due).min().map(|(_, node)| node)
+    }
+}
+
+impl<L: Lab> Observer<L::Protocol> for Watch<L> {
+    fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
+        if let Event::Vanish { id, msg } = &record.event {
+            self.losses.enter(world.net(), *id, L::message_look(msg), Some(1_000_000));
+        }
+        for outcome in &record.outcomes {
+            if let Outcome::Lost { id, msg, passed_ppm, .. } = outcome {
+                self.losses.enter(world.net(), *id, L::message_look(msg), *passed_ppm);
+            }
+        }
+        let command = matches!(record.event, Event::Command(_));
+        if !command && !record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Noted(_))) {
+            return;
+        }
+        let ends = match &record.event {
+            Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => Some((*node, RoleChange::Ends)),
+            _ => None,
+        };
+        let said = record.noted().filter_map(|(node, note)| Some((node, L::role_change(note)?)));
+        let changes: Vec<_> = ends.into_iter().chain(said).collect();
+        if command || !changes.is_empty() {
+            if self.turning_points.len() == TURNING_POINTS_MAX {
+                self.turning_points.remove(0);
+            }
+            self.turning_points.push(Rc::new(record.clone()));
+        }
+        self.spans.enter((record.step, record.time_us), changes, command);
+        self.spans.noted = record.noted().last().map(|(node, note)| (record.step, node, note.name()));
+        let cue = self.progress.awaits();
+        if let Some(who) = cue.and_then(|cue| self.reached(cue, record, world)) {
+            let [old, new] = self.spans.in_charge();
+            let next = self.next(world);
+            self.progress.reach(Cast { who, old, new, next });
+        }
+    }
+}

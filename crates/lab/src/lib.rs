@@ -1,0 +1,40 @@
+//! Everything a lab author needs: the [`Lab`](definition::Lab) trait, [`LabInfo`], parameters, operations, hints and narration.
+//! A lab's file starts with `use lab::prelude::*`.
+//!
+//! [`Entry`] and [`erased`] hide a lab's types behind one interface, so that sessions and searches are compiled once for all labs.
+
+pub mod bands;
+pub mod challenge;
+pub mod command;
+pub mod command_text;
+pub mod definition;
+pub mod entry;
+pub mod erased;
+pub mod error;
+pub mod hints;
+pub mod history;
+pub mod info;
+pub mod json;
+pub mod kit;
+pub mod memo;
+pub mod names;
+pub mod ops;
+pub mod panes;
+pub mod params;
+pub mod placements;
+pub mod plain;
+pub mod prelude;
+pub mod state;
+pub mod text;
+pub mod trace;
+
+pub use algorithms::{clocks as clock_types, hashing};
+pub use challenge::Challenge;
+pub use entry::Entry;
+pub use error::InputError;
+pub use hints::Goal;
+pub use info::{Card, LabInfo, Roles, VariantInfo, VariantKind};
+pub use ops::{Asked, OpInfo};
+pub use panes::Panes;
+pub use sim::{Map, Set};
+pub use state::State;

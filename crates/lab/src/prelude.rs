@@ -1,0 +1,28 @@
+//! What nearly every lab's file uses: `use crate::prelude::*;`. Both `ops` and `params` have a `number`, so these are called by
+//! their modules.
+
+pub use check::fault_plan::PlannedOps;
+pub use check::transcript::Transcript;
+pub use check::{FaultKind, FaultModel};
+pub use serde_json::{Map, Value, json};
+pub use sim::random::Stream;
+pub use sim::{Command, Event, Flag, Named, NodeId, Outcome, Record, World};
+pub use view::lens::LensKind;
+pub use view::narration::Weight;
+pub use view::{MessageShape, Pane, PaneAsk, PaneInfo, Picture, Stage, layout, shapes};
+
+pub use crate::bands::RoleChange;
+pub use crate::challenge::{Challenge, challenge};
+pub use crate::definition::{Lab, LabContext, RunConfig, Setup};
+pub use crate::entry::Entry;
+pub use crate::hints::{Hint, Trigger, act, hint};
+pub use crate::info::{LabInfo, Roles, Showcase, VariantInfo};
+pub use crate::kit::{
+    DISK_SYNC, LATENCY, before_first, bug, correct, cost, hide_idle_links, hue, hues, latencies, live, quiet_clients,
+    range, servers, shortened,
+};
+pub use crate::names::Names;
+pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
+pub use crate::panes::Panes;
+pub use crate::params::{self, DISTANCE, ParamInfo, Setting, choice, switch};
+pub use crate::plain::{OTHER, Telling, Topic, told};

@@ -1,0 +1,106 @@
+//! What counts as a new situation: a note, the role of its node, and how a leader compared with the other servers when it was
+//! elected. Node names and absolute numbers are left out, or every run would look new.
+
+use serde_json::Value;
+use sim::NodeId;
+use sim::hash::StableHasher;
+
+use crate::space::Space;
+use lab::erased::Core;
+use lab::names::Names;
+
+/// Situations are hashed into so many slots.
+pub(crate) const SLOTS: usize = 1 << 16;
+
+/// Something that a move can wait for.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) struct Event {
+    note: &'static str,
+    role: Role,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Role {
+    NewestLeader,
+    OlderLeader,
+    Other,
+}
+
+impl Event {
+    /// A node takes charge, whatever its lab calls that.
+    pub const ELECTED: Self = Self { note: "", role: Role::NewestLeader };
+
+    pub fn is_at_leader(self) -> bool {
+        self.role == Role::NewestLeader
+    }
+}
+
+/// A situation that a run was in.
+#[derive(Clone, Copy)]
+pub(crate) struct Visit {
+    pub slot: usize,
+    pub event: Event,
+    /// How many moves had been made.
+    pub moves: usize,
+    pub step: u64,
+}
+
+/// The situations of one run.
+#[derive(Default)]
+pub(crate) struct Coverage {
+    pub visits: Vec<Visit>,
+    /// Who was elected under which number, in order.
+    leaders: Vec<(NodeId, u64)>,
+    /// A hash of the [`standing`] of the newest one.
+    standing: u64,
+    /// The event of the latest trigger.
+    pub trigger: Option<Event>,
+}
+
+impl Coverage {
+    /// Looks at the step just executed, and returns its event if it had one.
+    pub fn observe(&mut self, core: &dyn Core, names: &Names, space: &Space, moves: usize) -> Option<(NodeId, Event)> {
+        let (net, spans, servers) = (core.net(), core.spans(), space.model.servers);
+        let (step, node, note) = spans.noted.filter(|(step, ..)| *step == net.step_count())?;
+        let event = match spans.roles().find(|&(other, leads, _)| leads && other == node).map(|(n, _, t)| (n, t)) {
+            None => Event { note, role: Role::Other },
+            Some(leader) if self.leaders.last() == Some(&leader) => Event { note, role: Role::NewestLeader },
+            Some(leader) if self.leaders.contains(&leader) => Event { note, role: Role::OlderLeader },
+            Some(leader) => {
+                let returns = self.leaders.iter().rev().nth(1).is_some_and(|&(earlier, _)| earlier == node);
+                // Comparing states is slow. It matters most for a leader that comes back with what it had before.
+                self.standing = StableHasher::of(&(servers, returns.then(|| standing(core, names, node, space))));
+                self.leaders.push(leader);
+                Event::ELECTED
+            }
+        };
+        // A move can only wait for the first event of its kind since the move before.
+        if !self.visits.iter().rev().take_while(|visit| visit.moves == moves).any(|visit| visit.event == event) {
+            let reaches = |&other: &NodeId| other == node || (net.is_up(other) && net.link_up(node, other));
+            let reached = (0..servers).map(NodeId).filter(reaches).count() as u32;
+            let hash = match event.role {
+                Role::NewestLeader => StableHasher::of(&(event, self.standing)),
+                _ if self.leaders.is_empty() => StableHasher::of(&(event, reached * 2 / servers, self.trigger)),
+                _ => StableHasher::of(&(event, spans.count_in_charge().min(2) as u32)),
+            };
+            self.visits.push(Visit { slot: (hash % SLOTS as u64) as usize, event, moves, step });
+        }
+        Some((node, event))
+    }
+}
+
+/// How the lists in a node's state, such as its log, compare with those of the other servers: roughly how much it has
+/// that one of them lacks, and whether one of them has something that it lacks.
+fn standing(core: &dyn Core, names: &Names, node: NodeId, space: &Space) -> (Option<u32>, bool) {
+    let states: Vec<Value> =
+        (0..space.model.servers).map(|server| space.run.entry.detail(core, NodeId(server), names)).collect();
+    let (mut ahead, mut diverged) = (0, false);
+    for (key, own) in states.get(node.index()).and_then(Value::as_object).into_iter().flatten() {
+        let Some(own) = own.as_array() else { continue };
+        for other in states.iter().filter_map(|state| state[key].as_array()) {
+            ahead = ahead.max(own.len().saturating_sub(other.len()));
+            diverged |= other.last().is_some_and(|last| !own.iter().rev().any(|item| item == last));
+        }
+    }
+    (ahead.checked_ilog(4), diverged)
+}

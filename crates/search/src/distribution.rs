@@ -1,0 +1,109 @@
+//! How a metric is distributed over seeds. The page and the command line both measure and summarize with this.
+
+use check::Status;
+use serde_json::{Value, json};
+
+use lab::erased::Opened;
+use lab::error::{InputError, alternatives};
+use session::run::Run;
+
+/// What to read from a run, and when. Metrics are given by their index in the lab's list.
+#[derive(Clone, Copy, Debug)]
+pub struct Probe {
+    /// The metric to read.
+    pub metric: usize,
+    /// When to read it, in µs; with `until`, when to give up.
+    pub time_us: u64,
+    /// Read it as soon as this other metric reaches this value.
+    pub until: Option<(usize, u64)>,
+}
+
+/// What one seed gave.
+#[derive(Clone, Copy, Debug)]
+pub struct Sample {
+    /// None if the run timed out before the probe's `until`.
+    pub value: Option<u64>,
+    /// Whether a property was violated.
+    pub violated: bool,
+}
+
+/// The index of one of the lab's metrics.
+pub fn metric_index(run: &Run, name: &str) -> Result<usize, InputError> {
+    let (lab, known) = (run.entry.info.id, run.entry.info.metrics);
+    let unknown =
+        || InputError::new("metric", format!("{lab} has no metric \"{name}\"; it has {}", alternatives(name, known)));
+    known.iter().position(|metric| *metric == name).ok_or_else(unknown)
+}
+
+/// Plays the run, with its own commands and no other faults, and reads a metric.
+pub fn sample(run: &Run, probe: Probe) -> Result<Sample, InputError> {
+    let Opened { mut core, .. } = (run.entry.open)(run.config(), run.seed, &run.commands)?;
+    let read = |metrics: Vec<u64>, index: usize| metrics.get(index).copied().unwrap_or(0);
+    let mut in_time = true;
+    match probe.until {
+        None => core.seek(probe.time_us),
+        Some((metric, wanted)) => {
+            while in_time && read(core.metrics(), metric) < wanted {
+                in_time = core.step_until(probe.time_us);
+            }
+        }
+    }
+    let violated = core.verdicts().iter().any(|verdict| verdict.status == Status::Violated);
+    Ok(Sample { value: in_time.then(|| read(core.metrics(), probe.metric)), violated })
+}
+
+/// The values of many seeds.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Distribution {
+    /// Each value that occurred and how often, in ascending order.
+    pub histogram: Vec<(u64, u64)>,
+    /// How many seeds gave no value in time. They rank above all values.
+    pub timed_out: u64,
+}
+
+impl Distribution {
+    /// Counts a [`Sample::value`] so many times.
+    pub fn add(&mut self, value: Option<u64>, count: u64) {
+        let Some(value) = value else {
+            self.timed_out += count;
+            return;
+        };
+        match self.histogram.binary_search_by_key(&value, |&(known, _)| known) {
+            Ok(index) => self.histogram[index].1 += count,
+            Err(index) => self.histogram.insert(index, (value, count)),
+        }
+    }
+
+    /// How many seeds were measured.
+    #[must_use]
+    pub fn count(&self) -> u64 {
+        self.histogram.iter().map(|(_, count)| count).sum::<u64>() + self.timed_out
+    }
+
+    /// The smallest value that so many percent of the seeds do not exceed (the nearest rank); none if too few gave a value.
+    #[must_use]
+    pub fn percentile(&self, percent: u8) -> Option<u64> {
+        let (wanted, mut below) = (u128::from(self.count()) * u128::from(percent), 0);
+        self.histogram.iter().find_map(|&(value, count)| {
+            below += u128::from(count);
+            (below * 100 >= wanted).then_some(value)
+        })
+    }
+
+    /// The mean; none without seeds, or if any timed out.
+    #[must_use]
+    pub fn mean(&self) -> Option<f64> {
+        let sum: u128 = self.histogram.iter().map(|&(value, count)| u128::from(value) * u128::from(count)).sum();
+        (self.count() > 0 && self.timed_out == 0).then(|| sum as f64 / self.count() as f64)
+    }
+
+    /// The summary, under the names that `sweep --json` uses.
+    #[must_use]
+    pub fn summary(&self) -> Value {
+        let [min, p5, p50, p95, max] = [0, 5, 50, 95, 100].map(|percent| self.percentile(percent));
+        json!({
+            "n": self.count(), "min": min, "p5": p5, "p50": p50, "mean": self.mean(), "p95": p95, "max": max,
+            "timed_out": self.timed_out,
+        })
+    }
+}

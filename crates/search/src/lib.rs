@@ -1,0 +1,28 @@
+//! Searching a lab for violations, and measuring it over seeds. `docs/SWEEPS.md` explains the methods.
+//!
+//! Guided search and shrinking see a lab only through its type-erased core, so the page finds the same runs as `netsplit explore`.
+
+mod coverage;
+pub mod distribution;
+#[cfg(not(target_family = "wasm"))]
+pub mod exhaustive;
+pub mod experiment;
+mod guided;
+mod plan;
+mod player;
+mod replay;
+mod seeds;
+#[cfg(not(target_family = "wasm"))]
+mod settings;
+mod shrink;
+mod space;
+#[cfg(not(target_family = "wasm"))]
+pub mod statistics;
+#[cfg(not(target_family = "wasm"))]
+pub mod sweep;
+
+pub use guided::{Found, SMALL, Search, Totals};
+pub use replay::{Hit, Tried};
+pub use seeds::{planned, try_seed};
+#[cfg(not(target_family = "wasm"))]
+pub use settings::with_random_settings;

@@ -1,0 +1,26 @@
+//! The fault plan of a seed, as a run.
+
+use check::sweep_plan::{Cluster, SweepPlan};
+use lab::error::InputError;
+use session::Run;
+
+use crate::replay::{Tried, replay};
+
+/// Returns `run` under another seed, with that seed's fault plan written out as commands.
+#[must_use]
+pub fn planned(run: &Run, seed: u64) -> Run {
+    planned_with_horizon(run, seed).0
+}
+
+/// Plays `run` under another seed and its fault plan, up to the first violation.
+pub fn try_seed(run: &Run, seed: u64) -> Result<Tried, InputError> {
+    let (run, horizon_us) = planned_with_horizon(run, seed);
+    replay(&run, horizon_us)
+}
+
+fn planned_with_horizon(run: &Run, seed: u64) -> (Run, u64) {
+    let (model, _, requests) = (run.entry.workload)(run.config(), seed);
+    let cluster = Cluster::of(&(run.entry.names)(run.config()));
+    let SweepPlan { commands, horizon_us } = model.sweep_plan(seed, &cluster, requests);
+    (Run { seed, commands, ..run.clone() }, horizon_us)
+}

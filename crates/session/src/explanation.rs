@@ -1,0 +1,147 @@
+//! Why a run violates a property: the causal cone of the violation, and a short story picked from it.
+//!
+//! The cone is everything that happened before (in Lamport's sense) the violating step or a step that its reason cites. A
+//! missed deadline is no step's fault, so its cone is the past of the nodes that the reason names, or of all nodes. The story
+//! also has faults and the named nodes' milestones from outside the cone: what a node never heard of can be the point.
+
+use std::cmp::Reverse;
+
+use sim::{Command, NodeId, Set};
+use view::narration::{Sentence, Weight};
+
+use crate::causes::{decision, matters, speaks_of, steps_named};
+use crate::session::Session;
+use crate::space_time::STEPS_MAX;
+use lab::plain::{PlainEvent, PlainRecord};
+use lab::state::Violation;
+
+/// With the violation itself, a story has at most a dozen sentences.
+const SENTENCES_MAX: usize = 11;
+/// Faults leave room for what the nodes did about them.
+const FAULTS_MAX: usize = 4;
+/// The rank of a step that the reason cites. Faults of the nodes that it names come next, then the ranks of [`matters`].
+const CITED: u8 = u8::MAX;
+/// Ordinary events, whose rank is below this, only fill up a story that has fewer sentences than that.
+const TURNING_POINT: u8 = 2;
+const SENTENCES_ENOUGH: usize = 6;
+
+/// A violation and what led to it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Explanation {
+    /// What is explained.
+    pub violation: Violation,
+    /// The steps that matter most, in order.
+    pub story: Vec<Sentence>,
+    /// The steps of the causal cone, in order, as far as [`STEPS_MAX`] steps back.
+    pub cone: Vec<u64>,
+}
+
+impl Session {
+    /// Explains the first violation of this branch; none if it has had none so far.
+    #[must_use]
+    pub fn explain(&self) -> Option<Explanation> {
+        let violation = self.violation()?;
+        let first = violation.step.saturating_sub(STEPS_MAX) + 1;
+        let mut cited = steps_named(&violation.reason);
+        let steps = cited.iter().copied().filter(|&step| step < first).chain(first..=violation.step);
+        let records: Vec<PlainRecord> = steps.filter_map(|step| self.look(step)).collect();
+
+        let nodes = || (0..self.names().len() as u32).map(NodeId);
+        let mut named = Set::new();
+        named.extend(nodes().filter(|&node| speaks_of(&violation.reason, self.names().of(node))));
+        let overdue =
+            self.verdicts().iter().any(|verdict| verdict.name == violation.name && verdict.kind == "eventually");
+        if !overdue {
+            cited.insert(violation.step);
+        }
+        let mut roots = Set::new();
+        if overdue || records.last().and_then(process).is_none() {
+            roots.extend(nodes().filter(|node| named.is_empty() || named.contains(node)));
+        }
+        let cone = cone(&records, cited.clone(), roots, self.forgets());
+        let story = story(self, ranked(records, &cone, &cited, &named));
+        Some(Explanation { violation, story, cone })
+    }
+}
+
+/// The node on whose line the space-time diagram draws a step.
+fn process(record: &PlainRecord) -> Option<NodeId> {
+    record
+        .node()
+        .filter(|_| !matches!(record.event, PlainEvent::Vanish(..) | PlainEvent::Command(Command::Move { .. })))
+}
+
+fn is_fault(record: &PlainRecord) -> bool {
+    matches!(&record.event, PlainEvent::Command(command) if !matches!(command, Command::Request { .. }))
+}
+
+/// These steps, all steps of these nodes, and whatever happened before any of them.
+fn cone(records: &[PlainRecord], mut steps: Set<u64>, mut nodes: Set<NodeId>, forgets: bool) -> Vec<u64> {
+    let mut cone = Vec::new();
+    for record in records.iter().rev() {
+        let Some(node) = process(record).filter(|node| nodes.contains(node) || steps.contains(&record.step)) else {
+            continue;
+        };
+        cone.push(record.step);
+        nodes.insert(node);
+        match record.event {
+            PlainEvent::Deliver(..) => steps.extend(record.cause),
+            PlainEvent::Command(Command::Restart(_)) if forgets => {
+                nodes.remove(&node);
+            }
+            _ => {}
+        }
+    }
+    cone.reverse();
+    cone
+}
+
+/// The steps worth telling, the most important first.
+fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set<NodeId>) -> Vec<(u8, PlainRecord)> {
+    // The chains of messages that lead straight to a cited step.
+    let mut direct = cited.clone();
+    let mut ranked = Vec::new();
+    for record in records.into_iter().rev() {
+        let is_direct = direct.contains(&record.step);
+        if is_direct && !matches!(record.event, PlainEvent::Timer(..)) {
+            direct.extend(record.cause);
+        }
+        let is_named = record.node().is_some_and(|node| named.contains(&node));
+        let in_cone = cone.binary_search(&record.step).is_ok();
+        let rank = if cited.contains(&record.step) {
+            Some(CITED)
+        } else if is_named && is_fault(&record) && process(&record).is_some() {
+            Some(CITED - 1)
+        } else if in_cone || is_named || record.node().is_none() {
+            let is_request = matches!(record.event, PlainEvent::Command(Command::Request { .. }));
+            let is_link = is_direct && matches!(record.event, PlainEvent::Deliver(..));
+            let is_event = in_cone && (is_link || record.telling.weight > Weight::Routine);
+            matters(&record, is_direct, is_named).or(is_request.then_some(3)).or(is_event.then_some(is_named.into()))
+        } else {
+            matters(&record, false, false).filter(|_| is_fault(&record)).map(|_| 3)
+        };
+        ranked.extend(rank.map(|rank| (rank, record)));
+    }
+    view::order::by_key(&mut ranked, |(rank, record)| Reverse((*rank, record.step)));
+    ranked
+}
+
+/// The best of the ranked steps, in the order in which they happened.
+fn story(session: &Session, ranked: Vec<(u8, PlainRecord)>) -> Vec<Sentence> {
+    let (mut story, mut faults) = (Vec::<Sentence>::new(), 0);
+    for (rank, record) in ranked {
+        if story.len() >= if rank < TURNING_POINT { SENTENCES_ENOUGH } else { SENTENCES_MAX } {
+            break;
+        }
+        let is_fault = is_fault(&record);
+        faults += usize::from(is_fault);
+        let PlainRecord { step, time_us, telling, .. } = decision(session, record);
+        let is_surplus =
+            if is_fault { faults > FAULTS_MAX } else { story.iter().any(|told| told.text == telling.text) };
+        if (rank == CITED || !is_surplus) && story.iter().all(|told| told.step != step) {
+            let place = story.partition_point(|told| told.step < step);
+            story.insert(place, Sentence { step, time_us, text: telling.text, weight: telling.weight });
+        }
+    }
+    story
+}

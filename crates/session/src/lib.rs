@@ -1,0 +1,23 @@
+//! Runs and sessions. A [`Run`] is data, stored as JSON or a link. A [`Session`] plays a run: it advances, seeks, branches and
+//! explains.
+//!
+//! This crate names no lab. Callers pass in the [`Catalog`].
+
+pub mod catalog;
+pub mod causes;
+pub mod comparison;
+pub mod explanation;
+mod inspector;
+pub mod link;
+pub mod moment;
+pub mod picture;
+pub mod retime;
+pub mod run;
+mod session;
+pub mod space_time;
+
+pub use catalog::{Catalog, Code, Family, LabListing, Lazy, LoadError, Loading, TourEntry, TourText};
+pub use run::{ENGINE_VERSION, End, FORMAT_VERSION, Run};
+#[cfg(not(target_family = "wasm"))]
+pub use session::diff;
+pub use session::{Divergence, Edit, Facts, Handled, ListedCommand, Session, compare};

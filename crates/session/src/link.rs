@@ -1,0 +1,234 @@
+//! Runs as links: `#v1.` and unpadded base64url of raw-deflated JSON. Where a text is asked for, a link will do as well as
+//! JSON.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use miniz_oxide::deflate::compress_to_vec;
+use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
+use serde_json::{Value, json};
+
+use crate::catalog::{Catalog, LabListing};
+use crate::run::Run;
+use lab::error::InputError;
+use lab::json::{self, parse};
+use lab::state::End;
+use lab::text::normalize;
+
+/// Most bytes that a link may inflate to.
+pub const INFLATED_MAX: usize = 256 * 1024;
+
+const PREFIX: &str = "v1.";
+
+/// Most bytes in a block that is stored as it is.
+const BLOCK_MAX: usize = u16::MAX as usize;
+
+/// Punctuation that ends a link in a sentence, in brackets or in quotes.
+const LINK_ENDS: &str = ".,;:!?)]}<>*\"'`’”»。";
+
+/// Whether a text is meant as a link: it starts with `http:`, `https:`, `#v` or `v1.`, or has `#v1.` in it and is no JSON.
+#[must_use]
+pub fn looks_like_link(text: &str) -> bool {
+    let is_json = text.trim_start_matches(['[', ' ', '\n']).starts_with('{');
+    ["http:", "https:", "#v", PREFIX].iter().any(|start| text.starts_with(start))
+        || (!is_json && (text.contains("#v1.") || text.contains("%23v1.")))
+}
+
+/// The text after the `#` of an address, which chat and mail programs may have escaped as `%23`.
+#[must_use]
+pub fn fragment(text: &str) -> Option<&str> {
+    text.split_once('#').or_else(|| text.split_once("%23")).map(|(_, fragment)| fragment)
+}
+
+/// A link's base64 without what mail and chat programs add: line breaks, quote marks, escapes and closing punctuation.
+fn clean(payload: &str) -> String {
+    let unescaped =
+        payload.replace("%20", "").replace("%0A", "").replace("%0D", "").replace("%3E", ">").replace("%22", ">");
+    let characters = unescaped.lines().flat_map(|line| line.trim_start_matches(['>', ' ']).chars());
+    let is_filler = |character: char| character.is_whitespace() || matches!(character, '\\' | '\u{ad}' | '\u{200b}');
+    characters
+        .take_while(|&character| !LINK_ENDS.contains(character))
+        .filter(|&character| !is_filler(character))
+        .collect()
+}
+
+/// Writes a run as the fragment of a link, `#v1.…`; fails for a run that no reader would accept
+/// because it inflates to more than [`INFLATED_MAX`].
+pub fn encode(run: &Run) -> Result<String, InputError> {
+    encode_with(run, deflate)
+}
+
+/// The same link without compression, for whoever needs one at once and shows it to nobody: a page that goes without what
+/// compresses is smaller.
+pub fn encode_at_length(run: &Run) -> Result<String, InputError> {
+    encode_with(run, |bytes| URL_SAFE_NO_PAD.encode(stored(bytes)))
+}
+
+fn encode_with(run: &Run, packed: impl Fn(&[u8]) -> String) -> Result<String, InputError> {
+    let json = run.to_json().to_string();
+    if json.len() > INFLATED_MAX {
+        let problem = format!(
+            "the run is too large for a link: {} KiB, and {} KiB are the most; it has {} commands",
+            json.len().div_ceil(1024),
+            INFLATED_MAX / 1024,
+            run.commands.len()
+        );
+        return Err(InputError::new("link", problem));
+    }
+    Ok(format!("#{PREFIX}{}", packed(json.as_bytes())))
+}
+
+/// Unpadded base64url of raw-deflated bytes.
+pub fn deflate(bytes: &[u8]) -> String {
+    URL_SAFE_NO_PAD.encode(compress_to_vec(bytes, 9))
+}
+
+/// Raw deflate that stores bytes as they are (RFC 1951, 3.2.4): blocks of a header, their length, its complement, the bytes.
+fn stored(bytes: &[u8]) -> Vec<u8> {
+    let count = bytes.len().div_ceil(BLOCK_MAX).max(1);
+    let mut out = Vec::with_capacity(bytes.len() + 5 * count);
+    for place in 0..count {
+        let from = place * BLOCK_MAX;
+        let block = &bytes[from..bytes.len().min(from + BLOCK_MAX)];
+        let length = block.len() as u16;
+        out.push(u8::from(place + 1 == count));
+        out.extend(length.to_le_bytes());
+        out.extend((!length).to_le_bytes());
+        out.extend(block);
+    }
+    out
+}
+
+/// What [`deflate`] made; the error says what is wrong with it. It never takes more than `most`
+/// bytes of memory.
+pub fn inflate(payload: &str, most: usize) -> Result<Vec<u8>, String> {
+    let deflated =
+        URL_SAFE_NO_PAD.decode(clean(payload)).map_err(|error| format!("is damaged: {error}; was it copied whole?"))?;
+    decompress_to_vec_with_limit(&deflated, most).map_err(|error| match error.status {
+        TINFLStatus::HasMoreOutput => format!("is too large: it inflates to more than {} KiB", most / 1024),
+        _ => "is damaged: it cannot be inflated; was it copied whole?".into(),
+    })
+}
+
+/// Reads a link: a whole address with a fragment, a fragment, or its text.
+pub fn decode(catalog: &Catalog, text: &str) -> Result<Run, InputError> {
+    Run::from_json(catalog, &data_of(text)?).map_err(|error| error.within("link"))
+}
+
+impl Run {
+    /// The lab that a run is about, given as JSON or as the text of a file or a link, for whoever has to fetch its code
+    /// before the rest can be read. None where it names none: reading says what is wrong then.
+    #[must_use]
+    pub fn lab_of(catalog: &Catalog, value: &Value) -> Option<&'static LabListing> {
+        let lab_in = |data: &Value| catalog.find(data.get("lab")?.as_str()?).ok();
+        match value.as_str().map(|text| runs_in(text).ok()?.into_iter().next()) {
+            Some(Some(Value::String(link))) => lab_in(&data_of(&link).ok()?),
+            Some(data) => lab_in(&data?),
+            None => lab_in(value),
+        }
+    }
+
+    /// Reads a run from the text of a file: run JSON, a link, or the first run in the output of `run --json` or
+    /// `explore --json`.
+    pub fn from_text(catalog: &Catalog, text: &str) -> Result<Self, InputError> {
+        match runs_in(text)?.first() {
+            Some(Value::String(link)) => decode(catalog, link),
+            Some(data) => Self::from_json(catalog, data),
+            None => Err(InputError::new("", "is the output of a search, and has no run of a violation in it")),
+        }
+    }
+
+    /// What shows the same run in a terminal, up to its end.
+    ///
+    /// # Errors
+    ///
+    /// When it has more commands than fit into a link.
+    pub fn command_line(&self) -> Result<String, InputError> {
+        let mut line = "netsplit run ".to_owned();
+        if self.commands.is_empty() {
+            line += &format!("{} --variant {} --seed {}", self.entry.info.id, self.variant.id, self.seed);
+            if let Value::Object(set) = self.settings.to_json(self.entry.info.params) {
+                for (key, value) in set {
+                    let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+                    line += &format!(" --set {key}={value}");
+                }
+            }
+        } else {
+            line += encode(self)?.trim_start_matches('#');
+        }
+        if let Some(End { time_us: time_us @ 1.., .. }) = self.end {
+            line += &format!(" --for {time_us}us");
+        }
+        Ok(line)
+    }
+}
+
+/// The runs in the text of a file, each as data or as a link, not checked yet. Only the output of a search has none or several.
+pub fn runs_in(text: &str) -> Result<Vec<Value>, InputError> {
+    let text = normalize(text);
+    if looks_like_link(text.trim()) {
+        return Ok(vec![text.trim().into()]);
+    }
+    let mut records = Vec::new();
+    let read = json::each(&text, &mut |_, record| {
+        records.push(record);
+        Ok(())
+    });
+    let is_output =
+        |record: &Value| record["kind"].is_string() || record["digest"].is_string() && record["steps"].is_u64();
+    if !records.first().is_some_and(is_output) {
+        return match parse(text.trim_end().as_bytes(), "neither a link nor JSON")? {
+            Value::String(_) => Err(InputError::new("", "a run is an object, not a text")),
+            data => Ok(vec![data]),
+        };
+    }
+    read?;
+    let run_of = |record: &Value| match &record["run"] {
+        Value::Null if record["kind"].is_string() => None,
+        // Output without a link. If the run had commands, the replay misses this end and says so.
+        Value::Null => Some(json!({
+            "lab": record["lab"], "variant": record["variant"], "seed": record["seed"], "set": record["set"],
+            "end": {"step": record["steps"], "time_us": record["time_us"], "digest": record["digest"]},
+        })),
+        link => Some(link.clone()),
+    };
+    Ok(records.iter().filter_map(run_of).collect())
+}
+
+/// The run in a link as data, not checked yet.
+pub fn data_of(text: &str) -> Result<Value, InputError> {
+    let wrong = |problem: String| InputError::new("link", problem);
+    let mut links = text.split("#v1.").skip(1).map(clean);
+    if links.next().is_some_and(|first| links.any(|other| other != first)) {
+        return Err(wrong("there are several links; give one".into()));
+    }
+    let fragment = match fragment(text) {
+        Some(fragment) => fragment,
+        None if text.starts_with("http") => {
+            return Err(wrong("the address carries no run: it has no part after #".into()));
+        }
+        None => text,
+    };
+    let Some(payload) = fragment.strip_prefix(PREFIX) else {
+        let version = fragment.split('.').next().unwrap_or_default();
+        return Err(wrong(format!("starts with \"{}\"; links that are known here start with v1.", shorten(version))));
+    };
+    let json = inflate(payload, INFLATED_MAX).map_err(wrong)?;
+    parse(&json, "does not hold a run").map_err(|error| error.within("link"))
+}
+
+fn shorten(text: &str) -> String {
+    text.chars().take(16).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_stored_inflates_to_itself() {
+        for length in [0, 1, 300, BLOCK_MAX, BLOCK_MAX + 1, 3 * BLOCK_MAX - 1] {
+            let bytes: Vec<u8> = (0..length).map(|place| (place * 31 % 251) as u8).collect();
+            assert_eq!(inflate(&URL_SAFE_NO_PAD.encode(stored(&bytes)), INFLATED_MAX), Ok(bytes));
+        }
+    }
+}

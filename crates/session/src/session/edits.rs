@@ -1,0 +1,289 @@
+//! What was done to a run, as a list in people's hands: each command can be muted, moved in time or taken out. A change makes
+//! a branch, as everything does that is done in the past, and undo takes it back. Branches can be kept as data as well.
+
+use serde_json::{Value, json};
+use sim::{BranchId, Command, MessageAct, Stamped};
+use view::timeline::MarkKind;
+
+use super::Session;
+use crate::catalog::Catalog;
+use crate::run::Run;
+use lab::command::{self, ADDED_MAX, COMMANDS_MAX, TIME_US_MAX};
+use lab::error::InputError;
+use lab::json::{Fields, kind_of};
+use lab::plain::{PlainEvent, PlainRecord};
+use lab::state::branch_name;
+
+/// Most branches that are kept as data.
+const KEPT_MAX: usize = 64;
+/// Most steps that are simulated to bring kept branches to where they were.
+const KEPT_STEPS: u32 = 60_000;
+
+/// A command of the branch that is shown, as a line of a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListedCommand {
+    /// When it applies, in µs.
+    pub at_us: u64,
+    /// What it does, in a few words: `cut n3 off`.
+    pub text: String,
+    /// What kind of thing that is.
+    pub kind: MarkKind,
+    /// Whether it stays in the list and does nothing.
+    pub muted: bool,
+}
+
+/// A change of a command, by its place in [`Session::commands`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Edit {
+    /// It does nothing, or something again.
+    Mute(usize),
+    /// It applies at another time, in µs.
+    Move(usize, u64),
+    /// Whatever applies at the first of two times, in µs, applies at the second.
+    MoveAll(u64, u64),
+    /// It was never given.
+    Remove(usize),
+}
+
+/// Puts commands among the others at a time, behind those that apply then already.
+fn put_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>, bool)>, at_us: u64) {
+    let at_us = at_us.min(TIME_US_MAX);
+    for (stamped, _) in &mut moved {
+        (stamped.at_us, stamped.after) = (at_us, 0);
+    }
+    let later = list.iter().position(|(other, _)| other.at_us > at_us).unwrap_or(list.len());
+    list.splice(later..later, moved);
+}
+
+/// A branch that an edit has made.
+pub(super) struct Edited {
+    branch: BranchId,
+    /// The one that it changed.
+    before: BranchId,
+    /// How many commands it left.
+    count: usize,
+    muted: Vec<Stamped<Value>>,
+}
+
+impl Session {
+    /// What was done on the branch that is shown, and what is planned, by time.
+    #[must_use]
+    pub fn commands(&self) -> Vec<ListedCommand> {
+        let line = |(stamped, muted): (Stamped<Value>, bool)| {
+            let words = self.words(&stamped.command);
+            ListedCommand { at_us: stamped.at_us, text: words.action(), kind: words.kind, muted }
+        };
+        self.listed().into_iter().map(line).collect()
+    }
+
+    /// Changes a command, in a branch; the present time stays.
+    ///
+    /// # Errors
+    ///
+    /// When there is no such command, or what is left would be no run: of a machine that never comes, say. The run is
+    /// then what it was.
+    pub fn edit(&mut self, edit: Edit) -> Result<(), InputError> {
+        let mut list = self.listed();
+        let is_there = match edit {
+            Edit::Mute(place) | Edit::Move(place, _) | Edit::Remove(place) => place < list.len(),
+            Edit::MoveAll(from_us, _) => list.iter().any(|(stamped, muted)| stamped.at_us == from_us && !muted),
+        };
+        if !is_there {
+            return Err(InputError::new("", "there is no such command"));
+        }
+        match edit {
+            Edit::Mute(place) => list[place].1 = !list[place].1,
+            Edit::Move(place, at_us) => {
+                let moved = list.remove(place);
+                put_at(&mut list, vec![moved], at_us);
+            }
+            Edit::MoveAll(from_us, at_us) => {
+                let (moved, rest) = list.into_iter().partition(|(stamped, muted)| stamped.at_us == from_us && !muted);
+                list = rest;
+                put_at(&mut list, moved, at_us);
+            }
+            Edit::Remove(place) => drop(list.remove(place)),
+        }
+        self.branch_with(list)
+    }
+
+    /// Starts a branch in which the message that a step received is dropped just before it arrives. All other commands stay,
+    /// and so does the present time.
+    ///
+    /// # Errors
+    ///
+    /// When the step received no message, or the run has no room for another command.
+    pub fn drop_received(&mut self, step: u64) -> Result<(), InputError> {
+        let Some(PlainRecord { event: PlainEvent::Deliver(id, kind), time_us: at_us, .. }) = self.look(step) else {
+            return Err(InputError::new("step", format!("no message arrives at step {step}")));
+        };
+        self.check_room(1)?;
+        let now_us = self.time_us();
+        self.seek_step(step - 1);
+        let (place, after) = (self.applied(), self.core.net().events_at(at_us));
+        self.seek(now_us);
+        let (muted, mut list): (Vec<_>, Vec<_>) = self.listed().into_iter().partition(|(_, muted)| *muted);
+        // Later commands of that instant have one event less to wait for.
+        for (later, _) in list.iter_mut().skip(place).take_while(|(later, _)| later.at_us == at_us) {
+            later.after = later.after.saturating_sub(1).max(after);
+        }
+        list.insert(place, (Stamped { at_us, after, command: Command::Message { id, act: MessageAct::Drop } }, false));
+        list.extend(muted);
+        self.kinds.insert(id, kind);
+        self.branch_with(list)
+    }
+
+    /// Starts a branch with these commands, some of them muted, as an edit that can be undone.
+    fn branch_with(&mut self, list: Vec<(Stamped<Value>, bool)>) -> Result<(), InputError> {
+        let (muted, left): (Vec<_>, Vec<_>) = list.into_iter().partition(|(_, muted)| *muted);
+        let [muted, left] = [muted, left].map(|list| list.into_iter().map(|(stamped, _)| stamped).collect::<Vec<_>>());
+        let (before, count) = (self.core.position().branch, left.len());
+        self.revise(left, self.time_us())?;
+        self.edits.push(Edited { branch: self.core.position().branch, before, count, muted });
+        Ok(())
+    }
+
+    /// Whether there is something to take back.
+    #[must_use]
+    pub fn can_undo(&self) -> bool {
+        self.applied() > 0 || self.newest_edit().is_some()
+    }
+
+    /// Takes back the edit that has made the branch that is shown, as long as nothing else was done there.
+    pub(super) fn undo_edit(&mut self) -> bool {
+        let Some(before) = self.newest_edit().map(|edited| edited.before) else { return false };
+        self.edits.pop();
+        self.core.spans().switch(before.0);
+        self.core.switch(before);
+        self.arrive();
+        true
+    }
+
+    fn newest_edit(&self) -> Option<&Edited> {
+        let count = self.core.command_times_us().len();
+        let here = self.core.position().branch;
+        self.edits.last().filter(|edited| edited.branch == here && edited.count == count)
+    }
+
+    /// The commands of this branch, and whether each is muted.
+    fn listed(&self) -> Vec<(Stamped<Value>, bool)> {
+        let mut here = self.core.position().branch;
+        let (commands, _) = self.core.course(here, &self.names);
+        let mut listed: Vec<_> = commands.into_iter().map(|stamped| (stamped, false)).collect();
+        // What was muted before a branch left is muted there.
+        let branches = self.core.branches();
+        let muted = loop {
+            if let Some(edited) = self.edits.iter().find(|edited| edited.branch == here) {
+                break &*edited.muted;
+            }
+            match branches.get(here.0 as usize) {
+                Some((_, Some(parent), _)) => here = *parent,
+                _ => break &[],
+            }
+        };
+        listed.extend(muted.iter().map(|stamped| (stamped.clone(), true)));
+        view::order::by_key(&mut listed, |(stamped, _)| stamped.at_us);
+        listed
+    }
+
+    /// Starts a branch with these commands in place of those of the one that is shown, from where they differ or at the
+    /// latest from `parts_us` on, and goes to the present time there.
+    fn revise(&mut self, commands: Vec<Stamped<Value>>, parts_us: u64) -> Result<(), InputError> {
+        let now_us = self.time_us();
+        // They are read as those of a file are, so that the run can be handed on.
+        let mut run = Run { commands, ..self.run() };
+        let data = run.to_json();
+        run.set_commands(&data["commands"])?;
+        let (here, _) = self.core.course(self.core.position().branch, &self.names);
+        let alike = here.iter().zip(&run.commands).take_while(|(one, other)| one == other).count();
+        let differ = [here.get(alike), run.commands.get(alike)].into_iter().flatten();
+        let parts_us = differ.map(|stamped| stamped.at_us).min().unwrap_or(parts_us);
+        let more =
+            (self.initial + command::added(&run.commands, self.initial) as usize).saturating_sub(self.names.len());
+        self.names = self.names.with_added(more as u32);
+        let info = self.run.entry.info;
+        self.core.revise(&run.commands, parts_us, &self.names.with_added(ADDED_MAX), info)?;
+        self.core.spans().fork(self.step_count(), self.time_us());
+        self.core.seek(now_us);
+        self.arrive();
+        Ok(())
+    }
+
+    /// All branches and the present moment as data, to go on with later.
+    #[must_use]
+    pub fn to_kept(&self) -> Value {
+        let branches = self.core.branches();
+        let run = |branch: BranchId| {
+            let (commands, explored_us) = self.core.course(branch, &self.names.with_added(ADDED_MAX));
+            (Run { commands, end: None, ..self.run() }.to_json(), explored_us)
+        };
+        let kept = branches.iter().take(KEPT_MAX).map(|(id, parent, at_us)| {
+            let (mut run, explored_us) = run(*id);
+            json!({
+                "parent": parent.map(|parent| parent.0),
+                "at_us": at_us,
+                "explored_us": explored_us,
+                "commands": run["commands"].take(),
+            })
+        });
+        let kept: Vec<Value> = kept.collect();
+        let shown = self.core.position().branch.0;
+        json!({"run": run(BranchId(0)).0, "branches": kept, "shown": shown, "time_us": self.time_us()})
+    }
+
+    /// Opens what [`Session::to_kept`] has made.
+    ///
+    /// # Errors
+    ///
+    /// When it is damaged, or its lab's code is not there.
+    pub fn of_kept(catalog: &Catalog, kept: &Value) -> Result<Self, InputError> {
+        let mut fields = Fields::of(kept, "a kept run")?;
+        let run = Run::from_json(catalog, fields.need("run")?).map_err(|error| error.within("run"))?;
+        let branches = fields.need("branches")?;
+        let Value::Array(branches) = branches else {
+            return Err(InputError::new("branches", format!("is a list, not {}", kind_of(branches))));
+        };
+        let shown = fields.whole("shown", u64::MAX)?.unwrap_or(0);
+        let time_us = fields.whole("time_us", TIME_US_MAX)?.unwrap_or(0);
+        fields.finish()?;
+        let mut session = run.open()?;
+        let mut steps = KEPT_STEPS;
+        for (place, branch) in branches.iter().take(KEPT_MAX).enumerate() {
+            session.add_kept(place, branch, &mut steps).map_err(|error| error.within(&format!("branches[{place}]")))?;
+        }
+        session.set_branch(&branch_name(u32::try_from(shown).unwrap_or(u32::MAX)))?;
+        session.seek(time_us);
+        Ok(session)
+    }
+
+    fn add_kept(&mut self, place: usize, branch: &Value, steps: &mut u32) -> Result<(), InputError> {
+        let mut fields = Fields::of(branch, "a branch")?;
+        let parent = fields.get("parent").and_then(Value::as_u64);
+        let at_us = fields.whole("at_us", TIME_US_MAX)?.unwrap_or(0);
+        let explored_us = fields.whole("explored_us", TIME_US_MAX)?.unwrap_or(0);
+        let commands = fields.need("commands")?;
+        fields.finish()?;
+        if place > 0 {
+            let parent = parent.and_then(|parent| u32::try_from(parent).ok());
+            let parent = parent.ok_or_else(|| InputError::new("parent", "is the number of an earlier branch"))?;
+            self.seek(0);
+            self.set_branch(&branch_name(parent))?;
+            let mut run = self.run();
+            run.set_commands(commands)?;
+            self.revise(run.commands, at_us)?;
+        }
+        let before = self.step_count();
+        self.advance(explored_us, *steps);
+        *steps -= u32::try_from(self.step_count() - before).unwrap_or(0).min(*steps);
+        Ok(())
+    }
+
+    /// The run of another branch, from its start; none where there is no such branch.
+    #[must_use]
+    pub fn run_of_branch(&self, id: &str) -> Option<Run> {
+        let known = self.core.branches().into_iter().find(|(branch, ..)| branch_name(branch.0) == id)?;
+        let (commands, _) = self.core.course(known.0, &self.names.with_added(ADDED_MAX));
+        debug_assert!(commands.len() <= COMMANDS_MAX, "a branch has too many commands");
+        Some(Run { commands, end: None, ..self.run() })
+    }
+}
