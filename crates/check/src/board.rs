@@ -36,17 +36,23 @@
 //! - *Eventually* is met, or waits since some moment and is violated when its bound has passed, or is excused while its
 //!   premise does not hold: [`Board::meet`], [`Board::wait`], [`Board::excuse`]. It starts met. An oracle that minds the
 //!   time itself, because what it waits for changes, says [`Board::lack`], and [`Board::miss`] once it has been too long.
+//!
+//! [`Board::violate_with`], [`Board::miss_with`] and [`Board::wait_for`] also record the nodes and steps that a violation
+//! is about, as [`Citations`]. Tools that explain a violation read those, never its sentence.
 
 use std::rc::Rc;
 
+use sim::NodeId;
+
 use crate::names::Names;
+use crate::reason::{Citations, NodeBits, Reason};
 use crate::verdict::{At, Evidence, Kind, Property, Status, Verdict};
 
 /// How a property that has to come true in time stands, apart from its evidence.
 #[derive(Clone, Debug)]
 enum Wait {
     Met,
-    Waiting { since_us: u64, bound_us: u64, premise: &'static str, missing: &'static str },
+    Waiting { since_us: u64, bound_us: u64, premise: &'static str, missing: &'static str, step: u64, nodes: NodeBits },
     Lacking,
     Excused(&'static str),
 }
@@ -54,19 +60,33 @@ enum Wait {
 #[derive(Clone, Debug)]
 struct Entry {
     property: Property,
-    evidence: Option<Rc<Evidence>>,
+    evidence: Option<Rc<Kept>>,
     wait: Wait,
 }
 
+/// The first evidence for a property.
+#[derive(Debug)]
+struct Kept {
+    evidence: Evidence,
+    citations: Citations,
+}
+
+impl Kept {
+    fn new(at: At, reason: Reason) -> Self {
+        Self { evidence: at.evidence(reason.text), citations: reason.citations }
+    }
+}
+
 impl Entry {
-    /// What there is to show at `now_us`: what was kept, or that a bound has passed.
-    fn overdue(&self, at: At) -> Option<Evidence> {
+    /// The evidence of a missed deadline, if it has passed at `at`.
+    fn overdue(&self, at: At) -> Option<Kept> {
         match self.wait {
-            Wait::Waiting { since_us, bound_us, premise, missing }
+            Wait::Waiting { since_us, bound_us, premise, missing, step, nodes }
                 if at.time_us > since_us.saturating_add(bound_us) =>
             {
                 let (since_ms, bound_ms) = (since_us / 1_000, bound_us / 1_000);
-                Some(at.evidence(format!("{premise} since {since_ms} ms, and {bound_ms} ms later {missing}")))
+                let text = format!("{premise} since {since_ms} ms, and {bound_ms} ms later {missing}");
+                Some(Kept::new(at, Reason::new(text).involves(nodes.iter()).cites([step])))
             }
             _ => None,
         }
@@ -108,7 +128,18 @@ impl Board {
     /// The evidence for a property, if there is any.
     #[must_use]
     pub fn evidence(&self, property: &Property) -> Option<&Evidence> {
-        self.entries.iter().find(|entry| entry.property.id == property.id)?.evidence.as_deref()
+        let entry = self.entries.iter().find(|entry| entry.property.id == property.id)?;
+        Some(&entry.evidence.as_ref()?.evidence)
+    }
+
+    /// The nodes and steps behind the evidence that [`Board::verdicts`] gives for a property at `now_us`.
+    #[must_use]
+    pub fn citations(&self, property: &Property, now_us: u64) -> Option<Citations> {
+        let entry = self.entries.iter().find(|entry| entry.property.id == property.id)?;
+        match &entry.evidence {
+            Some(kept) => Some(kept.citations.clone()),
+            None => Some(entry.overdue(self.moment(now_us))?.citations),
+        }
     }
 
     /// A step is about to be judged: what has waited for too long is violated. Costs a comparison.
@@ -122,6 +153,11 @@ impl Board {
 
     /// An *always* is broken. The first time counts, and `reason` is asked only then.
     pub fn violate(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
+        self.violate_with(property, at, |names| Reason::new(reason(names)));
+    }
+
+    /// Like [`Board::violate`], with a [`Reason`] that cites nodes and steps.
+    pub fn violate_with(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
         debug_assert_eq!(property.kind, Kind::Always, "{}", property.id);
         let entry = entry(&mut self.entries, property);
         if matches!(entry.wait, Wait::Excused(_)) {
@@ -134,9 +170,23 @@ impl Board {
     /// An *always* is broken where it was not promised: the run had left what the algorithm claims to survive, which `why`
     /// says. That is no violation; one that comes later is.
     pub fn concede(&mut self, property: &Property, at: At, why: &'static str, reason: impl FnOnce(&Names) -> String) {
+        self.concede_with(property, at, why, |names| Reason::new(reason(names)));
+    }
+
+    /// Like [`Board::concede`], with a [`Reason`] that cites nodes and steps.
+    pub fn concede_with(
+        &mut self,
+        property: &Property,
+        at: At,
+        why: &'static str,
+        reason: impl FnOnce(&Names) -> Reason,
+    ) {
         debug_assert_eq!(property.kind, Kind::Always, "{}", property.id);
         if entry(&mut self.entries, property).evidence.is_none() {
-            self.keep(property, at, |names| format!("{}; {why}, so nothing is promised", reason(names)));
+            self.keep(property, at, |names| {
+                let Reason { text, citations } = reason(names);
+                Reason { text: format!("{text}; {why}, so nothing is promised"), citations }
+            });
             entry(&mut self.entries, property).wait = Wait::Excused(why);
         }
     }
@@ -144,16 +194,31 @@ impl Board {
     /// A *sometimes* shows. The first time counts, and `reason` is asked only then.
     pub fn see(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
         debug_assert_eq!(property.kind, Kind::Sometimes, "{}", property.id);
-        self.keep(property, at, reason);
+        self.keep(property, at, |names| Reason::new(reason(names)));
     }
 
     /// An *eventually* is not true, although its premise holds: `premise` ("everything has been working") and `missing`
     /// ("keys are still on the move") become the reason once this has been so for more than `bound_us`. While it waits
     /// already, nothing changes.
     pub fn wait(&mut self, property: &Property, at: At, bound_us: u64, premise: &'static str, missing: &'static str) {
+        self.wait_for(property, at, bound_us, premise, missing, []);
+    }
+
+    /// Like [`Board::wait`]. A missed deadline involves `nodes` and cites the step of `at`, where the wait began. `nodes`
+    /// is only iterated when a wait begins, and nothing is allocated.
+    pub fn wait_for(
+        &mut self,
+        property: &Property,
+        at: At,
+        bound_us: u64,
+        premise: &'static str,
+        missing: &'static str,
+        nodes: impl IntoIterator<Item = NodeId>,
+    ) {
         let entry = self.eventually(property);
         if !matches!(entry.wait, Wait::Waiting { .. }) && entry.evidence.is_none() {
-            entry.wait = Wait::Waiting { since_us: at.time_us, bound_us, premise, missing };
+            let nodes = NodeBits::of(nodes);
+            entry.wait = Wait::Waiting { since_us: at.time_us, bound_us, premise, missing, step: at.step, nodes };
             self.alarm_us = self.alarm_us.min(at.time_us.saturating_add(bound_us));
         }
     }
@@ -166,6 +231,11 @@ impl Board {
     /// An *eventually* has not come true in time, as the oracle finds. The first time counts, and `reason` is asked only
     /// then.
     pub fn miss(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
+        self.miss_with(property, at, |names| Reason::new(reason(names)));
+    }
+
+    /// Like [`Board::miss`], with a [`Reason`] that cites nodes and steps.
+    pub fn miss_with(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
         debug_assert_eq!(property.kind, Kind::Eventually, "{}", property.id);
         self.keep(property, at, reason);
         self.violated = true;
@@ -205,7 +275,10 @@ impl Board {
         let now = self.moment(now_us);
         let verdict = |entry: &Entry| {
             let property = entry.property;
-            let evidence = entry.evidence.as_deref().cloned().or_else(|| entry.overdue(now));
+            let evidence = match &entry.evidence {
+                Some(kept) => Some(kept.evidence.clone()),
+                None => entry.overdue(now).map(|kept| kept.evidence),
+            };
             let (status, basis) = match (property.kind, &evidence, &entry.wait) {
                 (Kind::Always, None, _) => (Status::Holds, basis(&property)),
                 (Kind::Always, Some(_), Wait::Excused(_)) => (Status::Pending, basis(&property)),
@@ -234,10 +307,10 @@ impl Board {
         verdict.unwrap_or_else(|| panic!("{} was not declared", property.id)).status
     }
 
-    fn keep(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
+    fn keep(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
         let entry = entry(&mut self.entries, property);
         if entry.evidence.is_none() {
-            entry.evidence = Some(Rc::new(at.evidence(reason(&self.names))));
+            entry.evidence = Some(Rc::new(Kept::new(at, reason(&self.names))));
         }
     }
 
@@ -271,7 +344,6 @@ fn entry<'a>(entries: &'a mut [Entry], property: &Property) -> &'a mut Entry {
 #[cfg(test)]
 mod tests {
     use crate::testing::at;
-    use sim::NodeId;
 
     use super::*;
 
@@ -395,6 +467,31 @@ mod tests {
         board.violate(&SAFE, at(2_000), |_| String::new());
         board.miss(&LIVE, at(2_000), |_| String::new());
         assert_eq!([SAFE, LIVE].map(|property| board.suspension(&property)), [None; 2]);
+    }
+
+    #[test]
+    fn citations_belong_to_the_evidence_that_counts() {
+        let [n1, n2] = [0, 1].map(NodeId);
+        let mut board = board();
+        assert_eq!(board.citations(&SAFE, 0), None);
+        board.concede_with(&SAFE, at(3_000), "links were cut", |_| Reason::new("conceded").blames([n1]));
+        let first = Reason::new("first").blames([n2]).involves([n1]).cites([2]);
+        board.violate_with(&SAFE, at(5_000), |_| first.clone());
+        board.violate_with(&SAFE, at(6_000), |_| unreachable!("only the first reason is built"));
+        assert_eq!(board.citations(&SAFE, 9_000).as_ref(), Some(first.citations()));
+        assert_eq!(board.evidence(&SAFE).unwrap().reason, "first");
+    }
+
+    #[test]
+    fn a_missed_deadline_cites_its_nodes_and_the_start_of_the_wait() {
+        let mut board = board();
+        board.wait_for(&LIVE, at(2_000), 10_000, "", "", [NodeId(1)]);
+        board.wait_for(&LIVE, at(3_000), 10_000, "", "", [NodeId(0)]);
+        assert_eq!(board.citations(&LIVE, 12_000), None);
+        let expected = Some(Citations { at_fault: vec![], involved: vec![NodeId(1)], steps: vec![2] });
+        assert_eq!(board.citations(&LIVE, 12_001), expected, "between steps");
+        board.observe(at(13_000));
+        assert_eq!(board.citations(&LIVE, 13_000), expected, "after a step");
     }
 
     #[test]

@@ -15,8 +15,8 @@
 //! let mut board = Board::new(&[LINEARIZABILITY], Names::servers_and_clients(3, 1));
 //! let mut clients = ClientHistory::<Map, u64>::default();
 //! clients.invoke(at, client, 1, MapOp::Get { key: "x".into() });
-//! if let Some(witness) = clients.answer(at, 1, MapRet::Value(Some(7))) {
-//!     board.violate(&LINEARIZABILITY, at, |_| witness.reason.clone());
+//! if let Some(reason) = clients.check_answer(at, 1, MapRet::Value(Some(7))) {
+//!     board.violate_with(&LINEARIZABILITY, at, |_| reason);
 //! }
 //! assert!(board.violated());
 //! assert_eq!(clients.basis(), "1 of 1 operations answered");
@@ -25,7 +25,8 @@
 use sim::{Command, Event, Map, NodeId, Protocol, Record};
 
 use crate::linearizability::{Incremental, Judgement, Limits, Model, Witness};
-use crate::operations::{History, OpId};
+use crate::operations::{End, History, OpId};
+use crate::reason::Reason;
 use crate::verdict::{At, Property};
 
 /// Each operation takes effect at one instant between question and answer (Herlihy and Wing, "Linearizability: a
@@ -110,6 +111,20 @@ impl<M: Model, T: Ord + Copy> ClientHistory<M, T> {
         self.witness().filter(|_| shows)
     }
 
+    /// Like [`ClientHistory::answer`], but returns a [`Reason`]. It involves the clients of the wrong answer and of the
+    /// operation that it conflicts with, and cites the steps of both answers. The caller may add the server at fault.
+    pub fn check_answer(&mut self, at: At, name: T, ret: M::Ret) -> Option<Reason> {
+        let witness = self.answer(at, name, ret)?;
+        let ids = [Some(witness.answer), witness.blamed];
+        let mut reason = Reason::new(&witness.reason).involves(ids.iter().flatten().map(|id| id.node));
+        for operation in self.history().iter().filter(|operation| ids.contains(&Some(operation.id))) {
+            if let End::Answered { at, .. } = operation.end {
+                reason = reason.cites([at.step]);
+            }
+        }
+        Some(reason)
+    }
+
     /// No answer to an operation will come. It may have happened, and may happen yet.
     pub fn give_up(&mut self, at: At, name: T) {
         if let Some(id) = self.open.remove(&name) {
@@ -135,7 +150,6 @@ impl<M: Model, T: Ord + Copy> ClientHistory<M, T> {
 mod tests {
     use super::*;
     use crate::models::{Register, RegisterOp, RegisterRet};
-    use crate::operations::End;
 
     const fn at(step: u64) -> At {
         At { step, time_us: 10 }
@@ -151,6 +165,16 @@ mod tests {
         clients.give_up(at(4), "one");
         assert_eq!((clients.counts(), clients.history().len()), ((1, 2), 2));
         assert!(matches!(clients.history().get(0).unwrap().end, End::GivenUp { .. }));
+    }
+
+    #[test]
+    fn a_stale_read_cites_the_write_that_it_missed() {
+        let mut clients = ClientHistory::<Register, u32>::default();
+        clients.invoke(at(1), NodeId(0), 1, RegisterOp::Write(1));
+        assert_eq!(clients.check_answer(at(2), 1, RegisterRet::Written), None);
+        clients.invoke(at(3), NodeId(1), 2, RegisterOp::Read);
+        let citations = clients.check_answer(at(4), 2, RegisterRet::Value(None)).unwrap().citations;
+        assert_eq!((citations.involved, citations.steps), (vec![NodeId(0), NodeId(1)], vec![2, 4]));
     }
 
     #[test]

@@ -10,6 +10,7 @@ mod reach;
 use sim::NodeId;
 
 use crate::board::Board;
+use crate::reason::Reason;
 use crate::verdict::{At, Property};
 
 pub use reach::{DiskQueues, Group, Reach};
@@ -49,9 +50,13 @@ impl<R: Received, const N: usize> Received for [R; N] {
 /// Two replicas that have received the same updates show these values.
 pub fn compare(board: &mut Board, at: At, (one, value): (NodeId, &str), (other, others): (NodeId, &str)) {
     if value != others {
-        board.violate(&STRONG_CONVERGENCE, at, |names| {
+        board.violate_with(&STRONG_CONVERGENCE, at, |names| {
+            let replicas = [one, other];
             let (one, other) = (names.of(one), names.of(other));
-            format!("{one} and {other} have received the same updates, but {one} has “{value}” and {other} “{others}”")
+            let text = format!(
+                "{one} and {other} have received the same updates, but {one} has “{value}” and {other} “{others}”"
+            );
+            Reason::new(text).blames(replicas)
         });
     }
 }
@@ -136,7 +141,9 @@ impl<R: Received> Deliveries<R> {
             None => ("machines and links have worked", "an update has not reached all replicas"),
             Some(_) => ("some replicas have reached each other", "an update has not spread among them"),
         };
-        board.wait(&EVENTUAL_DELIVERY, at, bound_us, premise, missing);
+        // Without a group, `received` has one item for each node, in order.
+        let replica = |index: usize| self.group.members.get(index).copied().unwrap_or(NodeId(index as u32));
+        board.wait_for(&EVENTUAL_DELIVERY, at, bound_us, premise, missing, (0..received.len()).map(replica));
     }
 }
 
@@ -171,6 +178,7 @@ mod tests {
         compare(&mut board, at(2_000), (one, "tea"), (other, ""));
         let wanted = "n1 and n2 have received the same updates, but n1 has “tea” and n2 “”";
         assert_eq!(board.evidence(&STRONG_CONVERGENCE).unwrap().reason, wanted);
+        assert_eq!(board.citations(&STRONG_CONVERGENCE, 2_000).unwrap().at_fault, [one, other]);
     }
 
     #[test]
@@ -186,6 +194,16 @@ mod tests {
             deliveries.look(&mut board, at(109_000), 10_000, &[4, second]);
             assert_eq!(status(&board, 112_000), wanted);
         }
+    }
+
+    #[test]
+    fn a_late_update_involves_the_group_and_cites_the_step_at_which_it_became_due() {
+        let (mut board, mut deliveries) = (board(), Deliveries::default());
+        let members = vec![NodeId(1), NodeId(4)];
+        deliveries.regroup(&mut board, Group { members: members.clone(), fault: None });
+        deliveries.look(&mut board, at(3_000), 10_000, &[3_u64, 1]);
+        let citations = board.citations(&EVENTUAL_DELIVERY, 20_000).unwrap();
+        assert_eq!((citations.involved, citations.steps), (members, vec![3]));
     }
 
     #[test]

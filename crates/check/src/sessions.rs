@@ -16,9 +16,10 @@
 //! let mut sessions = Sessions::<&str, u64>::default();
 //! assert!(sessions.read(at, c1, &[("x", 7)]).is_empty());
 //! for broken in sessions.read(at, c1, &[("x", 6)]) {
-//!     board.violate(&broken.guarantee, at, |names| broken.words(names, |key, version| format!("{key}{version}")));
+//!     board.violate_with(&broken.guarantee, at, |names| broken.reason(names, |key, version| format!("{key}{version}")));
 //! }
 //! assert_eq!(board.evidence(&MONOTONIC_READS).unwrap().reason, "c1 reads x6, but has read x7 at 0 ms");
+//! assert_eq!(board.citations(&MONOTONIC_READS, 10).unwrap().involved, [c1]);
 //! ```
 //!
 //! Memory is bounded: of each session the [`KEYS`] keys that it used last are known, and the [`WRITES`] latest writes with what
@@ -30,6 +31,7 @@ use std::rc::Rc;
 use sim::{Command, Event, Map, NodeId, Protocol, Record};
 
 use crate::names::Names;
+use crate::reason::Reason;
 use crate::verdict::{At, Property};
 
 /// A read sees the writes that its session has made before (§3.1).
@@ -65,8 +67,8 @@ pub const KEYS: usize = 32;
 /// Of so many writes it is known what their clients had done before.
 pub const WRITES: usize = 32;
 
-/// A version that was read or written, and when, in µs.
-type Past<V> = (V, u64);
+/// A version that was read or written, and when.
+type Past<V> = (V, At);
 
 /// The newest versions that a client has written and read, by key.
 #[derive(Clone, Debug)]
@@ -123,7 +125,7 @@ impl<K: Ord + Clone, V: Ord + Copy> Sessions<K, V> {
             }
         }
         self.writes.push_back(Write { client, key: key.clone(), version, before });
-        remember(&mut Rc::make_mut(self.session(client)).written, key, (version, at.time_us));
+        remember(&mut Rc::make_mut(self.session(client)).written, key, (version, at));
         self.writes.drain(..self.writes.len().saturating_sub(WRITES));
         broken
     }
@@ -152,7 +154,7 @@ impl<K: Ord + Clone, V: Ord + Copy> Sessions<K, V> {
         let read = &mut Rc::make_mut(session).read;
         for (key, version) in seen {
             if read.get(key).is_none_or(|known| known.0 <= *version) {
-                remember(read, key.clone(), (*version, at.time_us));
+                remember(read, key.clone(), (*version, at));
             }
         }
         broken
@@ -174,7 +176,7 @@ impl<K: Ord + Clone, V: Ord + Copy> Sessions<K, V> {
 fn remember<K: Ord + Clone, V: Copy>(past: &mut Map<K, Past<V>>, key: K, done: Past<V>) {
     past.insert(key, done);
     if past.len() > KEYS {
-        let oldest = past.iter().min_by_key(|(_, done)| done.1).map(|(key, _)| key.clone());
+        let oldest = past.iter().min_by_key(|(_, done)| done.1.time_us).map(|(key, _)| key.clone());
         if let Some(key) = oldest {
             past.remove(&key);
         }
@@ -182,6 +184,12 @@ fn remember<K: Ord + Clone, V: Copy>(past: &mut Map<K, Past<V>>, key: K, done: P
 }
 
 impl<K, V: Copy> Broken<K, V> {
+    /// [`Broken::words`] with citations: the clients involved, and the step of the earlier read or write.
+    pub fn reason(&self, names: &Names, name: impl Fn(&K, V) -> String) -> Reason {
+        let writer = self.without.as_ref().map(|(writer, ..)| *writer);
+        Reason::new(self.words(names, name)).involves([self.client]).involves(writer).cites([self.known.1.step])
+    }
+
     /// What shows it, as a sentence. `name` says what a version of a key is called: "version 3 of x".
     #[must_use]
     pub fn words(&self, names: &Names, name: impl Fn(&K, V) -> String) -> String {
@@ -190,7 +198,7 @@ impl<K, V: Copy> Broken<K, V> {
         let did = if of_reads { "read" } else { "written" };
         let (who, got, known) = (names.of(self.client), name(&self.key, self.version), name(&self.key, self.known.0));
         match &self.without {
-            None => format!("{who} {does} {got}, but has {did} {known} at {} ms", self.known.1 / 1_000),
+            None => format!("{who} {does} {got}, but has {did} {known} at {} ms", self.known.1.time_us / 1_000),
             Some((writer, key, version)) => {
                 let (writer, write) = (names.of(*writer), name(key, *version));
                 format!("{who} reads {write} and {got}, but {writer} had {did} {known} before it wrote {write}")
@@ -225,6 +233,16 @@ mod tests {
         });
         let words = |broken: Broken<&str, u64>| broken.words(&names, |key, version| format!("{key}{version}"));
         broken.map(|broken| (broken.guarantee.id, words(broken))).collect()
+    }
+
+    #[test]
+    fn a_reason_cites_both_clients_and_the_write_that_is_missing() {
+        let mut sessions = Sessions::<&str, u64>::default();
+        sessions.write(at(3_000), C1, "x", 5);
+        sessions.write(at(4_000), C1, "y", 1);
+        let broken = sessions.read(at(9_000), C2, &[("x", 4), ("y", 1)]);
+        let citations = broken[0].reason(&Names::servers(2), |_, _| String::new()).citations;
+        assert_eq!((citations.involved, citations.steps), (vec![C1, C2], vec![3]));
     }
 
     #[test]

@@ -174,8 +174,8 @@ pub(crate) mod tests {
         fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
             self.board.verdicts(now_us, |_| String::new())
         }
-        fn violated(&self) -> bool {
-            self.board.violated()
+        fn board(&self) -> Option<&Board> {
+            Some(&self.board)
         }
     }
 

@@ -2,6 +2,9 @@
 
 use sim::{Observer, Protocol, Record};
 
+use crate::board::Board;
+use crate::reason::Citations;
+
 /// The three shapes of properties.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -116,7 +119,7 @@ pub struct Evidence {
     pub step: u64,
     /// The time of that step, in µs.
     pub time_us: u64,
-    /// Why, as a sentence that names the nodes involved.
+    /// Why, as a sentence. [`Oracle::citations`] has its nodes and steps as data.
     pub reason: String,
 }
 
@@ -148,12 +151,28 @@ pub trait Oracle<P: Protocol>: Observer<P> {
     /// The verdicts at time `now_us` (not before the last step that was observed).
     fn verdicts(&self, now_us: u64) -> Vec<Verdict>;
 
-    /// The first violation, if there is one; cheap enough to ask after every step.
-    fn violated(&self) -> bool;
+    /// The board that holds the verdicts. The methods below default to it; an oracle with several boards overrides them.
+    fn board(&self) -> Option<&Board> {
+        None
+    }
+
+    /// Whether any property is violated; cheap enough to ask after every step.
+    ///
+    /// # Panics
+    ///
+    /// If the oracle implements neither this method nor [`Oracle::board`].
+    fn violated(&self) -> bool {
+        self.board().expect("an oracle implements `board` or `violated`").violated()
+    }
 
     /// Why the check of a property is suspended, if it is: its premise does not hold.
-    fn suspension(&self, _property: &Property) -> Option<&'static str> {
-        None
+    fn suspension(&self, property: &Property) -> Option<&'static str> {
+        self.board()?.suspension(property)
+    }
+
+    /// The nodes and steps behind the evidence that [`Oracle::verdicts`] gives for a property at `now_us`.
+    fn citations(&self, property: &Property, now_us: u64) -> Option<Citations> {
+        self.board()?.citations(property, now_us)
     }
 }
 
