@@ -1,5 +1,7 @@
 //! Parameters by their keys: how a configuration takes what somebody sets.
 
+use std::ops::RangeInclusive;
+
 use crate::hash::mix;
 
 /// Names a parameter in commands and records: a hash of its name, so that it is the same whatever other
@@ -30,10 +32,51 @@ impl ParamKey {
     }
 }
 
+/// The kind of value that a parameter takes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ParamKind {
+    /// One whole number.
+    Number,
+    /// An inclusive range of whole numbers, written `a..b`; a single number stands for `n..n`.
+    Range,
+    /// `on` or `off`; 1 and 0 are read as well.
+    Switch,
+    /// One of these choices, each an id and a title; its index is read as well.
+    Choice(&'static [(&'static str, &'static str)]),
+}
+
+/// The declaration of a parameter, generated from `#[param(…)]` on its field. Numbers are in the unit of the key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ParamSpec {
+    /// The stable kebab-case key.
+    pub key: &'static str,
+    /// The label.
+    pub title: &'static str,
+    /// The kind of value.
+    pub kind: ParamKind,
+    /// The default, as an inclusive range. A number has the same value at both ends.
+    pub default: (u64, u64),
+    /// The smallest and the largest number accepted.
+    pub bounds: (u64, u64),
+    /// The unit, such as `ms`; empty for counts.
+    pub unit: &'static str,
+    /// Whether it can be changed during a run.
+    pub live: bool,
+}
+
+impl From<ParamSpec> for ParamKey {
+    fn from(spec: ParamSpec) -> Self {
+        Self::of(spec.key)
+    }
+}
+
 /// A configuration whose fields are parameters. It is derived: see [`macro@crate::Params`].
 pub trait Params: Default {
     /// The keys of its parameters.
     const KEYS: &'static [&'static str];
+
+    /// The declarations of the parameters that have one.
+    const SPECS: &'static [ParamSpec] = &[];
 
     /// Sets a parameter; false when it has none with this key. A number has the same value at both ends.
     fn set(&mut self, key: ParamKey, value: (u64, u64)) -> bool;
@@ -75,5 +118,38 @@ impl Param for (u64, u64) {
 impl Param for bool {
     fn of((low, _): (u64, u64)) -> Self {
         low > 0
+    }
+}
+
+/// An enum whose variants are the labeled choices of a parameter. See [`macro@crate::Param`].
+#[diagnostic::on_unimplemented(
+    note = "a number needs `bounds`, a switch `default = true` or `false`, and an enum `#[choice(…)]` on each variant"
+)]
+pub trait Choices {
+    /// The id and title of each variant, in order.
+    const CHOICES: &'static [(&'static str, &'static str)];
+}
+
+/// A value that a parameter can be set to: the inverse of [`Param::of`].
+pub trait ParamValue {
+    /// The value as an inclusive range. A number has the same value at both ends.
+    fn to_range(&self) -> (u64, u64);
+}
+
+impl ParamValue for u64 {
+    fn to_range(&self) -> (u64, u64) {
+        (*self, *self)
+    }
+}
+
+impl ParamValue for bool {
+    fn to_range(&self) -> (u64, u64) {
+        u64::from(*self).to_range()
+    }
+}
+
+impl ParamValue for RangeInclusive<u64> {
+    fn to_range(&self) -> (u64, u64) {
+        (*self.start(), *self.end())
     }
 }

@@ -1,0 +1,10 @@
+//! The numbers that a run reports.
+
+/// A set of metrics, with their ids and order declared once. See [`macro@crate::Metrics`].
+pub trait Metrics {
+    /// The stable ids of the metrics. An id ends in its unit, if it has one.
+    const IDS: &'static [&'static str];
+
+    /// The values, in the order of [`Metrics::IDS`].
+    fn values(&self) -> Vec<u64>;
+}
