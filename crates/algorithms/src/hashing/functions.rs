@@ -13,13 +13,17 @@ const CRC32: Crc<u32> = Crc::<u32>::new(&CRC_32_ISO_HDLC);
 pub enum HashKind {
     /// SHA-1 (FIPS 180-4), its first four bytes as a big-endian number.
     #[default]
+    #[choice("sha-1", "SHA-1")]
     Sha1,
     /// CRC-32 with the polynomial of IEEE 802.3, as in zlib. It is no good hash: similar keys lie close
     /// together.
+    #[choice("crc-32", "CRC-32")]
     Crc32,
     /// FNV-1a with 32 bits (Fowler, Noll, Vo; RFC 9923).
+    #[choice("fnv-1a", "FNV-1a")]
     Fnv1a,
     /// MurmurHash3 x86_32 with seed 0 (Appleby).
+    #[choice("Murmur3")]
     Murmur3,
 }
 
