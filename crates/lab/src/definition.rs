@@ -6,7 +6,7 @@ use check::fault_plan::PlannedOps;
 use check::transcript::Transcript;
 use check::{FaultModel, Oracle};
 use serde_json::Value;
-use sim::{ClusterConfig, Flags, NodeId, Operation, Params, Protocol, Record, World};
+use sim::{ClusterConfig, Flags, NodeId, Operation, ParamSpec, Params, Protocol, Record, World};
 use view::layout::{self, Point};
 use view::{MessageShape, Pane, PaneAsk, Stage};
 
@@ -14,7 +14,7 @@ use crate::bands::RoleChange;
 use crate::command::ADDED_MAX;
 use crate::info::{LabInfo, VariantInfo};
 use crate::names::Names;
-use crate::params::{ParamInfo, Setting, Settings};
+use crate::params::{ParamInfo, Setting, Settings, param};
 use crate::plain::Telling;
 
 /// A lab's cluster for one variant and one choice of parameters.
@@ -79,31 +79,35 @@ impl<'a> RunConfig<'a> {
         (low * 1_000, high * 1_000)
     }
 
-    /// The configuration: each of its parameters as it is set.
+    /// The protocol's configuration. A parameter that the lab does not offer takes the default declared on its field.
     ///
     /// # Panics
     ///
-    /// When the lab does not offer one of them.
+    /// If a parameter is neither offered nor declared on its field.
     #[must_use]
     pub fn config<C: Params>(&self) -> C {
         self.config_with(&[])
     }
 
-    /// The same, where a lab does not offer these: they keep their defaults.
+    /// Like [`RunConfig::config`], with explicit defaults for parameters that the lab does not offer.
     ///
     /// # Panics
     ///
-    /// When the lab does not offer another one.
+    /// If a parameter has no default at all.
     #[must_use]
     pub fn config_with<C: Params>(&self, not_offered: &[ParamInfo]) -> C {
         let mut config = C::default();
         for key in C::KEYS {
-            let mut known = self.info.params.iter().chain(not_offered);
-            let param = known.find(|param| param.key == *key);
-            let param = param.unwrap_or_else(|| panic!("{} has no parameter {key}", self.info.id));
-            config.set(param.id(), self.range(param));
+            let param = self.find_param(key, not_offered, C::SPECS);
+            config.set(param.id(), self.range(&param));
         }
         config
+    }
+
+    fn find_param(&self, key: &str, not_offered: &[ParamInfo], declared: &[ParamSpec]) -> ParamInfo {
+        let listed = self.info.params.iter().chain(not_offered).copied();
+        let found = listed.chain(declared.iter().copied().map(param)).find(|param| param.key == key);
+        found.unwrap_or_else(|| panic!("{} has no parameter {key}", self.info.id))
     }
 
     /// The mistakes of the variant: the flag that has its name, or none.
@@ -187,7 +191,7 @@ pub trait Lab: Sized + 'static {
         None
     }
 
-    /// The shape of a message of this kind and the hue it takes.
+    /// The shape and hue of a message. [`derived!`](crate::derived!) implements it from attributes.
     fn message_look(msg: &<Self::Protocol as Protocol>::Msg) -> (MessageShape, Option<u32>);
 
     /// How many things a message carries, where that is worth a word beside it.
@@ -195,7 +199,7 @@ pub trait Lab: Sized + 'static {
         None
     }
 
-    /// A node's state as data, in documented fields.
+    /// A node's state as data, in documented fields. [`derived!`](crate::derived!) implements it from attributes.
     fn detail(node: &Self::Protocol, names: &Names) -> Value;
 
     /// What happened in a step in which the algorithm acted: one that boots a node, delivers a message, runs a timer or
@@ -207,7 +211,7 @@ pub trait Lab: Sized + 'static {
         None
     }
 
-    /// The numbers of [`LabInfo::metrics`], in that order.
+    /// The values of [`LabInfo::metrics`], in that order: see [`sim::Metrics`].
     fn metrics(oracle: &Self::Oracle) -> Vec<u64>;
 
     /// The moment at which the lab opens, in µs, for a world at time 0.
@@ -231,4 +235,76 @@ pub trait Lab: Sized + 'static {
 
     /// Whether a machine that starts again knows nothing of what was there before: another process in its place.
     const FORGETS: bool = false;
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::params::ParamValue;
+    use sim::{Metrics, Param};
+
+    use super::*;
+    use crate::kit::{correct, live, range};
+    use crate::params::{choice, number, switch};
+
+    #[derive(Clone, Copy, Debug, Default, PartialEq, Param)]
+    enum Mode {
+        #[default]
+        #[choice("Wait for all")]
+        FullySync,
+        #[choice("async", "Do not wait")]
+        Asynchronous,
+    }
+
+    #[derive(Debug, Default, PartialEq, Params)]
+    struct Config {
+        #[param("nodes", title = "Servers", default = 3, bounds = 1..=9)]
+        servers: u32,
+        #[param("timeout-ms", title = "Timeout", default = 150..=300, bounds = 1..=1_000, live)]
+        timeout_us: (u64, u64),
+        #[param(title = "Fencing", default = true)]
+        fencing: bool,
+        #[param(title = "Mode", default = Mode::Asynchronous)]
+        mode: Mode,
+        #[param(title = "Canary", default = 5, bounds = 0..=100, unit = "%")]
+        percent: u64,
+    }
+
+    #[test]
+    fn a_field_declares_its_parameter() {
+        let expected = [
+            number("nodes", "Servers", 3, (1, 9), ""),
+            live(range("timeout-ms", "Timeout", (150, 300), (1, 1_000), "ms")),
+            switch("fencing", "Fencing", true),
+            choice("mode", "Mode", &[("fully-sync", "Wait for all"), ("async", "Do not wait")]).by_default(1),
+            number("percent", "Canary", 5, (0, 100), "%"),
+        ];
+        assert_eq!(Config::SPECS.iter().copied().map(param).collect::<Vec<_>>(), expected);
+        assert_eq!(Mode::Asynchronous.to_range(), (1, 1));
+    }
+
+    #[test]
+    fn a_setting_beats_the_labs_default_which_beats_the_fields() {
+        static INFO: LabInfo = LabInfo {
+            variants: &[correct("")],
+            params: &[param(Config::PERCENT).by_default(10), param(Config::NODES).by_default(5)],
+            ..LabInfo::BASE
+        };
+        let mut settings = Settings::default();
+        settings.set(INFO.params, "percent", "50").unwrap();
+        let config: Config = RunConfig::new(&INFO, &INFO.variants[0], &settings).config();
+        let timeout_us = (150_000, 300_000);
+        assert_eq!(config, Config { servers: 5, timeout_us, fencing: true, mode: Mode::Asynchronous, percent: 50 });
+    }
+
+    #[test]
+    fn metrics_have_the_names_and_order_of_their_fields() {
+        #[derive(Metrics)]
+        struct Counts {
+            p99_ms: u64,
+            #[named("failed")]
+            errors: u64,
+        }
+        assert_eq!(Counts::IDS, ["p99-ms", "failed"]);
+        assert_eq!(Counts { errors: 1, p99_ms: 20 }.values(), [20, 1]);
+    }
 }

@@ -1,158 +1,119 @@
-//! What a lab invites to, and what is said as it comes true: a few beats, one after the other.
+//! Hints: the short guided sequence that follows a lab's opening prompt.
 //!
-//! A lab lists its [`Hint`]s: what each waits for, and what is said once that has happened. [`Progress`] travels with the
-//! oracles and knows which have come true at its own moment, so whoever goes back in time finds the goal as it was then.
-//! While a run is simulated no text is made; names are filled in when somebody looks ([`Goal`]).
+//! A lab lists its [`Hint`]s, each with a trigger. [`Progress`] is part of the observer state, so seeking back in time
+//! restores the hint of that moment. Simulation builds no text: [`Goal`] fills in the names when a hint is displayed.
 
+use serde_json::Value;
 use sim::{Net, NodeId};
 
+use crate::cast::Cast;
+use crate::cmd::{LabCommand, Resolver};
+use crate::command::write_command;
+use crate::info::LabInfo;
 use crate::names::Names;
 
-/// How long a card waits for its next beat after the latest command, in real µs at the lab's own speed.
+/// How long a hint waits for the next trigger after the latest command, in real µs at the lab's own speed.
 pub const PATIENCE_US: f64 = 15_000_000.0;
 
-/// What a lab says at one moment of its goal.
+/// One step of a lab's guidance.
 #[derive(Clone, Copy, Debug)]
 pub struct Hint {
-    /// What it waits for, from the moment on at which the beat before came true.
+    /// The condition that shows it. It is checked once the previous hint has been shown.
     pub when: Trigger,
-    /// What has happened, in a few words. Names stand for whoever it was at that moment: `{who}` did what was waited for,
-    /// `{old}` and `{new}` have been in charge for longest and for shortest, under the numbers `{old#}` and `{new#}`, and
-    /// `{next}` is the server whose timer runs out first, of those that hear nobody in charge.
+    /// What happened, in a few words. Placeholders such as `{who}` and `{new}` are filled from the [`Cast`] of that moment.
     pub title: &'static str,
-    /// What that means, and what to try; with the same names. It is left out when there is nobody for one of them.
+    /// The explanation and the next thing to try. It is omitted if the role of one of its placeholders is vacant.
     pub text: &'static str,
-    /// What one button each does: at most two.
-    pub acts: &'static [Act],
-    /// The tour that goes on from here; empty if none does.
+    /// Its buttons: at most two.
+    pub actions: &'static [Action],
+    /// The id of the tour that continues from here, or empty.
     pub tour: &'static str,
-    /// Whether a check is meant to fail meanwhile: the card then stays, where the violation would take its place.
+    /// Whether a check is meant to fail during this hint. If so, the violation does not replace it.
     pub expects_violation: bool,
 }
 
-/// Something to try, as a button.
+/// A button that applies commands.
 #[derive(Clone, Copy, Debug)]
-pub struct Act {
-    /// What the button says.
+pub struct Action {
+    /// The button's label.
     pub label: &'static str,
-    /// The commands that it gives, as a JSON list, with the names of [`Hint::title`].
-    pub commands: &'static str,
+    /// Builds its commands. The button is hidden while a role that they refer to is vacant.
+    pub commands: fn() -> Vec<LabCommand>,
 }
 
-/// What a beat waits for.
+/// The condition that shows a hint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trigger {
-    /// Some node says this of itself.
+    /// A node emits the note with this name.
     Note(&'static str),
-    /// Somebody gives such a command: `crash`; asks for this operation: `put`; or sets this parameter to something.
+    /// A command with this name is applied (`crash`), this operation is requested (`put`), or this parameter is set to a
+    /// nonzero value.
     Given(&'static str),
-    /// So many nodes are in charge, each as far as it knows.
+    /// This many nodes believe that they are in charge.
     InCharge(usize),
-    /// Whoever is in charge reaches no majority of the servers any more.
+    /// The node in charge cannot reach a majority of the servers.
     CutOff,
 }
 
-/// A beat: what it waits for, and what is said then.
+/// A hint without buttons.
 #[must_use]
 pub const fn hint(when: Trigger, title: &'static str, text: &'static str) -> Hint {
-    Hint { when, title, text, acts: &[], tour: "", expects_violation: false }
+    Hint { when, title, text, actions: &[], tour: "", expects_violation: false }
 }
 
-/// A button, and the commands that it gives.
+/// A button: `action("Crash n2", || vec![cmd::crash("n2")])`.
 #[must_use]
-pub const fn act(label: &'static str, commands: &'static str) -> Act {
-    Act { label, commands }
+pub const fn action(label: &'static str, commands: fn() -> Vec<LabCommand>) -> Action {
+    Action { label, commands }
 }
 
 impl Hint {
-    /// The same, with something to try.
+    /// Adds buttons.
     #[must_use]
-    pub const fn with_actions(self, acts: &'static [Act]) -> Self {
-        Self { acts, ..self }
+    pub const fn with_actions(self, actions: &'static [Action]) -> Self {
+        Self { actions, ..self }
     }
 
-    /// The same, while a check is meant to fail.
+    /// Marks that a check is meant to fail during this hint.
     #[must_use]
     pub const fn expecting_violation(self) -> Self {
         Self { expects_violation: true, ..self }
     }
 
-    /// The same, with a tour that goes on from here.
+    /// Links to the tour that continues from here.
     #[must_use]
     pub const fn leads_to(self, tour: &'static str) -> Self {
         Self { tour, ..self }
     }
 }
 
-/// Who was who at some moment.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Cast {
-    pub who: Option<NodeId>,
-    /// Who has been in charge for longest, and under which number.
-    pub old: Option<(NodeId, u64)>,
-    /// Who came into charge last.
-    pub new: Option<(NodeId, u64)>,
-    pub next: Option<NodeId>,
-}
-
-impl Cast {
-    /// The text with names for placeholders; none when there is nobody for one of them.
-    fn fill(&self, text: &str, names: &Names) -> Option<String> {
-        let mut filled = String::with_capacity(text.len());
-        let mut rest = text;
-        while let Some((before, after)) = rest.split_once('{') {
-            filled.push_str(before);
-            // In a list of commands braces have other uses as well.
-            let known = after.split_once('}').and_then(|(name, after)| Some((self.stands_for(name, names)?, after)));
-            let (said, after) = known.unwrap_or((Some("{".to_owned()), after));
-            filled.push_str(&said?);
-            rest = after;
-        }
-        filled.push_str(rest);
-        Some(filled)
-    }
-
-    /// What a placeholder stands for, if there is anybody; none when it is no placeholder.
-    fn stands_for(&self, name: &str, names: &Names) -> Option<Option<String>> {
-        let node = |node: NodeId| names.of(node).to_owned();
-        Some(match name {
-            "who" => self.who.map(node),
-            "next" => self.next.map(node),
-            "old" => self.old.map(|(holder, _)| node(holder)),
-            "new" => self.new.map(|(holder, _)| node(holder)),
-            "old#" => self.old.map(|(_, number)| number.to_string()),
-            "new#" => self.new.map(|(_, number)| number.to_string()),
-            _ => return None,
-        })
-    }
-}
-
-/// How far a run has come with its lab's goal, at the moment of whoever holds it.
+/// The hints that a run has triggered so far.
 #[derive(Clone)]
 pub struct Progress {
     hints: &'static [Hint],
-    /// So many machines are servers; clients come after them.
+    /// The number of servers. Clients have the ids after them.
     pub servers: u32,
-    /// Who was who when each beat came true.
+    /// The cast at the moment when each hint was triggered.
     casts: Vec<Cast>,
 }
 
 impl Progress {
+    /// The progress at the start of a run.
     pub const fn new(hints: &'static [Hint], servers: u32) -> Self {
         Self { hints, servers, casts: Vec::new() }
     }
 
-    /// What is waited for now; nothing once all has come true.
+    /// The trigger of the next hint, if there is one.
     pub fn awaits(&self) -> Option<Trigger> {
-        self.hints.get(self.casts.len()).map(|beat| beat.when)
+        self.hints.get(self.casts.len()).map(|hint| hint.when)
     }
 
-    /// What was waited for has come true.
+    /// Records that the next hint was triggered.
     pub fn reach(&mut self, cast: Cast) {
         self.casts.push(cast);
     }
 
-    /// Whether a node reaches no majority of the servers, itself counted, in both directions.
+    /// Whether a node lacks two-way links to a majority of the servers, counting itself.
     pub fn is_cut_off(&self, net: &Net, node: NodeId) -> bool {
         let servers = || net.node_ids().filter(|other| other.0 < self.servers);
         let reached = servers().filter(|&other| other == node || net.link_up(node, other) && net.link_up(other, node));
@@ -160,28 +121,28 @@ impl Progress {
     }
 }
 
-/// A lab's goal at one moment of a run, in words.
+/// The current prompt or hint, ready to display.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Goal {
-    /// What has come true, in a few words each, in order.
+    /// The titles of the earlier steps, in order.
     pub done: Vec<String>,
-    /// How many beats there are, the invitation among them.
+    /// The number of steps: the prompt and all hints.
     pub count: usize,
-    /// What there is to do, or what has just happened.
+    /// The title of the current step.
     pub title: String,
-    /// What that means, and what to try; may be empty.
+    /// Its text; may be empty.
     pub text: String,
-    /// What can be tried at once: what a button says, and its commands as a list in JSON.
+    /// Its buttons: each label, with its commands as a JSON list.
     pub acts: Vec<(&'static str, String)>,
-    /// The tour that goes on from here; empty if none does.
+    /// The id of the tour that continues from here, or empty.
     pub tour: &'static str,
     /// See [`Hint::expects_violation`].
     pub expects_violation: bool,
 }
 
 impl Goal {
-    /// Whether the card depends on something that may never happen: one of its buttons is disabled, or it has none and
-    /// waits for a later beat. `is_enabled` takes a button's commands.
+    /// Whether the step depends on something that may never happen: one of its buttons is disabled, or it has none and
+    /// waits for a later hint. `is_enabled` takes a button's commands.
     pub fn can_stall(&self, is_enabled: impl Fn(&str) -> bool) -> bool {
         if self.acts.is_empty() {
             return !self.done.is_empty() && self.done.len() + 1 < self.count;
@@ -189,48 +150,39 @@ impl Goal {
         self.acts.iter().any(|(_, commands)| !is_enabled(commands))
     }
 
-    /// What a lab invites to and offers, and how far a run has come with it. `now` is who is who at present, for what can be
-    /// done before anything happened.
-    pub fn of(
-        (prompt, text): (&'static str, &'static str),
-        offers: &'static [Act],
-        progress: &Progress,
-        now: Cast,
-        names: &Names,
-    ) -> Self {
+    /// The step that a run has reached. `now` is the current cast, which the opening prompt uses.
+    pub fn of(info: &LabInfo, progress: &Progress, now: Cast, names: &Names) -> Self {
+        let (prompt_title, prompt_text) = info.prompt;
         let mut reached = progress.hints.iter().zip(&progress.casts);
-        let titles = reached.clone().map(|(beat, cast)| cast.fill(beat.title, names).unwrap_or_default());
-        let mut done: Vec<String> = std::iter::once(prompt.to_owned()).chain(titles).collect();
+        let titles = reached.clone().map(|(hint, cast)| cast.fill(hint.title, names).unwrap_or_default());
+        let mut done: Vec<String> = std::iter::once(prompt_title.to_owned()).chain(titles).collect();
         let title = done.pop().unwrap_or_default();
         let last = reached.next_back();
-        let (text, acts, cast, tour) = match last {
-            Some((beat, cast)) => (beat.text, beat.acts, *cast, beat.tour),
-            None => (text, offers, now, ""),
+        let (text, actions, cast, tour) = match last {
+            Some((hint, cast)) => (hint.text, hint.actions, *cast, hint.tour),
+            None => (prompt_text, info.actions, now, ""),
         };
-        let act = |act: &Act| Some((act.label, cast.fill(act.commands, names)?));
+        let resolver = Resolver { info, names, cast };
         Self {
             count: progress.hints.len() + 1,
             title,
             text: cast.fill(text, names).unwrap_or_default(),
-            acts: acts.iter().filter_map(act).collect(),
+            acts: actions
+                .iter()
+                .filter_map(|action| Some((action.label, button_commands(action, &resolver)?)))
+                .collect(),
             tour,
             done,
-            expects_violation: last.is_some_and(|(beat, _)| beat.expects_violation),
+            expects_violation: last.is_some_and(|(hint, _)| hint.expects_violation),
         }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn names_are_filled_in_and_other_braces_stay() {
-        let names = Names::from(check::Names::servers(3));
-        let cast = Cast { who: Some(NodeId(2)), new: Some((NodeId(0), 7)), ..Cast::default() };
-        let fill = |text| cast.fill(text, &names);
-        assert_eq!(fill("{who} votes for {new} in term {new#}").unwrap(), "n3 votes for n1 in term 7");
-        assert_eq!(fill(r#"[{"node": "{new}", "op": {"put": 1}}]"#).unwrap(), r#"[{"node": "n1", "op": {"put": 1}}]"#);
-        assert_eq!(fill("{next} is next"), None, "there is nobody for it");
+/// The commands of a button, or `None` if one of them cannot be resolved now.
+fn button_commands(action: &Action, resolver: &Resolver<'_>) -> Option<String> {
+    let mut commands = Vec::new();
+    for command in (action.commands)() {
+        commands.push(write_command(&command.resolve(resolver).ok()?, resolver.names, resolver.info, Value::clone));
     }
+    Some(Value::Array(commands).to_string())
 }

@@ -5,8 +5,9 @@ use view::lens::LensKind;
 use view::{PaneInfo, Picture};
 
 use crate::challenge::Challenge;
+use crate::cmd::TimedCommand;
 use crate::error::{InputError, alternatives};
-use crate::hints::{Act, Hint};
+use crate::hints::{Action, Hint};
 use crate::ops::OpInfo;
 use crate::params::{ParamInfo, Setting};
 
@@ -30,7 +31,7 @@ pub struct LabInfo {
     /// What a newcomer is invited to try: a heading and a sentence or two.
     pub prompt: (&'static str, &'static str),
     /// What the invitation offers as buttons: at most two.
-    pub offers: &'static [Act],
+    pub actions: &'static [Action],
     /// What is said once somebody has followed the invitation, and what comes of it.
     pub hints: &'static [Hint],
     /// What it dares people to do.
@@ -112,8 +113,8 @@ pub struct Roles {
 /// A short piece of a run that shows what a lab is about, to be repeated.
 #[derive(Clone, Copy, Debug)]
 pub struct Showcase {
-    /// The commands of the run, as JSON; seed 1, `correct`.
-    pub commands: &'static str,
+    /// Builds the commands of the run, in order of time. It plays `correct` with seed 1.
+    pub commands: fn() -> Vec<TimedCommand>,
     /// Where it begins, in simulated µs.
     pub from_us: u64,
     /// Where it ends, in simulated µs.
@@ -135,7 +136,7 @@ impl LabInfo {
         summary: "",
         topics: &[],
         prompt: ("", ""),
-        offers: &[],
+        actions: &[],
         hints: &[],
         challenges: &[],
         variants: &[],
@@ -147,7 +148,7 @@ impl LabInfo {
         speed: 1.0,
         roles: None,
         picture: Picture::Network,
-        showcase: Showcase { commands: "[]", from_us: 0, until_us: 1_000_000, still_us: 0, speed: 1.0 },
+        showcase: Showcase { commands: Vec::new, from_us: 0, until_us: 1_000_000, still_us: 0, speed: 1.0 },
         lenses: &[],
         opening_lenses: &[],
     };

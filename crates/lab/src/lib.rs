@@ -4,10 +4,13 @@
 //! [`Entry`] and [`erased`] hide a lab's types behind one interface, so that sessions and searches are compiled once for all labs.
 
 pub mod bands;
+pub mod cast;
 pub mod challenge;
+pub mod cmd;
 pub mod command;
 pub mod command_text;
 pub mod definition;
+pub mod derived;
 pub mod entry;
 pub mod erased;
 pub mod error;

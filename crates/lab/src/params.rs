@@ -1,22 +1,10 @@
 //! A lab's parameters: what can be set, in which range, in which unit.
 
 use serde_json::Value;
-use sim::{Map, ParamKey};
+pub use sim::params::ParamKind as Shape;
+use sim::{Map, ParamKey, ParamSpec};
 
 use crate::error::{InputError, alternatives};
-
-/// What a parameter accepts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shape {
-    /// One whole number.
-    Number,
-    /// An inclusive range of whole numbers, written `a..b`; a single number stands for `n..n`.
-    Range,
-    /// `on` or `off`; 1 and 0 are read as well.
-    Switch,
-    /// One of these words, with what people call it; the word's number is read as well.
-    Choice(&'static [(&'static str, &'static str)]),
-}
 
 /// The value of a parameter: `low == high` for a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,7 +24,7 @@ impl Setting {
 }
 
 /// One parameter of a lab.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ParamInfo {
     /// Stable kebab-case key; ends in its unit where it has one.
     pub key: &'static str,
@@ -54,6 +42,19 @@ pub struct ParamInfo {
     pub unit: &'static str,
     /// Whether it can be changed while the run goes on.
     pub live: bool,
+}
+
+/// A parameter that is declared on a field of a configuration: `param(Config::TIMEOUT_MS)`.
+#[must_use]
+pub const fn param(spec: ParamSpec) -> ParamInfo {
+    let ParamSpec { key, title, kind, default: (low, high), bounds: (min, max), unit, live } = spec;
+    ParamInfo { key, title, shape: kind, default: Setting { low, high }, min, max, unit, live }
+}
+
+impl From<ParamInfo> for ParamKey {
+    fn from(param: ParamInfo) -> Self {
+        param.id()
+    }
 }
 
 /// A parameter that is a number and stays as it is while a lab runs.
@@ -97,6 +98,18 @@ impl ParamInfo {
     #[must_use]
     pub const fn by_default_range(self, low: u64, high: u64) -> Self {
         Self { default: Setting { low, high }, ..self }
+    }
+
+    /// The same parameter with other bounds.
+    #[must_use]
+    pub const fn within(self, min: u64, max: u64) -> Self {
+        Self { min, max, ..self }
+    }
+
+    /// The same parameter with another title.
+    #[must_use]
+    pub const fn titled(self, title: &'static str) -> Self {
+        Self { title, ..self }
     }
 
     /// What commands and records call it.
@@ -176,7 +189,8 @@ impl ParamInfo {
         }
     }
 
-    fn check(&self, setting: Setting) -> Result<Setting, InputError> {
+    /// Fails for a setting that is empty or out of bounds.
+    pub(crate) fn check(&self, setting: Setting) -> Result<Setting, InputError> {
         let Self { min, max, unit, .. } = self;
         if setting.low > setting.high {
             return Err(
@@ -285,7 +299,8 @@ impl Settings {
     }
 }
 
-fn find<'a>(params: &'a [ParamInfo], key: &str) -> Result<&'a ParamInfo, InputError> {
+/// The parameter with this key. The error lists the others.
+pub(crate) fn find<'a>(params: &'a [ParamInfo], key: &str) -> Result<&'a ParamInfo, InputError> {
     params.iter().find(|param| param.key == key).ok_or_else(|| {
         let known: Vec<_> = params.iter().map(|param| param.key).collect();
         InputError::new(

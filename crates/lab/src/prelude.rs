@@ -1,21 +1,21 @@
-//! What nearly every lab's file uses: `use crate::prelude::*;`. Both `ops` and `params` have a `number`, so these are called by
-//! their modules.
+//! The imports of a lab's file: `use lab::prelude::*;`. Both `ops` and `params` have a `number`, so call those by their module.
 
 pub use check::fault_plan::PlannedOps;
 pub use check::transcript::Transcript;
 pub use check::{FaultKind, FaultModel};
 pub use serde_json::{Map, Value, json};
 pub use sim::random::Stream;
-pub use sim::{Command, Event, Flag, Named, NodeId, Outcome, Record, World};
+pub use sim::{Command, Event, Flag, Metrics, Named, NodeId, Outcome, Record, World};
 pub use view::lens::LensKind;
 pub use view::narration::Weight;
 pub use view::{MessageShape, Pane, PaneAsk, PaneInfo, Picture, Stage, layout, shapes};
 
 pub use crate::bands::RoleChange;
 pub use crate::challenge::{Challenge, challenge};
+pub use crate::cmd;
 pub use crate::definition::{Lab, LabContext, RunConfig, Setup};
 pub use crate::entry::Entry;
-pub use crate::hints::{Hint, Trigger, act, hint};
+pub use crate::hints::{Action, Hint, Trigger, action, hint};
 pub use crate::info::{LabInfo, Roles, Showcase, VariantInfo};
 pub use crate::kit::{
     DISK_SYNC, LATENCY, before_first, bug, correct, cost, hide_idle_links, hue, hues, latencies, live, quiet_clients,
@@ -24,5 +24,5 @@ pub use crate::kit::{
 pub use crate::names::Names;
 pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
 pub use crate::panes::Panes;
-pub use crate::params::{self, DISTANCE, ParamInfo, Setting, choice, switch};
+pub use crate::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};
 pub use crate::plain::{OTHER, Telling, Topic, told};

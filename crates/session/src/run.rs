@@ -5,12 +5,13 @@ use sim::{Command, NodeId, Set, Stamped};
 use view::layout::Point;
 
 use crate::catalog::Catalog;
+use lab::cmd::Resolver;
 use lab::command::{self, COMMANDS_MAX, FAR, Roster, TIME_US_MAX};
 use lab::definition::RunConfig;
 use lab::entry::Entry;
 use lab::error::InputError;
 use lab::info::VariantInfo;
-use lab::json::{Fields, check_depth, kind_of, parse};
+use lab::json::{Fields, check_depth, kind_of};
 use lab::names::Names;
 use lab::params::{ParamInfo, Settings};
 pub use lab::state::End;
@@ -84,9 +85,10 @@ impl Run {
     /// The run that a lab's card shows.
     pub fn of_showcase(entry: &'static Entry) -> Result<Self, InputError> {
         let mut run = Self::of_entry(entry);
-        let commands =
-            parse(entry.info.showcase.commands.as_bytes(), "no JSON").map_err(|error| error.within("showcase"))?;
-        run.set_commands(&commands)?;
+        let names = run.initial_names().with_added(command::ADDED_MAX);
+        for command in (entry.info.showcase.commands)() {
+            run.commands.push(command.resolve(&Resolver::new(entry.info, &names))?);
+        }
         Ok(run)
     }
 

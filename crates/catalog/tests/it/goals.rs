@@ -263,3 +263,9 @@ fn what_broke_has_its_causes_in_order() {
     let lines = told.lines().skip_while(|line| !line.starts_with("raft-election/forgets-vote"));
     assert!(lines.zip(story).all(|(line, begins)| line.starts_with(begins)), "{told}");
 }
+
+#[test]
+fn every_button_and_showcase_gives_valid_commands() {
+    let problems: Vec<String> = crate::systems::entries().into_iter().flat_map(testkit::command_problems).collect();
+    assert!(problems.is_empty(), "\n{}\n", problems.join("\n"));
+}

@@ -4,3 +4,8 @@
 //! order. What several systems share is a private module.
 
 pub mod hash_ring;
+
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[&hash_ring::ENTRY]);
+}

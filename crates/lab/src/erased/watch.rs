@@ -5,9 +5,10 @@ use std::rc::Rc;
 use sim::{Command, Event, Named, NodeId, Observer, Outcome, Record, World};
 
 use crate::bands::{RoleChange, Spans};
+use crate::cast::Cast;
 use crate::command;
 use crate::definition::Lab;
-use crate::hints::{Cast, Progress, Trigger};
+use crate::hints::{Progress, Trigger};
 
 use super::losses::{Losses, Lost};
 

@@ -15,10 +15,11 @@ use super::Session;
 use crate::inspector;
 use crate::moment::{self, Moment};
 use lab::bands::{self, Course};
+use lab::cast::Cast;
 use lab::command::write_message_id;
 use lab::command_text::{self, Words};
 use lab::erased::{InFlightMessage, NodeSnapshot};
-use lab::hints::{Cast, Goal, PATIENCE_US};
+use lab::hints::{Goal, PATIENCE_US};
 use lab::plain::PlainRecord;
 use lab::state::{
     BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, Violation, WorkState,
@@ -253,8 +254,7 @@ impl Session {
     pub fn goal(&self) -> Goal {
         let [old, new] = self.core.spans().in_charge();
         let now = Cast { old, new, ..Cast::default() };
-        let info = self.run.entry.info;
-        Goal::of(info.prompt, info.offers, self.core.progress(), now, &self.names)
+        Goal::of(self.run.entry.info, self.core.progress(), now, &self.names)
     }
 
     /// The time from which a goal that [can stall](Goal::can_stall) counts as missed, in µs.

@@ -37,7 +37,7 @@ static INFO: LabInfo = LabInfo {
         "Pause the leader.",
         "It leads only while it renews its session. Freeze it, like a long garbage collection would.",
     ),
-    offers: &[act("Pause the leader", r#"[{"do": "pause", "node": "{new}"}]"#)],
+    actions: &[action("Pause the leader", || vec![cmd::pause(cmd::LEADER)])],
     hints: &[
         hint(
             Trigger::Given("pause"),
@@ -49,13 +49,13 @@ static INFO: LabInfo = LabInfo {
             "{new} takes over.",
             "{old} has no idea. It still has token {old#}, and was just about to write.",
         )
-        .with_actions(&[act("Wake the old leader", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        .with_actions(&[action("Wake the old leader", || vec![cmd::resume(cmd::OLD_LEADER)])]),
         hint(
             Trigger::Note("fenced"),
             "The old leader writes.",
             "The database has seen token {new#} and rejects the write. Now try a planned handover.",
         )
-        .with_actions(&[act("Let the leader resign", r#"[{"do": "request", "node": "{new}", "op": "resign"}]"#)]),
+        .with_actions(&[action("Let the leader resign", || vec![cmd::request(cmd::LEADER, Op::Resign)])]),
         hint(
             Trigger::Note("elected"),
             "{who} was next in line.",
@@ -93,7 +93,7 @@ static INFO: LabInfo = LabInfo {
         turning: "Election",
     }),
     showcase: Showcase {
-        commands: r#"[{"at_us": 600000, "do": "pause", "node": "n1"}, {"at_us": 3000000, "do": "resume", "node": "n1"}]"#,
+        commands: || vec![cmd::pause("n1").at_ms(600), cmd::resume("n1").at_ms(3_000)],
         from_us: 400_000,
         until_us: 3_800_000,
         still_us: 2_600_000,

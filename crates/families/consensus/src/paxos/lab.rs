@@ -41,26 +41,42 @@ static INFO: LabInfo = LabInfo {
         "lightweight transactions",
     ],
     prompt: ("End the duel.", "p1 wants 10 and p2 wants 20. They keep outbidding each other, so nothing gets chosen."),
-    offers: &[act("Add random backoff", r#"[{"do": "set", "key": "backoff", "value": "on"}]"#)],
+    actions: &[action("Add random backoff", || vec![cmd::set_text("backoff", "on")])],
     hints: &[
-        hint(Trigger::Note("chosen"), "{who} got a value chosen.", "Can it change? Restart p2 so it forgets, cut it off from p1, and have it propose 99.")
-        .with_actions(&[act(
-            "Restart p2, propose 99",
-            r#"[{"do": "cut", "from": "p1", "to": "p2"}, {"do": "crash", "node": "p2"}, {"do": "restart", "node": "p2"},
-                {"do": "request", "node": "p2", "op": {"propose": 99}}]"#,
-        )]),
-        hint(Trigger::Note("adopted"), "The choice is final.", "{who} found the old value in phase 1 and must propose it. More values need more slots.")
-        .with_actions(&[act(
-            "Run Multi-Paxos",
-            r#"[{"do": "heal", "from": "p1", "to": "p2"}, {"do": "restart", "node": "p1"},
-                {"do": "set", "key": "multi", "value": "on"}, {"do": "request", "node": "p1", "op": {"propose": 31}},
-                {"do": "request", "node": "p1", "op": {"propose": 32}}, {"do": "request", "node": "p1", "op": {"propose": 33}}]"#,
-        )]),
-        hint(Trigger::Note("skipped-prepare"), "{who} skips phase 1.", "Its promises cover all later slots. Each value now takes one round trip, as in Raft.")
+        hint(
+            Trigger::Note("chosen"),
+            "{who} got a value chosen.",
+            "Can it change? Restart p2 so it forgets, cut it off from p1, and have it propose 99.",
+        )
+        .with_actions(&[action("Restart p2, propose 99", || {
+            vec![cmd::cut("p1", "p2"), cmd::crash("p2"), cmd::restart("p2"), cmd::request("p2", Op::Propose(99))]
+        })]),
+        hint(
+            Trigger::Note("adopted"),
+            "The choice is final.",
+            "{who} found the old value in phase 1 and must propose it. More values need more slots.",
+        )
+        .with_actions(&[action("Run Multi-Paxos", || {
+            vec![
+                cmd::heal("p1", "p2"),
+                cmd::restart("p1"),
+                cmd::set_text("multi", "on"),
+                cmd::request("p1", Op::Propose(31)),
+                cmd::request("p1", Op::Propose(32)),
+                cmd::request("p1", Op::Propose(33)),
+            ]
+        })]),
+        hint(
+            Trigger::Note("skipped-prepare"),
+            "{who} skips phase 1.",
+            "Its promises cover all later slots. Each value now takes one round trip, as in Raft.",
+        )
         .leads_to("dueling-proposers"),
     ],
     variants: &[
-        correct("Ballots are unique, promises are durable, and a proposer adopts the latest value that a majority reports."),
+        correct(
+            "Ballots are unique, promises are durable, and a proposer adopts the latest value that a majority reports.",
+        ),
         bug(Bugs::FORGETS_PROMISE),
         bug(Bugs::REUSES_BALLOT),
         bug(Bugs::IGNORES_ACCEPTED_VALUE),
@@ -84,13 +100,17 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.015,
     showcase: Showcase {
-        commands: r#"[{"at_us": 200000, "do": "set", "key": "backoff", "value": "on"}]"#,
+        commands: || vec![cmd::set_text("backoff", "on").at_ms(200)],
         from_us: 20_000,
         until_us: 400_000,
         still_us: 100_000,
         speed: 0.03,
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Pane(&panes::DISKS)],
+    lenses: lab::lenses![
+        LensKind::Pane(&panes::ACCEPTORS),
+        LensKind::Pane(&panes::CHOSEN),
+        LensKind::Pane(&panes::DISKS)
+    ],
     opening_lenses: &[LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Checks],
     ..LabInfo::BASE
 };

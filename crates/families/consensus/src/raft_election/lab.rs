@@ -1,8 +1,8 @@
 //! Raft: leader election, as a lab.
 
-use crate::raft::Bugs;
 use crate::raft::common::panes::{HISTORY, LOG, STATES};
 use crate::raft::common::{self as raft, CHECK_QUORUM, CORRECT, ELECTION_TIMEOUT, HEARTBEAT, NODES, PRE_VOTE, RaftLab};
+use crate::raft::{Bugs, KvOp, Op};
 use lab::prelude::*;
 
 /// One client that writes now and then, so that logs differ.
@@ -38,19 +38,26 @@ static INFO: LabInfo = LabInfo {
             "{old} leads term {old#} and {new} leads term {new#}. Write to both, or heal.",
         )
         .with_actions(&[
-            act(
-                "Write to both",
-                r#"[{"do": "request", "node": "{old}", "op": {"put": ["x", 1]}}, {"do": "request", "node": "{new}", "op": {"put": ["x", 2]}}]"#,
-            ),
-            act("Heal", r#"[{"do": "heal-all"}]"#),
+            action("Write to both", || {
+                vec![
+                    cmd::request(cmd::OLD_LEADER, Op::Kv(KvOp::Put { key: "x".into(), value: 1 })),
+                    cmd::request(cmd::LEADER, Op::Kv(KvOp::Put { key: "x".into(), value: 2 })),
+                ]
+            }),
+            action("Heal", || vec![cmd::heal_all()]),
         ]),
         hint(Trigger::InCharge(1), "One leader again.", "Whoever hears of a newer term steps down.")
             .leads_to("cut-the-leader-off"),
     ],
     challenges: &[
         challenge("split-a-vote", "Let an election end without a winner: split the vote.", ("split-vote", "met"), 3),
-        challenge("two-in-one-term", "Get two leaders in one term with two faults.", ("election-safety", "violated"), 2)
-            .within("forgets-vote"),
+        challenge(
+            "two-in-one-term",
+            "Get two leaders in one term with two faults.",
+            ("election-safety", "violated"),
+            2,
+        )
+        .within("forgets-vote"),
     ],
     variants: &[
         CORRECT,
@@ -88,7 +95,9 @@ static INFO: LabInfo = LabInfo {
     roles: Some(&raft::ROLES),
     picture: Picture::Network,
     showcase: Showcase {
-        commands: r#"[{"at_us": 300000, "do": "partition", "groups": [["n3"], ["n1", "n2", "n4", "n5", "c1"]]}, {"at_us": 1100000, "do": "heal-all"}]"#,
+        commands: || {
+            vec![cmd::partition(&[&["n3"], &["n1", "n2", "n4", "n5", "c1"]]).at_ms(300), cmd::heal_all().at_ms(1_100)]
+        },
         from_us: 130_000,
         until_us: 1_400_000,
         still_us: 800_000,

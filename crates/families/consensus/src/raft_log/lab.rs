@@ -1,10 +1,10 @@
 //! Raft: the replicated log, as a lab.
 
-use crate::raft::Bugs;
 use crate::raft::common::panes::{HISTORY, LOG, PROGRESS, STATES};
 use crate::raft::common::{
     self as raft, CHECK_QUORUM, CLIENTS, CORRECT, ELECTION_TIMEOUT, HEARTBEAT, LEASE_READS, NODES, PRE_VOTE, RaftLab,
 };
+use crate::raft::{Bugs, KvOp, Op};
 use lab::prelude::*;
 
 /// The lab's line in the catalogue.
@@ -26,14 +26,14 @@ static INFO: LabInfo = LabInfo {
         "Watch a write commit.",
         "The leader answers once a majority has it on disk. Crash the leader before that, and see whether the write survives.",
     ),
-    offers: &[act("Write x = 1", r#"[{"do": "request", "node": "{new}", "op": {"put": ["x", 1]}}]"#)],
+    actions: &[action("Write x = 1", || vec![cmd::request(cmd::LEADER, Op::Kv(KvOp::Put { key: "x".into(), value: 1 }))])],
     hints: &[
         hint(
             Trigger::Given("put"),
             "A write is on its way.",
             "It commits once a majority has it on disk. Crash the leader: does the write survive?",
         )
-        .with_actions(&[act("Crash the leader", r#"[{"do": "crash", "node": "{new}"}]"#)]),
+        .with_actions(&[action("Crash the leader", || vec![cmd::crash(cmd::LEADER)])]),
         hint(
             Trigger::InCharge(0),
             "Nobody leads.",
@@ -100,7 +100,7 @@ static INFO: LabInfo = LabInfo {
     roles: Some(&raft::ROLES),
     picture: Picture::Network,
     showcase: Showcase {
-        commands: r#"[{"at_us": 700000, "do": "crash", "node": "n3"}, {"at_us": 1400000, "do": "restart", "node": "n3"}]"#,
+        commands: || vec![cmd::crash("n3").at_ms(700), cmd::restart("n3").at_ms(1_400)],
         from_us: 400_000,
         until_us: 1_800_000,
         still_us: 460_000,

@@ -33,20 +33,20 @@ static INFO: LabInfo = LabInfo {
         "Crash a replica.",
         "All replicas apply the same log, and keep their state only in memory. Can one get it back?",
     ),
-    offers: &[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)],
+    actions: &[action("Crash n2", || vec![cmd::crash("n2")])],
     hints: &[
         hint(
             Trigger::Given("crash"),
             "{who} has lost its memory.",
             "A replica restarts in INIT. All it has to go on is the log.",
         )
-        .with_actions(&[act("Restart it", r#"[{"do": "restart", "node": "{who}"}]"#)]),
+        .with_actions(&[action("Restart it", || vec![cmd::restart(cmd::TRIGGERING_NODE)])]),
         hint(
             Trigger::Note("replayed"),
             "Same log, same state.",
             "Even the times match, because they come from the log. What if replicas call now()?",
         )
-        .with_actions(&[act("Read local clocks", r#"[{"do": "set", "key": "local-clock", "value": "on"}]"#)]),
+        .with_actions(&[action("Read local clocks", || vec![cmd::set_text("local-clock", "on")])]),
         hint(
             Trigger::Given("local-clock"),
             "One line has changed.",
@@ -82,7 +82,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: r#"[{"at_us": 1200000, "do": "crash", "node": "n2"}, {"at_us": 2000000, "do": "restart", "node": "n2"}]"#,
+        commands: || vec![cmd::crash("n2").at_ms(1_200), cmd::restart("n2").at_ms(2_000)],
         from_us: 50_000,
         until_us: 2_450_000,
         still_us: 1_010_000,

@@ -39,21 +39,21 @@ static INFO: LabInfo = LabInfo {
         "Cut a site off.",
         "Three sites sell the same tickets and agree on each sale. Cut n1 off before they sell out.",
     ),
-    offers: &[act("Cut n1 off", r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}]"#)],
+    actions: &[action("Cut n1 off", || vec![cmd::partition(&[&["n1"], &["n2", "n3"]])])],
     hints: &[
         hint(
             Trigger::Note("refused"),
             "{who} refuses a customer.",
             "Without a majority, it cannot tell which tickets are still for sale.",
         )
-        .with_actions(&[act("Sell anyway", r#"[{"do": "set", "key": "store", "value": "ap"}]"#)]),
+        .with_actions(&[action("Sell anyway", || vec![cmd::set_text("store", "ap")])]),
         hint(
             Trigger::Given("store"),
             "Now everybody sells.",
             "Each site trusts its own count. Wait until they sell out, then heal the partition.",
         )
         .expecting_violation()
-        .with_actions(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
+        .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
         hint(
             Trigger::Note("apologises"),
             "Here is the bill.",
@@ -81,7 +81,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: r#"[{"at_us": 1000000, "do": "partition", "groups": [["n1"], ["n2", "n3"]]}]"#,
+        commands: || vec![cmd::partition(&[&["n1"], &["n2", "n3"]]).at_ms(1_000)],
         from_us: 900_000,
         until_us: 2_900_000,
         still_us: 2_250_000,

@@ -40,23 +40,20 @@ pub(super) static INFO: LabInfo = LabInfo {
         "etcd",
     ],
     prompt: ("Use the eventual store.", "c1 asks, c2 and c3 answer. For now, every read and write goes through n1."),
-    offers: &[act("Use the eventual store", r#"[{"do": "set", "key": "store", "value": "eventual"}]"#)],
+    actions: &[action("Use the eventual store", || vec![cmd::set_text("store", "eventual")])],
     hints: &[
         hint(
             Trigger::Given("store"),
             "Now nobody waits.",
             "Each replica serves what it has received. Slow a link down and watch the threads.",
         )
-        .with_actions(&[act(
-            "Slow messages from n1 to n3",
-            r#"[{"do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 400000}]"#,
-        )]),
+        .with_actions(&[action("Slow messages from n1 to n3", || vec![cmd::delay("n1", "n3", 400).one_way()])]),
         hint(
             Trigger::Note("misses-comment"),
             "{who} sees an answer but no question.",
             "The answer has overtaken the question. A causal store holds it back.",
         )
-        .with_actions(&[act("Use the causal store", r#"[{"do": "set", "key": "store", "value": "causal"}]"#)]),
+        .with_actions(&[action("Use the causal store", || vec![cmd::set_text("store", "causal")])]),
         hint(
             Trigger::Note("waits"),
             "{who} holds an answer back.",
@@ -85,7 +82,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.1,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "store", "value": "eventual"}, {"at_us": 0, "do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 400000}]"#,
+        commands: || vec![cmd::set_text("store", "eventual").at_ms(0), cmd::delay("n1", "n3", 400).one_way().at_ms(0)],
         from_us: 600_000,
         until_us: 2_400_000,
         still_us: 1_300_000,

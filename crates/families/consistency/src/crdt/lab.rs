@@ -54,26 +54,29 @@ static INFO: LabInfo = LabInfo {
         "Riak",
         "Redis Enterprise",
     ],
-    prompt: (
-        "Type across a partition.",
-        "Cut n1 off from the others. Everyone keeps writing, and nobody waits.",
-    ),
-    offers: &[act(
-        "Cut, and type",
-        r#"[{"do": "partition", "groups": [["n1"], ["n2", "n3"]]}, {"do": "request", "node": "n1", "op": {"insert": [0, "milk "]}}, {"do": "request", "node": "n2", "op": {"insert": [0, "eggs "]}}]"#,
-    )],
+    prompt: ("Type across a partition.", "Cut n1 off from the others. Everyone keeps writing, and nobody waits."),
+    actions: &[action("Cut, and type", || {
+        vec![
+            cmd::partition(&[&["n1"], &["n2", "n3"]]),
+            cmd::request("n1", Op::Insert(0, "milk ".into())),
+            cmd::request("n2", Op::Insert(0, "eggs ".into())),
+        ]
+    })],
     hints: &[
         hint(Trigger::Given("partition"), "Two texts.", "Each side sees only its own edits. Now heal the partition.")
-            .with_actions(&[act("Heal", r#"[{"do": "heal-all"}]"#)]),
+            .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
         hint(
             Trigger::Given("heal-all"),
             "The texts merge.",
             "No vote, no leader: each letter points to the one it follows. Now try a register.",
         )
-        .with_actions(&[act(
-            "Write a register twice",
-            r#"[{"do": "set", "key": "type", "value": "register"}, {"do": "request", "node": "n1", "op": {"write": "red"}}, {"do": "request", "node": "n2", "op": {"write": "blue"}}]"#,
-        )]),
+        .with_actions(&[action("Write a register twice", || {
+            vec![
+                cmd::set_text("type", "register"),
+                cmd::request("n1", Op::Write("red".into())),
+                cmd::request("n2", Op::Write("blue".into())),
+            ]
+        })]),
         hint(
             Trigger::Given("write"),
             "One of two is lost.",
@@ -97,11 +100,15 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     ops: &[
-        op("insert", "Type", "Types something into the replica’s text.").with(&[POSITION, ops::typed("Text", "milk ", 200)]),
+        op("insert", "Type", "Types something into the replica’s text.")
+            .with(&[POSITION, ops::typed("Text", "milk ", 200)]),
         op("delete", "Delete", "Deletes letters from the replica’s text.")
             .with(&[POSITION, ops::number("Letters", 1, (1, LETTERS_MAX as i64))]),
-        op("add", "Add to counter", "Adds to the counter; a negative number is subtracted.")
-            .with(&[ops::number("Amount", 5, (-1_000, 1_000))]),
+        op("add", "Add to counter", "Adds to the counter; a negative number is subtracted.").with(&[ops::number(
+            "Amount",
+            5,
+            (-1_000, 1_000),
+        )]),
         op("add-item", "Add to set", "Adds an item to the set.").with(&[ITEM]),
         op("remove-item", "Remove from set", "Removes an item from the set.").with(&[ITEM]),
         op("write", "Write register", "Replaces the value of the register.").with(&[text("Value", "red", 20)]),
@@ -109,7 +116,16 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.1,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "update-every-ms", "value": 0}, {"at_us": 100000, "do": "request", "node": "n1", "op": {"insert": [0, "tea "]}}, {"at_us": 400000, "do": "partition", "groups": [["n1"], ["n2", "n3"]]}, {"at_us": 500000, "do": "request", "node": "n1", "op": {"insert": [0, "milk "]}}, {"at_us": 600000, "do": "request", "node": "n2", "op": {"insert": [4, "eggs "]}}, {"at_us": 1000000, "do": "heal-all"}]"#,
+        commands: || {
+            vec![
+                cmd::set_text("update-every-ms", "0").at_ms(0),
+                cmd::request("n1", Op::Insert(0, "tea ".into())).at_ms(100),
+                cmd::partition(&[&["n1"], &["n2", "n3"]]).at_ms(400),
+                cmd::request("n1", Op::Insert(0, "milk ".into())).at_ms(500),
+                cmd::request("n2", Op::Insert(4, "eggs ".into())).at_ms(600),
+                cmd::heal_all().at_ms(1_000),
+            ]
+        },
         from_us: 400_000,
         until_us: 1_800_000,
         still_us: 800_000,

@@ -30,10 +30,9 @@ const TOPICS: [(&str, &str); 5] = [
     ("orders", "Orders"),
 ];
 
-const BOTH_LEAVE: lab::hints::Act = act(
-    "Let both leave",
-    r#"[{"do": "request", "node": "c1", "op": {"leave": "alice"}}, {"do": "request", "node": "c2", "op": {"leave": "bob"}}]"#,
-);
+const BOTH_LEAVE: Action = action("Let both leave", || {
+    vec![cmd::request("c1", Op::Leave("alice".into())), cmd::request("c2", Op::Leave("bob".into()))]
+});
 
 /// A weaker level, which allows some anomalies by design.
 const fn level(
@@ -75,14 +74,14 @@ pub(super) static INFO: LabInfo = LabInfo {
         "Two doctors want to leave.",
         "Each may, if the other one stays. They ask at once, and the database refuses one.",
     ),
-    offers: &[BOTH_LEAVE],
+    actions: &[BOTH_LEAVE],
     hints: &[
         hint(
             Trigger::Note("refused"),
             "One was refused.",
             "What it had read has changed. It tries again, and finds that out.",
         )
-        .with_actions(&[act("Use snapshot isolation", r#"[{"do": "set", "key": "isolation", "value": "snapshot"}]"#)]),
+        .with_actions(&[action("Use snapshot isolation", || vec![cmd::set_text("isolation", "snapshot")])]),
         hint(
             Trigger::Given("isolation"),
             "Now only writes are compared.",
@@ -152,7 +151,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.05,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "isolation", "value": "snapshot"}]"#,
+        commands: || vec![cmd::set_text("isolation", "snapshot").at_ms(0)],
         from_us: 290_000,
         until_us: 1_190_000,
         still_us: 700_000,

@@ -38,7 +38,8 @@ pub use lab::{ENTRY, PANES};
 use std::collections::BTreeMap;
 
 use sim::{
-    Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Shared, Variants,
+    Actor, Disk, Flags, Fx, Map, Message, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Shared,
+    Variants,
 };
 
 use algorithms::hashing::HashKind;
@@ -67,38 +68,38 @@ pub const VNODES_MAX: u32 = 200;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub struct Config {
     /// The first servers are nodes 0 to this number, and the ring's first members.
-    #[param("nodes")]
+    #[param("nodes", title = "Servers", default = 5, bounds = 1..=100)]
     pub servers: u32,
     /// The nodes behind the first servers are clients, this many; behind them is the administrator. Nodes added
     /// later are servers that are members of nothing.
-    #[param]
+    #[param(title = "Clients", default = 2, bounds = 1..=3)]
     pub clients: u32,
     /// How many servers hold each key.
-    #[param]
+    #[param(title = "Replicas per key", default = 3, bounds = 1..=5)]
     pub replicas: u32,
     /// How many of them have to have a write on disk before it is acknowledged.
-    #[param]
+    #[param(title = "Write quorum", default = 2, bounds = 1..=5)]
     pub write_quorum: u32,
     /// How many of them have to answer a read.
-    #[param]
+    #[param(title = "Read quorum", default = 2, bounds = 1..=5)]
     pub read_quorum: u32,
     /// How keys are placed.
-    #[param("rendezvous")]
+    #[param("rendezvous", title = "Rendezvous instead of a ring", default = false)]
     pub scheme: Scheme,
     /// The hash of keys and virtual nodes.
-    #[param]
+    #[param(title = "Hash")]
     pub hash: HashKind,
     /// Virtual nodes for each share of weight, at first.
-    #[param]
+    #[param(title = "Virtual nodes per weight", default = 8, bounds = 1..=VNODES_MAX as u64)]
     pub vnodes: u32,
     /// Clients use the keys k1 to this number of their own accord.
-    #[param]
+    #[param(title = "Keys in use", default = 24, bounds = 1..=10_000)]
     pub keys: u32,
     /// Each client writes or reads this often of its own accord, in µs; 0 for never.
-    #[param("write-every-ms")]
+    #[param("write-every-ms", title = "Client request interval (0 = off)", default = 200, bounds = 0..=60_000)]
     pub workload_us: u64,
     /// Whoever has waited this long for an answer asks again, in µs.
-    #[param("retry-ms")]
+    #[param("retry-ms", title = "Retry timeout", default = 100, bounds = 10..=10_000)]
     pub retry_us: u64,
     /// The mistakes to make.
     pub bugs: Bugs,
@@ -237,9 +238,10 @@ pub enum Change {
 }
 
 /// What nodes send to each other.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Message)]
 pub enum Msg {
     /// A client asks for what is stored: to read it, or to find the version that a write has to beat.
+    #[kind(Request)]
     Read {
         /// The operation.
         origin: Origin,
@@ -247,6 +249,7 @@ pub enum Msg {
         key: String,
     },
     /// What a read quorum knows.
+    #[kind(Reply)]
     ReadReply {
         /// The operation.
         origin: Origin,
@@ -263,16 +266,19 @@ pub enum Msg {
         stored: Stored,
     },
     /// A write quorum has it.
+    #[kind(Reply)]
     WriteReply {
         /// The operation.
         origin: Origin,
     },
     /// This server is no replica of that key.
+    #[kind(Refusal)]
     NotMine {
         /// The operation.
         origin: Origin,
     },
     /// A replica is asked what it has.
+    #[kind(Request)]
     Fetch {
         /// The sender's epoch.
         epoch: Epoch,
@@ -282,6 +288,7 @@ pub enum Msg {
         key: String,
     },
     /// What a replica has.
+    #[kind(Ack)]
     Fetched {
         /// The sender's epoch.
         epoch: Epoch,
@@ -302,6 +309,7 @@ pub enum Msg {
         stored: Stored,
     },
     /// A replica has stored it, or something newer.
+    #[kind(Ack)]
     Acked {
         /// The sender's epoch.
         epoch: Epoch,
@@ -318,6 +326,7 @@ pub enum Msg {
         stored: Stored,
     },
     /// The replica has it now.
+    #[kind(Ack)]
     HintAcked {
         /// The sender's epoch.
         epoch: Epoch,
@@ -336,6 +345,7 @@ pub enum Msg {
         keys: Vec<(String, Stored)>,
     },
     /// The new replica has a batch on disk.
+    #[kind(Ack)]
     BatchAcked {
         /// The sender's epoch.
         epoch: Epoch,
@@ -343,6 +353,7 @@ pub enum Msg {
         number: u64,
     },
     /// An old member has handed over all it had to.
+    #[kind(Reply)]
     HandedOver {
         /// The epoch.
         epoch: Epoch,
@@ -350,13 +361,16 @@ pub enum Msg {
     /// A membership.
     Membership(View),
     /// It has been taken note of.
+    #[kind(Ack)]
     MembershipKnown {
         /// Its epoch.
         epoch: Epoch,
     },
     /// Somebody has heard of a newer one and asks for it.
+    #[kind(Request)]
     WhichMembership,
     /// Somebody asks the administrator for a change.
+    #[kind(Request)]
     ChangeRequest(Change),
 }
 

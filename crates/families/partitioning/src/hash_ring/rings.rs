@@ -1,13 +1,13 @@
 //! Memberships turned into tables: which servers hold a key, now and next.
 
 use std::cell::RefCell;
-use std::collections::VecDeque;
 use std::rc::Rc;
 
 use sim::order::sorted_pairs;
 use sim::{Map, NodeId};
 
 use super::{Bugs, Config, Members, Scheme, View};
+use algorithms::bounded::LastN;
 use algorithms::hashing::{self, HashKind, Modulo, Node, Placement, Rendezvous, Ring, Spot};
 
 /// A table for some members.
@@ -68,10 +68,7 @@ impl Table {
                 return known.table.clone();
             }
             let table = Rc::new(Self::new(config, members));
-            if tables.len() == TABLES_KEPT {
-                tables.pop_front();
-            }
-            tables.push_back(Made { config: config.clone(), members: members.clone(), table: table.clone() });
+            tables.push(Made { config: config.clone(), members: members.clone(), table: table.clone() });
             table
         })
     }
@@ -125,7 +122,7 @@ struct Made {
 thread_local! {
     /// The tables that were made last. A table depends on nothing but configuration and members, so that no run can
     /// tell whether it was remembered.
-    static TABLES: RefCell<VecDeque<Made>> = const { RefCell::new(VecDeque::new()) };
+    static TABLES: RefCell<LastN<Made, TABLES_KEPT>> = const { RefCell::new(LastN::new()) };
 }
 
 /// The mistake: the first point in no particular order that does not lie before the key, and nobody when all do.

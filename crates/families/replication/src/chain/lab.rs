@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
         "Crash the tail.",
         "n4 is the last to get each write, and alone answers reads. See who does when it is gone.",
     ),
-    offers: &[act("Crash n4", r#"[{"do": "crash", "node": "n4"}]"#)],
+    actions: &[action("Crash n4", || vec![cmd::crash("n4")])],
     hints: &[
         hint(
             Trigger::Given("crash"),
@@ -58,13 +58,13 @@ static INFO: LabInfo = LabInfo {
             "The gap is closed.",
             "Nothing that was done is lost: each server has all that those behind it have.",
         )
-        .with_actions(&[act("Restart n4", r#"[{"do": "restart", "node": "n4"}]"#)]),
+        .with_actions(&[action("Restart n4", || vec![cmd::restart("n4")])]),
         hint(
             Trigger::Note("joined"),
             "{who} is the tail now.",
             "It has copied the tail before it, and joined behind it. Can the others answer reads, too?",
         )
-        .with_actions(&[act("Read anywhere", r#"[{"do": "set", "key": "craq", "value": "on"}]"#)]),
+        .with_actions(&[action("Read anywhere", || vec![cmd::set_text("craq", "on")])]),
         hint(
             Trigger::Given("craq"),
             "All servers answer reads.",
@@ -100,7 +100,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.05,
     showcase: Showcase {
-        commands: r#"[{"at_us": 700000, "do": "crash", "node": "n4"}, {"at_us": 1400000, "do": "restart", "node": "n4"}]"#,
+        commands: || vec![cmd::crash("n4").at_ms(700), cmd::restart("n4").at_ms(1_400)],
         from_us: 560_000,
         until_us: 2_100_000,
         still_us: 600_000,

@@ -43,16 +43,16 @@ static INFO: LabInfo = LabInfo {
         "Only n1 has the value.",
         "Every few seconds each node that has it tells a random neighbour. Write a newer one meanwhile.",
     ),
-    offers: &[act("Write at n4", r#"[{"do": "request", "node": "n4", "op": "write"}]"#)],
+    actions: &[action("Write at n4", || vec![cmd::request("n4", Op::Write)])],
     hints: &[
         hint(
             Trigger::Given("write"),
             "A newer value.",
             "Wherever two values meet, the newer one stays. Now let n2 miss it:",
         )
-        .with_actions(&[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)]),
+        .with_actions(&[action("Crash n2", || vec![cmd::crash("n2")])]),
         hint(Trigger::Given("crash"), "n2 hears nothing now.", "Nobody keeps a list of what it misses.")
-            .with_actions(&[act("Restart n2", r#"[{"do": "restart", "node": "n2"}]"#)]),
+            .with_actions(&[action("Restart n2", || vec![cmd::restart("n2")])]),
         hint(
             Trigger::Given("restart"),
             "n2 is back, with what it had.",
@@ -102,8 +102,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 1.0,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "latency-ms", "value": "300..500"},
-                      {"at_us": 9000000, "do": "request", "node": "n4", "op": "write"}]"#,
+        commands: || vec![cmd::set(LATENCY, 300..=500).at_ms(0), cmd::request("n4", Op::Write).at_ms(9_000)],
         from_us: 0,
         until_us: 20_000_000,
         still_us: 10_000_000,

@@ -3,7 +3,7 @@
 use lab::prelude::*;
 
 use super::oracle::{LeadersOracle, METRICS};
-use super::{Bugs, Config, Conflicts, Leader, Msg, Note, Timer, Topology, neighbours, panes};
+use super::{Bugs, Config, Conflicts, Leader, Msg, Note, Op, Timer, Topology, neighbours, panes};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<LeadersLab>(&INFO);
@@ -39,24 +39,39 @@ static INFO: LabInfo = LabInfo {
         "PostgreSQL BDR",
         "DynamoDB global tables",
     ],
-    prompt: (
-        "Change the title at two servers.",
-        "Each server accepts writes immediately and replicates them later.",
-    ),
-    offers: &[act(
-        "Change it at n1 and n2",
-        r#"[{"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}, {"do": "set", "key": "write-every-ms", "value": 0}]"#,
-    )],
+    prompt: ("Change the title at two servers.", "Each server accepts writes immediately and replicates them later."),
+    actions: &[action("Change it at n1 and n2", || {
+        vec![
+            cmd::request("n1", Op::Write("Home".into())),
+            cmd::request("n2", Op::Write("Start".into())),
+            cmd::set_text("write-every-ms", "0"),
+        ]
+    })],
     hints: &[
-        hint(Trigger::Note("conflict"), "A conflict.", "The writes were concurrent, so both titles stay until someone decides.")
-            .with_actions(&[act("Decide at n3", r#"[{"do": "request", "node": "n3", "op": {"write": "Welcome"}}]"#)]),
-        hint(Trigger::Given("write"), "{who} decides.", "Its write replaces the titles it has seen. Many databases pick a winner instead.")
-            .with_actions(&[act(
-                "Let the last write win",
-                r#"[{"do": "set", "key": "conflicts", "value": "last-write-wins"}, {"do": "request", "node": "n1", "op": {"write": "Home"}}, {"do": "request", "node": "n2", "op": {"write": "Start"}}]"#,
-            )]),
-        hint(Trigger::Note("dropped"), "One of them is gone.", "Its author was told it was saved, and nobody is told it was lost.")
-            .leads_to("the-later-write-loses"),
+        hint(
+            Trigger::Note("conflict"),
+            "A conflict.",
+            "The writes were concurrent, so both titles stay until someone decides.",
+        )
+        .with_actions(&[action("Decide at n3", || vec![cmd::request("n3", Op::Write("Welcome".into()))])]),
+        hint(
+            Trigger::Given("write"),
+            "{who} decides.",
+            "Its write replaces the titles it has seen. Many databases pick a winner instead.",
+        )
+        .with_actions(&[action("Let the last write win", || {
+            vec![
+                cmd::set_text("conflicts", "last-write-wins"),
+                cmd::request("n1", Op::Write("Home".into())),
+                cmd::request("n2", Op::Write("Start".into())),
+            ]
+        })]),
+        hint(
+            Trigger::Note("dropped"),
+            "One of them is gone.",
+            "Its author was told it was saved, and nobody is told it was lost.",
+        )
+        .leads_to("the-later-write-loses"),
     ],
     variants: &[
         correct("Writes carry version vectors, so servers can detect concurrent ones."),
@@ -65,8 +80,7 @@ static INFO: LabInfo = LabInfo {
     ],
     params: &[
         NODES,
-        live(choice("topology", "Topology",
-            &[("all", "all to all"), ("ring", "ring"), ("star", "star around n1")])),
+        live(choice("topology", "Topology", &[("all", "all to all"), ("ring", "ring"), ("star", "star around n1")])),
         live(choice(
             "conflicts",
             "Conflicts",
@@ -82,7 +96,14 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.1,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "write-every-ms", "value": 0}, {"at_us": 100000, "do": "request", "node": "n1", "op": {"write": "Home"}}, {"at_us": 500000, "do": "request", "node": "n2", "op": {"write": "Start"}}, {"at_us": 510000, "do": "request", "node": "n3", "op": {"write": "Shop"}}]"#,
+        commands: || {
+            vec![
+                cmd::set_text("write-every-ms", "0").at_ms(0),
+                cmd::request("n1", Op::Write("Home".into())).at_ms(100),
+                cmd::request("n2", Op::Write("Start".into())).at_ms(500),
+                cmd::request("n3", Op::Write("Shop".into())).at_ms(510),
+            ]
+        },
         from_us: 450_000,
         until_us: 1_400_000,
         still_us: 640_000,

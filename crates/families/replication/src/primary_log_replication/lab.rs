@@ -38,23 +38,22 @@ static INFO: LabInfo = LabInfo {
         "Cut two of the five servers off.",
         "An entry commits once three servers have it. See how many the primary can do without.",
     ),
-    offers: &[act(
-        "Cut n4 and n5 off",
-        r#"[{"do": "partition", "groups": [["n1", "n2", "n3", "c1", "c2", "m1"], ["n4", "n5"]]}]"#,
-    )],
+    actions: &[action("Cut n4 and n5 off", || {
+        vec![cmd::partition(&[&["n1", "n2", "n3", "c1", "c2", "m1"], &["n4", "n5"]])]
+    })],
     hints: &[
         hint(
             Trigger::Given("partition"),
             "Nobody notices.",
             "Three servers are left, which is still a majority. Now crash one more.",
         )
-        .with_actions(&[act("Crash n3", r#"[{"do": "crash", "node": "n3"}]"#)]),
+        .with_actions(&[action("Crash n3", || vec![cmd::crash("n3")])]),
         hint(
             Trigger::Given("crash"),
             "Nothing commits any more.",
             "n1 has appended the next posts, but two of five are not a majority.",
         )
-        .with_actions(&[act("Heal, and restart n3", r#"[{"do": "heal-all"}, {"do": "restart", "node": "n3"}]"#)]),
+        .with_actions(&[action("Heal, and restart n3", || vec![cmd::heal_all(), cmd::restart("n3")])]),
         hint(Trigger::Given("restart"), "They catch up.", "A replica that is too far behind gets a snapshot.")
             .leads_to("most-of-them-have-it"),
     ],
@@ -73,7 +72,7 @@ static INFO: LabInfo = LabInfo {
     speed: 0.1,
     roles: Some(&ROLES),
     showcase: Showcase {
-        commands: r#"[{"at_us": 1100000, "do": "crash", "node": "n4"}, {"at_us": 1100000, "do": "crash", "node": "n5"}]"#,
+        commands: || vec![cmd::crash("n4").at_ms(1_100), cmd::crash("n5").at_ms(1_100)],
         from_us: 900_000,
         until_us: 2_100_000,
         still_us: 1_330_000,

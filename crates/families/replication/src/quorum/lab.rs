@@ -44,12 +44,12 @@ static INFO: LabInfo = LabInfo {
         "eventual consistency",
     ],
     prompt: ("Crash two replicas.", "Three of five have to store a write, and three have to answer a read."),
-    offers: &[act("Crash n4 and n5", r#"[{"do": "crash", "node": "n4"}, {"do": "crash", "node": "n5"}]"#)],
+    actions: &[action("Crash n4 and n5", || vec![cmd::crash("n4"), cmd::crash("n5")])],
     hints: &[
         hint(Trigger::Given("crash"), "Clients hardly notice.", "Three replicas are left. What the others miss is kept at n6 and n7.")
-            .with_actions(&[act("Restart both", r#"[{"do": "restart", "node": "n4"}, {"do": "restart", "node": "n5"}]"#)]),
+            .with_actions(&[action("Restart both", || vec![cmd::restart("n4"), cmd::restart("n5")])]),
         hint(Trigger::Given("restart"), "They catch up.", "Hints, reads and the other replicas bring them what they have missed.")
-            .with_actions(&[act("Count spare servers, too", r#"[{"do": "set", "key": "sloppy", "value": "on"}]"#)]),
+            .with_actions(&[action("Count spare servers, too", || vec![cmd::set_text("sloppy", "on")])]),
         hint(Trigger::Given("sloppy"),
             "Writes hardly ever stop now.",
             "n6 and n7 count as well. But whoever reads elsewhere may miss what they have.",

@@ -80,23 +80,22 @@ static INFO: LabInfo = LabInfo {
         "Crash the primary.",
         "Clients post to it, and two replicas follow its log. See who takes over, and whether a post is lost.",
     ),
-    offers: &[act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#)],
+    actions: &[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])],
     hints: &[
         hint(
             Trigger::Note("takes-over"),
             "{new} has taken over.",
             "Every acknowledged post was already on a replica. What if the primary does not wait?",
         )
-        .with_actions(&[act(
-            "Restart n1, go asynchronous",
-            r#"[{"do": "restart", "node": "n1"}, {"do": "set", "key": "mode", "value": "async"}]"#,
-        )]),
+        .with_actions(&[action("Restart n1, go asynchronous", || {
+            vec![cmd::restart("n1"), cmd::set_text("mode", "async")]
+        })]),
         hint(
             Trigger::Given("restart"),
             "{who} rejoins as a replica.",
             "Wait until the primary’s log is ahead of the others, then crash it.",
         )
-        .with_actions(&[act("Crash the primary", r#"[{"do": "crash", "node": "{new}"}]"#)]),
+        .with_actions(&[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])]),
         hint(
             Trigger::Note("takes-over"),
             "{new} has taken over.",
@@ -143,7 +142,7 @@ static INFO: LabInfo = LabInfo {
     speed: 0.1,
     roles: Some(&ROLES),
     showcase: Showcase {
-        commands: r#"[{"at_us": 1500000, "do": "crash", "node": "n1"}]"#,
+        commands: || vec![cmd::crash("n1").at_ms(1_500)],
         from_us: 1_300_000,
         until_us: 2_900_000,
         still_us: 2_400_000,

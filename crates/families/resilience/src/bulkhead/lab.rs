@@ -41,9 +41,9 @@ static INFO: LabInfo = LabInfo {
         "Slow shipping down.",
         "n1 calls n2 for payments and n3 for shipping, each with workers of its own. See who has to wait.",
     ),
-    offers: &[
-        act("Slow n3 down", r#"[{"do": "request", "node": "n3", "op": {"slow": 1000}}]"#),
-        act("18 shipments at once", r#"[{"do": "request", "node": "c1", "op": {"call": ["n3", 18]}}]"#),
+    actions: &[
+        action("Slow n3 down", || vec![cmd::request("n3", Op::Be(Service::Slow(1_000)))]),
+        action("18 shipments at once", || vec![cmd::request("c1", Op::Call(NodeId(2), 18))]),
     ],
     hints: &[
         hint(
@@ -51,7 +51,7 @@ static INFO: LabInfo = LabInfo {
             "Shipping is full.",
             "{who} rejects what has no room. Payments have workers of their own.",
         )
-        .with_actions(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)]),
+        .with_actions(&[action("Let n3 recover", || vec![cmd::request("n3", Op::Be(Service::Works))])]),
         hint(
             Trigger::Given("works"),
             "{who} is fast again.",
@@ -84,7 +84,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: r#"[{"at_us": 200000, "do": "request", "node": "n3", "op": {"slow": 1000}}]"#,
+        commands: || vec![cmd::request("n3", Op::Be(Service::Slow(1_000))).at_ms(200)],
         from_us: 200_000,
         until_us: 3_200_000,
         still_us: 2_400_000,

@@ -26,7 +26,7 @@ const BREAKERS: PaneInfo = PaneInfo { id: "breakers", title: "Breakers", heading
 const PATTERNS: [(&str, &str); 3] =
     [("steady", "Steady"), ("three-of-five", "20, in turn 3 fail, 2 succeed"), ("seventy-percent", "20, 70 % fail")];
 
-const RECOVER: lab::hints::Act = act("Let n2 recover", r#"[{"do": "request", "node": "n2", "op": "works"}]"#);
+const RECOVER: Action = action("Let n2 recover", || vec![cmd::request("n2", Op::Be(Service::Works))]);
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -40,9 +40,9 @@ static INFO: LabInfo = LabInfo {
         "Make n2 fail.",
         "n1 calls it for its clients. After three failures in a row it stops, and rejects their requests at once.",
     ),
-    offers: &[
-        act("Make n2 fail", r#"[{"do": "request", "node": "n2", "op": "fails"}]"#),
-        act("Make n2 slow", r#"[{"do": "request", "node": "n2", "op": {"slow": 2000}}]"#),
+    actions: &[
+        action("Make n2 fail", || vec![cmd::request("n2", Op::Be(Service::Fails))]),
+        action("Make n2 slow", || vec![cmd::request("n2", Op::Be(Service::Slow(2_000)))]),
     ],
     hints: &[
         hint(Trigger::Note("open"), "The breaker is open.", "{who} rejects calls at once. n2 is left alone.")
@@ -80,7 +80,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: r#"[{"at_us": 400000, "do": "request", "node": "n2", "op": "fails"}]"#,
+        commands: || vec![cmd::request("n2", Op::Be(Service::Fails)).at_ms(400)],
         from_us: 200_000,
         until_us: 2_600_000,
         still_us: 1_650_000,

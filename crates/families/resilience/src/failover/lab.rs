@@ -47,9 +47,9 @@ static INFO: LabInfo = LabInfo {
         "Crash n2.",
         "It takes all writes, and copies them to n3 and n4 twice a second. See what becomes of the last ones.",
     ),
-    offers: &[
-        act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#),
-        act("Make n2 fail", r#"[{"do": "request", "node": "n2", "op": "fails"}]"#),
+    actions: &[
+        action("Crash n2", || vec![cmd::crash("n2")]),
+        action("Make n2 fail", || vec![cmd::request("n2", Op::Be(Service::Fails))]),
     ],
     hints: &[
         hint(
@@ -57,10 +57,9 @@ static INFO: LabInfo = LabInfo {
             "{new} has taken over.",
             "It lacks the last writes of n2. Reads went on all the time.",
         )
-        .with_actions(&[act(
-            "Bring n2 back",
-            r#"[{"do": "restart", "node": "n2"}, {"do": "request", "node": "n2", "op": "works"}]"#,
-        )]),
+        .with_actions(&[action("Bring n2 back", || {
+            vec![cmd::restart("n2"), cmd::request("n2", Op::Be(Service::Works))]
+        })]),
         hint(Trigger::Note("hands-over"), "n2 is healthy again.", "n1 rejects writes until n2 has all of them."),
         hint(Trigger::Note("failed-back"), "n2 is the primary again.", "This time no write was lost.")
             .leads_to("data-or-time"),
@@ -99,7 +98,7 @@ static INFO: LabInfo = LabInfo {
         turning: "Failover",
     }),
     showcase: Showcase {
-        commands: r#"[{"at_us": 1900000, "do": "crash", "node": "n2"}]"#,
+        commands: || vec![cmd::crash("n2").at_ms(1_900)],
         from_us: 1_600_000,
         until_us: 4_400_000,
         still_us: 3_900_000,

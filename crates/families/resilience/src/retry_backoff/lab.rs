@@ -42,10 +42,10 @@ static INFO: LabInfo = LabInfo {
         "Make n1 fail.",
         "Clients call n3, n3 calls n2, and n2 calls n1. Each of them retries. See how much more n1 gets to do.",
     ),
-    offers: &[act("Make n1 fail", r#"[{"do": "request", "node": "n1", "op": "fails"}]"#)],
+    actions: &[action("Make n1 fail", || vec![cmd::request("n1", Op::Be(Service::Fails))])],
     hints: &[
         hint(Trigger::Note("failed"), "The budget is spent.", "Few calls are tried again now, and n1 is spared.")
-            .with_actions(&[act("Let n1 recover", r#"[{"do": "request", "node": "n1", "op": "works"}]"#)]),
+            .with_actions(&[action("Let n1 recover", || vec![cmd::request("n1", Op::Be(Service::Works))])]),
         hint(Trigger::Given("works"), "{who} is back.", "The budget kept retries from piling up while it was failing.")
             .leads_to("twenty-seven-calls"),
     ],
@@ -91,7 +91,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: r#"[{"at_us": 300000, "do": "request", "node": "n1", "op": "fails"}]"#,
+        commands: || vec![cmd::request("n1", Op::Be(Service::Fails)).at_ms(300)],
         from_us: 200_000,
         until_us: 2_200_000,
         still_us: 900_000,

@@ -42,7 +42,7 @@ static INFO: LabInfo = LabInfo {
         "gRPC",
     ],
     prompt: ("Slow n4 down.", "n1 needs n2, n3 and n4 for each page, and has eight threads. See what becomes of them."),
-    offers: &[act("Slow n4 down", r#"[{"do": "request", "node": "n4", "op": {"slow": 5000}}]"#)],
+    actions: &[action("Slow n4 down", || vec![cmd::request("n4", Op::Be(Service::Slow(5_000)))])],
     hints: &[
         hint(
             Trigger::Note("partial"),
@@ -54,7 +54,7 @@ static INFO: LabInfo = LabInfo {
             "n1 does not ask n4 any more.",
             "Its breaker is open. Pages are as fast as before.",
         )
-        .with_actions(&[act("Let n4 recover", r#"[{"do": "request", "node": "n4", "op": "works"}]"#)]),
+        .with_actions(&[action("Let n4 recover", || vec![cmd::request("n4", Op::Be(Service::Works))])]),
         hint(Trigger::Note("closed"), "Complete again.", "Two probes have succeeded, and n1 asks n4 as before.")
             .leads_to("more-threads-fall-later"),
     ],
@@ -98,7 +98,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: r#"[{"at_us": 300000, "do": "request", "node": "n4", "op": {"slow": 5000}}]"#,
+        commands: || vec![cmd::request("n4", Op::Be(Service::Slow(5_000))).at_ms(300)],
         from_us: 200_000,
         until_us: 3_200_000,
         still_us: 1_400_000,

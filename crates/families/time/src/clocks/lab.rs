@@ -27,7 +27,7 @@ static INFO: LabInfo = LabInfo {
         "Ask, and look at the clocks.",
         "n1’s wall clock is ahead and n2’s behind. Let n1 ask n2: by the wall clocks the answer comes before its question.",
     ),
-    offers: &[act("Let n1 ask n2", r#"[{"do": "request", "node": "n1", "op": {"send": "n2"}}]"#)],
+    actions: &[action("Let n1 ask n2", || vec![cmd::request("n1", Op::Send(NodeId(1)))])],
     hints: &[
         hint(
             Trigger::Given("send"),
@@ -81,7 +81,9 @@ static INFO: LabInfo = LabInfo {
     roles: None,
     picture: Picture::SpaceTime,
     showcase: Showcase {
-        commands: r#"[{"at_us": 300000, "do": "request", "node": "n1", "op": {"send": "n2"}}, {"at_us": 500000, "do": "request", "node": "n3", "op": {"send": "n1"}}]"#,
+        commands: || {
+            vec![cmd::request("n1", Op::Send(NodeId(1))).at_ms(300), cmd::request("n3", Op::Send(NodeId(0))).at_ms(500)]
+        },
         from_us: 250_000,
         until_us: 900_000,
         still_us: 320_000,

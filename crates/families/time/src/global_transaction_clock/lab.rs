@@ -6,7 +6,7 @@ mod tests;
 use lab::prelude::*;
 
 use super::oracle::{METRICS, OrderOracle, delivery_us};
-use super::{Bugs, Config, Msg, Node, Note, Numbered, Store, Timer, Tx, panes};
+use super::{Bugs, Config, Msg, Node, Note, Numbered, Op, Store, Timer, Tx, panes};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<SequencerLab>(&INFO);
@@ -36,29 +36,26 @@ static INFO: LabInfo = LabInfo {
         "Crash the sequencer.",
         "Every transaction gets its number from seq. What can the replicas do without it?",
     ),
-    offers: &[act(
-        "Crash seq",
-        r#"[{"do": "crash", "node": "seq"}, {"do": "request", "node": "n1", "op": {"deposit": 100}}]"#,
-    )],
+    actions: &[action("Crash seq", || vec![cmd::crash("seq"), cmd::request("n1", Op::Deposit(100))])],
     hints: &[
         hint(
             Trigger::Note("stalled"),
             "{who} is stuck.",
             "Without a number, a replica cannot even apply its own transaction.",
         )
-        .with_actions(&[act("Restart seq", r#"[{"do": "restart", "node": "seq"}]"#)]),
+        .with_actions(&[action("Restart seq", || vec![cmd::restart("seq")])]),
         hint(
             Trigger::Note("recovered"),
             "seq picks up where it left off.",
             "Its log is on disk, so no number is used twice. Now lose a replica instead.",
         )
-        .with_actions(&[act("Crash n2", r#"[{"do": "crash", "node": "n2"}]"#)]),
+        .with_actions(&[action("Crash n2", || vec![cmd::crash("n2")])]),
         hint(
             Trigger::Given("crash"),
             "Nobody waits for a replica.",
             "Let it miss a few transactions, then bring it back.",
         )
-        .with_actions(&[act("Restart n2", r#"[{"do": "restart", "node": "n2"}]"#)]),
+        .with_actions(&[action("Restart n2", || vec![cmd::restart("n2")])]),
         hint(
             Trigger::Note("caught-up"),
             "{who} has caught up.",
@@ -94,7 +91,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.08,
     showcase: Showcase {
-        commands: r#"[{"at_us": 1100000, "do": "request", "node": "n1", "op": {"deposit": 100}}]"#,
+        commands: || vec![cmd::request("n1", Op::Deposit(100)).at_ms(1_100)],
         from_us: 1_000_000,
         until_us: 1_700_000,
         still_us: 1_162_000,

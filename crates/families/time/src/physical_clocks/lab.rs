@@ -37,7 +37,7 @@ static INFO: LabInfo = LabInfo {
         "Slow one direction.",
         "Under Settings, set the extra latency to n1 to 50 ms. After eight polls all clients measure no offset, and are 25 ms off.",
     ),
-    offers: &[act("Slow one direction", r#"[{"do": "set", "key": "towards-ms", "value": 50}]"#)],
+    actions: &[action("Slow one direction", || vec![cmd::set_text("towards-ms", "50")])],
     hints: &[
         hint(
             Trigger::Given("towards-ms"),
@@ -83,7 +83,7 @@ static INFO: LabInfo = LabInfo {
     speed: 0.2,
     roles: None,
     showcase: Showcase {
-        commands: r#"[{"at_us": 1800000, "do": "set", "key": "towards-ms", "value": 50}]"#,
+        commands: || vec![cmd::set_text("towards-ms", "50").at_ms(1_800)],
         from_us: 0,
         until_us: 6_000_000,
         still_us: 640_000,

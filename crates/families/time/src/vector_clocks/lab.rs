@@ -55,12 +55,11 @@ static INFO: LabInfo = LabInfo {
         "Let a comment overtake its photo.",
         "Make n1 → n3 slow, let n1 post and n2 reply: at n3 the reply waits. Switch causal delivery off, and it does not.",
     ),
-    offers: &[
-        act(
-            "n1 posts, slowly to n3",
-            r#"[{"do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 250000}, {"do": "request", "node": "n1", "op": {"post": "photo"}}]"#,
-        ),
-        act("n2 replies", r#"[{"do": "request", "node": "n2", "op": {"reply": "nice"}}]"#),
+    actions: &[
+        action("n1 posts, slowly to n3", || {
+            vec![cmd::delay("n1", "n3", 250).one_way(), cmd::request("n1", Op::Post("photo".into()))]
+        }),
+        action("n2 replies", || vec![cmd::request("n2", Op::Reply("nice".into()))]),
     ],
     hints: &[
         hint(
@@ -123,7 +122,13 @@ static INFO: LabInfo = LabInfo {
     roles: None,
     picture: Picture::SpaceTime,
     showcase: Showcase {
-        commands: r#"[{"at_us": 500000, "do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 250000}, {"at_us": 600000, "do": "request", "node": "n1", "op": {"post": "photo"}}, {"at_us": 700000, "do": "request", "node": "n2", "op": {"reply": "nice"}}]"#,
+        commands: || {
+            vec![
+                cmd::delay("n1", "n3", 250).one_way().at_ms(500),
+                cmd::request("n1", Op::Post("photo".into())).at_ms(600),
+                cmd::request("n2", Op::Reply("nice".into())).at_ms(700),
+            ]
+        },
         from_us: 550_000,
         until_us: 1_100_000,
         still_us: 720_000,

@@ -50,20 +50,20 @@ static INFO: LabInfo = LabInfo {
         "Everybody at once.",
         "Each time the value at n1 expires, all clients read n2. Let one fetch it, and the others wait.",
     ),
-    offers: &[act("Let one fetch it", r#"[{"do": "set", "key": "single-flight", "value": "on"}]"#)],
+    actions: &[action("Let one fetch it", || vec![cmd::set_text("single-flight", "on")])],
     hints: &[
         hint(
             Trigger::Given("single-flight"),
             "One call for all.",
             "Whoever comes meanwhile waits at n1 for what it brings.",
         )
-        .with_actions(&[act("Crash the cache", r#"[{"do": "crash", "node": "n1"}]"#)]),
+        .with_actions(&[action("Crash the cache", || vec![cmd::crash("n1")])]),
         hint(
             Trigger::Given("crash"),
             "No cache, all load.",
             "Clients soon read n2 by themselves, which is far too much for it.",
         )
-        .with_actions(&[act("Restart the cache", r#"[{"do": "restart", "node": "n1"}]"#)]),
+        .with_actions(&[action("Restart the cache", || vec![cmd::restart("n1")])]),
         hint(Trigger::Note("filled"), "Warm again.", "The cache came back empty, and one call has filled it.")
             .leads_to("everybody-at-once"),
     ],
@@ -100,7 +100,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.15,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "single-flight", "value": "off"}]"#,
+        commands: || vec![cmd::set_text("single-flight", "off").at_ms(0)],
         from_us: 2_100_000,
         until_us: 4_100_000,
         still_us: 2_400_000,

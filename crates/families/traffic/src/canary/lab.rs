@@ -52,13 +52,13 @@ static INFO: LabInfo = LabInfo {
         "Roll out the new version.",
         "n1 gives it to more users step by step, unless its error rate is over 5 points above the old one’s.",
     ),
-    offers: &[
-        act("Roll out", r#"[{"do": "set", "key": "rollout", "value": "on"}]"#),
-        act("Half of the users", r#"[{"do": "set", "key": "percent", "value": 50}]"#),
+    actions: &[
+        action("Roll out", || vec![cmd::set_text("rollout", "on")]),
+        action("Half of the users", || vec![cmd::set_text("percent", "50")]),
     ],
     hints: &[
         hint(Trigger::Note("grows"), "More users have it.", "Whoever had it before keeps it. But what if it fails?")
-            .with_actions(&[act("Make it fail", r#"[{"do": "set", "key": "new-fails-percent", "value": 100}]"#)]),
+            .with_actions(&[action("Make it fail", || vec![cmd::set_text("new-fails-percent", "100")])]),
         hint(
             Trigger::Note("rolled-back"),
             "Rolled back.",
@@ -93,8 +93,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "percent", "value": 5},
-                      {"at_us": 10300000, "do": "set", "key": "percent", "value": 50}]"#,
+        commands: || vec![cmd::set_text("percent", "5").at_ms(0), cmd::set_text("percent", "50").at_ms(10_300)],
         from_us: 10_000_000,
         until_us: 12_000_000,
         still_us: 11_000_000,

@@ -42,14 +42,14 @@ static INFO: LabInfo = LabInfo {
         "Busy for 70 % of the time.",
         "So n1 seems to have room. Let a few more requests come, until it is busy for 90 %.",
     ),
-    offers: &[act("Go to 90 %", r#"[{"do": "set", "key": "arrivals-per-s", "value": 90}]"#)],
+    actions: &[action("Go to 90 %", || vec![cmd::set_text("arrivals-per-s", "90")])],
     hints: &[
         hint(
             Trigger::Given("arrivals-per-s"),
             "29 % more requests.",
             "On average, each will take three times as long.",
         )
-        .with_actions(&[act("Go to 110 %", r#"[{"do": "set", "key": "arrivals-per-s", "value": 110}]"#)]),
+        .with_actions(&[action("Go to 110 %", || vec![cmd::set_text("arrivals-per-s", "110")])]),
         hint(
             Trigger::Given("arrivals-per-s"),
             "Watch the queue.",
@@ -78,8 +78,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.05,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "latency-ms", "value": "2..3"},
-                      {"at_us": 2000000, "do": "set", "key": "arrivals-per-s", "value": 100}]"#,
+        commands: || vec![cmd::set(LATENCY, 2..=3).at_ms(0), cmd::set_text("arrivals-per-s", "100").at_ms(2_000)],
         from_us: 3_000_000,
         until_us: 3_500_000,
         still_us: 3_300_000,

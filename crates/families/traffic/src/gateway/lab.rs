@@ -46,14 +46,14 @@ static INFO: LabInfo = LabInfo {
         "One slow part is enough.",
         "One part of a hundred is slow, and yet one page of nine. Send pages without what is late.",
     ),
-    offers: &[act("Wait for 150 ms only", r#"[{"do": "set", "key": "timeout-ms", "value": 150}]"#)],
+    actions: &[action("Wait for 150 ms only", || vec![cmd::set_text("timeout-ms", "150")])],
     hints: &[
         hint(
             Trigger::Given("timeout-ms"),
             "Nobody waits for long.",
             "After 150 ms a page is sent with the parts that are there.",
         )
-        .with_actions(&[act("Slow n4 down", r#"[{"do": "request", "node": "n4", "op": "slow"}]"#)]),
+        .with_actions(&[action("Slow n4 down", || vec![cmd::request("n4", Op::Slow)])]),
         hint(Trigger::Note("partial"), "Most of a page.", "{who} sends what it has. All other parts were in time.")
             .leads_to("the-slowest-part"),
     ],

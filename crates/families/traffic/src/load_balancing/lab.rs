@@ -54,12 +54,12 @@ static INFO: LabInfo = LabInfo {
         "Some wait, others idle.",
         "n1 picks a server at random for each request. Let it look at two, and take the shorter queue.",
     ),
-    offers: &[act("Look at two", r#"[{"do": "set", "key": "policy", "value": "p2c"}]"#)],
+    actions: &[action("Look at two", || vec![cmd::set_text("policy", "p2c")])],
     hints: &[
         hint(Trigger::Given("policy"), "One more look.", "The long queues drain, and soon hardly anybody waits.")
-            .with_actions(&[act("Make n3 fail", r#"[{"do": "request", "node": "n3", "op": "fails"}]"#)]),
+            .with_actions(&[action("Make n3 fail", || vec![cmd::request("n3", Op::Be(Health::Fails))])]),
         hint(Trigger::Note("down"), "It has failed a health check.", "{who} gives it no calls until it works again.")
-            .with_actions(&[act("Let n3 recover", r#"[{"do": "request", "node": "n3", "op": "works"}]"#)]),
+            .with_actions(&[action("Let n3 recover", || vec![cmd::request("n3", Op::Be(Health::Works))])]),
         hint(Trigger::Note("up"), "It is back.", "It has passed a health check, and gets calls again.")
             .leads_to("one-more-look"),
     ],
@@ -93,8 +93,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.1,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "latency-ms", "value": "10..15"},
-                      {"at_us": 20700000, "do": "set", "key": "policy", "value": "p2c"}]"#,
+        commands: || vec![cmd::set(LATENCY, 10..=15).at_ms(0), cmd::set_text("policy", "p2c").at_ms(20_700)],
         from_us: 20_200_000,
         until_us: 22_500_000,
         still_us: 20_400_000,

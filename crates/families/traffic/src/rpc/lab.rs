@@ -47,7 +47,7 @@ static INFO: LabInfo = LabInfo {
         "Sun RPC",
     ],
     prompt: ("Was it executed?", "Clients have n1 add numbers. When no answer comes, they cannot know."),
-    offers: &[act("Lose half of all messages", r#"[{"do": "set", "key": "loss-ppm", "value": 500000}]"#)],
+    actions: &[action("Lose half of all messages", || vec![cmd::set_text("loss-ppm", "500000")])],
     hints: &[
         hint(
             Trigger::Given("loss-ppm"),
@@ -59,7 +59,7 @@ static INFO: LabInfo = LabInfo {
             "n1 knew this call.",
             "It sent the same answer again, and did not execute it twice.",
         )
-        .with_actions(&[act("Shut n1 down", r#"[{"do": "request", "node": "n1", "op": "shut-down"}]"#)]),
+        .with_actions(&[action("Shut n1 down", || vec![cmd::request("n1", Op::ShutDown)])]),
         hint(
             Trigger::Note("stopped"),
             "n1 has ended what it had begun.",

@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
             "Now it is off the list.",
             "Five seconds without a heartbeat, and a sweep. Stopping is quicker:",
         )
-        .with_actions(&[act("Stop n5 gracefully", r#"[{"do": "request", "node": "n5", "op": "stop"}]"#)]),
+        .with_actions(&[action("Stop n5 gracefully", || vec![cmd::request("n5", Op::Stop)])]),
         hint(Trigger::Note("deregistered"), "It has said that it stops.", "It was off the list before it ended.")
             .leads_to("the-registry-lists-the-dead"),
     ],
@@ -80,7 +80,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 1.0,
     showcase: Showcase {
-        commands: r#"[{"at_us": 0, "do": "set", "key": "latency-ms", "value": "120..200"}]"#,
+        commands: || vec![cmd::set(LATENCY, 120..=200).at_ms(0)],
         from_us: 1_000_000,
         until_us: 9_000_000,
         still_us: 3_000_000,

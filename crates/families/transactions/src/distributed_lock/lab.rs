@@ -38,7 +38,7 @@ static INFO: LabInfo = LabInfo {
         "Pause the lock holder.",
         "It has to keep renewing its lease. Freeze it, like a long garbage collection would.",
     ),
-    offers: &[act("Pause the holder", r#"[{"do": "pause", "node": "{new}"}]"#)],
+    actions: &[action("Pause the holder", || vec![cmd::pause(cmd::LEADER)])],
     hints: &[
         hint(
             Trigger::Given("pause"),
@@ -50,7 +50,7 @@ static INFO: LabInfo = LabInfo {
             "Both hold the lock.",
             "{new} has token {new#}. {old} still has token {old#}, and was just about to write.",
         )
-        .with_actions(&[act("Wake the old holder", r#"[{"do": "resume", "node": "{old}"}]"#)]),
+        .with_actions(&[action("Wake the old holder", || vec![cmd::resume(cmd::OLD_LEADER)])]),
         hint(
             Trigger::Note("fenced"),
             "The write is rejected.",
@@ -100,7 +100,7 @@ static INFO: LabInfo = LabInfo {
         turning: "Grant",
     }),
     showcase: Showcase {
-        commands: r#"[{"at_us": 1000000, "do": "pause", "node": "c1"}, {"at_us": 7000000, "do": "resume", "node": "c1"}]"#,
+        commands: || vec![cmd::pause("c1").at_ms(1_000), cmd::resume("c1").at_ms(7_000)],
         from_us: 3_000_000,
         until_us: 8_000_000,
         still_us: 6_000_000,

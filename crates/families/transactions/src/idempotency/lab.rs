@@ -34,10 +34,7 @@ static INFO: LabInfo = LabInfo {
         "Retry, but pay once.",
         "Clients retry a payment until they get a receipt. What if only the receipt is lost?",
     ),
-    offers: &[act(
-        "Lose c1's receipts",
-        r#"[{"do": "cut", "from": "n1", "to": "c1", "both": false}, {"do": "request", "node": "c1", "op": {"pay": 50}}]"#,
-    )],
+    actions: &[action("Lose c1's receipts", || vec![cmd::cut("n1", "c1").one_way(), cmd::request("c1", Op::Pay(50))])],
     hints: &[
         hint(
             Trigger::Given("cut"),
@@ -49,17 +46,14 @@ static INFO: LabInfo = LabInfo {
             "n1 recognized the key.",
             "It resent the stored receipt. The tries go up, but there is only one charge.",
         )
-        .with_actions(&[act("Turn keys off", r#"[{"do": "set", "key": "key", "value": "off"}]"#)]),
+        .with_actions(&[action("Turn keys off", || vec![cmd::set_text("key", "off")])]),
         hint(
             Trigger::Note("no-key"),
             "Now every retry is a new charge.",
             "Without a key, n1 cannot tell a retry from a second purchase.",
         )
         .expecting_violation()
-        .with_actions(&[act(
-            "Heal, and use keys",
-            r#"[{"do": "set", "key": "key", "value": "on"}, {"do": "heal-all"}]"#,
-        )]),
+        .with_actions(&[action("Heal, and use keys", || vec![cmd::set_text("key", "on"), cmd::heal_all()])]),
         hint(
             Trigger::Given("heal-all"),
             "Receipts get through again.",

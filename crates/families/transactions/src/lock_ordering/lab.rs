@@ -32,7 +32,7 @@ static INFO: LabInfo = LabInfo {
         "Cause a deadlock.",
         "c1 moves money from A to B, c2 from B to A. Both lock A first. What if each starts with its payer?",
     ),
-    offers: &[act("Lock the payer first", r#"[{"do": "set", "key": "strategy", "value": "none"}]"#)],
+    actions: &[action("Lock the payer first", || vec![cmd::set_text("strategy", "none")])],
     hints: &[
         hint(
             Trigger::Given("strategy"),
@@ -44,14 +44,14 @@ static INFO: LabInfo = LabInfo {
             "Deadlock.",
             "Each has the lock that the other needs. Nothing has crashed, and nothing moves.",
         )
-        .with_actions(&[act("Detect deadlocks", r#"[{"do": "set", "key": "strategy", "value": "detect"}]"#)])
+        .with_actions(&[action("Detect deadlocks", || vec![cmd::set_text("strategy", "detect")])])
         .expecting_violation(),
         hint(
             Trigger::Note("victim"),
             "One has to lose.",
             "The database aborts a victim, which starts over. The next pair will deadlock too.",
         )
-        .with_actions(&[act("Sort the locks", r#"[{"do": "set", "key": "strategy", "value": "ordered"}]"#)])
+        .with_actions(&[action("Sort the locks", || vec![cmd::set_text("strategy", "ordered")])])
         .expecting_violation(),
         hint(
             Trigger::Given("strategy"),
@@ -90,7 +90,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.3,
     showcase: Showcase {
-        commands: r#"[{"at_us": 100000, "do": "set", "key": "strategy", "value": "detect"}]"#,
+        commands: || vec![cmd::set_text("strategy", "detect").at_ms(100)],
         from_us: 300_000,
         until_us: 1_800_000,
         still_us: 800_000,

@@ -47,7 +47,7 @@ static INFO: LabInfo = LabInfo {
         "Garcia-Molina",
     ],
     prompt: ("Undo half an order.", "An order charges a card, reserves stock and ships. What if the last step fails?"),
-    offers: &[act("Make shipping fail", r#"[{"do": "request", "node": "n1", "op": {"failing-order": 3}}]"#)],
+    actions: &[action("Make shipping fail", || vec![cmd::request("n1", Op::FailingOrder(3))])],
     hints: &[
         hint(
             Trigger::Note("declined"),
@@ -59,7 +59,7 @@ static INFO: LabInfo = LabInfo {
             "Compensated in reverse order.",
             "The customer has the money back. Now try a step that never replies.",
         )
-        .with_actions(&[act("Make a payment hang", r#"[{"do": "request", "node": "n1", "op": "hanging-order"}]"#)]),
+        .with_actions(&[action("Make a payment hang", || vec![cmd::request("n1", Op::HangingOrder)])]),
         hint(
             Trigger::Note("timed-out"),
             "The order timed out.",

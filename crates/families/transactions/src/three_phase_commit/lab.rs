@@ -31,9 +31,9 @@ static INFO: LabInfo = LabInfo {
         "Crash the coordinator.",
         "Wait until everybody who takes part has voted yes, and crash n1. Then try the same with a cut instead of a crash.",
     ),
-    offers: &[
-        act("Slow messages down", r#"[{"do": "set", "key": "latency-ms", "value": 30}]"#),
-        act("Crash n1", r#"[{"do": "crash", "node": "n1"}]"#),
+    actions: &[
+        action("Slow messages down", || vec![cmd::set(LATENCY, 30)]),
+        action("Crash n1", || vec![cmd::crash("n1")]),
     ],
     hints: &[
         hint(
@@ -41,7 +41,7 @@ static INFO: LabInfo = LabInfo {
             "{who} takes over.",
             "It asks everyone who still runs how far they are, and decides. Nobody is blocked.",
         )
-        .with_actions(&[act("Restart n1", r#"[{"do": "restart", "node": "n1"}]"#)]),
+        .with_actions(&[action("Restart n1", || vec![cmd::restart("n1")])]),
         hint(Trigger::Given("restart"), "n1 is back.", "It asks what was decided. Now try a cut in place of a crash.")
             .leads_to("half-committed"),
     ],
@@ -66,7 +66,7 @@ static INFO: LabInfo = LabInfo {
     ],
     params: &[PARTICIPANTS, TRANSFERS, TIMEOUT, LATENCY, DISK_SYNC, DISTANCE],
     showcase: Showcase {
-        commands: r#"[{"at_us":170000,"do":"crash","node":"n1"}]"#,
+        commands: || vec![cmd::crash("n1").at_ms(170)],
         from_us: 145_000,
         until_us: 375_000,
         still_us: 325_000,

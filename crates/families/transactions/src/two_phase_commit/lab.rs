@@ -27,9 +27,9 @@ static INFO: LabInfo = LabInfo {
         "Crash the coordinator.",
         "Wait until everybody who takes part has voted yes, and crash n1. Who may still decide?",
     ),
-    offers: &[
-        act("Slow messages down", r#"[{"do": "set", "key": "latency-ms", "value": 60}]"#),
-        act("Crash n1", r#"[{"do": "crash", "node": "n1"}]"#),
+    actions: &[
+        action("Slow messages down", || vec![cmd::set(LATENCY, 60)]),
+        action("Crash n1", || vec![cmd::crash("n1")]),
     ],
     hints: &[
         hint(
@@ -42,7 +42,7 @@ static INFO: LabInfo = LabInfo {
             "Nobody may move.",
             "All of them have voted yes, and only n1 can know the outcome.",
         )
-        .with_actions(&[act("Restart n1", r#"[{"do": "restart", "node": "n1"}]"#)]),
+        .with_actions(&[action("Restart n1", || vec![cmd::restart("n1")])]),
         hint(
             Trigger::Note("ended"),
             "The locks are gone.",

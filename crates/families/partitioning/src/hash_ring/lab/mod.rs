@@ -2,10 +2,13 @@
 
 mod panes;
 pub mod ring;
+#[cfg(test)]
+mod tests;
 mod words;
 
 use std::any::Any;
 
+use crate::hash_ring::oracles::HashRingMetrics;
 use crate::hash_ring::{
     Bugs, Change, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Msg, Op, Server, Timer, VNODES_MAX, WEIGHT_MAX,
 };
@@ -29,7 +32,7 @@ static INFO: LabInfo = LabInfo {
         "Drag a server.",
         "Some keys get another owner, and all others keep theirs. With one virtual node each, n4 owns more than half.",
     ),
-    offers: &[act("Take n2 off", r#"[{"do": "request", "node": "a1", "op": {"remove-server": "n2"}}]"#)],
+    actions: &[action("Take n2 off", || vec![change_ring(Change::Remove(N2))])],
     hints: &[
         hint(
             Trigger::Note("change-started"),
@@ -41,13 +44,13 @@ static INFO: LabInfo = LabInfo {
             "The new ring holds.",
             "Other keys kept their owner. With one virtual node each, one neighbour’s share changes.",
         )
-        .with_actions(&[act("8 virtual nodes", r#"[{"do": "request", "node": "a1", "op": {"virtual-nodes": 8}}]"#)]),
+        .with_actions(&[action("8 virtual nodes", || vec![change_ring(Change::Vnodes(8))])]),
         hint(
             Trigger::Given("virtual-nodes"),
             "Look at the shares.",
             "More virtual nodes, more even shares. Whoever leaves now hands keys to several others.",
         )
-        .with_actions(&[act("Take n4 off", r#"[{"do": "request", "node": "a1", "op": {"remove-server": "n4"}}]"#)])
+        .with_actions(&[action("Take n4 off", || vec![change_ring(Change::Remove(N4))])])
         .leads_to("one-server-leaves"),
     ],
     challenges: &[
@@ -74,21 +77,17 @@ static INFO: LabInfo = LabInfo {
         .with(&[("vnodes", Setting::number(1))]),
     ],
     params: &[
-        servers(5, (1, 100)),
-        params::number("clients", "Clients", 2, (1, 3), ""),
-        params::number("replicas", "Replicas per key", 3, (1, 5), ""),
-        params::number("write-quorum", "Write quorum", 2, (1, 5), ""),
-        params::number("read-quorum", "Read quorum", 2, (1, 5), ""),
-        params::number("vnodes", "Virtual nodes per weight", 8, (1, VNODES_MAX as u64), ""),
-        choice(
-            "hash",
-            "Hash",
-            &[("sha-1", "SHA-1"), ("crc-32", "CRC-32"), ("fnv-1a", "FNV-1a"), ("murmur3", "Murmur3")],
-        ),
-        switch("rendezvous", "Rendezvous instead of a ring", false),
-        params::number("keys", "Keys in use", 24, (1, 10_000), ""),
-        params::number("write-every-ms", "Client request interval (0 = off)", 200, (0, 60_000), "ms"),
-        params::number("retry-ms", "Retry timeout", 100, (10, 10_000), "ms"),
+        param(Config::NODES),
+        param(Config::CLIENTS),
+        param(Config::REPLICAS),
+        param(Config::WRITE_QUORUM),
+        param(Config::READ_QUORUM),
+        param(Config::VNODES),
+        param(Config::HASH),
+        param(Config::RENDEZVOUS),
+        param(Config::KEYS),
+        param(Config::WRITE_EVERY_MS),
+        param(Config::RETRY_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
@@ -114,12 +113,12 @@ static INFO: LabInfo = LabInfo {
             (1, VNODES_MAX as i64),
         )]),
     ],
-    metrics: &["operations-answered", "operations", "changes", "keys-moved", "hints"],
+    metrics: HashRingMetrics::IDS,
     speed: 0.05,
     roles: None,
     picture: Picture::Ring,
     showcase: Showcase {
-        commands: r#"[{"at_us": 600000, "do": "request", "node": "a1", "op": {"remove-server": "n2"}}, {"at_us": 1200000, "do": "request", "node": "a1", "op": {"add-server": "n2"}}]"#,
+        commands: || vec![change_ring(Change::Remove(N2)).at_ms(600), change_ring(Change::Add(N2)).at_ms(1_200)],
         from_us: 400_000,
         until_us: 1_800_000,
         still_us: 640_000,
@@ -140,6 +139,15 @@ static INFO: LabInfo = LabInfo {
     opening_lenses: &[LensKind::Pane(&panes::SHARES), LensKind::Pane(&panes::PLACEMENTS), LensKind::Checks],
     ..LabInfo::BASE
 };
+
+/// The servers that the hints and the showcase take off the ring.
+const N2: NodeId = NodeId(1);
+const N4: NodeId = NodeId(3);
+
+/// Asks the administrator to change the ring.
+fn change_ring(change: Change) -> cmd::LabCommand {
+    cmd::request("a1", Op::Change(change))
+}
 
 /// How long before the first operation the lab opens, in µs.
 const OPENING_LEAD_US: u64 = 20_000;
@@ -232,24 +240,7 @@ impl Lab for HashRingLab {
         stage.links.retain(|link| !(client[link.a] && client[link.b]));
     }
 
-    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        let shape = match msg {
-            Msg::Read { .. } | Msg::Fetch { .. } | Msg::WhichMembership | Msg::ChangeRequest(_) => {
-                MessageShape::Triangle
-            }
-            Msg::ReadReply { .. } | Msg::WriteReply { .. } | Msg::HandedOver { .. } => MessageShape::Diamond,
-            Msg::NotMine { .. } => MessageShape::Square,
-            Msg::Write { .. } | Msg::Store { .. } | Msg::Hint { .. } | Msg::Batch { .. } | Msg::Membership(_) => {
-                MessageShape::Circle
-            }
-            Msg::Fetched { .. }
-            | Msg::Acked { .. }
-            | Msg::HintAcked { .. }
-            | Msg::BatchAcked { .. }
-            | Msg::MembershipKnown { .. } => MessageShape::Ring,
-        };
-        (shape, None)
-    }
+    lab::derived!(message_look);
 
     fn carries(msg: &Msg) -> Option<u32> {
         match msg {
@@ -294,8 +285,7 @@ impl Lab for HashRingLab {
     }
 
     fn metrics(oracle: &HashRingOracle) -> Vec<u64> {
-        let (asked, answered) = oracle.operations();
-        vec![answered, asked, oracle.changes(), oracle.keys_moved(), oracle.hints()]
+        oracle.metrics().values()
     }
 
     fn answer(question: &dyn Any, look: LabContext<'_, Self>) -> Option<Box<dyn Any>> {

@@ -2,12 +2,10 @@
 
 mod moves;
 mod placement;
-#[cfg(test)]
-mod tests;
 mod writes;
 
 use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{NodeId, Observer, Record, World};
+use sim::{Metrics, NodeId, Observer, Record, World};
 
 use super::{Change, Config, HashRing, Members, Note, Rings, View};
 
@@ -26,6 +24,21 @@ const PROPERTIES: [Property; 8] = [
     HINTED_WRITE,
     HAND_OFF_RESUMED,
 ];
+
+/// The metrics of the hash ring.
+#[derive(Clone, Copy, Debug, Metrics)]
+pub struct HashRingMetrics {
+    /// Client operations that have been answered.
+    pub operations_answered: u64,
+    /// Client operations that have been started.
+    pub operations: u64,
+    /// Completed changes of the ring.
+    pub changes: u64,
+    /// Keys that new replicas have stored.
+    pub keys_moved: u64,
+    /// Writes that were kept for unresponsive replicas.
+    pub hints: u64,
+}
 
 /// All oracles of the hash ring.
 #[derive(Clone, Debug)]
@@ -53,22 +66,18 @@ impl HashRingOracle {
         }
     }
 
-    /// How many operations clients have started, and how many have their answer.
+    /// The metrics so far.
     #[must_use]
-    pub const fn operations(&self) -> (u64, u64) {
-        self.writes.counts()
-    }
-
-    /// How many changes are complete.
-    #[must_use]
-    pub const fn changes(&self) -> u64 {
-        self.moves.ended
-    }
-
-    /// How many keys new replicas have been sent.
-    #[must_use]
-    pub const fn keys_moved(&self) -> u64 {
-        self.moves.keys
+    pub const fn metrics(&self) -> HashRingMetrics {
+        let (operations, operations_answered) = self.writes.counts();
+        let moves = &self.moves;
+        HashRingMetrics {
+            operations_answered,
+            operations,
+            changes: moves.ended,
+            keys_moved: moves.keys,
+            hints: moves.hints,
+        }
     }
 
     /// The members before and after the change that was started last.
@@ -95,12 +104,6 @@ impl HashRingOracle {
             }
             _ => {}
         }
-    }
-
-    /// How many writes were kept for silent replicas.
-    #[must_use]
-    pub const fn hints(&self) -> u64 {
-        self.moves.hints
     }
 }
 
