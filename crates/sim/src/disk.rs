@@ -54,7 +54,7 @@ impl<P: Protocol> Default for Disk<P> {
 }
 
 impl<P: Protocol> Disk<P> {
-    /// The value of the cell with this name.
+    /// The value of the cell with this name. Prefer [`cell!`](crate::cell), whose names the compiler checks.
     #[must_use]
     pub fn cell(&self, name: &str) -> Option<&P::Cell> {
         self.cells.iter().find(|cell| cell.name() == name)

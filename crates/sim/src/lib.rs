@@ -21,6 +21,8 @@
 #![deny(missing_docs)]
 
 pub mod actor;
+mod bug;
+mod cell;
 pub mod clock;
 pub mod command;
 pub mod disk;

@@ -1,6 +1,6 @@
 //! The acceptor. Whatever it promises or accepts is on disk before it says so (§2.5).
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
 use super::{Ballot, Cell, Msg, Node, Note, Op, Proposal, Ret};
 
@@ -13,10 +13,7 @@ pub(super) struct Acceptor {
 
 impl Acceptor {
     pub fn on_disk(disk: &Disk<Node>) -> Self {
-        match disk.cell("acceptor") {
-            Some(Cell::Acceptor(saved)) => saved.clone(),
-            _ => Self::default(),
-        }
+        cell!(disk, Cell::Acceptor).cloned().unwrap_or_default()
     }
 
     fn accept(&mut self, from: NodeId, proposal: Proposal, fx: &mut Fx<'_, Node>) {
@@ -35,11 +32,11 @@ impl Acceptor {
 
 impl Actor<Node> for Acceptor {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut acceptor = Self::on_disk(disk);
-        if fx.config().bugs.forgets_promise {
-            acceptor.promised = Ballot::default();
+        if bug!(fx, forgets_promise) {
+            // It can now accept a ballot that it promised to reject.
+            return Self { promised: Ballot::default(), ..Self::on_disk(disk) };
         }
-        acceptor
+        Self::on_disk(disk)
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {

@@ -24,7 +24,7 @@ mod words;
 
 use std::fmt;
 
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Variants};
+use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Variants, bug};
 
 use acceptor::Acceptor;
 use proposer::Proposer;
@@ -60,7 +60,11 @@ impl Config {
 
     /// How many answers a proposer waits for.
     const fn quorum(&self) -> usize {
-        self.majority() - self.bugs.minority_quorum as usize
+        if bug!(self, minority_quorum) {
+            // Two such quorums need not overlap.
+            return self.majority() - 1;
+        }
+        self.majority()
     }
 }
 

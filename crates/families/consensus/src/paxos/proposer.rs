@@ -1,6 +1,6 @@
 //! The proposer, which is also a learner. All that it keeps on disk is which rounds it may have used.
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId, Set};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, Set, bug, cell};
 
 use super::{Ballot, Cell, Decree, Log, Msg, Node, Note, Op, Proposal, Ret, Timer, Vote};
 
@@ -107,8 +107,11 @@ impl Proposer {
     /// Ballots never repeat: each has its proposer's number, and its round is on disk before it is sent (§2.5).
     fn prepare(&mut self, fx: &mut Fx<'_, Node>) {
         self.round += 1;
-        let proposer = if fx.config().bugs.reuses_ballot { 0 } else { own_number(fx) };
-        self.ballot = Ballot { round: self.round, proposer };
+        self.ballot = Ballot { round: self.round, proposer: own_number(fx) };
+        if bug!(fx, reuses_ballot) {
+            // Another proposer in the same round now has the same ballot.
+            self.ballot.proposer = 0;
+        }
         self.reserve(self.round, fx);
         fx.note(Note::Preparing(self.ballot));
         self.begin(Phase::Preparing(None), &Msg::Prepare(self.ballot), fx);
@@ -134,7 +137,7 @@ impl Proposer {
         if let Some(highest) = highest.take() {
             self.learn(&highest.before, fx);
             // P2c: this value may already be chosen, so no other is safe in its slot.
-            if highest.slot() > self.log.slots && !fx.config().bugs.ignores_accepted_value {
+            if highest.slot() > self.log.slots && !bug!(fx, ignores_accepted_value) {
                 self.propose(highest.decree, Note::Adopted, fx);
                 return;
             }
@@ -187,10 +190,7 @@ impl Proposer {
 
 impl Actor<Node> for Proposer {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let reserved = match disk.cell("reserved") {
-            Some(&Cell::Reserved(round)) => round,
-            _ => 0,
-        };
+        let reserved = cell!(disk, Cell::Reserved).copied().unwrap_or(0);
         let number = own_number(fx);
         if fx.config().duel && fx.incarnation() == 0 && number <= fx.config().proposers {
             fx.set_timer(Timer::Start, STAGGER_US * u64::from(number));
