@@ -1,10 +1,11 @@
 //! What changes the run: commands, undo, branches, and runs that follow from this one.
 
 use lab::InputError;
+use lab::command::NamedCommand;
 use lab::params::distance_on_us;
 use serde_json::Value;
-use session::Edit;
 use session::retime::retime;
+use session::{Edit, Session};
 use session::{Run, picture};
 use view::layout::Point;
 
@@ -13,21 +14,43 @@ use super::{Contrast, Playground};
 use crate::platform::page;
 
 impl Playground {
-    /// Gives a command now, and reports what is wrong with it.
+    /// Executes a command now. An error is shown as a notice.
+    pub fn execute(self, command: &NamedCommand) {
+        if let Err(error) = self.acting().change(&|session| session.execute(command)) {
+            self.report(error.to_string());
+        }
+    }
+
+    /// Executes several commands at this moment. One that fails does not stop the others.
+    pub fn execute_all(self, commands: &[NamedCommand]) {
+        for command in commands {
+            self.execute(command);
+        }
+    }
+
+    /// Whether a command is valid and would change anything now. Tracks the run.
+    pub fn has_effect(self, command: &NamedCommand) -> bool {
+        self.revision.track();
+        self.read(|session| session.has_effect(command))
+    }
+
+    /// Like [`Playground::execute`], for a command in JSON.
     pub fn command(self, command: &Value) {
         if let Err(error) = self.apply(command) {
             self.report(error.to_string());
         }
     }
 
-    /// Gives a command now.
+    /// Executes a command in JSON, as scripts and pane data supply it.
     pub fn apply(self, command: &Value) -> Result<(), InputError> {
-        if self.is_second() {
-            return self.acting().apply(command);
-        }
+        self.acting().change(&|session| session.apply(command))
+    }
+
+    /// Changes the session at the moment that is drawn, and publishes the result.
+    fn change(self, apply: &dyn Fn(&mut Session) -> Result<(), InputError>) -> Result<(), InputError> {
         let from = self.with_session(|session| session.step_count());
         self.settle();
-        let applied = self.with_session(|session| session.apply(command));
+        let applied = self.with_session(apply);
         let notes = self.with_session(|session| notes_since(session, from));
         if applied.is_ok() {
             self.publish();

@@ -1,9 +1,9 @@
 //! A line of text at a node, to type in: keystrokes become requests, several at a time, and what others write comes in
 //! around whoever types.
 
+use lab::command::{NamedCommand, NamedOp};
 use leptos::html::Input;
 use leptos::prelude::*;
-use serde_json::json;
 use view::pane::{Block, Edit, Editor, PaneAsk};
 use view::shapes::Paint;
 
@@ -54,10 +54,10 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
         if let Some(Edit { at, deleted, inserted }) = Edit::between(&before, &typed) {
             // Others may have written meanwhile.
             let at = Edit::between(&before, &now).map_or(at, |others| others.moves(at));
-            let ask = |op| json!({"do": "request", "node": node, "op": op});
-            let delete = (deleted > 0).then(|| ask(json!({"delete": [at, deleted]})));
-            let insert = (!inserted.is_empty()).then(|| ask(json!({"insert": [at, inserted]})));
-            playground.command_all(&delete.into_iter().chain(insert).collect::<Vec<_>>());
+            let ask = |op| NamedCommand::Request { node: node.clone(), op };
+            let delete = (deleted > 0).then(|| ask(NamedOp::new("delete").number(at as i64).number(deleted as i64)));
+            let insert = (!inserted.is_empty()).then(|| ask(NamedOp::new("insert").number(at as i64).text(&inserted)));
+            playground.execute_all(&delete.into_iter().chain(insert).collect::<Vec<_>>());
         }
         show(&newest(&node).unwrap_or_default());
     };

@@ -1,7 +1,7 @@
 //! What is done to the ring beside dragging: add a server, move a virtual node by keys and buttons.
 
+use lab::command::NamedOp;
 use leptos::prelude::*;
-use serde_json::json;
 use view::lens::ring::{BAND, at_position, position_percent};
 
 use crate::reactive::{Memo, StoredValue};
@@ -165,12 +165,13 @@ pub fn RingTools(id: String) -> impl IntoView {
         let id = id.get_value();
         match weight {
             None => {
-                let add = json!({"add-server": id});
+                let add = NamedOp::new("add-server").text(&id);
                 view! { <button on:click=move |_| state.ask(add.clone())>"Add to ring"</button> }.into_any()
             }
             Some(weight) => {
-                let set = |weight: u32| json!({"weight": [id, weight]});
-                let (less, more, off) = (set(weight.saturating_sub(1)), set(weight + 1), json!({"remove-server": id}));
+                let set = |weight: u32| NamedOp::new("weight").text(&id).number(weight.into());
+                let (less, more) = (set(weight.saturating_sub(1)), set(weight + 1));
+                let off = NamedOp::new("remove-server").text(&id);
                 let most = state.ring.with_untracked(|ring| ring.as_ref().map_or(1, |ring| ring.weight_max));
                 let lightest = weight <= 1;
                 let heaviest = weight >= most;

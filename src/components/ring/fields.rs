@@ -1,7 +1,7 @@
 //! What is asked of the ring beside its pane: how many virtual nodes there are, and which server has a key.
 
+use lab::command::NamedOp;
 use leptos::prelude::*;
-use serde_json::json;
 
 use crate::reactive::Memo;
 
@@ -45,7 +45,7 @@ fn Vnodes() -> impl IntoView {
                     on:change=move |event| {
                         state.trial.set(None);
                         if let Some(vnodes) = read(&event).filter(|vnodes| *vnodes != now()) {
-                            state.ask(json!({"virtual-nodes": vnodes}));
+                            state.ask(NamedOp::new("virtual-nodes").number(vnodes.into()));
                         }
                     }
                 />

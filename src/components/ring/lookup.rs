@@ -1,7 +1,7 @@
 //! Looks a key up: its hash, the walk, its owner and its other replicas, in numbers.
 
+use lab::command::{NamedCommand, NamedOp};
 use leptos::prelude::*;
-use serde_json::json;
 use view::lens::Ring;
 use view::lens::ring::{Key, Scheme};
 
@@ -30,7 +30,7 @@ pub fn Lookup() -> impl IntoView {
     let read = move |_| {
         if let Some(client) = reader.get_untracked() {
             let key = state.asked.get_untracked();
-            playground.command(&json!({"do": "request", "node": client, "op": {"get": key.trim()}}));
+            playground.execute(&NamedCommand::Request { node: client, op: NamedOp::new("get").text(key.trim()) });
         }
     };
     view! {

@@ -8,8 +8,8 @@ mod tries;
 
 use std::sync::Arc;
 
+use lab::command::{NamedCommand, NamedOp};
 use leptos::prelude::*;
-use serde_json::{Value, json};
 use view::Picture;
 use view::geometry::Spot;
 use view::lens::Ring;
@@ -230,7 +230,9 @@ impl RingState {
         if let Some(hand) = self.hand.get_untracked() {
             self.hand.set(None);
             if hand.moved() {
-                self.ask(json!({"token": [hand.server, hand.index, hand.position]}));
+                self.ask(
+                    NamedOp::new("token").text(&hand.server).number(hand.index.into()).number(hand.position.into()),
+                );
             }
         }
     }
@@ -289,14 +291,14 @@ impl RingState {
     }
 
     /// Asks the administrator for a change.
-    pub fn ask(self, op: Value) {
-        self.playground.command(&self.request(op));
+    pub fn ask(self, op: NamedOp) {
+        self.playground.execute(&self.request(op));
     }
 
     /// The command that asks the administrator for a change.
-    fn request(self, op: Value) -> Value {
+    fn request(self, op: NamedOp) -> NamedCommand {
         let admin = self.ring.with_untracked(|ring| ring.as_ref().map(|ring| ring.admin.clone()));
-        json!({"do": "request", "node": admin.unwrap_or_default(), "op": op})
+        NamedCommand::Request { node: admin.unwrap_or_default(), op }
     }
 
     /// A server joins: one that waits beside the ring, or a new machine.
@@ -312,10 +314,10 @@ impl RingState {
             Some((waits, format!("n{}", last + 1)))
         });
         match found {
-            Some((Some(name), _)) => self.ask(json!({"add-server": name})),
+            Some((Some(name), _)) => self.ask(NamedOp::new("add-server").text(&name)),
             Some((None, name)) => {
-                let add = json!({"do": "add-node", "node": name});
-                self.playground.command_all(&[add, self.request(json!({"add-server": name}))]);
+                let join = self.request(NamedOp::new("add-server").text(&name));
+                self.playground.execute_all(&[NamedCommand::AddNode(name), join]);
             }
             None => {}
         }

@@ -1,10 +1,10 @@
 //! What a hand does on the stage: drag a node, catch a message, draw a stroke that cuts links, close it around nodes
 //! to split the network. Every one of these has a way by click and one by keyboard as well.
 
+use lab::command::{LinkRef, NamedCommand};
 use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
-use serde_json::{Value, json};
 use view::geometry::{self, Spot};
 use view::layout::{HEIGHT, Point, WIDTH};
 use view::shapes::{reach, rim_to_rim};
@@ -292,18 +292,18 @@ impl Gestures {
 
     /// What a finished stroke does.
     fn strike(self, threat: &Threat) {
-        let commands: Vec<Value> = self.playground.stage.with_untracked(|stage| {
+        let commands: Vec<NamedCommand> = self.playground.stage.with_untracked(|stage| {
             let name = |index: &usize| stage.nodes[*index].id.clone();
             if threat.nodes.is_empty() {
-                let cut = |(a, b): &(usize, usize)| json!({"do": "cut", "from": name(a), "to": name(b)});
+                let cut = |(a, b): &(usize, usize)| NamedCommand::Cut(LinkRef::between(&name(a), &name(b)));
                 return threat.links.iter().map(cut).collect();
             }
             let inside: Vec<String> = threat.nodes.iter().map(name).collect();
             let outside = (0..stage.nodes.len()).filter(|index| !threat.nodes.contains(index));
             let outside: Vec<String> = outside.map(|index| name(&index)).collect();
-            vec![json!({"do": "partition", "groups": [inside, outside]})]
+            vec![NamedCommand::Partition(vec![inside, outside])]
         });
-        self.playground.command_all(&commands);
+        self.playground.execute_all(&commands);
     }
 }
 

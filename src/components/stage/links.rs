@@ -1,7 +1,7 @@
 //! Links: a click or a key cuts or heals, and picks the link for whatever else can be done to it.
 
+use lab::command::{LinkRef, NamedCommand};
 use leptos::prelude::*;
-use serde_json::json;
 use view::shapes::{cut_mark, rim_to_rim};
 use view::work;
 
@@ -83,9 +83,9 @@ fn LinkView(a: usize, b: usize) -> impl IntoView {
     let gestures = expect_context::<Gestures>();
     let toggle = move || {
         if let Some(look) = look.get_untracked() {
-            let word = if look.forward && look.backward { "cut" } else { "heal" };
+            let command = if look.forward && look.backward { NamedCommand::Cut } else { NamedCommand::Heal };
             let [from, to] = look.names;
-            playground.command(&json!({"do": word, "from": from, "to": to}));
+            playground.execute(&command(LinkRef::between(&from, &to)));
             playground.select(Some(Selection::Link(from, to)));
         }
     };

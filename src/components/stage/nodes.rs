@@ -1,7 +1,7 @@
 //! Nodes: a click or Enter picks one, a double click crashes or restarts it, a drag or the arrow keys move it.
 
+use lab::command::NamedCommand;
 use leptos::prelude::*;
-use serde_json::json;
 use view::layout::WIDTH;
 use view::pane::Id;
 use view::shapes::{self, Shape};
@@ -74,14 +74,14 @@ pub fn Named() -> impl IntoView {
     }
 }
 
-/// What a double click does, as a command.
-pub fn toggle(node: &Node) -> serde_json::Value {
-    let word = match node.condition {
-        Condition::Up => "crash",
-        Condition::Paused => "resume",
-        Condition::Crashed => "restart",
-    };
-    json!({"do": word, "node": node.id})
+/// The command for a double click: crashes a running node, and brings any other back.
+fn toggle(node: &Node) -> NamedCommand {
+    let id = node.id.clone();
+    match node.condition {
+        Condition::Up => NamedCommand::Crash(id),
+        Condition::Paused => NamedCommand::Resume(id),
+        Condition::Crashed => NamedCommand::Restart(id),
+    }
 }
 
 #[component]
@@ -176,7 +176,7 @@ fn NodeView(index: usize) -> impl IntoView {
                 pick();
                 page::focus_soon(PICKED_ID);
             }
-            (None, "x" | "X" | "Delete") => playground.command(&toggle(&node)),
+            (None, "x" | "X" | "Delete") => playground.execute(&toggle(&node)),
             _ => return,
         }
         event.prevent_default();
@@ -212,7 +212,7 @@ fn NodeView(index: usize) -> impl IntoView {
             on:blur=move |_| point(false)
             on:dblclick=move |_| {
                 if let Some(node) = node.get_untracked() {
-                    playground.command(&toggle(&node));
+                    playground.execute(&toggle(&node));
                 }
             }
             on:keydown=key

@@ -14,7 +14,7 @@ mod look;
 
 pub use handled::Handled;
 
-use serde_json::{Value, json};
+use serde_json::Value;
 use sim::{Command, Map, MessageId, NodeId, Presence};
 use view::layout::{self, Point};
 
@@ -23,7 +23,7 @@ pub use sim::timeline::Facts;
 
 use crate::run::{End, Run};
 use lab::bands;
-use lab::command::{self, ADDED_MAX, Roster, TIME_US_MAX};
+use lab::command::{self, ADDED_MAX, NamedCommand, Roster, TIME_US_MAX};
 use lab::erased::{Core, Opened};
 use lab::error::InputError;
 use lab::names::Names;
@@ -190,9 +190,17 @@ impl Session {
         self.arrive();
     }
 
-    /// Applies a command, given as data without a time, now; in the past it starts a branch.
+    /// Executes a command now. In the past, this starts a branch.
+    pub fn execute(&mut self, command: &NamedCommand) -> Result<(), InputError> {
+        self.execute_resolved(self.resolve(command)?)
+    }
+
+    /// Like [`Session::execute`], for a command in JSON without a time.
     pub fn apply(&mut self, command: &Value) -> Result<(), InputError> {
-        let command = self.read_command(command)?;
+        self.execute_resolved(self.read_command(command)?)
+    }
+
+    fn execute_resolved(&mut self, command: Command<Value>) -> Result<(), InputError> {
         self.check_room(1)?;
         if let Command::AddNode(node) = command {
             let more = (node.index() + 1).saturating_sub(self.names.len());
@@ -220,7 +228,13 @@ impl Session {
         Ok(())
     }
 
-    /// Whether a command would change anything now.
+    /// Whether a command is valid and would change anything now.
+    #[must_use]
+    pub fn has_effect(&self, command: &NamedCommand) -> bool {
+        self.resolve(command).is_ok_and(|command| self.core.would_change(&command))
+    }
+
+    /// Whether a command in JSON would change anything now.
     pub fn would_change(&self, command: &Value) -> Result<bool, InputError> {
         let command = self.read_command(command)?;
         Ok(self.core.would_change(&command))
@@ -269,7 +283,7 @@ impl Session {
     /// distance counts ([`Session::distance_us`]) it is a command, `move`: give it once a drag ends.
     pub fn place(&mut self, node: &str, at: Point) -> Result<(), InputError> {
         if self.core.net().distance_us() > 0 {
-            return self.apply(&json!({"do": "move", "node": node, "x": at.x, "y": at.y}));
+            return self.execute(&NamedCommand::Move { node: node.to_owned(), x: at.x, y: at.y });
         }
         let node = self.names.find(node)?;
         self.layout.insert(node, at);
@@ -285,8 +299,8 @@ impl Session {
     /// Makes distance count, or not any more, from now on, without moving anything on the stage: by
     /// ordinary commands, a `move` for each node that the run has elsewhere, and then the `set`.
     pub fn set_distance(&mut self, distance_us: u64) -> Result<(), InputError> {
-        // It is read like anybody's command, so that the lab has to know it and its range counts.
-        let set = self.read_command(&json!({"do": "set", "key": DISTANCE.key, "value": distance_us}))?;
+        // Resolving checks that the lab has the parameter and that the value is in range.
+        let set = self.resolve(&NamedCommand::Set { key: DISTANCE.key, value: distance_us.to_string() })?;
         if !self.core.would_change(&set) {
             return Ok(());
         }
@@ -381,11 +395,20 @@ impl Session {
         roster
     }
 
-    /// Reads a command; its operation is one of the lab's.
     fn read_command(&self, value: &Value) -> Result<Command<Value>, InputError> {
-        let (roster, entry) = (self.roster(), self.run.entry);
-        let checked = |op: &Value| (entry.check_op)(op, roster.names(), entry.info.ops).map(|()| op.clone());
-        command::read_untimed(value, &roster, checked)
+        let roster = self.roster();
+        command::read_untimed(value, &roster, |op| self.check_op(op, &roster))
+    }
+
+    fn resolve(&self, command: &NamedCommand) -> Result<Command<Value>, InputError> {
+        let roster = self.roster();
+        command.resolve(&roster, |op| self.check_op(op, &roster))
+    }
+
+    /// Returns the operation if it is one of the lab's.
+    fn check_op(&self, op: &Value, roster: &Roster) -> Result<Value, InputError> {
+        let entry = self.run.entry;
+        (entry.check_op)(op, roster.names(), entry.info.ops).map(|()| op.clone())
     }
 
     /// Applies a command now.

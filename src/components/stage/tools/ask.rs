@@ -1,16 +1,16 @@
 //! Asks something of a node, as a client would: the operations that a lab offers, with values to edit.
 
+use lab::command::{NamedCommand, NamedOp, OpArg};
 use lab::ops::{ArgInfo, ArgKind, Asked, OpInfo};
 use leptos::prelude::*;
-use serde_json::{Value, json};
 
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
 use super::super::super::icons::Icon;
 use super::super::super::parts::Part;
-use super::super::super::popover::{Closer, Popover};
-use super::fields::{Choice, Number, Text, field};
+use super::super::super::popover::Popover;
+use super::fields::{Choice, Number, Submit, Text, field, on_submit};
 
 /// A button with a form; for one node, or for whoever can be asked.
 #[component]
@@ -63,24 +63,24 @@ fn values(op: &OpInfo, nodes: &[String]) -> Vec<(&'static ArgInfo, Vec<RwSignal<
     args.collect()
 }
 
-/// The operation as it stands in a command.
-fn operation(op: &OpInfo, values: &[(&'static ArgInfo, Vec<RwSignal<String>>)]) -> Value {
+/// The operation with the arguments that the form's fields hold.
+fn operation(op: &OpInfo, values: &[(&'static ArgInfo, Vec<RwSignal<String>>)]) -> NamedOp {
     let value = |(arg, texts): &(&'static ArgInfo, Vec<RwSignal<String>>)| match arg.kind {
-        ArgKind::Nodes(..) => texts.iter().map(|text| Value::from(text.get())).collect(),
+        ArgKind::Nodes(..) => OpArg::Nodes(texts.iter().map(|text| text.get()).collect()),
         ArgKind::Number(..) => {
             let text = texts[0].get();
-            text.trim().parse::<i64>().map_or_else(|_| Value::String(text.clone()), Value::from)
+            // Validation refuses a text in place of a number.
+            text.trim().parse().map_or(OpArg::Text(text), OpArg::Number)
         }
-        ArgKind::Node(_) | ArgKind::Key(..) | ArgKind::Text(..) => texts[0].get().into(),
+        ArgKind::Node(_) | ArgKind::Key(..) | ArgKind::Text(..) => OpArg::Text(texts[0].get()),
     };
-    op.written(values.iter().map(value).collect())
+    NamedOp { id: op.id, args: values.iter().map(value).collect() }
 }
 
 /// An operation, its arguments, and whom it is asked of.
 #[component]
 pub fn AskForm(of: Option<String>) -> impl IntoView {
     let playground = use_playground();
-    let closer = expect_context::<Closer>();
     let choices = choices(playground, of.as_deref());
     // Something that needs no election to be over, and changes something, is asked first.
     let first = choices.iter().find(|(op, _)| op.of == Asked::Anybody).or(choices.first());
@@ -98,9 +98,9 @@ pub fn AskForm(of: Option<String>) -> impl IntoView {
         };
         whom.set(nodes.first().cloned().unwrap_or_default());
         let args = StoredValue::new(servers.with_value(|servers| values(op, servers)));
-        let command = Memo::new(
-            move |_| json!({"do": "request", "node": whom.get(), "op": args.with_value(|args| operation(op, args))}),
-        );
+        let command = Memo::new(move |_| {
+            Some(NamedCommand::Request { node: whom.get(), op: args.with_value(|args| operation(op, args)) })
+        });
         let pairs = |names: Vec<String>| names.into_iter().map(|name| (name.clone(), name)).collect::<Vec<_>>();
         let node = move |name: &'static str, value: RwSignal<String>| {
             let options = Signal::stored(servers.with_value(|all| pairs(all.clone())));
@@ -121,18 +121,14 @@ pub fn AskForm(of: Option<String>) -> impl IntoView {
             fields.collect_view()
         });
         view! {
-            <form on:submit=move |event| {
-                event.prevent_default();
-                playground.command(&command.get_untracked());
-                closer.close();
-            }>
+            <form on:submit=on_submit(command)>
                 <div class="fields">
                     {fields}
                     <Choice name="Send to" value=whom options=Signal::stored(pairs(nodes)) />
                 </div>
                 <p class="small">{op.summary}</p>
                 <div class="row">
-                    <button class="primary" type="submit" disabled=move || !playground.would(&command.get())>{op.title}</button>
+                    <Submit name=op.title command />
                 </div>
             </form>
         }

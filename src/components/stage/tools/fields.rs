@@ -1,9 +1,15 @@
 //! The fields of the small forms: a label and a control, and what stands in it.
 
+use std::num::TryFromIntError;
+
+use lab::command::NamedCommand;
 use lab::json;
+use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
-use crate::reactive::RwSignal;
+use crate::components::popover::Closer;
+use crate::playground::use_playground;
+use crate::reactive::{Memo, RwSignal};
 
 /// A number that somebody types.
 #[component]
@@ -85,6 +91,43 @@ pub fn scaled(text: &str, by: f64) -> Option<i64> {
     let number = json::number(text)?;
     let scaled = (number * by).round();
     scaled.is_finite().then_some(scaled as i64)
+}
+
+/// Like [`scaled`], as the integer type that a command takes. Fails if the number does not fit.
+pub fn scaled_to<T: TryFrom<i64>>(text: &str, by: f64) -> Result<Option<T>, T::Error> {
+    scaled(text, by).map(T::try_from).transpose()
+}
+
+/// Reads two fields in ms as a range in µs. There is no range unless both are filled in.
+pub fn range_us(low_ms: &str, high_ms: &str) -> Result<Option<(u64, u64)>, TryFromIntError> {
+    match (scaled(low_ms, 1_000.0), scaled(high_ms, 1_000.0)) {
+        (Some(low), Some(high)) => Ok(Some((low.try_into()?, high.try_into()?))),
+        _ => Ok(None),
+    }
+}
+
+/// The command that a form describes, or `None` while its fields are invalid.
+pub type FormCommand = Memo<Option<NamedCommand>>;
+
+/// A form's submit button. It is disabled while the command is invalid or would change nothing.
+#[component]
+pub fn Submit(name: &'static str, command: FormCommand) -> impl IntoView {
+    let playground = use_playground();
+    let enabled =
+        move || command.with(|command| command.as_ref().is_some_and(|command| playground.has_effect(command)));
+    view! { <button class="primary" type="submit" disabled=move || !enabled()>{name}</button> }.into_any()
+}
+
+/// A submit handler that executes the form's command and closes its popover.
+pub fn on_submit(command: FormCommand) -> impl Fn(SubmitEvent) {
+    let (playground, closer) = (use_playground(), expect_context::<Closer>());
+    move |event| {
+        event.prevent_default();
+        if let Some(command) = command.get_untracked() {
+            playground.execute(&command);
+            closer.close();
+        }
+    }
 }
 
 /// A field's signal that starts with a text.

@@ -1,14 +1,14 @@
 //! What can be done to one link.
 
+use lab::command::{LinkChange, LinkRef, NamedCommand};
 use leptos::prelude::*;
-use serde_json::{Value, json};
 
 use crate::playground::use_playground;
-use crate::reactive::{Memo, StoredValue};
+use crate::reactive::Memo;
 
 use super::super::super::icons::Icon;
 use super::super::super::popover::{Closer, Popover};
-use super::fields::{Choice, Number, field, scaled};
+use super::fields::{Choice, Number, Submit, field, on_submit, range_us, scaled_to};
 use super::{Act, Picked};
 
 /// Cut and heal in one direction or both, hold and release, how it treats messages.
@@ -25,19 +25,21 @@ pub fn LinkTools(a: String, b: String) -> impl IntoView {
             })
         })
     };
-    let both = |word: &str| json!({"do": word, "from": a, "to": b});
-    let one = |word: &str, from: &String, to: &String| json!({"do": word, "from": from, "to": to, "both": false});
-    let [cut, heal, hold, release] = ["cut", "heal", "hold", "release"].map(both);
-    let ways =
-        [(&a, &b), (&b, &a)].map(|(from, to)| (format!("{from} → {to}"), one("cut", from, to), one("heal", from, to)));
-    let [forth, back] = ways;
-    let way = move |(name, cut, heal): (String, Value, Value), forward: bool| {
+    let link = LinkRef::between(&a, &b);
+    let (cut, heal) = (NamedCommand::Cut(link.clone()), NamedCommand::Heal(link.clone()));
+    let (hold, release) = (NamedCommand::Hold(link.clone()), NamedCommand::Release(link));
+    let way = move |link: LinkRef, forward: bool| {
         move || {
             let up = look.get().is_some_and(|(there, back, _)| if forward { there } else { back });
-            let (icon, word, command) = if up { (Icon::Scissors, "Cut", &cut) } else { (Icon::Heal, "Heal", &heal) };
-            view! { <Act icon=icon name=format!("{word} {name}") command=command.clone() /> }
+            let (icon, verb, command) = if up {
+                (Icon::Scissors, "Cut", NamedCommand::Cut(link.clone()))
+            } else {
+                (Icon::Heal, "Heal", NamedCommand::Heal(link.clone()))
+            };
+            view! { <Act icon=icon name=format!("{verb} {} → {}", link.from, link.to) command=command /> }
         }
     };
+    let (forth, back) = (LinkRef::one_way(&a, &b), LinkRef::one_way(&b, &a));
     let whole = move || match look.get() {
         Some((true, true, _)) => view! { <Act icon=Icon::Scissors name="Cut" command=cut.clone() /> },
         _ => view! { <Act icon=Icon::Heal name="Heal" command=heal.clone() /> },
@@ -72,34 +74,24 @@ fn Quality(a: String, b: String) -> impl IntoView {
         ("forth".to_owned(), format!("{a} → {b}")),
         ("back".to_owned(), format!("{b} → {a}")),
     ];
-    let ends = move |way: &str| {
-        let (from, to) = if way == "back" { (&b, &a) } else { (&a, &b) };
-        json!({"do": "link", "from": from, "to": to, "both": way == "both"})
-    };
-    let ends = StoredValue::new(ends);
-    let reset = Memo::new(move |_| ends.with_value(|ends| ends(&way.get())));
+    let link = Memo::new(move |_| match way.get().as_str() {
+        "forth" => LinkRef::one_way(&a, &b),
+        "back" => LinkRef::one_way(&b, &a),
+        _ => LinkRef::between(&a, &b),
+    });
+    let reset = Memo::new(move |_| NamedCommand::Link(link.get(), LinkChange::default()));
     let command = Memo::new(move |_| {
-        let mut command = reset.get();
-        if let (Some(low), Some(high)) = (scaled(&low.get(), 1_000.0), scaled(&high.get(), 1_000.0)) {
-            command["latency_us"] = format!("{low}..{high}").into();
-        }
-        let percents = [("loss_ppm", loss), ("duplicate_ppm", copies), ("reorder_ppm", disorder)];
-        for (key, value) in percents {
-            if let Some(ppm) = scaled(&value.get(), 10_000.0) {
-                command[key] = ppm.into();
-            }
-        }
-        if let Some(bps) = scaled(&bandwidth.get(), 1_000.0) {
-            command["bandwidth_bps"] = bps.into();
-        }
-        command
+        let change = LinkChange {
+            latency_us: range_us(&low.get(), &high.get()).ok()?,
+            loss_ppm: scaled_to(&loss.get(), 10_000.0).ok()?,
+            duplicate_ppm: scaled_to(&copies.get(), 10_000.0).ok()?,
+            reorder_ppm: scaled_to(&disorder.get(), 10_000.0).ok()?,
+            bandwidth_bps: scaled_to(&bandwidth.get(), 1_000.0).ok()?,
+        };
+        Some(NamedCommand::Link(link.get(), change))
     });
     view! {
-        <form on:submit=move |event| {
-            event.prevent_default();
-            playground.command(&command.get_untracked());
-            closer.close();
-        }>
+        <form on:submit=on_submit(command)>
             <div class="fields">
                 <Choice name="Direction" value=way options=Signal::stored(ways) />
                 <Number name="Minimum latency, ms" value=low min=0.0 max=10_000.0 step=0.1 />
@@ -111,12 +103,12 @@ fn Quality(a: String, b: String) -> impl IntoView {
             </div>
             <p class="small">"Leave empty to keep the value."</p>
             <div class="row">
-                <button class="primary" type="submit" disabled=move || !playground.would(&command.get())>"Set the link"</button>
+                <Submit name="Set the link" command />
                 <button
                     type="button"
-                    disabled=move || !playground.would(&reset.get())
+                    disabled=move || !playground.has_effect(&reset.get())
                     on:click=move |_| {
-                        playground.command(&reset.get_untracked());
+                        playground.execute(&reset.get_untracked());
                         closer.close();
                     }
                 >

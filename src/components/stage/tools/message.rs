@@ -1,7 +1,7 @@
 //! What can be done to one message on its way.
 
+use lab::command::{MessageAct, NamedCommand};
 use leptos::prelude::*;
-use serde_json::json;
 
 use crate::playground::use_playground;
 use crate::reactive::Memo;
@@ -24,8 +24,9 @@ pub fn MessageTools(id: String) -> impl IntoView {
             })
         })
     };
-    let act = |act: &str| json!({"do": "message", "id": id, "act": act});
-    let [drop, hold, release, duplicate, deliver] = ["drop", "hold", "release", "duplicate", "deliver"].map(act);
+    let act = |act| NamedCommand::Message { id: id.clone(), act };
+    let [drop, hold, release, duplicate, deliver] =
+        [MessageAct::Drop, MessageAct::Hold, MessageAct::Release, MessageAct::Duplicate, MessageAct::Deliver].map(act);
     let still = move || match about.get() {
         Some((_, true)) => view! { <Act icon=Icon::Play name="Release" command=release.clone() /> },
         _ => view! { <Act icon=Icon::Pause name="Hold" command=hold.clone() /> },

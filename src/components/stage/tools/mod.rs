@@ -11,9 +11,9 @@ mod node;
 pub mod settings;
 pub mod split;
 
+use lab::command::NamedCommand;
 use lab::params::DISTANCE;
 use leptos::prelude::*;
-use serde_json::{Value, json};
 use view::Condition;
 
 use crate::platform::page;
@@ -129,12 +129,12 @@ fn Act(
     #[prop(into)]
     name: String,
     /// The command.
-    command: Value,
+    command: NamedCommand,
 ) -> impl IntoView {
     let playground = use_playground();
     let tried = command.clone();
     view! {
-        <button disabled=move || !playground.would(&tried) on:click=move |_| playground.command(&command)>
+        <button disabled=move || !playground.has_effect(&tried) on:click=move |_| playground.execute(&command)>
             <Glyph icon=icon />
             <span>{name}</span>
         </button>
@@ -161,7 +161,7 @@ fn Everywhere() -> impl IntoView {
     let healthy = Memo::new(move |_| playground.stage.with(|stage| stage.links.iter().all(view::Link::up)));
     let cut_off = move |_| {
         if let Some(leader) = leader.get_untracked() {
-            playground.command(&cut_off_command(playground, &leader));
+            playground.execute(&cut_off_command(playground, &leader));
         }
     };
     let cut_off_leader = move || {
@@ -180,7 +180,7 @@ fn Everywhere() -> impl IntoView {
     };
     view! {
         {cut_off_leader}
-        <button data-control="heal-all" disabled=move || healthy.get() on:click=move |_| playground.command(&json!({"do": "heal-all"}))>
+        <button data-control="heal-all" disabled=move || healthy.get() on:click=move |_| playground.execute(&NamedCommand::HealAll)>
             <Glyph icon=Icon::Heal />
             <span>"Heal all"</span>
         </button>
@@ -209,11 +209,11 @@ fn World() -> impl IntoView {
 }
 
 /// The command that parts one node from all the others.
-fn cut_off_command(playground: Playground, id: &str) -> Value {
+fn cut_off_command(playground: Playground, id: &str) -> NamedCommand {
     let others: Vec<String> = playground
         .stage
         .with_untracked(|stage| stage.nodes.iter().map(|node| node.id.clone()).filter(|other| other != id).collect());
-    json!({"do": "partition", "groups": [[id], others]})
+    NamedCommand::Partition(vec![vec![id.to_owned()], others])
 }
 
 /// Whether the length of a link is its latency; only where the lab knows about it.

@@ -1,21 +1,30 @@
 //! What can be done to one node.
 
+use lab::command::{DiskMode, LinkRef, NamedCommand};
 use leptos::prelude::*;
-use serde_json::{Value, json};
 use view::Condition;
 
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
 use super::super::super::icons::{Glyph, Icon};
-use super::super::super::popover::{Closer, Popover};
+use super::super::super::popover::Popover;
 use super::super::super::ring::bar::RingTools;
 use super::super::gesture::on_stage;
-use super::fields::{Choice, Number, field, scaled};
+use super::fields::{Choice, Number, Submit, field, on_submit, range_us, scaled};
 use super::{Act, Picked, ask, cut_off_command};
 
 /// How far one press of a button moves a node, in units of the stage.
 const NUDGE: i32 = 32;
+
+/// The options of the disk form: the mode, its value in the `select` element, and its label.
+const DISK_MODES: [(DiskMode, &str, &str); 5] = [
+    (DiskMode::Normal, "normal", "normal"),
+    (DiskMode::LoseUnsynced, "lose-unsynced", "loses unsynced writes on a crash"),
+    (DiskMode::Torn, "torn", "tears the last write on a crash"),
+    (DiskMode::Slow, "slow", "slow"),
+    (DiskMode::Full, "full", "full"),
+];
 
 /// Crash, pause, cut off, ask, clock, disk, place.
 #[component]
@@ -27,8 +36,9 @@ pub fn NodeTools(id: String) -> impl IntoView {
             playground.stage.with(|stage| stage.nodes.iter().find(|node| node.id == id).map(|node| node.condition))
         })
     };
-    let on = |word: &str| json!({"do": word, "node": id});
-    let [crash, restart, pause, resume, remove] = ["crash", "restart", "pause", "resume", "remove-node"].map(on);
+    let (crash, restart) = (NamedCommand::Crash(id.clone()), NamedCommand::Restart(id.clone()));
+    let (pause, resume) = (NamedCommand::Pause(id.clone()), NamedCommand::Resume(id.clone()));
+    let remove = NamedCommand::RemoveNode(id.clone());
     let power = move || match condition.get() {
         Some(Condition::Crashed) => {
             view! { <Act icon=Icon::Power name="Restart" command=restart.clone() /> }.into_any()
@@ -47,10 +57,12 @@ pub fn NodeTools(id: String) -> impl IntoView {
         move |_| {
             let others = playground.stage.with_untracked(|stage| {
                 let touches = |link: &&view::Link| stage.nodes[link.a].id == id || stage.nodes[link.b].id == id;
-                let heal = |link: &view::Link| json!({"do": "heal", "from": stage.nodes[link.a].id, "to": stage.nodes[link.b].id});
-                stage.links.iter().filter(touches).filter(|link| !link.up()).map(heal).collect::<Vec<Value>>()
+                let heal = |link: &view::Link| {
+                    NamedCommand::Heal(LinkRef::between(&stage.nodes[link.a].id, &stage.nodes[link.b].id))
+                };
+                stage.links.iter().filter(touches).filter(|link| !link.up()).map(heal).collect::<Vec<_>>()
             });
-            playground.command_all(&others);
+            playground.execute_all(&others);
         }
     };
     let whole = {
@@ -110,32 +122,22 @@ pub fn NodeTools(id: String) -> impl IntoView {
 /// A clock's offset and drift.
 #[component]
 fn ClockForm(id: String) -> impl IntoView {
-    let playground = use_playground();
-    let closer = expect_context::<Closer>();
     let (offset, drift) = (field("50"), field("0"));
-    let right = json!({"do": "clock", "node": id});
-    // What cannot be read is no number, and the command says so instead of taking it for one.
-    let number = |text: String, by: f64| scaled(&text, by).map_or(Value::Null, Value::from);
+    let reset = NamedCommand::Clock { node: id.clone(), offset_us: 0, drift_ppm: 0 };
     let command = Memo::new(move |_| {
-        json!({
-            "do": "clock", "node": id,
-            "offset_us": number(offset.get(), 1_000.0), "drift_ppm": number(drift.get(), 1.0),
-        })
+        let (offset_us, drift_ppm) = (scaled(&offset.get(), 1_000.0), scaled(&drift.get(), 1.0));
+        Some(NamedCommand::Clock { node: id.clone(), offset_us: offset_us?, drift_ppm: drift_ppm?.try_into().ok()? })
     });
     view! {
-        <form on:submit=move |event| {
-            event.prevent_default();
-            playground.command(&command.get_untracked());
-            closer.close();
-        }>
+        <form on:submit=on_submit(command)>
             <div class="fields">
                 <Number name="Offset, ms" value=offset min=-3_600_000.0 max=3_600_000.0 step=0.1 />
                 <Number name="Drift, ppm" value=drift min=-500_000.0 max=500_000.0 />
             </div>
             <p class="small">"1,000 ppm = 1 ms per second. Negative values: behind, or slow."</p>
             <div class="row">
-                <button class="primary" type="submit" disabled=move || !playground.would(&command.get())>"Set the clock"</button>
-                <Act icon=Icon::Check name="Reset clock" command=right />
+                <Submit name="Set the clock" command />
+                <Act icon=Icon::Check name="Reset clock" command=reset />
             </div>
         </form>
     }
@@ -145,31 +147,14 @@ fn ClockForm(id: String) -> impl IntoView {
 /// What a disk does with writes.
 #[component]
 fn DiskForm(id: String) -> impl IntoView {
-    let playground = use_playground();
-    let closer = expect_context::<Closer>();
     let (mode, low, high) = (field("lose-unsynced"), field(""), field(""));
-    let modes: Vec<(String, String)> = [
-        ("normal", "normal"),
-        ("lose-unsynced", "loses unsynced writes on a crash"),
-        ("torn", "tears the last write on a crash"),
-        ("slow", "slow"),
-        ("full", "full"),
-    ]
-    .map(|(value, name)| (value.to_owned(), name.to_owned()))
-    .to_vec();
+    let modes = DISK_MODES.map(|(_, value, label)| (value.to_owned(), label.to_owned())).to_vec();
     let command = Memo::new(move |_| {
-        let mut command = json!({"do": "disk", "node": id, "mode": mode.get()});
-        if let (Some(low), Some(high)) = (scaled(&low.get(), 1_000.0), scaled(&high.get(), 1_000.0)) {
-            command["sync_us"] = format!("{low}..{high}").into();
-        }
-        command
+        let (mode, ..) = mode.with(|chosen| DISK_MODES.into_iter().find(|(_, value, _)| value == chosen))?;
+        Some(NamedCommand::Disk { node: id.clone(), mode, sync_us: range_us(&low.get(), &high.get()).ok()? })
     });
     view! {
-        <form on:submit=move |event| {
-            event.prevent_default();
-            playground.command(&command.get_untracked());
-            closer.close();
-        }>
+        <form on:submit=on_submit(command)>
             <div class="fields">
                 <Choice name="Disk" value=mode options=Signal::stored(modes) />
                 <Number name="Minimum write time, ms" value=low min=0.0 max=10_000.0 step=0.1 />
@@ -177,7 +162,7 @@ fn DiskForm(id: String) -> impl IntoView {
             </div>
             <p class="small">"Leave empty for the default."</p>
             <div class="row">
-                <button class="primary" type="submit" disabled=move || !playground.would(&command.get())>"Set the disk"</button>
+                <Submit name="Set the disk" command />
             </div>
         </form>
     }

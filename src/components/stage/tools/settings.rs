@@ -1,8 +1,9 @@
 //! What can be changed about the algorithm and the network while they run: the lab's live parameters.
 
+use lab::command::NamedCommand;
 use lab::params::{DISTANCE, ParamInfo, Setting};
 use leptos::prelude::*;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::playground::use_playground;
 use crate::reactive::{RwSignal, StoredValue};
@@ -66,20 +67,20 @@ pub fn SettingsForm() -> impl IntoView {
     let fields = fields.collect_view();
     let changed = StoredValue::new(entries);
     // What was not touched is left alone.
-    let commands = move || -> Vec<Value> {
+    let commands = move || -> Vec<NamedCommand> {
         changed.with_value(|entries| {
             let now = |values: &[RwSignal<String>]| {
                 values.iter().map(|value| value.get().trim().to_owned()).collect::<Vec<_>>().join(BETWEEN)
             };
             let entries = entries.iter().map(|(param, before, values)| (param, before, now(values)));
             let changed = entries.filter(|(_, before, now)| *before != now);
-            changed.map(|(param, _, now)| json!({"do": "set", "key": param.key, "value": now})).collect()
+            changed.map(|(param, _, value)| NamedCommand::Set { key: param.key, value }).collect()
         })
     };
     view! {
         <form on:submit=move |event| {
             event.prevent_default();
-            playground.command_all(&untrack(commands));
+            playground.execute_all(&untrack(commands));
             closer.close();
         }>
             <div class="fields level">{fields}</div>

@@ -1,14 +1,15 @@
 //! Splits the network without drawing: tick who is on one side.
 
+use lab::command::NamedCommand;
 use leptos::prelude::*;
-use serde_json::json;
 
 use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::super::icons::Icon;
 use super::super::super::parts::Part;
-use super::super::super::popover::{Closer, Popover};
+use super::super::super::popover::Popover;
+use super::fields::{Submit, on_submit};
 
 /// A button with a form.
 #[component]
@@ -25,7 +26,6 @@ pub fn Split() -> impl IntoView {
 #[component]
 pub fn SplitForm() -> impl IntoView {
     let playground = use_playground();
-    let closer = expect_context::<Closer>();
     let side = RwSignal::new(lab::Set::<String>::new());
     let nodes =
         playground.stage.with_untracked(|stage| stage.nodes.iter().map(|node| node.id.clone()).collect::<Vec<_>>());
@@ -46,28 +46,21 @@ pub fn SplitForm() -> impl IntoView {
         }
     });
     let boxes = boxes.collect_view();
+    // A partition needs a node on each side.
     let command = Memo::new(move |_| {
-        let others: Vec<&String> = nodes.iter().filter(|id| side.with(|side| !side.contains(*id))).collect();
-        json!({"do": "partition", "groups": [side.get().iter().collect::<Vec<_>>(), others]})
+        let inside: Vec<String> = side.with(|side| side.iter().cloned().collect());
+        let outside: Vec<String> = nodes.iter().filter(|id| !inside.contains(id)).cloned().collect();
+        (!inside.is_empty() && !outside.is_empty()).then(|| NamedCommand::Partition(vec![inside, outside]))
     });
-    let possible = move || {
-        let groups = command.get();
-        let lists = [&groups["groups"][0], &groups["groups"][1]];
-        lists.iter().all(|list| list.as_array().is_some_and(|list| !list.is_empty())) && playground.would(&groups)
-    };
     view! {
-        <form on:submit=move |event| {
-            event.prevent_default();
-            playground.command(&command.get_untracked());
-            closer.close();
-        }>
+        <form on:submit=on_submit(command)>
             <fieldset>
                 <legend>"On one side"</legend>
                 <div class="ticks">{boxes}</div>
             </fieldset>
             <p class="small">"Or draw around them on the stage."</p>
             <div class="row">
-                <button class="primary" type="submit" disabled=move || !possible()>"Split the network"</button>
+                <Submit name="Split the network" command />
             </div>
         </form>
     }

@@ -1,14 +1,20 @@
-//! Commands as data: JSON in both directions.
+//! Commands as users give them. Files, links and scripts use JSON, which this module reads and writes. Rust code uses
+//! [`NamedCommand`]. Both are validated against a [`Roster`] and become a [`sim::Command`].
+
+mod named;
 
 use serde_json::{Map, Value, json};
 use sim::clock::DRIFT_PPM_MAX;
-use sim::{Command, DiskMode, LinkChange, MessageAct, MessageId, Named, NodeId, ParamKey, Stamped};
+use sim::{Command, MessageId, Named, NodeId, ParamKey, Stamped};
 
 use crate::error::{InputError, alternatives};
 use crate::info::LabInfo;
 use crate::json::{Fields, check_depth, kind_of, whole};
 use crate::names::Names;
 use crate::params::Setting;
+
+pub use named::{LinkRef, NamedCommand, NamedOp, OpArg};
+pub use sim::{DiskMode, LinkChange, MessageAct};
 
 /// Latest time that is accepted, in µs: a simulated day.
 pub const TIME_US_MAX: u64 = 24 * 3_600 * 1_000_000;
@@ -283,10 +289,15 @@ fn node_field(fields: &mut Fields<'_>, key: &'static str, roster: &Roster) -> Re
 fn link_fields(fields: &mut Fields<'_>, roster: &Roster) -> Result<(NodeId, NodeId, bool), InputError> {
     let from = node_field(fields, "from", roster)?;
     let to = node_field(fields, "to", roster)?;
+    check_ends(from, to)?;
+    Ok((from, to, fields.flag("both", true)?))
+}
+
+fn check_ends(from: NodeId, to: NodeId) -> Result<(), InputError> {
     if from == to {
         return Err(InputError::new("to", "is the same node as from; a link joins two"));
     }
-    Ok((from, to, fields.flag("both", true)?))
+    Ok(())
 }
 
 fn groups_field(fields: &mut Fields<'_>, roster: &Roster) -> Result<Vec<Vec<NodeId>>, InputError> {
@@ -298,28 +309,31 @@ fn groups_field(fields: &mut Fields<'_>, roster: &Roster) -> Result<Vec<Vec<Node
     let mut groups: Vec<Vec<NodeId>> = Vec::new();
     for (index, group) in list(value, "groups")?.iter().enumerate() {
         let place = format!("groups[{index}]");
-        let mut nodes = Vec::new();
+        groups.push(Vec::new());
         for name in list(group, &place)? {
             let name = name
                 .as_str()
                 .ok_or_else(|| InputError::new(place.as_str(), format!("lists names, not {}", kind_of(&name))))?;
-            let node = roster.find(name).map_err(|error| error.within(&place))?;
-            if nodes.contains(&node) || groups.iter().any(|group| group.contains(&node)) {
-                return Err(InputError::new(place, format!("names {name} a second time")));
-            }
-            nodes.push(node);
+            add_to_group(&mut groups, index, name, roster)?;
         }
-        groups.push(nodes);
     }
     Ok(groups)
 }
 
+/// Adds a node to one group of a partition. A node may appear only once.
+fn add_to_group(groups: &mut [Vec<NodeId>], index: usize, name: &str, roster: &Roster) -> Result<(), InputError> {
+    let place = format!("groups[{index}]");
+    let node = roster.find(name).map_err(|error| error.within(&place))?;
+    if groups.iter().any(|group| group.contains(&node)) {
+        return Err(InputError::new(place, format!("names {name} a second time")));
+    }
+    groups[index].push(node);
+    Ok(())
+}
+
 /// A time or a range of times in µs.
 fn span_field(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<(u64, u64)>, InputError> {
-    let wrong = || {
-        let problem = format!("is a number of µs or a range like \"5000..15000\", at most {SPAN_US_MAX}");
-        InputError::new(key, problem)
-    };
+    let wrong = || span_error(key);
     let range = match fields.get(key) {
         None => return Ok(None),
         Some(Value::String(text)) => {
@@ -331,7 +345,18 @@ fn span_field(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<(u64,
             (number, number)
         }
     };
-    if range.0 > range.1 || range.1 > SPAN_US_MAX { Err(wrong()) } else { Ok(Some(range)) }
+    check_span(key, Some(range))
+}
+
+fn check_span(key: &str, span: Option<(u64, u64)>) -> Result<Option<(u64, u64)>, InputError> {
+    match span {
+        Some((low, high)) if low > high || high > SPAN_US_MAX => Err(span_error(key)),
+        _ => Ok(span),
+    }
+}
+
+fn span_error(key: &str) -> InputError {
+    InputError::new(key, format!("is a number of µs or a range like \"5000..15000\", at most {SPAN_US_MAX}"))
 }
 
 /// Writes a command with its time. `names` has all machines that are ever added.
@@ -517,7 +542,7 @@ mod tests {
     use super::*;
     use crate::params::{ParamInfo, Shape};
 
-    fn names() -> Names {
+    pub(super) fn names() -> Names {
         check::Names::servers(3).into()
     }
 
@@ -533,7 +558,7 @@ mod tests {
     };
     const NODES: ParamInfo = ParamInfo { key: "nodes", shape: Shape::Number, live: false, ..LATENCY };
     const FORMER: ParamInfo = ParamInfo { key: "jitter-ms", ..LATENCY };
-    static INFO: LabInfo = LabInfo { params: &[NODES, LATENCY], retired: &[FORMER], ..LabInfo::BASE };
+    pub(super) static INFO: LabInfo = LabInfo { params: &[NODES, LATENCY], retired: &[FORMER], ..LabInfo::BASE };
 
     fn read(value: &Value) -> Result<Vec<Stamped<String>>, InputError> {
         read_commands(value, &Roster::new(&names(), &INFO), |op| {
