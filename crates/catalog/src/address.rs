@@ -1,10 +1,10 @@
-//! The page's address: which run it names and how to show it.
+//! Parses the page's URL: which run to open and how to display it.
 //!
-//! Unknown parameters are ignored. A bad value is reported on the page, and what it was meant for
-//! falls back to its default.
+//! Unknown parameters are ignored. An invalid value is reported on the page and falls back to its
+//! default.
 //!
-//! An address is read in steps: what it asks for ([`read`]), about which lab a link is ([`Opening::with_link_read`]), and
-//! once that lab's code is there, its run ([`Opening::read_run`]).
+//! Parsing has three stages: [`read`] parses the parameters, [`Opening::with_link_read`] finds the
+//! lab of a run link, and [`Opening::read_run`] builds the run once that lab's code has loaded.
 
 use lab::command::{TIME_US_MAX, parse_duration};
 use lab::{InputError, json};
@@ -15,79 +15,82 @@ use view::Picture;
 
 use crate::catalog;
 
-/// Slowest and fastest speed, in simulated seconds per real second.
+/// The minimum and maximum speed, in simulated seconds per real second.
 pub const SPEED_RANGE: (f64, f64) = (0.001, 1_000.0);
 
-/// The lab that opens when the address names none.
+/// The lab that opens when the URL names none.
 const DEFAULT_LAB: &str = "raft-election";
 
-/// How much is around the stage.
+/// The amount of UI shown around the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chrome {
-    /// Everything.
+    /// The whole UI.
     Full,
-    /// The stage and time.
+    /// The stage and the time controls.
     Minimal,
-    /// The stage alone.
+    /// Only the stage.
     None,
 }
 
-/// How the page was asked to start.
+/// The startup options parsed from the URL.
 pub struct Opening {
-    /// The lab of its run.
+    /// The lab to open.
     pub lab: &'static LabListing,
-    /// The run, as far as it can be told without the lab's code.
-    wish: Wish,
-    /// Whether the address names neither a lab nor a run: the home page.
+    /// The requested run, which cannot be validated until the lab's code has loaded.
+    request: RunRequest,
+    /// Whether to show the home page: the URL names no lab, run or tour, and asks for neither an
+    /// embed nor a presentation.
     pub home: bool,
-    /// Lenses to open, by their names.
+    /// The ids of the lenses to open.
     pub lenses: Option<Vec<String>>,
-    /// What the stage is to show.
+    /// The stage view to show.
     pub picture: Option<Picture>,
-    /// In what a second run beside this one differs, as it stands in the address.
+    /// The unparsed `compare` parameter: how a second, side-by-side run differs from this one.
     pub compare: Option<String>,
-    /// The tour to take.
+    /// The tour to start.
     pub tour: Option<String>,
-    /// Whether the page stands inside another one.
+    /// Whether the page is embedded in another page.
     pub embedded: bool,
-    /// How much is around the stage.
+    /// The amount of UI around the stage.
     pub chrome: Chrome,
-    /// Whether to start as a presentation.
+    /// Whether to start in presentation mode.
     pub present: bool,
-    /// Whether to show what the engine does.
+    /// Whether to show engine diagnostics.
     pub debug: bool,
-    /// Whether the run came as a link; such a run never starts to play by itself.
+    /// Whether the run came from a link. A linked run never autoplays.
     pub linked: bool,
-    /// Where to go first, in µs.
+    /// The initial time, in µs.
     pub time_us: Option<u64>,
     /// Whether to start paused.
     pub paused: bool,
     /// Simulated seconds per real second.
     pub speed: Option<f64>,
-    /// `light` or `dark`; follows the system otherwise.
+    /// `light` or `dark`. `None` follows the system theme.
     pub theme: Option<&'static str>,
-    /// What was wrong with the address.
+    /// Error messages for the invalid parts of the URL.
     pub problems: Vec<String>,
 }
 
-/// Which run an address asks for.
-enum Wish {
-    /// The one in a link, by its text, and the rest of the address.
+/// The run that a URL requests.
+enum RunRequest {
+    /// A run link. The query is kept as a fallback in case the link is invalid.
     Linked { text: String, query: Vec<(String, String)> },
-    /// A fresh one; which variants and settings there are, the lab's code says.
+    /// A new run. The variant and settings are validated once the lab's code has loaded.
     Fresh { variant: Option<String>, seed: u64, settings: Vec<(String, String)> },
 }
 
 impl Opening {
-    /// The same, with the lab that its link is about; `lab_of` finds it, and `read_run` says what is wrong with a link that
-    /// names none. That is a problem of the address, whose other parts count then.
+    /// Resolves the lab of a run link with `lab_of`.
+    ///
+    /// If the link names no known lab, the error from `read_run` is added to the problems and the
+    /// query alone decides what opens.
     #[must_use]
     pub fn with_link_read(
         mut self,
         lab_of: fn(&Value) -> Option<&'static LabListing>,
         read_run: fn(&Value) -> Result<Run, InputError>,
     ) -> Self {
-        let Wish::Linked { text, query } = &self.wish else { return self };
+        let RunRequest::Linked { text, query } = &self.request else { return self };
         let run = Value::from(text.as_str());
         if let Some(lab) = lab_of(&run) {
             self.lab = lab;
@@ -98,57 +101,57 @@ impl Opening {
         plain
     }
 
-    /// The run, once the code of its lab is there. A link, a variant or a setting that turns out to be wrong is a problem of
-    /// the address, and the lab opens with its defaults. `read` reads links.
+    /// Builds the run, using `read` to decode a link. An invalid link, variant or setting is added
+    /// to the problems and falls back to the lab's defaults.
     ///
     /// # Errors
     ///
-    /// If the lab's code is not there.
+    /// Fails if the lab's code has not loaded.
     pub fn read_run(&mut self, read: impl Fn(&Value) -> Result<Run, InputError>) -> Result<Run, InputError> {
         let entry = self.lab.entry()?;
         let mut fresh = Run::of_entry(entry);
-        let mut note = |error: InputError| self.problems.push(error.to_string());
-        match &self.wish {
-            Wish::Fresh { variant, seed, settings } => {
+        let mut report = |error: InputError| self.problems.push(error.to_string());
+        match &self.request {
+            RunRequest::Fresh { variant, seed, settings } => {
                 fresh.seed = *seed;
                 match variant.as_deref().map(|id| entry.info.variant(id)) {
                     Some(Ok(known)) => fresh.variant = known,
-                    Some(Err(error)) => note(error),
+                    Some(Err(error)) => report(error),
                     None => fresh.settings = Run::of_opening(entry)?.settings,
                 }
                 for (key, value) in settings {
-                    fresh.settings.set(entry.info.params, key, value).unwrap_or_else(&mut note);
+                    fresh.settings.set(entry.info.params, key, value).unwrap_or_else(&mut report);
                 }
                 Ok(fresh)
             }
-            Wish::Linked { text, .. } => Ok(read(&text.as_str().into()).unwrap_or_else(|error| {
-                note(error);
+            RunRequest::Linked { text, .. } => Ok(read(&text.as_str().into()).unwrap_or_else(|error| {
+                report(error);
                 fresh
             })),
         }
     }
 }
 
-/// Reads an address: its parameters and its fragment.
+/// Parses a URL's query parameters and fragment.
 ///
 /// # Panics
 ///
-/// If the default lab is not in the catalogue.
+/// Panics if the default lab is not in the catalog.
 #[must_use]
 pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
     let mut problems = Vec::new();
     let value = |key: &str| query.iter().rev().find(|(known, _)| known == key).map(|(_, value)| value.as_str());
-    let mut note = |error: InputError| problems.push(error.to_string());
+    let mut report = |error: InputError| problems.push(error.to_string());
 
     let is_linked = link::looks_like_link(fragment);
-    let (lab, wish) = if is_linked {
-        (catalog().find(DEFAULT_LAB), Wish::Linked { text: fragment.to_owned(), query: query.to_vec() })
+    let (lab, request) = if is_linked {
+        (catalog().find(DEFAULT_LAB), RunRequest::Linked { text: fragment.to_owned(), query: query.to_vec() })
     } else {
-        // A tour on the shelf says which lab's code it needs.
-        let toured = value("tour").and_then(|id| catalog().find_tour(id).ok()).map(|tour| tour.lab);
-        let named = value("lab").or(toured).unwrap_or(DEFAULT_LAB);
+        // A built-in tour determines which lab to load.
+        let tour_lab = value("tour").and_then(|id| catalog().find_tour(id).ok()).map(|tour| tour.lab);
+        let named = value("lab").or(tour_lab).unwrap_or(DEFAULT_LAB);
         let lab = catalog().find(named).or_else(|error| {
-            note(error);
+            report(error);
             catalog().find(DEFAULT_LAB)
         });
         let mut seed = 1;
@@ -157,26 +160,26 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
             let number = number.map_err(|_| InputError::new("seed", format!("is a whole number, not \"{text}\"")));
             match number.and_then(check_seed) {
                 Ok(number) => seed = number,
-                Err(error) => note(error),
+                Err(error) => report(error),
             }
         }
         let settings = query.iter().filter_map(|(key, value)| Some((key.strip_prefix("set.")?.into(), value.clone())));
         let (variant, settings) = (value("variant").map(str::to_owned), settings.collect());
-        (lab, Wish::Fresh { variant, seed, settings })
+        (lab, RunRequest::Fresh { variant, seed, settings })
     };
     let lab = lab.expect("the default lab is in the catalogue");
 
     let time_us = value("t").and_then(|text| {
         let time_us = parse_duration(text).filter(|&us| us <= TIME_US_MAX);
         if time_us.is_none() {
-            note(InputError::new("t", format!("is a time like 250ms or 3.2s, not \"{text}\"")));
+            report(InputError::new("t", format!("is a time like 250ms or 3.2s, not \"{text}\"")));
         }
         time_us
     });
     let speed = value("speed").and_then(|text| match json::number(text).filter(|&speed| check_speed(speed).is_ok()) {
         Some(speed) => Some(speed),
         None => {
-            note(InputError::new(
+            report(InputError::new(
                 "speed",
                 format!("is a number from {} to {}, not \"{text}\"", SPEED_RANGE.0, SPEED_RANGE.1),
             ));
@@ -188,7 +191,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
         Some("light") => Some("light"),
         Some("dark") => Some("dark"),
         Some(other) => {
-            note(InputError::new("theme", format!("is light, dark or auto, not \"{other}\"")));
+            report(InputError::new("theme", format!("is light, dark or auto, not \"{other}\"")));
             None
         }
     };
@@ -196,7 +199,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
         let picture = Picture::parse(name);
         if picture.is_none() {
             let known: Vec<_> = Picture::ALL.into_iter().map(Picture::id).collect();
-            note(InputError::new("stage", format!("is one of {}, not \"{name}\"", known.join(", "))));
+            report(InputError::new("stage", format!("is one of {}, not \"{name}\"", known.join(", "))));
         }
         picture
     });
@@ -204,7 +207,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
         None | Some("0") => false,
         Some("1") => true,
         Some(other) => {
-            note(InputError::new(key, format!("is 0 or 1, not \"{other}\"")));
+            report(InputError::new(key, format!("is 0 or 1, not \"{other}\"")));
             false
         }
     };
@@ -215,7 +218,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
         Some("minimal") => Chrome::Minimal,
         Some("none") => Chrome::None,
         Some(other) => {
-            note(InputError::new("chrome", format!("is full, minimal or none, not \"{other}\"")));
+            report(InputError::new("chrome", format!("is full, minimal or none, not \"{other}\"")));
             if embedded { Chrome::Minimal } else { Chrome::Full }
         }
     };
@@ -230,7 +233,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
         && !present;
     Opening {
         lab,
-        wish,
+        request,
         home,
         lenses: value("lens").map(list),
         picture,
@@ -249,25 +252,26 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
     }
 }
 
-/// Parameters that say how to look and not at what: they stay when one goes elsewhere.
-const LOOKS: [&str; 6] = ["theme", "paused", "embed", "chrome", "present", "debug"];
+/// Display parameters, which are preserved when navigating to another lab.
+const DISPLAY_PARAMS: [&str; 6] = ["theme", "paused", "embed", "chrome", "present", "debug"];
 
-/// The query that leads to a lab, or to the home page, from an address with this query.
+/// Builds the query string for a lab, or for the home page, preserving the display parameters of
+/// `query`.
 #[must_use]
 pub fn leading_to(lab: Option<&str>, query: &[(String, String)]) -> String {
-    let kept = query.iter().filter(|(key, _)| LOOKS.contains(&key.as_str()));
+    let kept = query.iter().filter(|(key, _)| DISPLAY_PARAMS.contains(&key.as_str()));
     let mut parts: Vec<String> = lab.map(|lab| format!("lab={lab}")).into_iter().collect();
-    // What is kept has been read from an address, and has only plain characters in what is understood.
+    // The values come from a URL and are not escaped here. Every valid one is alphanumeric.
     let plain = |value: &str| value.chars().all(|character| character.is_ascii_alphanumeric());
     parts.extend(kept.filter(|(_, value)| plain(value)).map(|(key, value)| format!("{key}={value}")));
     if parts.is_empty() { String::new() } else { format!("?{}", parts.join("&")) }
 }
 
-/// A speed that the page accepts.
+/// Validates a playback speed.
 ///
 /// # Errors
 ///
-/// If it is outside [`SPEED_RANGE`] or no number.
+/// Fails if the speed is not a number within [`SPEED_RANGE`].
 pub fn check_speed(speed: f64) -> Result<f64, InputError> {
     let (slowest, fastest) = SPEED_RANGE;
     if speed.is_finite() && (slowest..=fastest).contains(&speed) {
@@ -290,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bare_address_opens_the_default_lab() {
+    fn bare_url_opens_the_default_lab() {
         let mut opening = open(&[], "");
         assert_eq!(opening.lab.card.id, DEFAULT_LAB);
         assert_eq!((opening.read_run(read_link).unwrap().seed, opening.paused, opening.linked), (1, false, false));
@@ -298,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn what_names_a_lab_or_stands_in_another_page_is_not_the_home_page() {
+    fn parses_home_page_and_display_options() {
         assert!(open(&[("theme", "dark"), ("paused", "1")], "").home);
         for query in [("lab", "raft-log"), ("embed", "1"), ("present", "1"), ("tour", "x")] {
             assert!(!open(&[query], "").home, "{query:?}");
@@ -313,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tour_on_the_shelf_and_a_second_name_lead_to_their_lab() {
+    fn built_in_tour_and_alias_resolve_to_their_lab() {
         assert_eq!(open(&[("tour", "one-server-leaves")], "").lab.card.id, "hash-ring");
         assert_eq!(open(&[("tour", "lessons/mine.toml")], "").lab.card.id, DEFAULT_LAB);
         assert_eq!(open(&[("tour", "one-server-leaves"), ("lab", "raft-log")], "").lab.card.id, "raft-log");
@@ -322,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn going_elsewhere_keeps_the_look() {
+    fn navigation_preserves_display_params() {
         let query = [("lab", "raft-log"), ("seed", "7"), ("theme", "dark"), ("embed", "<x>")];
         let query = query.map(|(key, value)| (key.to_owned(), value.to_owned()));
         assert_eq!(leading_to(Some("raft-election"), &query), "?lab=raft-election&theme=dark");
@@ -330,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fragment_wins_over_the_run_and_leaves_the_rest() {
+    fn link_overrides_run_params_but_not_display_params() {
         let mut run = Run::of_lab(catalog(), DEFAULT_LAB).unwrap();
         run.set_seed(9).unwrap();
         let mut opening = open(&[("seed", "4"), ("theme", "dark"), ("t", "1.5s")], &link::encode(&run).unwrap());

@@ -1,7 +1,7 @@
 //! The catalog of all labs and tours, generated from the families' folders by this crate's build script.
 
 pub mod address;
-mod ways;
+mod discovery;
 
 use lab::Card;
 #[cfg(split)]
@@ -11,9 +11,9 @@ use session::{Catalog, Code, Family, LabListing, TourEntry, TourText};
 #[cfg(split)]
 use session::{Lazy, LoadError};
 
-pub use ways::{Headline, PATHS, Path, products};
+pub use discovery::{Headline, PATHS, Path, products};
 
-/// The text of a tour: a published page fetches it.
+/// Embeds a tour's text. A published page fetches the text instead.
 #[cfg(not(split))]
 macro_rules! tour_text {
     ($path:literal) => {
@@ -27,15 +27,15 @@ macro_rules! tour_text {
     };
 }
 
-include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
+include!(concat!(env!("OUT_DIR"), "/catalog.rs"));
 
-/// All labs and all tours.
+/// Returns the catalog of all labs and tours.
 #[must_use]
 pub const fn catalog() -> &'static Catalog {
-    &CATALOGUE
+    &CATALOG
 }
 
-/// The loader says why in the page's own words; all that the code knows is that nothing came.
+/// Wraps a failure to load a chunk. The page's loader words the message that the user sees.
 #[cfg(split)]
 fn not_loaded(error: wasm_split_helpers::SplitLoaderError) -> LoadError {
     LoadError(error.to_string())

@@ -1,5 +1,5 @@
-//! What is taken away from a run: a picture of a moment, or its steps as text. The page and the command line both come here, so
-//! that they make the same files.
+//! Exports a run as a picture or as a text trace. The page and the CLI share this code, so they
+//! produce the same files.
 
 use view::{PaneInfo, Picture};
 
@@ -8,20 +8,21 @@ use lab::error::InputError;
 use lab::info::LabInfo;
 use session::run::Run;
 
-/// Most frames of one clip.
+/// The maximum number of frames in a clip.
 pub const FRAMES_MAX: usize = 10_000;
 
-/// What a picture shows.
+/// The subject of an exported picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// One of the stages.
+    /// A stage view.
     Stage(Picture),
     /// One of the lab's panes.
     Pane(&'static PaneInfo),
 }
 
 impl Subject {
-    /// All that can be drawn of a lab, by name. `stage` is the lab's own; the ring goes by that name only, since a pane is called `ring`.
+    /// Lists everything that can be drawn for a lab, by name. `stage` is the lab's default view.
+    /// The ring view has no other name, because a pane is already called `ring`.
     #[must_use]
     pub fn all(lab: &'static LabInfo) -> Vec<(&'static str, Self)> {
         let mut all = vec![("stage", Self::Stage(lab.picture))];
@@ -30,7 +31,7 @@ impl Subject {
         all
     }
 
-    /// The one of this name; the error lists the others.
+    /// Finds a subject by name. The error lists the valid names.
     pub fn find(lab: &'static LabInfo, id: &str) -> Result<Self, InputError> {
         let all = Self::all(lab);
         all.iter().find(|(known, _)| *known == id).map(|(_, subject)| *subject).ok_or_else(|| {
@@ -40,19 +41,19 @@ impl Subject {
     }
 }
 
-/// What a trace is written as.
+/// The output format of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TraceFormat {
-    /// A JSON object for each step.
+    /// One JSON object per step.
     Jsonl,
     /// A ShiViz log.
     Shiviz,
-    /// A sequence diagram for Mermaid.
+    /// A Mermaid sequence diagram.
     Mermaid,
 }
 
 impl TraceFormat {
-    /// The one of this name.
+    /// Parses a format name.
     #[must_use]
     pub fn parse(name: &str) -> Option<Self> {
         Some(match name {
@@ -64,7 +65,8 @@ impl TraceFormat {
     }
 }
 
-/// Writes a run up to `horizon_us`, piece by piece. Says how many messages and notes a diagram had no room for.
+/// Streams a run's trace up to `horizon_us` to `write`. Returns the number of messages and notes
+/// that did not fit in a Mermaid diagram.
 pub fn trace<E: From<InputError>>(
     run: &Run,
     horizon_us: u64,
@@ -74,10 +76,10 @@ pub fn trace<E: From<InputError>>(
     let mut session = run.open()?;
     let mut export = Export::new(session.processes());
     let mut diagram = Mermaid::new(session.processes());
-    let mut told = 0;
+    let mut written = 0;
     loop {
         let arrived = session.advance(horizon_us, 1);
-        for step in told + 1..=session.step_count() {
+        for step in written + 1..=session.step_count() {
             match format {
                 TraceFormat::Jsonl => {
                     if let Some(event) = session.event(step) {
@@ -98,7 +100,7 @@ pub fn trace<E: From<InputError>>(
                 }
             }
         }
-        told = session.step_count();
+        written = session.step_count();
         if arrived {
             break;
         }

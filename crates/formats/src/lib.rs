@@ -1,4 +1,5 @@
-//! File formats of other tools: Jepsen histories and ShiViz logs to read, and ShiViz, Mermaid and SVG to write.
+//! File formats of other tools: reads Jepsen histories and ShiViz logs, and writes ShiViz logs,
+//! Mermaid diagrams and SVG.
 
 pub mod export;
 pub mod jepsen;

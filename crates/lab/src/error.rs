@@ -1,17 +1,17 @@
-//! What is wrong with somebody's input, and where.
+//! Errors in user input, with their location.
 
 use std::fmt::{self, Write as _};
 
-/// Most characters of a place or a problem that are shown.
+/// The maximum number of characters shown of an error's location or message.
 const QUOTED_MAX: usize = 400;
 
-/// Most bytes of a list of names, so that the message around it fits into [`QUOTED_MAX`].
+/// The maximum size of a list of names, in bytes, so that the whole message fits in [`QUOTED_MAX`].
 const LIST_BYTES_MAX: usize = 280;
 
-/// The Jaro similarity from which one name counts as a typo of another.
+/// The Jaro similarity above which a name counts as a typo of another.
 const TYPO_SIMILARITY_MIN: f64 = 0.8;
 
-/// The known name that `given` is most likely a typo of, if any.
+/// Returns the known name that `given` is most likely a typo of, if any.
 #[must_use]
 pub fn closest<'a>(given: &str, known: &[&'a str]) -> Option<&'a str> {
     let (mut best, mut best_similarity) = (None, TYPO_SIMILARITY_MIN);
@@ -45,22 +45,23 @@ pub fn alternatives(given: &str, known: &[&str]) -> String {
     if left_out == 0 { list } else { format!("{list} and {left_out} more") }
 }
 
-/// A problem with input: the place it was found in and what is wrong there.
+/// An error in user input: a location and a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InputError {
-    /// The place, such as `commands[2].node` or `set.latency-ms`.
+    /// The location, such as `commands[2].node` or `set.latency-ms`.
     pub place: String,
-    /// What is wrong, and what would be right.
+    /// The message: what is wrong and what was expected.
     pub problem: String,
 }
 
 impl InputError {
-    /// A problem at a place.
+    /// Creates an error from a location and a message.
     pub fn new(place: impl Into<String>, problem: impl Into<String>) -> Self {
         Self { place: place.into(), problem: problem.into() }
     }
 
-    /// The same problem, seen from further out: `commands[2]` before `node`.
+    /// Prefixes the location with its parent: `node` within `commands[2]` becomes
+    /// `commands[2].node`.
     #[must_use]
     pub fn within(self, outer: &str) -> Self {
         let place = match self.place.as_str() {
@@ -72,7 +73,7 @@ impl InputError {
     }
 }
 
-/// One line of bearable length without control characters, whatever the input was.
+/// Always a single line of bounded length, without control characters.
 impl fmt::Display for InputError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.place.is_empty() {
@@ -82,14 +83,15 @@ impl fmt::Display for InputError {
     }
 }
 
-/// A text that may quote what somebody typed, as part of one line.
+/// Displays text that may contain user input as part of one line: truncated, and with control
+/// characters replaced by spaces.
 #[derive(Clone, Copy, Debug)]
 pub struct OneLine<'a>(pub &'a str);
 
 impl fmt::Display for OneLine<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for character in self.0.chars().take(QUOTED_MAX) {
-            // Line and paragraph separators are no control characters, but break lines all the same.
+            // Line and paragraph separators are not control characters, but they also break lines.
             let breaks = character.is_control() || matches!(character, '\u{2028}' | '\u{2029}');
             // A bidirectional override would mirror the rest of the message.
             let mirrors = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');

@@ -1,5 +1,5 @@
-//! Reading JSON objects field by field, so that every complaint names its field and a field that
-//! nobody knows is never silently ignored.
+//! Strict JSON reading. Objects are read field by field, so every error names its field and an
+//! unknown field is never silently ignored.
 
 use std::fmt;
 
@@ -9,9 +9,10 @@ use serde_json::{Map, Value};
 use crate::error::InputError;
 use crate::text::line_breaks;
 
-/// Reads JSON. `otherwise` is the complaint about what is none; an object that has a field twice is refused by the
-/// field's name, because either value could be the one that is meant. All input is read by this: a second parser
-/// is seven kilobytes of the page.
+/// Parses JSON. `otherwise` prefixes the message of a syntax error. A duplicate field is rejected
+/// by name, because either value could be the intended one.
+///
+/// All input goes through this parser: a second one would add 7 KB to the page.
 pub fn parse(text: &[u8], otherwise: &str) -> Result<Value, InputError> {
     let Strict(value) = serde_json::from_slice(text).map_err(|error| {
         let problem = if error.is_data() { error.to_string() } else { format!("{otherwise}: {error}") };
@@ -20,8 +21,8 @@ pub fn parse(text: &[u8], otherwise: &str) -> Result<Value, InputError> {
     Ok(value)
 }
 
-/// Hands `sink` each value of a sequence with the line on which it starts. The values may stand one to a line, span several
-/// lines, or be the items of an array.
+/// Calls `sink` with each value in a sequence and the line on which it starts. The values may be
+/// one per line, span several lines, or be the items of an array.
 pub fn each(text: &str, sink: &mut dyn FnMut(usize, Value) -> Result<(), InputError>) -> Result<(), InputError> {
     let at_line = |line: usize, problem: String| InputError::new(format!("line {line}"), problem);
     let (mut at, mut line, mut array_line) = (0, 1, None);
@@ -35,7 +36,7 @@ pub fn each(text: &str, sink: &mut dyn FnMut(usize, Value) -> Result<(), InputEr
                 let mut values = serde_json::Deserializer::from_slice(&text.as_bytes()[at..]).into_iter();
                 match values.next() {
                     Some(Ok(Strict(value))) => sink(line, value)?,
-                    Some(Err(error)) => return Err(at_line(line, placed_problem(&error, &text[..at], line))),
+                    Some(Err(error)) => return Err(at_line(line, message_with_position(&error, &text[..at], line))),
                     None => break,
                 }
                 length = values.byte_offset();
@@ -47,8 +48,9 @@ pub fn each(text: &str, sink: &mut dyn FnMut(usize, Value) -> Result<(), InputEr
     array_line.map_or(Ok(()), |line| Err(at_line(line, "not JSON: a closing ] is missing".into())))
 }
 
-/// The parser's complaint about a value that follows `before` on `line`, with its position in the whole text.
-fn placed_problem(error: &serde_json::Error, before: &str, line: usize) -> String {
+/// Formats a parse error with its position in the whole text. The value starts on `line`, after the
+/// text `before`.
+fn message_with_position(error: &serde_json::Error, before: &str, line: usize) -> String {
     let message = error.to_string();
     let message = message.rsplit_once(" at line ").map_or(message.as_str(), |(message, _)| message);
     let kind = if error.is_data() { "" } else { "not JSON: " };
@@ -61,7 +63,7 @@ fn placed_problem(error: &serde_json::Error, before: &str, line: usize) -> Strin
     }
 }
 
-/// A value in which no object has a field twice.
+/// A value in which no object has a duplicate field.
 struct Strict(Value);
 
 impl<'de> Deserialize<'de> for Strict {
@@ -123,7 +125,7 @@ impl<'de> Visitor<'de> for StrictVisitor {
     }
 }
 
-/// An object that is being read. Ask for its fields, then call [`Fields::finish`].
+/// A reader for a JSON object. Read its fields, then call [`Fields::finish`].
 #[derive(Debug)]
 pub struct Fields<'a> {
     map: &'a Map<String, Value>,
@@ -131,7 +133,7 @@ pub struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    /// Reads `value`, which has to be an object; `what` says what it is for.
+    /// Starts reading `value`, which must be an object. `what` names it in the error message.
     pub fn of(value: &'a Value, what: &str) -> Result<Self, InputError> {
         match value {
             Value::Object(map) => Ok(Self { map, known: Vec::new() }),
@@ -139,29 +141,29 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// A field's value, if it is there.
+    /// Reads an optional field.
     pub fn get(&mut self, key: &'static str) -> Option<&'a Value> {
         self.known.push(key);
         self.map.get(key)
     }
 
-    /// A field that has to be there.
+    /// Reads a required field.
     pub fn need(&mut self, key: &'static str) -> Result<&'a Value, InputError> {
         self.get(key).ok_or_else(|| InputError::new(key, "is missing"))
     }
 
-    /// A text that has to be there.
+    /// Reads a required string.
     pub fn text(&mut self, key: &'static str) -> Result<&'a str, InputError> {
         let value = self.need(key)?;
         value.as_str().ok_or_else(|| InputError::new(key, format!("is a text, not {}", kind_of(value))))
     }
 
-    /// A whole number of at most `max`, if it is there.
+    /// Reads an optional unsigned integer of at most `max`.
     pub fn whole(&mut self, key: &'static str, max: u64) -> Result<Option<u64>, InputError> {
         self.get(key).map(|value| whole(value, max).map_err(|error| error.within(key))).transpose()
     }
 
-    /// A whole number between `min` and `max` that may be negative, if it is there.
+    /// Reads an optional signed integer between `min` and `max`.
     pub fn signed(&mut self, key: &'static str, min: i64, max: i64) -> Result<Option<i64>, InputError> {
         self.get(key)
             .map(|value| match value.as_i64() {
@@ -171,7 +173,7 @@ impl<'a> Fields<'a> {
             .transpose()
     }
 
-    /// True or false; `default` when it is not there.
+    /// Reads a boolean, or returns `default` if the field is absent.
     pub fn flag(&mut self, key: &'static str, default: bool) -> Result<bool, InputError> {
         match self.get(key) {
             None => Ok(default),
@@ -180,7 +182,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Complains about the first field that nobody asked for.
+    /// Fails on the first field that was never read.
     pub fn finish(self) -> Result<(), InputError> {
         match self.map.keys().find(|key| !self.known.contains(&key.as_str())) {
             None => Ok(()),
@@ -191,11 +193,11 @@ impl<'a> Fields<'a> {
     }
 }
 
-/// Deepest nesting of lists and objects in anything that is read; the deepest run has four levels.
+/// The maximum nesting depth of any input. A run needs at most four levels.
 pub const DEPTH_MAX: usize = 32;
 
-/// Refuses what is nested so deeply that reading, printing or dropping it could exhaust a stack.
-/// What comes as text has been through a parser with a limit of its own; a page hands over values.
+/// Rejects a value nested so deeply that reading, printing or dropping it could overflow the stack.
+/// The parser already limits text input, but the page passes in values directly.
 pub fn check_depth(value: &Value) -> Result<(), InputError> {
     let mut open: Vec<(&Value, usize)> = vec![(value, 0)];
     while let Some((value, depth)) = open.pop() {
@@ -211,8 +213,10 @@ pub fn check_depth(value: &Value) -> Result<(), InputError> {
     Ok(())
 }
 
-/// A decimal number that somebody has typed, such as `-1.5`, `.25` or `1e-3`. Correctly rounded up to 15 digits and 22 places; the
-/// standard parser, which always is, is 15 KB of tables and code.
+/// Parses a decimal number such as `-1.5`, `.25` or `1e-3`.
+///
+/// The result is correctly rounded for up to 15 digits and 22 decimal places. The standard parser
+/// always rounds correctly, but costs 15 KB of tables and code.
 #[must_use]
 pub fn number(text: &str) -> Option<f64> {
     let text = text.trim().to_ascii_lowercase();
@@ -227,7 +231,7 @@ pub fn number(text: &str) -> Option<f64> {
     (value.is_finite() && !digits.is_empty() && !digits.ends_with('.')).then_some(value)
 }
 
-/// A whole number of at most `max`.
+/// Reads an unsigned integer of at most `max`.
 pub fn whole(value: &Value, max: u64) -> Result<u64, InputError> {
     match value.as_u64() {
         Some(number) if number <= max => Ok(number),
@@ -235,7 +239,7 @@ pub fn whole(value: &Value, max: u64) -> Result<u64, InputError> {
     }
 }
 
-/// A value on one line, with room behind commas and colons: `{"put": ["x", 1]}`.
+/// Formats a value on one line, with a space after commas and colons: `{"put": ["x", 1]}`.
 #[must_use]
 pub fn one_line(value: &Value) -> String {
     let list = |items: Vec<String>| items.join(", ");
@@ -249,7 +253,7 @@ pub fn one_line(value: &Value) -> String {
     }
 }
 
-/// What kind of thing a value is, in words.
+/// Names a value's type, for error messages.
 #[must_use]
 pub const fn kind_of(value: &Value) -> &'static str {
     match value {
@@ -267,14 +271,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn json_is_read_as_it_stands() {
+    fn parse_agrees_with_serde_json() {
         let text = r#"{"a": [1, -2, 2.5, 18446744073709551615, true, null, "x\n\u00e9"], "b": {"a": {}}}"#;
         assert_eq!(parse(text.as_bytes(), "").unwrap(), serde_json::from_str::<Value>(text).unwrap());
         assert!(parse(b"{\"a\": }", "no JSON").unwrap_err().to_string().starts_with("no JSON: expected value"));
     }
 
     #[test]
-    fn a_field_that_is_there_twice_is_named_however_deep_it_lies() {
+    fn duplicate_field_is_reported_at_any_depth() {
         for text in
             [r#"{"seed":1,"lab":"x","seed":1}"#, r#"[{"a":[{"seed":1,"seed":2}]}]"#, r#"{"seed":1,"\u0073eed":2}"#]
         {
@@ -284,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn typed_numbers_are_read_as_the_standard_parser_reads_them() {
+    fn number_agrees_with_the_standard_parser() {
         let fractions = (0..20_000).map(|n| format!("{}.{:04}", n / 77, n % 9_973));
         for text in fractions.chain(["0", "-1.5", ".25", "1e-3", "2.5E+4", "123456789.012345"].map(String::from)) {
             assert_eq!(super::number(&text), text.parse().ok(), "{text}");

@@ -1,4 +1,4 @@
-//! The nodes of a run, and what people call them.
+//! The names of a run's nodes.
 
 use std::ops::Deref;
 
@@ -6,7 +6,8 @@ use sim::NodeId;
 
 use crate::error::{InputError, alternatives};
 
-/// What people call the nodes that a run has by now: of [`check::Names`], which go on for ever, so many.
+/// The names of the nodes that currently exist: a prefix of the unbounded sequence
+/// [`check::Names`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Names {
     all: check::Names,
@@ -14,7 +15,7 @@ pub struct Names {
 }
 
 impl From<check::Names> for Names {
-    /// The nodes that a run starts with.
+    /// Takes the nodes that a run starts with.
     fn from(all: check::Names) -> Self {
         Self { len: all.first().count(), all }
     }
@@ -29,19 +30,19 @@ impl Deref for Names {
 }
 
 impl Names {
-    /// The same, and `count` machines that are added later.
+    /// Returns these names plus those of `count` nodes added later.
     #[must_use]
     pub fn with_added(&self, count: u32) -> Self {
         self.first(self.len + count as usize)
     }
 
-    /// The first `count` nodes.
+    /// Returns the names of the first `count` nodes.
     #[must_use]
     pub fn first(&self, count: usize) -> Self {
         Self { all: self.all.clone(), len: count }
     }
 
-    /// The node with this name.
+    /// Finds a node by name.
     pub fn find(&self, name: &str) -> Result<NodeId, InputError> {
         self.all.find(name).filter(|node| node.index() < self.len).ok_or_else(|| {
             let known: Vec<&str> = (0..self.len as u32).map(|index| self.of(NodeId(index))).collect();
@@ -49,13 +50,13 @@ impl Names {
         })
     }
 
-    /// How many nodes there are.
+    /// Returns the number of nodes.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there are no nodes.
+    /// Returns whether there are no nodes.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len == 0

@@ -1,5 +1,7 @@
-//! What looks into a run of a lab: its panes, and the state of its nodes. A run is played and shown without these functions, so a
-//! published page fetches them later ([`LabListing::load_panes`](session::LabListing::load_panes)). Everywhere else they are there.
+//! The functions that inspect a lab's run: its panes and the state of its nodes.
+//!
+//! A run can be played and drawn without them, so a published page fetches them later, through
+//! `session::LabListing::load_panes`. Every other build links them in.
 
 use std::fmt;
 use std::sync::RwLock;
@@ -15,22 +17,22 @@ use crate::erased::{self, Core, NodeSnapshot};
 use crate::info::LabInfo;
 use crate::names::Names;
 
-/// The panes of a lab.
+/// A lab's type-erased inspection functions.
 #[derive(Clone, Copy)]
 pub struct Panes {
     lab: &'static str,
-    pane: PaneOf,
+    pane: BuildPane,
     pub transcript: fn(&dyn Core, &Names) -> Option<Transcript>,
     pub detail: fn(&dyn Core, NodeId, &Names) -> Value,
     pub snapshot: fn(&dyn Core, Option<u64>, NodeId, &Names) -> Option<NodeSnapshot>,
     pub facts: fn(&dyn Core) -> Facts,
 }
 
-/// What stands in a pane, by its id, of a run as it is now.
-type PaneOf = fn(&dyn Core, &str, &PaneAsk, &Names) -> Pane;
+/// Builds the pane with a given id from the current state of a run.
+type BuildPane = fn(&dyn Core, &str, &PaneAsk, &Names) -> Pane;
 
 impl Panes {
-    /// The panes of a lab.
+    /// Collects the inspection functions of lab `L`.
     #[must_use]
     pub const fn of<L: Lab>(lab: &'static LabInfo) -> Self {
         Self {
@@ -54,17 +56,17 @@ impl fmt::Debug for Panes {
     }
 }
 
-/// Those that have been fetched.
-static ARRIVED: RwLock<Vec<&'static Panes>> = RwLock::new(Vec::new());
+/// The panes that have been fetched.
+static LOADED: RwLock<Vec<&'static Panes>> = RwLock::new(Vec::new());
 
-/// Keeps what has been fetched.
+/// Registers panes that have been fetched.
 pub fn keep(panes: &'static Panes) {
-    if let Ok(mut all) = ARRIVED.write() {
+    if let Ok(mut all) = LOADED.write() {
         all.push(panes);
     }
 }
 
-/// The panes of a lab, if they are there.
+/// Returns a lab's panes, if they have been fetched.
 pub fn find(lab: &LabInfo) -> Option<&'static Panes> {
-    ARRIVED.read().ok()?.iter().copied().find(|panes| panes.lab == lab.id)
+    LOADED.read().ok()?.iter().copied().find(|panes| panes.lab == lab.id)
 }

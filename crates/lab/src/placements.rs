@@ -1,6 +1,7 @@
-//! The same keys under every way to place them: how even each is, and how many keys a change moves.
+//! Compares placement schemes on the same keys: how evenly each spreads them, and how many a
+//! membership change moves.
 //!
-//! The work is done in small pieces, so that a page can spread it over frames.
+//! The work is incremental, so that the page can spread it over frames.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -12,25 +13,25 @@ use view::lens::ring::{Circle, Membership, Token};
 use crate::hashing;
 use crate::memo::Recent;
 
-/// How many keys are placed.
+/// The number of keys placed.
 pub const KEYS: usize = 10_000;
-/// How many keys one piece of work places at most, and how many scores it works out for them: pieces take about as long
-/// for few servers as for a hundred.
-const KEYS_AT_ONCE: usize = 500;
-const SCORES_AT_ONCE: usize = 2_000;
+/// The maximum number of keys placed and of scores computed per batch, so that a batch takes about
+/// as long with a few servers as with a hundred.
+const BATCH_KEYS_MAX: usize = 500;
+const BATCH_SCORES_MAX: usize = 2_000;
 
-/// A way to place keys.
+/// A placement scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Way {
-    /// The ring, with the virtual nodes that somebody has moved.
+    /// Consistent hashing on a ring, including any virtual nodes that the user has moved.
     Ring,
-    /// Highest random weight.
+    /// Rendezvous hashing, also known as highest random weight.
     Rendezvous,
     /// Jump consistent hash: numbered buckets.
     Jump,
-    /// A ring whose servers take at most a quarter more than the mean.
+    /// Consistent hashing with bounded loads: no server takes more than 1.25 times the mean.
     Bounded,
-    /// Maglev's table.
+    /// Maglev's lookup table.
     Maglev,
     /// memcached's ring.
     Ketama,
@@ -39,11 +40,11 @@ pub enum Way {
 }
 
 impl Way {
-    /// All of them, in the order in which they are shown.
+    /// All schemes, in display order.
     pub const ALL: [Self; 7] =
         [Self::Ring, Self::Rendezvous, Self::Jump, Self::Bounded, Self::Maglev, Self::Ketama, Self::Modulo];
 
-    /// What people call it.
+    /// Returns the display name.
     #[must_use]
     pub const fn title(self) -> &'static str {
         match self {
@@ -58,55 +59,57 @@ impl Way {
     }
 }
 
-/// What came out for one way.
+/// The result for one scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// Which.
+    /// The scheme.
     pub way: Way,
-    /// The most loaded server after the change, against its fair share by weight, in parts per million.
+    /// The highest ratio of a server's load to its weighted fair share after the change, in parts
+    /// per million.
     pub max_ppm: u32,
-    /// How many keys have another owner after the change.
+    /// The number of keys that changed owner.
     pub moved: u32,
 }
 
-/// How many of [`KEYS`] keys a balanced placement moves: what is due to whoever gains. An uneven one may move fewer.
+/// Returns how many of the [`KEYS`] keys a perfectly balanced placement moves: the total gain of
+/// the servers whose share grows. An unbalanced placement may move fewer.
 #[must_use]
 pub fn ideal(before: &Membership, after: &Membership) -> u32 {
     let all = |of: &Membership| of.servers.iter().map(|(_, weight)| u64::from(*weight)).sum::<u64>().max(1);
     let (before_all, after_all) = (all(before), all(after));
     let had = |name: &str| before.servers.iter().find(|(known, _)| known == name).map_or(0, |(_, weight)| *weight);
-    // Shares are compared over one denominator, so that nothing is lost by division.
+    // Compare shares over a common denominator to avoid rounding errors.
     let gained: u64 = after
         .servers
         .iter()
         .map(|(name, weight)| (u64::from(*weight) * before_all).saturating_sub(u64::from(had(name)) * after_all))
         .sum();
-    let due = gained as u128 * KEYS as u128;
+    let numerator = gained as u128 * KEYS as u128;
     let denominator = u128::from(before_all) * u128::from(after_all);
-    ((due + denominator / 2) / denominator) as u32
+    ((numerator + denominator / 2) / denominator) as u32
 }
 
-/// A comparison under way.
+/// A comparison in progress.
 pub struct Placements {
     keys: Vec<String>,
     sides: [Membership; 2],
-    /// What is done.
+    /// The results so far.
     rows: Vec<Row>,
-    /// The owners of the way under way, before and after.
+    /// Each key's owner under the current scheme, before and after the change.
     owners: [Vec<u32>; 2],
     table: Option<Table>,
 }
 
 enum Table {
     Keyed(Box<dyn Placement>),
-    /// All keys at once: where each goes depends on those before it.
-    Whole(Bounded),
-    /// Buckets.
+    /// Places all keys at once, because each key's owner depends on the keys before it.
+    Bounded(Bounded),
+    /// The number of buckets.
     Jump(u32),
 }
 
 impl Placements {
-    /// Starts one, about a change.
+    /// Starts a comparison for a membership change.
     #[must_use]
     pub fn new(before: Membership, after: Membership) -> Self {
         let keys = (0..KEYS).map(|number| format!("key-{number}")).collect();
@@ -114,13 +117,13 @@ impl Placements {
         Self { keys, sides: [before, after], rows: Vec::new(), owners, table: None }
     }
 
-    /// What is done: the first of [`Way::ALL`].
+    /// Returns the results so far, in the order of [`Way::ALL`].
     #[must_use]
     pub fn rows(&self) -> &[Row] {
         &self.rows
     }
 
-    /// Does a piece of the work, and says whether there is more.
+    /// Does one batch of work. Returns `false` once there is none left.
     pub fn work(&mut self) -> bool {
         let Some(&way) = Way::ALL.get(self.rows.len()) else {
             self.keys = Vec::new();
@@ -131,15 +134,17 @@ impl Placements {
             None => self.table = Some(table(way, &self.sides[side])),
             Some(table) => {
                 let done = self.owners[side].len();
-                // Only rendezvous looks at every server for every key.
+                // Only rendezvous hashing scores every server for every key.
                 let chunk = match way {
-                    Way::Rendezvous => (SCORES_AT_ONCE / self.sides[side].servers.len().max(1)).clamp(20, KEYS_AT_ONCE),
-                    _ => KEYS_AT_ONCE,
+                    Way::Rendezvous => {
+                        (BATCH_SCORES_MAX / self.sides[side].servers.len().max(1)).clamp(20, BATCH_KEYS_MAX)
+                    }
+                    _ => BATCH_KEYS_MAX,
                 };
                 let end = (done + chunk).min(self.keys.len());
                 let none = u32::MAX;
                 match &table {
-                    Table::Whole(bounded) => {
+                    Table::Bounded(bounded) => {
                         let keys: Vec<&[u8]> = self.keys.iter().map(String::as_bytes).collect();
                         let placed = bounded.place(&keys, 1);
                         self.owners[side] =
@@ -170,7 +175,7 @@ impl Placements {
         let [before, after] = &self.owners;
         let name = |side: usize, owner: u32| self.sides[side].servers.get(owner as usize).map(|(name, _)| name);
         let same = |(&was, &is): (&u32, &u32)| match way {
-            // Buckets have numbers and no names.
+            // Jump hash identifies buckets by number, not by name.
             Way::Jump => was == is,
             _ => name(0, was) == name(1, is),
         };
@@ -183,35 +188,37 @@ impl Placements {
             }
         }
         let all: u64 = servers.iter().map(|(_, weight)| u64::from(*weight)).sum();
-        let against_due = |(count, (_, weight)): (&u64, &(String, u32))| {
-            // Modulo and jump know no weights; what is due is the same for all of them, so the mark is too.
+        let load_ppm = |(count, (_, weight)): (&u64, &(String, u32))| {
+            // Modulo and jump hash ignore weights, but every scheme is measured against the same
+            // weighted share.
             count * 1_000_000 * all / (KEYS as u64 * u64::from((*weight).max(1)))
         };
-        let max_ppm = counts.iter().zip(servers).map(against_due).max().unwrap_or(0);
+        let max_ppm = counts.iter().zip(servers).map(load_ppm).max().unwrap_or(0);
         Row { way, max_ppm: max_ppm.min(u64::from(u32::MAX)) as u32, moved }
     }
 }
 
-/// A virtual node of some members, by [`Token::member`] and [`Token::index`], and where it is moved to.
-type Moved = (Membership, usize, u32, u32);
+/// A cache key: a membership, the [`Token::member`] and [`Token::index`] of a virtual node, and its
+/// new position.
+type MovedToken = (Membership, usize, u32, u32);
 
 thread_local! {
     static CIRCLES: RefCell<Recent<Membership, Arc<Circle>>> = const { RefCell::new(Recent::new()) };
-    static MOVED: RefCell<Recent<Moved, Option<Arc<Circle>>>> = const { RefCell::new(Recent::new()) };
+    static MOVED: RefCell<Recent<MovedToken, Option<Arc<Circle>>>> = const { RefCell::new(Recent::new()) };
 }
 
-/// The ring of some members, as clockwise placement has it.
+/// Returns the consistent hashing ring of a membership.
 #[must_use]
 pub fn circle(of: Membership) -> Arc<Circle> {
     CIRCLES.with_borrow_mut(|circles| circles.of(of, |of| Arc::new(make_circle(of.clone()))).clone())
 }
 
-/// A ring with one of its virtual nodes elsewhere; nothing where it has no such node. Stage and pane both ask for it while
-/// somebody drags.
+/// Returns the ring with one virtual node moved, or `None` if there is no such node. The result is
+/// cached, because both the stage and the pane ask for it during a drag.
 #[must_use]
 pub fn moved(circle: &Circle, member: usize, index: u32, position: u32) -> Option<Arc<Circle>> {
     let of = (circle.of.clone(), member, index, position);
-    let make = |_: &Moved| circle.with_token(member, index, position).map(Arc::new);
+    let make = |_: &MovedToken| circle.with_token(member, index, position).map(Arc::new);
     MOVED.with_borrow_mut(|moved| moved.of(of, make).clone())
 }
 
@@ -243,11 +250,11 @@ fn table(way: Way, of: &Membership) -> Table {
             let spots: Vec<Spot> = of.moved.iter().filter_map(spot).collect();
             Table::Keyed(Box::new(Ring::with_spots(nodes(), hash, of.vnodes, &spots)))
         }
-        // With equal weights both forms agree, and this one needs no logarithms.
+        // With equal weights both forms agree, and the unweighted one needs no logarithms.
         Way::Rendezvous if !weighted => Table::Keyed(Box::new(Rendezvous::new(nodes(), hash))),
         Way::Rendezvous => Table::Keyed(Box::new(Rendezvous::weighted(nodes(), hash))),
         Way::Jump => Table::Jump(of.servers.len() as u32),
-        Way::Bounded => Table::Whole(Bounded::new(nodes(), hash, of.vnodes, Bounded::PERCENT)),
+        Way::Bounded => Table::Bounded(Bounded::new(nodes(), hash, of.vnodes, Bounded::PERCENT)),
         Way::Maglev => Table::Keyed(Box::new(Maglev::new(nodes(), hash))),
         Way::Ketama => Table::Keyed(Box::new(Ketama::new(nodes()))),
         Way::Modulo => Table::Keyed(Box::new(Modulo::new(nodes(), hash))),
@@ -272,15 +279,17 @@ mod tests {
     }
 
     #[test]
-    fn one_more_server_moves_what_it_has_to_and_modulo_nearly_everything() {
+    fn adding_a_server_moves_few_keys_except_under_modulo() {
         let (before, after) = (membership(10, 100), membership(11, 100));
-        let due = ideal(&before, &after);
-        assert_eq!(due, 909);
+        let ideal_moved = ideal(&before, &after);
+        assert_eq!(ideal_moved, 909);
         for row in compare(&before, &after) {
             match row.way {
                 Way::Modulo => assert!((8_800..=9_300).contains(&row.moved), "{row:?}"),
-                Way::Bounded | Way::Maglev => assert!(row.moved >= due / 2 && row.moved <= 4 * due, "{row:?}"),
-                _ => assert!(row.moved.abs_diff(due) * 10 <= due * 3, "{row:?}, due {due}"),
+                Way::Bounded | Way::Maglev => {
+                    assert!(row.moved >= ideal_moved / 2 && row.moved <= 4 * ideal_moved, "{row:?}")
+                }
+                _ => assert!(row.moved.abs_diff(ideal_moved) * 10 <= ideal_moved * 3, "{row:?}, due {ideal_moved}"),
             }
             let most = if row.way == Way::Bounded { 1_251_000 } else { 1_450_000 };
             assert!((1_000_000..=most).contains(&row.max_ppm), "{row:?}");
@@ -288,19 +297,19 @@ mod tests {
     }
 
     #[test]
-    fn nothing_moves_where_nothing_changes() {
+    fn unchanged_membership_moves_no_keys() {
         let same = membership(5, 8);
         assert_eq!(ideal(&same, &same), 0);
         assert!(compare(&same, &same).iter().all(|row| row.moved == 0));
     }
 
     #[test]
-    fn a_server_that_leaves_takes_its_share_along() {
+    fn ideal_movement_follows_the_change_in_shares() {
         let (before, after) = (membership(5, 8), membership(4, 8));
         assert_eq!(ideal(&before, &after), 2_000);
         let mut heavy = before.clone();
         heavy.servers[0].1 = 2;
-        // It had a fifth, and gets a third.
+        // The server's share grows from a fifth to a third.
         assert_eq!(ideal(&before, &heavy), 1_333);
     }
 }

@@ -1,4 +1,5 @@
-//! Users' text: decoding the bytes of a file, and quoting text without letting it change the line around it.
+//! User-supplied text: decoding a file's bytes, and quoting text so that it cannot affect the line
+//! around it.
 //!
 //! `assets/addons/kit/text.js` decodes by the same rules for add-ons.
 
@@ -12,17 +13,17 @@ const BOM: char = '\u{feff}';
 /// Windows-1252 from 0x80 to 0x9F. Above that it is Latin-1.
 const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
 
-/// The text of a file.
+/// The decoded text of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decoded {
-    /// The text, as [`normalize`] leaves it.
+    /// The text, after [`normalize`].
     pub text: String,
     /// The first line with bytes that are not UTF-8.
     pub legacy_line: Option<usize>,
 }
 
 impl Decoded {
-    /// A warning if the encoding had to be guessed.
+    /// Returns a warning if the encoding had to be guessed.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
         self.legacy_line.map(|line| format!("line {line}: is not UTF-8; such bytes are read as Windows-1252"))
@@ -82,7 +83,7 @@ fn utf8(bytes: &[u8]) -> Option<Decoded> {
     Some(Decoded { text, legacy_line })
 }
 
-/// The number of line feeds in a text.
+/// Counts the line feeds in a text.
 #[must_use]
 pub fn line_breaks(text: &str) -> usize {
     text.bytes().filter(|&byte| byte == b'\n').count()
@@ -128,8 +129,8 @@ pub fn escape_controls(text: &str) -> String {
     out
 }
 
-/// A user's text as part of a sentence or label. Right-to-left text is isolated, so that it keeps its direction and its
-/// neighbors keep their order.
+/// Prepares user text for use in a sentence or label. Right-to-left text is isolated, so that it
+/// keeps its direction and its neighbors keep their order.
 #[must_use]
 pub fn isolate(text: &str) -> String {
     let right_to_left = |character| {

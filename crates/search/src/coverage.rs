@@ -1,5 +1,8 @@
-//! What counts as a new situation: a note, the role of its node, and how a leader compared with the other servers when it was
-//! elected. Node names and absolute numbers are left out, or every run would look new.
+//! The coverage signal for guided search.
+//!
+//! A situation is a note, the role of the node that emitted it, and how the leader compared with
+//! the other servers when it was elected. Node names and absolute numbers are left out, or every
+//! run would look new.
 
 use serde_json::Value;
 use sim::NodeId;
@@ -9,10 +12,10 @@ use crate::space::Space;
 use lab::erased::Core;
 use lab::names::Names;
 
-/// Situations are hashed into so many slots.
+/// The size of the hash table of situations.
 pub(crate) const SLOTS: usize = 1 << 16;
 
-/// Something that a move can wait for.
+/// An event that a move can use as its trigger.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) struct Event {
     note: &'static str,
@@ -27,7 +30,7 @@ enum Role {
 }
 
 impl Event {
-    /// A node takes charge, whatever its lab calls that.
+    /// A node becomes leader, whatever name its lab has for that role.
     pub const ELECTED: Self = Self { note: "", role: Role::NewestLeader };
 
     pub fn is_at_leader(self) -> bool {
@@ -35,30 +38,30 @@ impl Event {
     }
 }
 
-/// A situation that a run was in.
+/// One occurrence of a situation in a run.
 #[derive(Clone, Copy)]
 pub(crate) struct Visit {
     pub slot: usize,
     pub event: Event,
-    /// How many moves had been made.
+    /// The number of moves applied before it.
     pub moves: usize,
     pub step: u64,
 }
 
-/// The situations of one run.
+/// The situations that one run has visited.
 #[derive(Default)]
 pub(crate) struct Coverage {
     pub visits: Vec<Visit>,
-    /// Who was elected under which number, in order.
+    /// Each elected node and its term, in order.
     leaders: Vec<(NodeId, u64)>,
-    /// A hash of the [`standing`] of the newest one.
-    standing: u64,
-    /// The event of the latest trigger.
+    /// A hash of the newest leader's [`compare_logs`] result.
+    leader_hash: u64,
+    /// The most recent trigger that fired.
     pub trigger: Option<Event>,
 }
 
 impl Coverage {
-    /// Looks at the step just executed, and returns its event if it had one.
+    /// Records the step that just ran and returns its event, if it had one.
     pub fn observe(&mut self, core: &dyn Core, names: &Names, space: &Space, moves: usize) -> Option<(NodeId, Event)> {
         let (net, spans, servers) = (core.net(), core.spans(), space.model.servers);
         let (step, node, note) = spans.noted.filter(|(step, ..)| *step == net.step_count())?;
@@ -68,18 +71,20 @@ impl Coverage {
             Some(leader) if self.leaders.contains(&leader) => Event { note, role: Role::OlderLeader },
             Some(leader) => {
                 let returns = self.leaders.iter().rev().nth(1).is_some_and(|&(earlier, _)| earlier == node);
-                // Comparing states is slow. It matters most for a leader that comes back with what it had before.
-                self.standing = StableHasher::of(&(servers, returns.then(|| standing(core, names, node, space))));
+                // Comparing states is slow, so do it only where it matters most: for a former
+                // leader that returns with its old state.
+                self.leader_hash =
+                    StableHasher::of(&(servers, returns.then(|| compare_logs(core, names, node, space))));
                 self.leaders.push(leader);
                 Event::ELECTED
             }
         };
-        // A move can only wait for the first event of its kind since the move before.
+        // A move can only wait for the first event of its kind since the previous move.
         if !self.visits.iter().rev().take_while(|visit| visit.moves == moves).any(|visit| visit.event == event) {
             let reaches = |&other: &NodeId| other == node || (net.is_up(other) && net.link_up(node, other));
             let reached = (0..servers).map(NodeId).filter(reaches).count() as u32;
             let hash = match event.role {
-                Role::NewestLeader => StableHasher::of(&(event, self.standing)),
+                Role::NewestLeader => StableHasher::of(&(event, self.leader_hash)),
                 _ if self.leaders.is_empty() => StableHasher::of(&(event, reached * 2 / servers, self.trigger)),
                 _ => StableHasher::of(&(event, spans.count_in_charge().min(2) as u32)),
             };
@@ -89,9 +94,9 @@ impl Coverage {
     }
 }
 
-/// How the lists in a node's state, such as its log, compare with those of the other servers: roughly how much it has
-/// that one of them lacks, and whether one of them has something that it lacks.
-fn standing(core: &dyn Core, names: &Names, node: NodeId, space: &Space) -> (Option<u32>, bool) {
+/// Compares the lists in a node's state, such as its log, with those of the other servers. Returns
+/// its largest lead on a logarithmic scale, and whether another server has an entry that it lacks.
+fn compare_logs(core: &dyn Core, names: &Names, node: NodeId, space: &Space) -> (Option<u32>, bool) {
     let states: Vec<Value> =
         (0..space.model.servers).map(|server| space.run.entry.detail(core, NodeId(server), names)).collect();
     let (mut ahead, mut diverged) = (0, false);

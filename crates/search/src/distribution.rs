@@ -1,4 +1,4 @@
-//! How a metric is distributed over seeds. The page and the command line both measure and summarize with this.
+//! The distribution of a metric over seeds, shared by the page and the CLI.
 
 use check::Status;
 use serde_json::{Value, json};
@@ -7,27 +7,27 @@ use lab::erased::Opened;
 use lab::error::{InputError, alternatives};
 use session::run::Run;
 
-/// What to read from a run, and when. Metrics are given by their index in the lab's list.
+/// Selects a metric and when to read it. Metrics are indices into the lab's list.
 #[derive(Clone, Copy, Debug)]
 pub struct Probe {
     /// The metric to read.
     pub metric: usize,
-    /// When to read it, in µs; with `until`, when to give up.
+    /// The time of the reading, in µs. With `until`, this is the timeout.
     pub time_us: u64,
-    /// Read it as soon as this other metric reaches this value.
+    /// A metric and a threshold: take the reading as soon as that metric reaches it.
     pub until: Option<(usize, u64)>,
 }
 
-/// What one seed gave.
+/// The measurement from one seed.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample {
-    /// None if the run timed out before the probe's `until`.
+    /// The metric's value, or `None` if the run timed out before the probe's `until`.
     pub value: Option<u64>,
     /// Whether a property was violated.
     pub violated: bool,
 }
 
-/// The index of one of the lab's metrics.
+/// Looks up the index of a metric by name.
 pub fn metric_index(run: &Run, name: &str) -> Result<usize, InputError> {
     let (lab, known) = (run.entry.info.id, run.entry.info.metrics);
     let unknown =
@@ -35,7 +35,7 @@ pub fn metric_index(run: &Run, name: &str) -> Result<usize, InputError> {
     known.iter().position(|metric| *metric == name).ok_or_else(unknown)
 }
 
-/// Plays the run, with its own commands and no other faults, and reads a metric.
+/// Plays the run with its own commands and no other faults, then reads a metric.
 pub fn sample(run: &Run, probe: Probe) -> Result<Sample, InputError> {
     let Opened { mut core, .. } = (run.entry.open)(run.config(), run.seed, &run.commands)?;
     let read = |metrics: Vec<u64>, index: usize| metrics.get(index).copied().unwrap_or(0);
@@ -52,17 +52,17 @@ pub fn sample(run: &Run, probe: Probe) -> Result<Sample, InputError> {
     Ok(Sample { value: in_time.then(|| read(core.metrics(), probe.metric)), violated })
 }
 
-/// The values of many seeds.
+/// A histogram of the samples from many seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Distribution {
-    /// Each value that occurred and how often, in ascending order.
+    /// `(value, count)` pairs in ascending order of value.
     pub histogram: Vec<(u64, u64)>,
-    /// How many seeds gave no value in time. They rank above all values.
+    /// The number of seeds that timed out. They rank above all values.
     pub timed_out: u64,
 }
 
 impl Distribution {
-    /// Counts a [`Sample::value`] so many times.
+    /// Adds `count` occurrences of a [`Sample::value`].
     pub fn add(&mut self, value: Option<u64>, count: u64) {
         let Some(value) = value else {
             self.timed_out += count;
@@ -74,13 +74,14 @@ impl Distribution {
         }
     }
 
-    /// How many seeds were measured.
+    /// Returns the number of seeds measured, including timeouts.
     #[must_use]
     pub fn count(&self) -> u64 {
         self.histogram.iter().map(|(_, count)| count).sum::<u64>() + self.timed_out
     }
 
-    /// The smallest value that so many percent of the seeds do not exceed (the nearest rank); none if too few gave a value.
+    /// Returns the nearest-rank percentile, or `None` if that rank falls among the timeouts or
+    /// there are no samples.
     #[must_use]
     pub fn percentile(&self, percent: u8) -> Option<u64> {
         let (wanted, mut below) = (u128::from(self.count()) * u128::from(percent), 0);
@@ -90,14 +91,14 @@ impl Distribution {
         })
     }
 
-    /// The mean; none without seeds, or if any timed out.
+    /// Returns the mean, or `None` if there are no samples or any seed timed out.
     #[must_use]
     pub fn mean(&self) -> Option<f64> {
         let sum: u128 = self.histogram.iter().map(|&(value, count)| u128::from(value) * u128::from(count)).sum();
         (self.count() > 0 && self.timed_out == 0).then(|| sum as f64 / self.count() as f64)
     }
 
-    /// The summary, under the names that `sweep --json` uses.
+    /// Returns summary statistics with the keys that `sweep --json` uses.
     #[must_use]
     pub fn summary(&self) -> Value {
         let [min, p5, p50, p95, max] = [0, 5, 50, 95, 100].map(|percent| self.percentile(percent));

@@ -1,4 +1,4 @@
-//! Exhaustive search as the command line runs it: one scope after the other, with a violation as a run.
+//! Exhaustive search for the CLI: searches each scope in turn and reports a violation as a run.
 
 pub use check::exhaustive::{Bounds, Coverage, Cut, Fault, Limits, Network};
 
@@ -8,8 +8,9 @@ use lab::erased::scopes::Searched;
 use lab::error::InputError;
 use session::run::Run;
 
-/// The search decides when messages arrive and what a crash leaves on disk, so these cannot be set.
-const FIXED: [(&str, &str); 3] = [("latency-ms", "1"), ("disk-sync-ms", "0"), ("distance-us", "0")];
+/// Settings that the user cannot change, because the search itself decides when messages arrive and
+/// what a crash leaves on disk.
+const FIXED_SETTINGS: [(&str, &str); 3] = [("latency-ms", "1"), ("disk-sync-ms", "0"), ("distance-us", "0")];
 
 /// The result of searching one scope.
 #[derive(Clone, Debug)]
@@ -18,25 +19,25 @@ pub struct ScopeResult {
     pub name: &'static str,
     /// The settings that were searched, as a run without commands.
     pub base: Run,
-    /// How many client operations the scope has.
+    /// The number of client operations in the scope.
     pub requests: usize,
-    /// What could go wrong.
+    /// The bounds on faults and network behavior.
     pub bounds: Bounds,
-    /// How far the search got.
+    /// The part of the state space that was explored.
     pub coverage: Coverage,
-    /// The violation that stopped it.
+    /// The violation that ended the search, if any.
     pub hit: Option<Hit>,
 }
 
-/// The run with a scope's settings, except for those that it sets itself.
+/// Applies a scope's settings to the run. Settings that the run already has take precedence.
 pub fn in_scope(original: &Run, set: &str) -> Result<Run, InputError> {
     let (params, mut run) = (original.entry.info.params, original.clone());
     let given = original.settings.to_json(params);
-    if let Some((key, _)) = FIXED.iter().find(|(key, _)| given.get(key).is_some()) {
+    if let Some((key, _)) = FIXED_SETTINGS.iter().find(|(key, _)| given.get(key).is_some()) {
         let problem = "cannot be set in an exhaustive search, which controls messages and disks itself";
         return Err(InputError::new(format!("set.{key}"), problem));
     }
-    for (key, value) in set.split(' ').filter_map(|pair| pair.split_once('=')).chain(FIXED) {
+    for (key, value) in set.split(' ').filter_map(|pair| pair.split_once('=')).chain(FIXED_SETTINGS) {
         if given.get(key).is_none() {
             run.settings.set(params, key, value)?;
         }
@@ -44,7 +45,7 @@ pub fn in_scope(original: &Run, set: &str) -> Result<Run, InputError> {
     Ok(run)
 }
 
-/// Searches the lab's scopes up to the first violation. They share the limit on states.
+/// Searches the lab's scopes until the first violation. All scopes share one state limit.
 pub fn search(original: &Run, mut limits: Limits, sweep: Sweep) -> Result<Vec<ScopeResult>, InputError> {
     let scopes = original.entry.scopes.ok_or_else(|| InputError::new("lab", "has no scope to search"))?;
     let mut results = Vec::new();

@@ -1,5 +1,8 @@
-//! An experiment: one metric over seeds for several settings of a run, beside published results. It is JSON, described in
-//! `docs/SWEEPS.md`. The page's statistics of an open run are an experiment with one curve.
+//! Experiments: one metric measured over seeds under several settings, compared with published
+//! results.
+//!
+//! `docs/SWEEPS.md` describes the JSON format. The page's statistics for the open run are an
+//! experiment with one curve.
 
 use serde_json::Value;
 use sim::random::{Domain, in_range, keyed};
@@ -12,32 +15,32 @@ use lab::json::{self, Fields};
 use session::catalog::Catalog;
 use session::run::Run;
 
-/// The most seeds of a curve.
+/// The maximum number of seeds per curve.
 pub const SEEDS_MAX: u64 = 100_000;
 
-/// A file in a lab's `experiments/`.
+/// A file in a lab's `experiments/` directory.
 #[derive(Clone, Copy, Debug)]
 pub struct ExperimentFile {
     /// The lab's id.
     pub lab: &'static str,
     /// The file's name, without `.json`.
     pub id: &'static str,
-    /// Its contents.
+    /// The file's contents.
     pub text: &'static str,
 }
 
-/// One setting of an experiment.
+/// One configuration of an experiment, plotted as a curve.
 #[derive(Clone, Debug)]
 pub struct Curve {
-    /// What it is called.
+    /// The label in the legend.
     pub label: String,
-    /// It takes the seeds from 0 up to this.
+    /// The curve is measured over seeds `0..seeds`.
     pub seeds: u64,
-    /// Published figures, under the names of a summary; null if there are none.
+    /// Published figures, with the keys of a summary, or null if there are none.
     pub paper: Value,
     run: Run,
     probe: Probe,
-    /// Each seed delays the last command by a uniformly random time up to this, in µs.
+    /// Each seed delays the last command by a uniformly random time up to this bound, in µs.
     jitter_us: u64,
 }
 
@@ -71,7 +74,7 @@ impl Curve {
     }
 }
 
-/// Reads the curves of an experiment, plot after plot.
+/// Parses an experiment and returns the curves of all its plots, in order.
 pub fn curves(catalog: &Catalog, experiment: &Value) -> Result<Vec<Curve>, InputError> {
     let mut fields = Fields::of(experiment, "an experiment")?;
     let run = Run::from_json(catalog, fields.need("run")?).map_err(|error| error.within("run"))?;
@@ -82,9 +85,9 @@ pub fn curves(catalog: &Catalog, experiment: &Value) -> Result<Vec<Curve>, Input
         until: until.transpose()?,
     };
     let mut curves = Vec::new();
-    each(&mut fields, "plots", &mut |plot| {
+    read_each(&mut fields, "plots", &mut |plot| {
         let mut fields = Fields::of(plot, "a plot")?;
-        each(&mut fields, "curves", &mut |curve| {
+        read_each(&mut fields, "curves", &mut |curve| {
             curves.push(Curve::read(curve, run.clone(), probe)?);
             Ok(())
         })?;
@@ -95,12 +98,12 @@ pub fn curves(catalog: &Catalog, experiment: &Value) -> Result<Vec<Curve>, Input
 
 fn read_until(value: &Value, run: &Run) -> Result<(usize, u64), InputError> {
     let mut fields = Fields::of(value, "a condition")?;
-    let until = (distribution::metric_index(&run, fields.text("metric")?)?, whole(&mut fields, "reaches", u64::MAX)?);
+    let until = (distribution::metric_index(run, fields.text("metric")?)?, whole(&mut fields, "reaches", u64::MAX)?);
     fields.finish().map(|()| until)
 }
 
-/// Reads each element of a list; errors name its index.
-fn each(
+/// Reads each element of a list, adding the index to any error.
+fn read_each(
     fields: &mut Fields<'_>,
     key: &'static str,
     read: &mut dyn FnMut(&Value) -> Result<(), InputError>,
@@ -110,7 +113,7 @@ fn each(
     list.try_for_each(|(index, value)| read(value).map_err(|error| error.within(&format!("{key}[{index}]"))))
 }
 
-/// Refuses unknown fields, apart from those that only the page reads.
+/// Rejects unknown fields, except those that only the page reads.
 fn finish(mut fields: Fields<'_>, for_page: &[&'static str]) -> Result<(), InputError> {
     for key in for_page {
         fields.get(key);

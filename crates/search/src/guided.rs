@@ -1,36 +1,39 @@
-//! Coverage-guided search: keeps a short, recent plan that reaches each situation, and mutates those whose situations are rare.
+//! Coverage-guided search. The corpus holds a short, recent plan for each situation, and plans that
+//! reach rare situations are mutated.
 
 use sim::random::{Domain, Stream};
 
 use crate::coverage::{Event, SLOTS, Visit};
 use crate::plan::{Move, Plan};
 use crate::player::play;
-use crate::replay::{Hit, Tried, replay};
+use crate::replay::{Hit, RunOutcome, replay};
 use crate::shrink::shrink;
 use crate::space::{Space, choose, vary};
 use lab::error::InputError;
 use session::run::{Run, SEED_MAX};
 
-/// A hit with at most so many commands ends the search.
-pub const SMALL: usize = 12;
+/// A hit with at most this many commands ends the search.
+pub const SMALL_HIT_COMMANDS: usize = 12;
 
-/// For how many steps after its first hit a search looks for a small one.
+/// The number of steps spent looking for a small hit after the first hit.
 const PATIENCE_STEPS: u64 = 20_000_000;
 
-/// How many plans add one move to a plan of the corpus, and how many mutate one. The rest are new.
+/// The share of plans that append one move to a corpus plan, and the share that mutate one. The
+/// rest are generated from scratch.
 const FOLLOW_UP_PERCENT: u64 = 30;
 const MUTATED_PERCENT: u64 = 20;
 
-/// Compound faults start after so many steps, by which most bugs have been found and the lab's events sampled.
+/// Compound faults start after this many steps. By then most bugs have been found and the lab's
+/// events have been sampled.
 const COMPOUND_AFTER_STEPS: u64 = 100_000;
 
-/// How many runs with compound faults play a sweep's full plan, in parts per million.
+/// The share of compound-fault runs that play a sweep's full plan, in parts per million.
 const FULL_PLAN_PPM: u32 = 50_000;
 
-/// The size of the sample of events.
+/// The size of the event sample.
 const EVENTS_MAX: usize = 256;
 
-/// The work of a search so far.
+/// Counters of the work a search has done.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Totals {
     /// Runs tried, not counting shrinking.
@@ -46,61 +49,63 @@ pub struct Totals {
 /// A shrunk hit.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// The violation and its run.
+    /// The violation and the run that reproduces it.
     pub hit: Hit,
-    /// How many commands it had before shrinking.
+    /// The number of commands before shrinking.
     pub shrunk_from: usize,
 }
 
-/// The ways to make a run. Each has its own random draws and its own share of the steps, so that one does not dilute another.
+/// A strategy for generating runs. Each has its own RNG draws and its own share of the steps, so
+/// that one does not dilute another.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Strategy {
-    /// A seed's plan of single faults. Good at bugs that take many faults.
+    /// A seed's plan of single faults. Good at bugs that need many faults.
     Blind,
-    /// A plan that reacts to the run, new or from the corpus.
+    /// A reactive plan, either new or derived from the corpus.
     Guided,
-    /// Compound faults: mostly in a short plan that reacts to the run, and now and then in a sweep's full plan, which may be long.
+    /// Compound faults: usually in a short reactive plan, occasionally in a sweep's full plan,
+    /// which may be long.
     Compound,
 }
 
-/// A plan of the corpus, cut off where it reached its situation.
-struct Kept {
+/// A plan in the corpus, truncated at the point where it reached its situation.
+struct CorpusEntry {
     plan: Plan,
     visit: Visit,
-    /// How often the situation has been reached.
+    /// The number of times the situation has been reached.
     runs: u64,
-    /// The fewest moves with which a plan has reached it.
+    /// The fewest moves that any plan needed to reach it.
     fewest_moves: usize,
-    /// Whether a fault has been tried at the very moment that this plan reaches it.
-    tried: bool,
+    /// Whether a fault has been injected at the exact moment this plan reaches it.
+    followed_up: bool,
 }
 
-/// A search in progress. It depends only on the run and the seed that it starts with.
+/// A search in progress. It is deterministic given its base run and seed.
 pub struct Search {
     base: Run,
     random: Stream,
-    /// The settings tried so far; the first are those of `base`.
+    /// The settings tried so far, starting with those of `base`.
     spaces: Vec<Space>,
-    /// A sample of recent events, so that moves mostly wait for what does happen.
+    /// A sample of recent events, so that moves mostly wait for events that do occur.
     events: Vec<Event>,
-    corpus: Vec<Kept>,
-    /// For each situation, its index in the corpus.
+    corpus: Vec<CorpusEntry>,
+    /// Maps each situation's slot to its index in the corpus.
     slots: Vec<Option<u16>>,
     blind_seed: u64,
     blind_steps: u64,
     compound_random: Stream,
     compound_steps: u64,
     totals: Totals,
-    /// A hit that is still to be shrunk, with its plan unless it was blind.
+    /// A hit waiting to be shrunk, with its reactive plan if it has one.
     unshrunk: Option<(Hit, Option<Plan>, Strategy)>,
     best: Option<Found>,
     best_plan: Option<Plan>,
-    /// The step count at which it settles for a large hit.
+    /// The step count at which the search settles for a large hit.
     deadline: u64,
 }
 
 impl Search {
-    /// A search of the lab, variant and settings of `base`.
+    /// Starts a search of the lab, variant and settings of `base`.
     #[must_use]
     pub fn new(base: &Run, seed: u64) -> Self {
         Self {
@@ -122,31 +127,33 @@ impl Search {
         }
     }
 
-    /// The work so far.
+    /// Returns the work done so far.
     #[must_use]
     pub const fn totals(&self) -> Totals {
         self.totals
     }
 
-    /// How many different situations it has seen.
+    /// Returns the number of distinct situations seen.
     #[must_use]
     pub const fn situations(&self) -> usize {
         self.corpus.len()
     }
 
-    /// The smallest hit so far.
+    /// Returns the smallest hit so far.
     #[must_use]
     pub const fn best(&self) -> Option<&Found> {
         self.best.as_ref()
     }
 
-    /// Whether the best hit is small, or it has stopped looking for a smaller one.
+    /// Returns whether the best hit is small, or the search has given up on a smaller one.
     #[must_use]
     pub fn is_done(&self) -> bool {
-        self.best().is_some_and(|best| best.hit.run.commands.len() <= SMALL || self.totals.steps >= self.deadline)
+        self.best()
+            .is_some_and(|best| best.hit.run.commands.len() <= SMALL_HIT_COMMANDS || self.totals.steps >= self.deadline)
     }
 
-    /// Searches until it is done or has executed so many steps in all. The last run is finished, and shrunk if it is a hit.
+    /// Searches until done or until `steps` steps have run in total. The last run always completes,
+    /// and is shrunk if it is a hit.
     pub fn run(&mut self, steps: u64) -> Result<(), InputError> {
         while !self.is_done() && (self.totals.steps < steps || self.unshrunk.is_some()) {
             self.advance()?;
@@ -154,28 +161,29 @@ impl Search {
         Ok(())
     }
 
-    /// Tries one run, or shrinks the hit of the run before.
+    /// Tries one run, or shrinks the previous run's hit.
     pub fn advance(&mut self) -> Result<(), InputError> {
         if let Some((hit, plan, strategy)) = self.unshrunk.take() {
             let steps = self.shrink(hit, plan);
-            self.spend(strategy, steps);
+            self.charge_steps(strategy, steps);
             return Ok(());
         }
         let strategy = self.next_strategy();
-        let (tried, plan) = match strategy {
+        let (outcome, plan) = match strategy {
             Strategy::Blind => (self.try_blind()?, None),
             Strategy::Guided => self.try_guided()?,
             Strategy::Compound => self.try_compound()?,
         };
-        self.spend(strategy, tried.steps);
+        self.charge_steps(strategy, outcome.steps);
         self.totals.runs += 1;
-        self.totals.commands += tried.commands;
-        self.totals.hits += u64::from(tried.hit.is_some());
-        self.unshrunk = tried.hit.map(|hit| (hit, plan, strategy));
+        self.totals.commands += outcome.commands;
+        self.totals.hits += u64::from(outcome.hit.is_some());
+        self.unshrunk = outcome.hit.map(|hit| (hit, plan, strategy));
         Ok(())
     }
 
-    /// Compound faults get a third of the steps after the first ones. Of the rest, blind seeds get half at first, then an eighth.
+    /// After the warm-up, compound faults get a third of the steps. Of the rest, blind seeds get
+    /// half at first and an eighth later.
     fn next_strategy(&self) -> Strategy {
         let other_steps = self.totals.steps - self.compound_steps;
         if self.compound_steps < other_steps.saturating_sub(COMPOUND_AFTER_STEPS) / 2 {
@@ -187,7 +195,7 @@ impl Search {
         }
     }
 
-    const fn spend(&mut self, strategy: Strategy, steps: u64) {
+    const fn charge_steps(&mut self, strategy: Strategy, steps: u64) {
         self.totals.steps += steps;
         match strategy {
             Strategy::Blind => self.blind_steps += steps,
@@ -196,21 +204,21 @@ impl Search {
         }
     }
 
-    fn try_blind(&mut self) -> Result<Tried, InputError> {
+    fn try_blind(&mut self) -> Result<RunOutcome, InputError> {
         let seed = self.blind_seed & SEED_MAX;
         self.blind_seed += 1;
         let (model, nodes, requests) = (self.base.entry.workload)(self.base.config(), seed);
         replay(&Run { seed, commands: model.plan_around(seed, nodes, requests), ..self.base.clone() }, model.horizon_us)
     }
 
-    fn try_guided(&mut self) -> Result<(Tried, Option<Plan>), InputError> {
+    fn try_guided(&mut self) -> Result<(RunOutcome, Option<Plan>), InputError> {
         let plan = self.next_plan();
-        let (tried, visits) = play(&plan, &self.spaces[plan.space])?;
-        visits.into_iter().for_each(|visit| self.keep(&plan, visit));
-        Ok((tried, Some(plan)))
+        let (outcome, visits) = play(&plan, &self.spaces[plan.space])?;
+        visits.into_iter().for_each(|visit| self.record_visit(&plan, visit));
+        Ok((outcome, Some(plan)))
     }
 
-    fn try_compound(&mut self) -> Result<(Tried, Option<Plan>), InputError> {
+    fn try_compound(&mut self) -> Result<(RunOutcome, Option<Plan>), InputError> {
         let random = &mut self.compound_random;
         let seed = random.range(0, 9_999);
         if random.happens(FULL_PLAN_PPM) {
@@ -229,18 +237,20 @@ impl Search {
         let seed = random.range(0, 9_999);
         let mut plan = Plan { space, seed, moves: Vec::new(), full_length: false };
         let (mut count, mut next) = (random.range(2, 7), None);
-        let way = random.range(0, 99);
-        if way < FOLLOW_UP_PERCENT {
-            // Inject a fault in the rarest situation that has been reached in a new way.
-            if let Some(parent) = self.corpus.iter_mut().filter(|kept| !kept.tried).min_by_key(|kept| kept.runs) {
-                parent.tried = true;
+        let roll = random.range(0, 99);
+        if roll < FOLLOW_UP_PERCENT {
+            // Inject a fault in the rarest situation whose current plan has not had a follow-up.
+            if let Some(parent) =
+                self.corpus.iter_mut().filter(|entry| !entry.followed_up).min_by_key(|entry| entry.runs)
+            {
+                parent.followed_up = true;
                 (plan, count, next) = (parent.plan.clone(), 1, Some(parent.visit.event));
             }
-        } else if way < FOLLOW_UP_PERCENT + MUTATED_PERCENT {
-            // Vary a plan that has reached a rare situation, or whose hit was too large.
-            let rare = (0..2).filter_map(|_| choose(&self.corpus, random)).min_by_key(|kept| kept.runs);
+        } else if roll < FOLLOW_UP_PERCENT + MUTATED_PERCENT {
+            // Mutate a plan that reached a rare situation, or whose hit was too large.
+            let rare = (0..2).filter_map(|_| choose(&self.corpus, random)).min_by_key(|entry| entry.runs);
             let best = self.best_plan.as_ref().filter(|_| random.happens(500_000));
-            if let Some(parent) = best.or(rare.map(|kept| &kept.plan)) {
+            if let Some(parent) = best.or(rare.map(|entry| &entry.plan)) {
                 (plan, count) = (parent.clone(), random.range(0, 2));
                 match random.range(0, 3) {
                     0 => plan.space = space,
@@ -262,40 +272,46 @@ impl Search {
         })
     }
 
-    fn keep(&mut self, plan: &Plan, visit: Visit) {
+    fn record_visit(&mut self, plan: &Plan, visit: Visit) {
         if self.events.len() < EVENTS_MAX {
             self.events.push(visit.event);
         } else {
             self.events[self.random.range(0, EVENTS_MAX as u64 - 1) as usize] = visit.event;
         }
-        let cut = || Plan { moves: plan.moves[..visit.moves].to_vec(), ..*plan };
+        let truncated = || Plan { moves: plan.moves[..visit.moves].to_vec(), ..*plan };
         if let Some(index) = self.slots[visit.slot] {
-            let kept = &mut self.corpus[usize::from(index)];
-            // A plan passes through the situations of its parent, which is nothing new.
-            if (kept.plan.seed, kept.visit.step) != (plan.seed, visit.step) {
-                kept.runs += 1;
-                kept.fewest_moves = kept.fewest_moves.min(visit.moves);
-                if visit.moves <= kept.fewest_moves + 2 {
-                    (kept.plan, kept.visit, kept.tried) = (cut(), visit, false);
+            let entry = &mut self.corpus[usize::from(index)];
+            // A plan revisits the situations of its parent. Those visits do not count.
+            if (entry.plan.seed, entry.visit.step) != (plan.seed, visit.step) {
+                entry.runs += 1;
+                entry.fewest_moves = entry.fewest_moves.min(visit.moves);
+                if visit.moves <= entry.fewest_moves + 2 {
+                    (entry.plan, entry.visit, entry.followed_up) = (truncated(), visit, false);
                 }
             }
             return;
         }
         self.slots[visit.slot] = Some(self.corpus.len() as u16);
-        self.corpus.push(Kept { plan: cut(), visit, runs: 1, fewest_moves: visit.moves, tried: false });
+        self.corpus.push(CorpusEntry {
+            plan: truncated(),
+            visit,
+            runs: 1,
+            fewest_moves: visit.moves,
+            followed_up: false,
+        });
     }
 
-    /// Shrinks a hit and keeps it if it is the smallest. Returns the steps that this took.
+    /// Shrinks a hit and keeps it if it is the smallest so far. Returns the steps spent.
     fn shrink(&mut self, mut hit: Hit, mut plan: Option<Plan>) -> u64 {
         let (shrunk_from, mut steps) = (hit.run.commands.len(), 0);
-        // Moves go first: those that stay adapt to the new timing, which commands cannot.
+        // Shrink moves first: unlike timed commands, the remaining moves adapt to the new timing.
         if let Some(plan) = &mut plan {
             let mut fails = |moves: &[Move]| {
-                let Ok((tried, _)) = play(&Plan { moves: moves.to_vec(), ..*plan }, &self.spaces[plan.space]) else {
+                let Ok((outcome, _)) = play(&Plan { moves: moves.to_vec(), ..*plan }, &self.spaces[plan.space]) else {
                     return false;
                 };
-                steps += tried.steps;
-                tried.hit.filter(|new| new.verdict.property == hit.verdict.property).map(|new| hit = new).is_some()
+                steps += outcome.steps;
+                outcome.hit.filter(|new| new.verdict.property == hit.verdict.property).map(|new| hit = new).is_some()
             };
             let moves = check::shrink(&plan.moves, &mut fails);
             let steady: Vec<_> = moves.iter().map(|&old| Move { drifts: false, ..old }).collect();

@@ -21,8 +21,8 @@ pub mod statistics;
 #[cfg(not(target_family = "wasm"))]
 pub mod sweep;
 
-pub use guided::{Found, SMALL, Search, Totals};
-pub use replay::{Hit, Tried};
+pub use guided::{Found, SMALL_HIT_COMMANDS, Search, Totals};
+pub use replay::{Hit, RunOutcome};
 pub use seeds::{planned, try_seed};
 #[cfg(not(target_family = "wasm"))]
 pub use settings::with_random_settings;

@@ -1,5 +1,7 @@
-//! Fault plans that react to the run: "when a leader is elected, cut it off and send it a request". Unlike a list of timed
-//! commands, such a plan still means the same after an earlier move, the seed or a setting has changed.
+//! Reactive fault plans, such as "when a leader is elected, partition it and send it a request".
+//!
+//! Unlike a list of timed commands, a reactive plan keeps its meaning when an earlier move, the
+//! seed or a setting changes.
 
 use check::FaultKind;
 use check::sweep_plan::CompoundFault;
@@ -8,78 +10,81 @@ use sim::random::Stream;
 use crate::coverage::Event;
 use crate::space::{Space, choose};
 
-/// Most moves of a plan. Short plans make short runs and small hits.
+/// The maximum number of moves in a plan. Short plans give short runs and small hits.
 const MOVES_MAX: usize = 8;
 
 #[derive(Clone)]
 pub(crate) struct Plan {
-    /// The index of its settings among the search's spaces.
+    /// An index into the search's list of spaces.
     pub space: usize,
     pub seed: u64,
     pub moves: Vec<Move>,
-    /// Whether it runs up to the lab's horizon, as liveness checks need, or ends soon after the last move.
+    /// Whether to run to the lab's horizon, as liveness checks require. Otherwise the run ends soon
+    /// after the last move.
     pub full_length: bool,
 }
 
-/// After the move before it, waits for an event and then for a delay, and acts on one node.
+/// One step of a plan: wait for a trigger, wait for a delay, then act on one node.
 #[derive(Clone, Copy)]
 pub(crate) struct Move {
     pub trigger: Option<Event>,
     pub delay_us: u64,
     pub target: Target,
-    /// Whether all earlier faults are repaired first.
+    /// Whether to repair all earlier faults first.
     pub repairs: bool,
     pub fault: Option<Fault>,
-    /// Whether the target's clock drifts as far as the model allows, and the other servers' clocks the other way.
+    /// Whether the target's clock drifts at the model's maximum rate, while the other servers'
+    /// clocks drift the opposite way.
     pub drifts: bool,
-    /// How long the fault and the drift last.
+    /// The duration of the fault and the drift.
     pub length_us: u64,
-    /// Which of the lab's operations it sends, and how many times.
+    /// The index of the operation to send, and the number of requests.
     pub requests: (usize, u64),
-    /// Whether it goes on to send a series of client requests to all leaders.
+    /// Whether to send a series of client requests to the current leaders instead.
     pub probes: bool,
-    /// Seeds the details: the other nodes, the intensity, the arguments.
+    /// The seed for the remaining choices: other nodes, intensity and arguments.
     pub details: u64,
 }
 
 #[derive(Clone, Copy)]
 pub(crate) enum Target {
-    /// The node of the latest trigger.
+    /// The node at which the latest trigger fired.
     Triggering,
-    /// The node that took charge last, or any if none is in charge.
+    /// The newest leader, or a random server if there is no leader.
     Leader,
     Random,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Fault {
-    /// Partitions the target and so many other servers from the rest.
+    /// Partitions the target and this many other servers from the rest.
     Isolate(u32),
-    /// Cuts the target off from most nodes.
+    /// Cuts the links between the target and most other nodes.
     CutLinks,
     Crash,
-    /// The target crashes and restarts at once.
+    /// Crashes the target and restarts it immediately.
     Reboot,
-    /// All servers crash, and all but the target restart at once.
+    /// Crashes all servers and immediately restarts all but the target.
     PowerCut,
     Pause,
-    /// Messages from the other servers to the target are held.
+    /// Holds messages from the other servers to the target.
     HoldInbound,
-    /// The target crashes and restarts while only some of its messages get out.
+    /// Lets only some of the target's messages through, then reboots it.
     PartialSend,
-    /// A fault as blind sweeps draw it.
+    /// A single fault, drawn as in a blind sweep.
     Blind(FaultKind),
-    /// A compound fault of blind sweeps, around the target.
+    /// One of a blind sweep's compound faults, centered on the target.
     Compound(CompoundFault),
 }
 
 impl Fault {
-    /// Whether its effect comes when it ends. Such a fault outlasts the cluster's timeouts, and the next move waits for it.
-    pub const fn acts_late(self) -> bool {
+    /// Returns whether the fault takes effect when it ends. Such a fault outlasts the cluster's
+    /// timeouts, and the next move waits for it.
+    pub const fn has_delayed_effect(self) -> bool {
         matches!(self, Self::Compound(CompoundFault::DelayMessage | CompoundFault::Stall))
     }
 
-    /// A random fault within the model.
+    /// Draws a fault that the model allows.
     fn draw(kinds: &[FaultKind], random: &mut Stream) -> Option<Self> {
         let (fault, needs): (_, &[_]) = match random.range(0, 13) {
             0 => (Self::Isolate(random.range(0, 1) as u32), &[FaultKind::Partition]),
@@ -101,10 +106,10 @@ impl Fault {
 }
 
 impl Move {
-    /// A random move that waits for one of `events`, or for none.
+    /// Draws a move whose trigger, if it has one, comes from `events`.
     fn draw(space: &Space, events: &[Event], random: &mut Stream) -> Self {
         let chaos_us = space.model.chaos_us;
-        // All orders of magnitude: short times race with messages, long ones with timeouts.
+        // Cover all orders of magnitude: short times race with messages, long ones with timeouts.
         let time_us = |random: &mut Stream| random.range(0, chaos_us / 6) >> random.range(0, 10).saturating_sub(3);
         let trigger = choose(events, random).copied().filter(|_| random.happens(800_000));
         let operation = random.range(0, space.requests.len().saturating_sub(1) as u64) as usize;
@@ -126,8 +131,8 @@ impl Move {
         }
     }
 
-    /// Like this move, but it heals the network and partitions the newest leader off: as soon as it is elected, at one of its
-    /// notes, or after a while. Now and then it probes the leaders instead.
+    /// Derives a move that heals the network and partitions the newest leader: on its election, at
+    /// one of its notes, or after a delay. Occasionally the move probes the leaders instead.
     fn chase(self, space: &Space, events: &[Event], random: &mut Stream) -> Self {
         let chaos_us = space.model.chaos_us;
         let notes: Vec<Event> = events.iter().copied().filter(|event| event.is_at_leader()).collect();
@@ -145,8 +150,10 @@ impl Move {
 }
 
 impl Plan {
-    /// Appends so many moves; the first one waits for `next`, if given. Many bugs need the same thing to go wrong more than once, so
-    /// the moves mostly chase the leader or repeat the move before.
+    /// Appends `count` moves. The first uses `next` as its trigger, if given.
+    ///
+    /// Many bugs need the same fault more than once, so most moves chase the leader or repeat the
+    /// previous move.
     pub fn extend(
         &mut self,
         count: u64,
@@ -175,20 +182,21 @@ impl Plan {
         }
     }
 
-    /// Appends a move with a compound fault, if the model allows the one that is drawn, and otherwise an ordinary move.
+    /// Appends a move with a random compound fault, or an ordinary move if the model does not allow
+    /// that fault.
     pub fn push_compound(&mut self, space: &Space, events: &[Event], random: &mut Stream) {
         let mut new = Move::draw(space, events, random);
         if let Some(&fault) = choose(CompoundFault::ALL, random).filter(|fault| fault.is_within(&space.model)) {
             let fault = Fault::Compound(fault);
             new.fault = Some(fault);
-            if fault.acts_late() {
+            if fault.has_delayed_effect() {
                 new.length_us = random.range(space.model.chaos_us / 8, space.model.chaos_us / 2);
             }
         }
         self.moves.push(new);
     }
 
-    /// Changes one thing.
+    /// Applies one random mutation.
     pub fn mutate(&mut self, space: &Space, events: &[Event], random: &mut Stream) {
         let new = Move::draw(space, events, random);
         let index = random.range(0, self.moves.len().saturating_sub(1) as u64) as usize;

@@ -8,32 +8,33 @@ use sim::{Command, MessageId, NodeId, Stamped};
 
 use crate::coverage::{Coverage, Event, Visit};
 use crate::plan::{Fault, Move, Plan, Target};
-use crate::replay::{Tried, pick, result};
-use crate::space::{Requests, Space, choose};
+use crate::replay::{RunOutcome, pick, result};
+use crate::space::{RequestSamples, Space, choose};
 use lab::command::ADDED_MAX;
 use lab::erased::{Core, Opened};
 use lab::error::InputError;
 use lab::names::Names;
 use session::run::Run;
 
-/// How many requests a probe sends.
+/// The number of requests in a probe.
 const PROBES: usize = 12;
 
 struct Player<'a> {
     space: &'a Space,
     core: Box<dyn Core>,
     names: Names,
-    /// Commands still to come, mostly repairs, ordered by time.
+    /// Scheduled commands, mostly repairs, ordered by time.
     pending: Vec<Stamped<Value>>,
     picks: Picks,
     coverage: Coverage,
     moves: usize,
-    /// The node of the latest trigger.
+    /// The node at which the latest trigger fired.
     triggering: NodeId,
 }
 
-/// Plays a plan up to the first violation. As in a blind sweep, all faults are repaired when the model's chaos ends.
-pub(crate) fn play(plan: &Plan, space: &Space) -> Result<(Tried, Vec<Visit>), InputError> {
+/// Plays a plan until the first violation. As in a blind sweep, all faults are repaired when the
+/// model's chaos phase ends.
+pub(crate) fn play(plan: &Plan, space: &Space) -> Result<(RunOutcome, Vec<Visit>), InputError> {
     let run = Run { seed: plan.seed, ..space.run.clone() };
     let Opened { core, names, .. } = (run.entry.open)(run.config(), run.seed, &[])?;
     let (pending, picks, coverage) = (Vec::new(), Picks::default(), Coverage::default());
@@ -52,7 +53,7 @@ pub(crate) fn play(plan: &Plan, space: &Space) -> Result<(Tried, Vec<Visit>), In
     let (mut tail_us, mut full_length) = (patience_us * 3 / 4, plan.full_length);
     for next in &plan.moves {
         if next.trigger.is_some() && !player.run_until(chaos_us.min(player.now_us() + patience_us), next.trigger)? {
-            // If something has stopped happening although no fault is left, the system may be stuck.
+            // An event that stops recurring after all faults are repaired suggests a stuck system.
             let stopped = next.trigger == player.coverage.trigger && player.core.spans().count_in_charge() == 0;
             full_length |= stopped && player.pending.is_empty() && player.moves > 2;
             tail_us = 0;
@@ -64,8 +65,8 @@ pub(crate) fn play(plan: &Plan, space: &Space) -> Result<(Tried, Vec<Visit>), In
         if player.now_us() >= chaos_us {
             break;
         }
-        player.make(next)?;
-        if next.fault.is_some_and(Fault::acts_late) {
+        player.apply_move(next)?;
+        if next.fault.is_some_and(Fault::has_delayed_effect) {
             player.run_until(chaos_us.min(player.now_us() + next.length_us), None)?;
         }
     }
@@ -86,7 +87,8 @@ impl Player<'_> {
         self.coverage.observe(&*self.core, &self.names, self.space, self.moves)
     }
 
-    /// Runs up to a time, a trigger or a violation, whichever comes first. Returns whether it was the trigger.
+    /// Runs until `end_us`, the trigger or a violation, whichever comes first. Returns whether the
+    /// trigger fired.
     fn run_until(&mut self, end_us: u64, trigger: Option<Event>) -> Result<bool, InputError> {
         while !self.core.violated() {
             let due_us = self.pending.first().map(|next| next.at_us).filter(|&at_us| at_us <= end_us);
@@ -125,7 +127,7 @@ impl Player<'_> {
         std::mem::take(&mut self.pending).into_iter().try_for_each(|next| self.apply(next.command))
     }
 
-    fn make(&mut self, next: &Move) -> Result<(), InputError> {
+    fn apply_move(&mut self, next: &Move) -> Result<(), InputError> {
         let (space, now_us) = (self.space, self.now_us());
         let random = &mut Stream::new(next.details, Domain::Faults, 0);
         let any = NodeId(random.range(0, u64::from(space.model.servers) - 1) as u32);
@@ -138,7 +140,8 @@ impl Player<'_> {
         if next.repairs {
             self.repair()?;
         }
-        for stamped in commands(next, if target.0 < space.model.servers { target } else { any }, now_us, space, random)
+        for stamped in
+            fault_commands(next, if target.0 < space.model.servers { target } else { any }, now_us, space, random)
         {
             if stamped.at_us == now_us {
                 self.apply(stamped.command)?;
@@ -154,10 +157,10 @@ impl Player<'_> {
         (0..count).try_for_each(|_| self.request(requests, target, random))
     }
 
-    /// Sends client requests to the oldest and the newest leader in turn.
+    /// Sends client requests alternately to the oldest and the newest leader.
     fn probe(&mut self, target: NodeId, random: &mut Stream) -> Result<(), InputError> {
         let Space { model, requests, .. } = self.space;
-        let operations: Vec<_> = requests.iter().filter(|requests| requests.of_clients).collect();
+        let operations: Vec<_> = requests.iter().filter(|requests| requests.is_client_op).collect();
         for index in 1..=PROBES {
             let Some(requests) = choose(&operations, random) else { break };
             self.request(requests, self.core.spans().in_charge()[index % 2].map_or(target, |(node, _)| node), random)?;
@@ -166,8 +169,9 @@ impl Player<'_> {
         Ok(())
     }
 
-    /// Sends a request to the target, or to another node if sweeps never send it there.
-    fn request(&mut self, requests: &Requests, target: NodeId, random: &mut Stream) -> Result<(), InputError> {
+    /// Sends a request to the target, or to another node if sweeps never send this operation to the
+    /// target.
+    fn request(&mut self, requests: &RequestSamples, target: NodeId, random: &mut Stream) -> Result<(), InputError> {
         let node = requests.nodes.iter().find(|&&node| node == target).or(choose(&requests.nodes, random));
         match node.filter(|node| node.0 < self.space.nodes).zip(choose(&requests.ops, random)) {
             Some((&node, op)) => self.apply(Command::Request { node, op: op.clone() }),
@@ -176,8 +180,8 @@ impl Player<'_> {
     }
 }
 
-/// The commands that start and end a move's faults at a server.
-fn commands(next: &Move, target: NodeId, now_us: u64, space: &Space, random: &mut Stream) -> Vec<Stamped<Value>> {
+/// Returns the commands that inject and repair a move's faults at `target`.
+fn fault_commands(next: &Move, target: NodeId, now_us: u64, space: &Space, random: &mut Stream) -> Vec<Stamped<Value>> {
     let Some(fault) = next.fault else { return Vec::new() };
     let Space { model, nodes, .. } = space;
     let length_us = if fault == Fault::PartialSend { model.chaos_us / 100 } else { next.length_us };
@@ -196,7 +200,7 @@ fn commands(next: &Move, target: NodeId, now_us: u64, space: &Space, random: &mu
     }
     match fault {
         Fault::Isolate(companions) => {
-            // Where single links may fail, clients still reach both sides.
+            // If the model allows single links to fail, let clients reach both sides.
             let mut rest = others(if model.kinds.contains(&FaultKind::Cut) { model.servers } else { *nodes });
             let mut side = vec![target];
             while side.len() <= companions as usize && rest.len() > 1 {

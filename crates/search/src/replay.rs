@@ -1,4 +1,4 @@
-//! Plays a run's commands up to the first violation.
+//! Replays a run's commands until the first violation.
 
 use check::Status;
 use check::sweep::Picks;
@@ -12,34 +12,35 @@ use lab::names::Names;
 use lab::state::{End, VerdictState, digest_text};
 use session::run::Run;
 
-/// A violation, with the run that shows it.
+/// A violation and the run that reproduces it.
 #[derive(Clone, Debug)]
 pub struct Hit {
-    /// What was violated.
+    /// The verdict of the violated property.
     pub verdict: VerdictState,
-    /// The run, its fault plan written out as commands, ending at the violation.
+    /// The run, with its fault plan expanded into commands. It ends at the violation.
     pub run: Run,
 }
 
 /// The result of one run.
 #[derive(Clone, Debug)]
-pub struct Tried {
+pub struct RunOutcome {
     /// Steps executed.
     pub steps: u64,
-    /// How many of them were faults, repairs and requests of the plan.
+    /// The number of steps that were the plan's faults, repairs and requests.
     pub commands: u64,
     /// The first violation.
     pub hit: Option<Hit>,
 }
 
-/// How far a hit is replayed, in µs: as far as the lab's sweeps go, or, if it comes from a long run, as far again beyond its end.
+/// Returns how far to replay a hit, in µs: the lab's sweep horizon or, if the run ends later than
+/// that, one horizon past its end.
 pub(crate) fn horizon_us(run: &Run) -> u64 {
     let usual_us = (run.entry.workload)(run.config(), run.seed).0.horizon_us;
     let end_us = run.end.as_ref().map_or(0, |end| end.time_us);
     if end_us > usual_us { end_us + usual_us } else { usual_us }
 }
 
-pub(crate) fn replay(run: &Run, horizon_us: u64) -> Result<Tried, InputError> {
+pub(crate) fn replay(run: &Run, horizon_us: u64) -> Result<RunOutcome, InputError> {
     let Opened { mut core, names, .. } = (run.entry.open)(run.config(), run.seed, &run.commands)?;
     let mut picks = Picks::default();
     loop {
@@ -58,13 +59,13 @@ pub(crate) fn replay(run: &Run, horizon_us: u64) -> Result<Tried, InputError> {
     Ok(result(run, &*core, &names))
 }
 
-/// The message in flight that a command on any message acts on, or [`MessageId::NONE`].
+/// Resolves an "any message" id to a message in flight, or to [`MessageId::NONE`].
 pub(crate) fn pick(picks: &mut Picks, core: &dyn Core, any: MessageId) -> MessageId {
     picks.resolve(core.net().seed(), any, || core.in_flight().iter().map(|in_flight| in_flight.flight.id).collect())
 }
 
-/// The result of a run that `core` has played up to here.
-pub(crate) fn result(run: &Run, core: &dyn Core, names: &Names) -> Tried {
+/// Builds the result of a run from the current state of `core`.
+pub(crate) fn result(run: &Run, core: &dyn Core, names: &Names) -> RunOutcome {
     let (step, time_us, here) = (core.net().step_count(), core.net().time_us(), core.position());
     let hit = core.verdicts().into_iter().find(|verdict| verdict.status == Status::Violated).map(|verdict| {
         let (mut commands, _) = core.course(here.branch, &names.with_added(ADDED_MAX));
@@ -73,5 +74,5 @@ pub(crate) fn result(run: &Run, core: &dyn Core, names: &Names) -> Tried {
         let end = Some(End { step, time_us, digest: digest_text(core.digest()) });
         Hit { verdict: verdict.into(), run: Run { commands, end, ..run.clone() } }
     });
-    Tried { steps: step, commands: here.applied as u64, hit }
+    RunOutcome { steps: step, commands: here.applied as u64, hit }
 }

@@ -1,10 +1,10 @@
-//! The fault plan of a seed, as a run.
+//! Expands a seed's fault plan into a run.
 
 use check::sweep_plan::{Cluster, SweepPlan};
 use lab::error::InputError;
 use session::Run;
 
-use crate::replay::{Tried, replay};
+use crate::replay::{RunOutcome, replay};
 
 /// Returns `run` under another seed, with that seed's fault plan written out as commands.
 #[must_use]
@@ -13,7 +13,7 @@ pub fn planned(run: &Run, seed: u64) -> Run {
 }
 
 /// Plays `run` under another seed and its fault plan, up to the first violation.
-pub fn try_seed(run: &Run, seed: u64) -> Result<Tried, InputError> {
+pub fn try_seed(run: &Run, seed: u64) -> Result<RunOutcome, InputError> {
     let (run, horizon_us) = planned_with_horizon(run, seed);
     replay(&run, horizon_us)
 }

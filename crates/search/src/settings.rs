@@ -6,17 +6,17 @@ use crate::space::free_params;
 use lab::params::{ParamInfo, Setting, Shape};
 use session::run::Run;
 
-/// The RNG stream id, apart from those of fault plans and guided search.
+/// The RNG stream id, distinct from those of fault plans and guided search.
 const STREAM: u64 = u64::MAX - 1;
 
-/// A parameter with at most so many values takes any of them with equal probability.
+/// A parameter with at most this many values is drawn uniformly.
 const FEW_VALUES: u64 = 16;
 
-/// How often settings are drawn before those of the run are kept.
+/// The number of draws to try before falling back to the run's own settings.
 const DRAWS_MAX: usize = 64;
 
-/// The run with random values for about half of the parameters that neither it nor its variant sets. Settings that give up a
-/// guarantee on purpose ([`Lab::is_sound`](lab::definition::Lab::is_sound)) are drawn again.
+/// Randomizes about half of the parameters that neither the run nor its variant sets. Settings that
+/// deliberately give up a guarantee ([`Lab::is_sound`](lab::definition::Lab::is_sound)) are redrawn.
 #[must_use]
 pub fn with_random_settings(base: &Run, seed: u64) -> Run {
     let mut random = Stream::new(seed, Domain::Faults, STREAM);
@@ -41,7 +41,8 @@ fn draw(param: &ParamInfo, random: &mut Stream) -> Setting {
     Setting { low: one.min(other), high: one.max(other) }
 }
 
-/// Mostly an eighth to eight times the default, on a logarithmic scale; anything if the default is 0; sometimes the minimum.
+/// Draws log-uniformly between an eighth of the default and eight times the default, or over the
+/// whole range if the default is 0. Occasionally returns the minimum.
 fn draw_number(param: &ParamInfo, default: u64, random: &mut Stream) -> u64 {
     if param.max - param.min < FEW_VALUES {
         return random.range(param.min, param.max);

@@ -1,14 +1,16 @@
-//! Shrinks a hit: commands, then nodes, parameters and length, until none of them gets smaller.
+//! Shrinks a hit by reducing its commands, nodes, parameters and duration until nothing gets
+//! smaller.
 
 use crate::replay::{Hit, horizon_us, replay};
-use crate::space::{SIZES, free_params};
+use crate::space::{SIZE_PARAMS, free_params};
 use lab::params::{ParamInfo, Setting};
 use session::run::Run;
 
-/// Removing pairs and closing gaps takes quadratic time, so longer runs go without.
-const THOROUGH_MAX: usize = 20;
+/// Removing pairs and closing gaps take quadratic time, so runs with more commands than this skip
+/// both.
+const QUADRATIC_COMMANDS_MAX: usize = 20;
 
-/// Gaps between commands are not shortened by less than this, in µs.
+/// The smallest amount by which a gap between commands is shortened, in µs.
 const GAP_US_MIN: u64 = 50_000;
 
 struct Shrinker {
@@ -18,28 +20,29 @@ struct Shrinker {
 }
 
 impl Hit {
-    /// A violation of the same property under the same seed, from which no single command can go. Whatever `base` sets stays set.
+    /// Returns a violation of the same property, under the same seed, from which no single command
+    /// can be removed. Settings made by `base` are preserved.
     #[must_use]
     pub fn shrunk(self, base: &Run) -> Self {
         shrink(self, base).0
     }
 }
 
-/// The shrunk hit, and how many steps that took.
+/// Returns the shrunk hit and the number of steps spent.
 pub(crate) fn shrink(hit: Hit, base: &Run) -> (Hit, u64) {
     let full_us = horizon_us(&hit.run);
     let mut shrinker = Shrinker { best: hit, horizon_us: full_us, steps: 0 };
     loop {
         let before = shrinker.best.run.clone();
-        // Most candidates pass, and waiting for the horizon each time would be most of the work.
+        // Most candidates pass, so running each one to the full horizon would dominate the cost.
         shrinker.horizon_us = full_us.min(shrinker.end_us() + full_us / 16);
-        shrinker.commands();
-        shrinker.pairs();
-        shrinker.nodes(base);
-        shrinker.parameters(base);
-        shrinker.length();
+        shrinker.remove_commands();
+        shrinker.remove_pairs();
+        shrinker.reduce_nodes(base);
+        shrinker.reset_parameters(base);
+        shrinker.close_gaps();
         shrinker.horizon_us = full_us;
-        shrinker.commands();
+        shrinker.remove_commands();
         if shrinker.len() == before.commands.len() && shrinker.best.run.settings == before.settings {
             return (shrinker.best, shrinker.steps);
         }
@@ -57,15 +60,15 @@ impl Shrinker {
 
     /// Keeps a candidate if it violates the same property.
     fn attempt(&mut self, run: &Run) -> bool {
-        let Ok(tried) = replay(run, self.horizon_us) else { return false };
-        self.steps += tried.steps;
-        // A run that names a node without adding it would make a link that does not open.
+        let Ok(outcome) = replay(run, self.horizon_us) else { return false };
+        self.steps += outcome.steps;
+        // A run that refers to a node it never adds would produce a link that does not open.
         let readable = |run: &Run| run.clone().set_commands(&run.to_json()["commands"]).is_ok();
-        let hit = tried.hit.filter(|hit| hit.verdict.property == self.best.verdict.property && readable(&hit.run));
+        let hit = outcome.hit.filter(|hit| hit.verdict.property == self.best.verdict.property && readable(&hit.run));
         hit.map(|hit| self.best = hit).is_some()
     }
 
-    fn commands(&mut self) {
+    fn remove_commands(&mut self) {
         let mut run = self.best.run.clone();
         check::shrink(&std::mem::take(&mut run.commands), |kept| {
             run.commands = kept.to_vec();
@@ -73,9 +76,10 @@ impl Shrinker {
         });
     }
 
-    /// A fault and its repair can often only go together.
-    fn pairs(&mut self) {
-        if self.len() > THOROUGH_MAX {
+    /// Removes commands in pairs, because a fault and its repair often cannot be removed
+    /// separately.
+    fn remove_pairs(&mut self) {
+        if self.len() > QUADRATIC_COMMANDS_MAX {
             return;
         }
         for second in (1..self.len()).rev() {
@@ -90,9 +94,9 @@ impl Shrinker {
         }
     }
 
-    fn nodes(&mut self, base: &Run) {
+    fn reduce_nodes(&mut self, base: &Run) {
         for param in free_params(base) {
-            let Some(&(_, fewest)) = SIZES.iter().find(|(key, _)| *key == param.key) else { continue };
+            let Some(&(_, fewest)) = SIZE_PARAMS.iter().find(|(key, _)| *key == param.key) else { continue };
             for count in fewest.max(param.min)..self.best.run.config().range(param).0 {
                 if self.resized(param, count).is_some_and(|run| self.attempt(&run)) {
                     break;
@@ -101,7 +105,8 @@ impl Shrinker {
         }
     }
 
-    /// The run with fewer nodes. Those that stay keep their names but not their numbers, so the commands go through JSON.
+    /// Returns the best run with a size parameter set to `count`. The remaining nodes keep their
+    /// names but not their ids, so the commands are converted through JSON.
     fn resized(&self, param: &ParamInfo, count: u64) -> Option<Run> {
         let mut old = self.best.run.clone();
         let mut new = Run { commands: Vec::new(), ..old.clone() };
@@ -112,12 +117,12 @@ impl Shrinker {
         new.set_commands(&old.to_json()["commands"]).ok().map(|()| new)
     }
 
-    /// Puts back the defaults that the search has changed, except for sizes.
-    fn parameters(&mut self, base: &Run) {
+    /// Resets the parameters that the search changed to their defaults, except for sizes.
+    fn reset_parameters(&mut self, base: &Run) {
         for param in free_params(base) {
             let mut run = self.best.run.clone();
-            let resized =
-                SIZES.iter().any(|(key, _)| *key == param.key) && run.config().range(param).0 != param.default.low;
+            let resized = SIZE_PARAMS.iter().any(|(key, _)| *key == param.key)
+                && run.config().range(param).0 != param.default.low;
             if run.settings.has(param) && !resized {
                 run.settings.reset(param);
                 self.attempt(&run);
@@ -125,9 +130,9 @@ impl Shrinker {
         }
     }
 
-    /// Moves each command earlier, along with all after it, as long as the violation comes no later.
-    fn length(&mut self) {
-        if self.len() > THOROUGH_MAX {
+    /// Shifts each command and all later ones earlier, provided the violation comes no later.
+    fn close_gaps(&mut self) {
+        if self.len() > QUADRATIC_COMMANDS_MAX {
             return;
         }
         for index in 0..self.len() {

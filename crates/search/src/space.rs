@@ -1,4 +1,5 @@
-//! What a search may do to a lab: the faults of its model, the requests of its sweeps, and a few other settings.
+//! The search space of a lab: its fault model, the requests that its sweeps send, and a few
+//! settings.
 
 use check::FaultModel;
 use check::sweep_plan::Cluster;
@@ -10,36 +11,38 @@ use lab::ops::Asked;
 use lab::params::{ParamInfo, Setting};
 use session::run::Run;
 
-/// Parameters that count nodes, and the fewest to try.
-pub(crate) const SIZES: [(&str, u64); 2] = [("nodes", 3), ("clients", 1)];
+/// Parameters that count nodes, each with the minimum to try.
+pub(crate) const SIZE_PARAMS: [(&str, u64); 2] = [("nodes", 3), ("clients", 1)];
 
-/// Parameters that half of the plans scale, and to what percentage: more happens during a fault, and logs grow longer. Quorums,
-/// timeouts and switches are never varied, because a correct algorithm may depend on them.
-const SCALED: [(&str, u64); 4] =
+/// Parameters that about half of the plans scale, each with its percentage. Scaling makes more
+/// happen during a fault and makes logs longer.
+///
+/// Quorums, timeouts and switches are never varied, because a correct algorithm may depend on them.
+const SCALED_PARAMS: [(&str, u64); 4] =
     [("write-every-ms", 20), ("request-every-ms", 25), ("latency-ms", 25), ("snapshot-every", 1_000)];
 
-/// How many seeds' requests are sampled.
+/// The number of seeds whose requests are sampled.
 const SAMPLED_SEEDS: u64 = 12;
 
-/// Most samples of one operation.
+/// The maximum number of samples per operation.
 const SAMPLES_MAX: usize = 64;
 
 /// Samples of one operation, and the nodes that sweeps send it to.
-pub(crate) struct Requests {
+pub(crate) struct RequestSamples {
     name: String,
-    /// Whether it is an operation of clients, such as a read, and not one of operators.
-    pub of_clients: bool,
+    /// Whether this is a client operation, such as a read, rather than an operator action.
+    pub is_client_op: bool,
     pub ops: Vec<Value>,
     pub nodes: Vec<NodeId>,
 }
 
-/// A lab under one choice of settings.
+/// The search space under one choice of settings.
 pub(crate) struct Space {
     pub run: Run,
     pub model: FaultModel,
     pub nodes: u32,
     pub cluster: Cluster,
-    pub requests: Vec<Requests>,
+    pub requests: Vec<RequestSamples>,
 }
 
 impl Space {
@@ -47,16 +50,16 @@ impl Space {
         let workload = |seed| (run.entry.workload)(run.config(), seed);
         let (mut model, nodes, _) = workload(0);
         model.servers = model.servers.min(nodes).max(1);
-        let mut requests: Vec<Requests> = Vec::new();
+        let mut requests: Vec<RequestSamples> = Vec::new();
         for stamped in (0..SAMPLED_SEEDS).flat_map(|seed| workload(seed).2) {
             let Command::Request { node, op } = stamped.command else { continue };
             let name = op.as_str().or_else(|| Some(op.as_object()?.keys().next()?.as_str())).unwrap_or_default();
             let index = requests.iter().position(|known| known.name == name).unwrap_or(requests.len());
             if index == requests.len() {
-                let of_clients = run.entry.info.ops.iter().any(|op| op.id == name && op.of == Asked::Anybody);
-                requests.push(Requests { name: name.into(), of_clients, ops: Vec::new(), nodes: Vec::new() });
+                let is_client_op = run.entry.info.ops.iter().any(|op| op.id == name && op.of == Asked::Anybody);
+                requests.push(RequestSamples { name: name.into(), is_client_op, ops: Vec::new(), nodes: Vec::new() });
             }
-            let Requests { ops, nodes, .. } = &mut requests[index];
+            let RequestSamples { ops, nodes, .. } = &mut requests[index];
             if ops.len() < SAMPLES_MAX {
                 ops.push(op);
             }
@@ -69,18 +72,18 @@ impl Space {
     }
 }
 
-/// The parameters that neither the user nor the variant has set.
+/// Returns the parameters that neither the user nor the variant has set.
 pub(crate) fn free_params(base: &Run) -> impl Iterator<Item = &'static ParamInfo> {
     let overridden = |param: &ParamInfo| base.variant.overrides.iter().any(|(key, _)| *key == param.key);
     base.entry.info.params.iter().filter(move |param| !base.settings.has(param) && !overridden(param))
 }
 
-/// `base` with random sizes and intervals.
+/// Returns `base` with randomized sizes and intervals.
 pub(crate) fn vary(base: &Run, random: &mut Stream) -> Run {
     let (mut run, busy) = (base.clone(), random.happens(500_000));
     for param in free_params(base) {
         let Setting { low, high } = param.default;
-        if let Some(&(_, fewest)) = SIZES.iter().find(|(key, _)| *key == param.key) {
+        if let Some(&(_, fewest)) = SIZE_PARAMS.iter().find(|(key, _)| *key == param.key) {
             // A busy cluster tends to have more clients and fewer servers.
             let [one, other] = [(); 2].map(|()| random.range(fewest, low.max(4)));
             let count = match param.key {
@@ -89,7 +92,7 @@ pub(crate) fn vary(base: &Run, random: &mut Stream) -> Run {
                 _ => one.min(other),
             };
             run.settings.put(param, Setting::number(count));
-        } else if let Some((_, percent)) = SCALED.iter().find(|(key, _)| *key == param.key)
+        } else if let Some((_, percent)) = SCALED_PARAMS.iter().find(|(key, _)| *key == param.key)
             && random.happens(if busy { 900_000 } else { 100_000 })
         {
             run.settings
@@ -99,7 +102,7 @@ pub(crate) fn vary(base: &Run, random: &mut Stream) -> Run {
     run
 }
 
-/// One of `items`, if there are any.
+/// Picks a random item, or `None` if the slice is empty.
 pub(crate) fn choose<'a, T>(items: &'a [T], random: &mut Stream) -> Option<&'a T> {
     items.get(random.range(0, items.len().saturating_sub(1) as u64) as usize)
 }

@@ -1,4 +1,5 @@
-//! One metric over many seeds. Metrics are whole numbers and the histogram counts each value, so shards merge exactly.
+//! Sharded statistics for one metric over many seeds. Metrics are integers and the histogram counts
+//! each value, so shards merge exactly.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -12,14 +13,14 @@ use lab::error::InputError;
 use lab::json::Fields;
 use session::run::Run;
 
-/// The seeds of one part of a sweep: those with (seed − start) mod `of` = `number` − 1.
+/// One shard of a sweep: the seeds with (seed − start) mod `of` = `number` − 1.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shard {
     /// The seeds of the whole sweep.
     pub seeds: Range<u64>,
-    /// Which part, from 1.
+    /// The 1-based shard number.
     pub number: u64,
-    /// How many parts.
+    /// The total number of shards.
     pub of: u64,
 }
 
@@ -29,28 +30,29 @@ impl Shard {
     }
 }
 
-/// How a metric is distributed over the seeds of a shard.
+/// The distribution of a metric over the seeds of a shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statistics {
-    /// The metric.
+    /// The metric's name.
     pub metric: String,
-    /// The seeds.
+    /// The seeds that were measured.
     pub shard: Shard,
-    /// How many seeds gave each value.
+    /// The number of seeds that produced each value.
     pub histogram: BTreeMap<u64, u64>,
-    /// How many seeds violated a property. They are in the histogram too.
+    /// The number of seeds that violated a property. The histogram includes them.
     pub violations: u64,
-    /// The run as data, without a seed.
+    /// The run as JSON, without a seed.
     run: Value,
-    /// When the metric was read, in µs.
+    /// The time at which the metric was read, in µs.
     time_us: u64,
 }
 
 impl Statistics {
-    /// Plays the run, with its own commands and no other faults, under each seed, and reads the metric at `time_us`.
+    /// Plays the run under each seed, with its own commands and no other faults, and reads the
+    /// metric at `time_us`.
     pub fn measure(run: &Run, time_us: u64, metric: &str, shard: Shard) -> Result<Self, InputError> {
         let probe =
-            Probe { metric: distribution::metric_index(&run, metric)?, time_us: time_us.min(TIME_US_MAX), until: None };
+            Probe { metric: distribution::metric_index(run, metric)?, time_us: time_us.min(TIME_US_MAX), until: None };
         let (mut run, mut histogram, mut violations) = (Run { end: None, ..run.clone() }, BTreeMap::new(), 0);
         for index in 0..shard.count() {
             run.set_seed(shard.seeds.start + (shard.number - 1) + index * shard.of)?;
@@ -65,12 +67,13 @@ impl Statistics {
         Ok(Self { metric: metric.to_owned(), shard, histogram, violations, run, time_us })
     }
 
-    /// What one run over all seeds would have found. It takes every shard of one sweep exactly once, in any order.
+    /// Merges shards into the result of an unsharded sweep. `parts` must hold every shard of one
+    /// sweep exactly once, in any order.
     pub fn merge(parts: &[Self]) -> Result<Self, InputError> {
         let refuse = |problem: String| Err(InputError::new("", problem));
         let Some(first) = parts.first() else { return refuse("there are no shards to merge".into()) };
         let shard = Shard { seeds: first.shard.seeds.clone(), number: 1, of: 1 };
-        let mut whole = Self { shard, histogram: BTreeMap::new(), violations: 0, ..first.clone() };
+        let mut merged = Self { shard, histogram: BTreeMap::new(), violations: 0, ..first.clone() };
         let mut seen = BTreeSet::new();
         for part in parts {
             let Shard { seeds, number, of } = &part.shard;
@@ -87,24 +90,24 @@ impl Statistics {
             if !seen.insert(*number) {
                 return refuse(format!("shard {number}/{of} is given twice"));
             }
-            whole.violations += part.violations;
+            merged.violations += part.violations;
             for (&value, count) in &part.histogram {
-                *whole.histogram.entry(value).or_default() += count;
+                *merged.histogram.entry(value).or_default() += count;
             }
         }
         match (1..=first.shard.of).find(|number| !seen.contains(number)) {
             Some(number) => refuse(format!("shard {number}/{} is missing", first.shard.of)),
-            None => Ok(whole),
+            None => Ok(merged),
         }
     }
 
-    /// The values, for percentiles and the mean.
+    /// Converts the histogram to a [`Distribution`], for percentiles and the mean.
     #[must_use]
     pub fn distribution(&self) -> Distribution {
         Distribution { histogram: self.histogram.clone().into_iter().collect(), timed_out: 0 }
     }
 
-    /// What `sweep --json` prints.
+    /// Returns the output of `sweep --json`.
     #[must_use]
     pub fn to_json(&self) -> Value {
         let Shard { seeds, number, of } = &self.shard;
@@ -118,17 +121,17 @@ impl Statistics {
         })
     }
 
-    /// Reads that back. What follows from the histogram is not read.
+    /// Parses the output of [`Self::to_json`], ignoring fields derived from the histogram.
     pub fn from_json(value: &Value) -> Result<Self, InputError> {
         let wrong = |field: &str| InputError::new(field, "is not what sweep --json prints");
-        let halves = |text: &str, mark: &str| {
+        let split_numbers = |text: &str, mark: &str| {
             let (first, second) = text.split_once(mark)?;
             first.parse::<u64>().ok().zip(second.parse::<u64>().ok())
         };
         let mut fields = Fields::of(value, "a sweep")?;
         let metric = fields.text("metric")?.to_owned();
-        let (start, end) = halves(fields.text("seeds")?, "..").ok_or_else(|| wrong("seeds"))?;
-        let shard = halves(fields.text("shard")?, "/").filter(|(number, of)| (1..=*of).contains(number));
+        let (start, end) = split_numbers(fields.text("seeds")?, "..").ok_or_else(|| wrong("seeds"))?;
+        let shard = split_numbers(fields.text("shard")?, "/").filter(|(number, of)| (1..=*of).contains(number));
         let shard = shard.map(|(number, of)| Shard { seeds: start..end, number, of }).ok_or_else(|| wrong("shard"))?;
         let bar = |bar: &Value| bar[0].as_u64().zip(bar[1].as_u64().filter(|&count| count > 0));
         let histogram = fields.need("histogram")?.as_array().and_then(|bars| bars.iter().map(bar).collect());

@@ -1,4 +1,4 @@
-//! Sweeps as the command line runs them: one seed at a time, hits as runs.
+//! Seed sweeps for the CLI: runs one seed at a time and reports a hit as a run.
 
 pub use crate::Hit;
 use session::run::Run;
@@ -6,18 +6,18 @@ use session::run::Run;
 pub use lab::erased::sweeps::Sweep;
 use lab::erased::sweeps::Swept;
 
-/// What one seed came to.
+/// The result of one seed.
 #[derive(Clone, Debug)]
 pub struct SeedResult {
-    /// Steps executed, shrinking not counted.
+    /// Steps executed, not counting shrinking.
     pub steps: u64,
     /// The first violation.
     pub hit: Option<Hit>,
-    /// Identifiers of the `Sometimes` properties that were seen.
+    /// The ids of the `Sometimes` properties that were observed.
     pub seen: Vec<&'static str>,
 }
 
-/// Runs another seed of the run under the fault plan that the seed makes.
+/// Plays `original` under `seed` and that seed's fault plan.
 #[must_use]
 pub fn sweep_seed(original: &Run, seed: u64, sweep: Sweep) -> SeedResult {
     let base = if sweep.random_settings { &crate::with_random_settings(original, seed) } else { original };

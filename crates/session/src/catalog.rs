@@ -1,8 +1,8 @@
-//! What there is to open: labs and the tours about them. The list itself is made from the families' folders, in the
-//! crate `labs`; whoever reads a run or a tour is handed it.
+//! The types of the catalog of labs and tours. The `catalog` crate generates the list itself, and
+//! passes it to the code that parses runs and tours.
 //!
-//! An [`Entry`] has a lab's code, and a run has an entry: whoever holds a run can open it. The catalogue lists labs
-//! without their code ([`LabListing`]), which on a page comes when it is asked for.
+//! An [`Entry`] holds a lab's code, and every run has an entry, so a run can always be opened. The
+//! catalog holds [`LabListing`]s instead, whose code the page loads on demand.
 
 use std::pin::Pin;
 use std::sync::OnceLock;
@@ -16,33 +16,33 @@ use lab::ops::OpInfo;
 use lab::panes::{self, Panes};
 use lab::params::ParamInfo;
 
-/// Code on its way.
+/// A pending load of a code chunk.
 pub type Loading<T> = Pin<Box<dyn Future<Output = Result<T, LoadError>>>>;
 
-/// Why the code of a lab is not there.
+/// The reason that a lab's code failed to load.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoadError(pub String);
 
-/// Labs that answer the same question.
+/// A group of labs that answer the same question.
 #[derive(Debug)]
 pub struct Family {
-    /// Its name.
+    /// The family's id.
     pub id: &'static str,
-    /// What somebody asks who needs one of its systems.
+    /// The question that the family's labs answer.
     pub question: &'static str,
 }
 
-/// Where a lab's code is. On a published page that is a file of its own, fetched when the lab is opened, and another one for
-/// its panes; everywhere else it is a part of the program.
+/// The location of a lab's code. A published page fetches one chunk when the lab opens and another
+/// for its panes. Every other build links the code in.
 #[derive(Debug)]
 pub enum Code {
-    /// It is there.
+    /// Linked into the program.
     Here(&'static Entry),
-    /// It is there once it has been fetched.
+    /// Fetched on demand.
     Apart(Lazy<&'static Entry>, Lazy<&'static Panes>),
 }
 
-/// What has to be fetched. That may fail and be tried again; once is enough.
+/// A value that is fetched on demand and then cached. A failed fetch can be retried.
 #[derive(Debug)]
 pub struct Lazy<T: 'static> {
     load: fn() -> Loading<T>,
@@ -50,56 +50,58 @@ pub struct Lazy<T: 'static> {
 }
 
 impl<T: Copy> Lazy<T> {
-    /// What this fetches.
+    /// Creates a value that `load` will fetch.
     #[must_use]
     pub const fn new(load: fn() -> Loading<T>) -> Self {
         Self { load, loaded: OnceLock::new() }
     }
 
-    /// Sees to it that it is there; whether it has come just now.
+    /// Fetches the value if necessary. Returns it only if this call was the one that loaded it.
     async fn load(&self) -> Result<Option<T>, LoadError> {
         if self.loaded.get().is_some() {
             return Ok(None);
         }
-        let came = (self.load)().await?;
-        Ok(self.loaded.set(came).is_ok().then_some(came))
+        let value = (self.load)().await?;
+        Ok(self.loaded.set(value).is_ok().then_some(value))
     }
 }
 
-/// A lab as the catalogue lists it: what it is, and where its code comes from. Nothing here may name the lab's types, or
-/// its code becomes a part of everything that knows the catalogue.
+/// A lab's listing in the catalog: its card and the location of its code.
+///
+/// A listing must not refer to the lab's types, or the lab's code would be linked into everything
+/// that uses the catalog.
 #[derive(Clone, Copy, Debug)]
 pub struct LabListing {
-    /// What is said of the lab at once.
+    /// The metadata that is available without the lab's code.
     pub card: Card,
-    /// Beside which others it stands.
+    /// The lab's family.
     pub family: &'static Family,
-    /// Where the rest of it is.
+    /// The location of the lab's code.
     pub code: &'static Code,
 }
 
 impl LabListing {
-    /// The entry of the lab; an error on a page whose code for it has not been loaded.
+    /// Returns the lab's entry. Fails if the page has not loaded the lab's code yet.
     pub fn entry(&self) -> Result<&'static Entry, InputError> {
         let found = match self.code {
             Code::Here(entry) => Some(*entry),
-            Code::Apart(late, _) => late.loaded.get().copied(),
+            Code::Apart(lazy, _) => lazy.loaded.get().copied(),
         };
         found.ok_or_else(|| InputError::new("lab", format!("the code of {} is not loaded", self.card.id)))
     }
 
-    /// Sees to it that the lab's code is there.
+    /// Loads the lab's code if necessary.
     pub async fn load(&self) -> Result<(), LoadError> {
-        if let Code::Apart(late, _) = self.code {
-            late.load().await?;
+        if let Code::Apart(lazy, _) = self.code {
+            lazy.load().await?;
         }
         Ok(())
     }
 
-    /// Sees to it that what stands in the lab's panes is there.
+    /// Loads the code of the lab's panes if necessary.
     pub async fn load_panes(&self) -> Result<(), LoadError> {
-        if let Code::Apart(_, late) = self.code
-            && let Some(panes) = late.load().await?
+        if let Code::Apart(_, lazy) = self.code
+            && let Some(panes) = lazy.load().await?
         {
             panes::keep(panes);
         }
@@ -107,31 +109,31 @@ impl LabListing {
     }
 }
 
-/// A tour on the shelf.
+/// A built-in tour.
 #[derive(Debug)]
 pub struct TourEntry {
-    /// Its identifier.
+    /// The tour's id.
     pub id: &'static str,
-    /// The lab it is about.
+    /// The id of the tour's lab.
     pub lab: &'static str,
-    /// What people call it.
+    /// The display title.
     pub title: &'static str,
-    /// Where its text is.
+    /// The tour's source text.
     pub text: TourText,
 }
 
-/// The text of a tour on the shelf: a part of the program, or, on a published page, a file that is fetched when somebody takes
-/// the tour.
+/// The source text of a built-in tour. A published page fetches it when the tour starts; every
+/// other build embeds it.
 #[derive(Debug)]
 pub enum TourText {
-    /// It is there.
+    /// Embedded in the program.
     Here(&'static str),
-    /// It is there once it has been fetched.
+    /// Fetched on demand.
     Apart(OnceLock<String>),
 }
 
 impl TourEntry {
-    /// The text, if it is there.
+    /// Returns the text, or `None` if it has not been fetched yet.
     #[must_use]
     pub fn text(&self) -> Option<&str> {
         match &self.text {
@@ -140,7 +142,7 @@ impl TourEntry {
         }
     }
 
-    /// Keeps the text that has been fetched; one that is there stays.
+    /// Stores the fetched text, unless the text is already available.
     pub fn keep(&self, fetched: String) {
         if let TourText::Apart(text) = &self.text {
             text.get_or_init(|| fetched);
@@ -148,22 +150,22 @@ impl TourEntry {
     }
 }
 
-/// All labs and all tours, in the order in which they are shown.
+/// All labs and tours, in display order.
 #[derive(Debug)]
 pub struct Catalog {
     /// The labs.
     pub labs: &'static [LabListing],
-    /// The tours, those about one lab beside each other.
+    /// The tours, grouped by lab.
     pub tours: &'static [TourEntry],
 }
 
 impl Catalog {
-    /// All labs.
+    /// Iterates over the labs.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &'static LabListing> + ExactSizeIterator + use<> {
         self.labs.iter()
     }
 
-    /// The lab with this identifier, or that is also called so.
+    /// Finds a lab by id or alias.
     pub fn find(&self, id: &str) -> Result<&'static LabListing, InputError> {
         self.iter().find(|lab| lab.card.is_called(id)).ok_or_else(|| {
             let known: Vec<_> = self.iter().map(|lab| lab.card.id).collect();
@@ -171,31 +173,31 @@ impl Catalog {
         })
     }
 
-    /// The tours about a lab.
+    /// Iterates over the tours of a lab.
     pub fn tours_of(&self, lab: &str) -> impl Iterator<Item = &'static TourEntry> {
-        self.tours.iter().filter(move |shelved| shelved.lab == lab)
+        self.tours.iter().filter(move |tour| tour.lab == lab)
     }
 
-    /// The tour with this identifier.
+    /// Finds a tour by id.
     pub fn find_tour(&self, id: &str) -> Result<&'static TourEntry, InputError> {
-        self.tours.iter().find(|shelved| shelved.id == id).ok_or_else(|| {
-            let known: Vec<_> = self.tours.iter().map(|shelved| shelved.id).collect();
+        self.tours.iter().find(|tour| tour.id == id).ok_or_else(|| {
+            let known: Vec<_> = self.tours.iter().map(|tour| tour.id).collect();
             InputError::new("tour", format!("there is no tour \"{id}\"; there are {}", alternatives(id, &known)))
         })
     }
 
-    /// What to take after a tour: the next one on the shelf, where tours of one family stand together; after one that is
-    /// not on the shelf, the first about its lab.
+    /// Suggests a tour to take after tour `id`: the next in the catalog, which groups tours by
+    /// family. After a tour that is not built in, suggests the first tour of `lab`.
     #[must_use]
     pub fn tour_after(&self, id: &str, lab: &str) -> Option<&'static TourEntry> {
-        match self.tours.iter().position(|shelved| shelved.id == id) {
-            Some(place) => self.tours.get(place + 1),
+        match self.tours.iter().position(|tour| tour.id == id) {
+            Some(index) => self.tours.get(index + 1),
             None => self.tours_of(lab).next(),
         }
     }
 
-    /// The catalogue as data: what `list --json` prints and the page's `labs()` returns. Of a lab whose code is not there
-    /// it has only what is on its card.
+    /// Returns the catalog as JSON, for `list --json` and the page's `labs()`. A lab whose code has
+    /// not loaded has only the fields of its card.
     #[must_use]
     pub fn describe(&self) -> Value {
         let described = |lab: &LabListing| match lab.entry() {
@@ -205,7 +207,7 @@ impl Catalog {
         self.iter().map(described).collect()
     }
 
-    /// The catalogue as data, with only what is on the labs' cards.
+    /// Returns the catalog as JSON, with only the fields of each lab's card.
     #[must_use]
     pub fn describe_cards(&self) -> Value {
         self.iter().map(|lab| self.describe_card(&lab.card)).collect()

@@ -1,7 +1,7 @@
-//! Two events of a diagram, and what wall, Lamport, vector and hybrid clocks say of them.
+//! Compares two events of a space-time diagram by wall, Lamport, vector and hybrid clocks.
 //!
-//! Where the algorithm keeps clocks, theirs count, right or wrong. Elsewhere each clock is worked out from the diagram,
-//! as if every process had kept it.
+//! If the algorithm keeps its own clocks, their readings are used even when they are wrong.
+//! Otherwise each clock is derived from the diagram, as if every process had kept it.
 
 use std::collections::VecDeque;
 
@@ -9,35 +9,36 @@ use algorithms::clocks::{Hybrid, HybridClock, Order};
 use view::lens::comparison::{Clock, Comparison, Component, Picked, Says, Worth};
 use view::lens::space_time::{Event, Relation, SpaceTime, Stamp};
 
-/// Compares two events; none where there is no such event.
+/// Compares two events. Returns `None` if either does not exist.
 #[must_use]
 pub fn compare(diagram: &SpaceTime, first: u32, second: u32) -> Option<Comparison> {
     let (a, b) = (diagram.events.get(first as usize)?, diagram.events.get(second as usize)?);
     let relation = diagram.relation(first, second);
-    let kept = diagram.events.iter().any(|event| !event.stamp.vector.is_empty());
-    let [of_a, of_b] = if kept { [a.stamp.clone(), b.stamp.clone()] } else { worked_out(diagram, [first, second]) };
+    let has_own_clocks = diagram.events.iter().any(|event| !event.stamp.vector.is_empty());
+    let [stamp_a, stamp_b] =
+        if has_own_clocks { [a.stamp.clone(), b.stamp.clone()] } else { derive_stamps(diagram, [first, second]) };
     let name = |event: &Event| diagram.processes.get(event.process as usize).cloned().unwrap_or_default();
     let picked =
         |number: u32, event: &Event| Picked { event: number, process: name(event), label: event.label.clone() };
-    let components = components(&of_a, &of_b);
+    let components = components(&stamp_a, &stamp_b);
     let mut clocks = Vec::new();
-    if let (Some(wall_a), Some(wall_b)) = (of_a.wall_us, of_b.wall_us) {
-        clocks.push(wall((a, wall_a, &name(a)), (b, wall_b, &name(b)), relation));
+    if let (Some(wall_a), Some(wall_b)) = (stamp_a.wall_us, stamp_b.wall_us) {
+        clocks.push(compare_wall((a, wall_a, &name(a)), (b, wall_b, &name(b)), relation));
     }
-    if let (Some(x), Some(y)) = (of_a.lamport, of_b.lamport) {
+    if let (Some(x), Some(y)) = (stamp_a.lamport, stamp_b.lamport) {
         let readings = format!("{x} {} {y}", sign(Order::total(&x, &y)));
-        clocks.push(scalar(Clock::Lamport, Order::total(&x, &y), readings, relation));
+        clocks.push(compare_scalar(Clock::Lamport, Order::total(&x, &y), readings, relation));
     }
-    if !of_a.vector.is_empty() && !of_b.vector.is_empty() {
-        clocks.push(vector(&components, relation));
+    if !stamp_a.vector.is_empty() && !stamp_b.vector.is_empty() {
+        clocks.push(compare_vector(&components, relation));
     }
-    if let (Some(x), Some(y)) = (of_a.hybrid, of_b.hybrid) {
+    if let (Some(x), Some(y)) = (stamp_a.hybrid, stamp_b.hybrid) {
         let readings = format!("{} {} {}", hybrid_text(x), sign(Order::total(&x, &y)), hybrid_text(y));
-        clocks.push(scalar(Clock::Hybrid, Order::total(&x, &y), readings, relation));
+        clocks.push(compare_scalar(Clock::Hybrid, Order::total(&x, &y), readings, relation));
     }
     let chain = match relation {
-        Relation::Before => chain(diagram, first, second),
-        Relation::After => chain(diagram, second, first),
+        Relation::Before => causal_chain(diagram, first, second),
+        Relation::After => causal_chain(diagram, second, first),
         Relation::Equal | Relation::Concurrent => Vec::new(),
     };
     let sentence = sentence(diagram, relation, &chain, &components);
@@ -45,7 +46,8 @@ pub fn compare(diagram: &SpaceTime, first: u32, second: u32) -> Option<Compariso
     Some(Comparison { first, second, relation, clocks, components, sentence, chain })
 }
 
-/// The newest message that arrived before it was sent, by the wall clocks of its two ends: both events.
+/// Finds the latest message that, by the wall clocks at its two ends, arrived before it was sent.
+/// Returns its send and receive events.
 #[must_use]
 pub fn wall_reversal(diagram: &SpaceTime) -> Option<(u32, u32)> {
     let wall_us = |event: u32| diagram.events.get(event as usize)?.stamp.wall_us;
@@ -59,11 +61,11 @@ pub fn wall_reversal(diagram: &SpaceTime) -> Option<(u32, u32)> {
         .max_by_key(|(_, to)| *to)
 }
 
-/// What clocks would show at two events, had every process kept them.
-fn worked_out(diagram: &SpaceTime, pair: [u32; 2]) -> [Stamp; 2] {
+/// Derives the timestamps that two events would have if every process kept all the clocks.
+fn derive_stamps(diagram: &SpaceTime, pair: [u32; 2]) -> [Stamp; 2] {
     let lamport = diagram.logical_steps();
     let timed = diagram.events.iter().all(|event| event.stamp.wall_us.is_some());
-    let hybrid = if timed { hybrid(diagram) } else { Vec::new() };
+    let hybrid = if timed { hybrid_readings(diagram) } else { Vec::new() };
     pair.map(|number| {
         let mut counts = vec![0u64; diagram.processes.len()];
         let past = diagram.past(number);
@@ -84,7 +86,7 @@ fn worked_out(diagram: &SpaceTime, pair: [u32; 2]) -> [Stamp; 2] {
     })
 }
 
-fn hybrid(diagram: &SpaceTime) -> Vec<Hybrid> {
+fn hybrid_readings(diagram: &SpaceTime) -> Vec<Hybrid> {
     let mut clocks = vec![HybridClock::default(); diagram.processes.len()];
     let mut sent = vec![None; diagram.events.len()];
     for message in &diagram.messages {
@@ -130,16 +132,20 @@ const fn sign(order: Order) -> &'static str {
     }
 }
 
-/// The wall clocks of two events: they say an order whatever happened.
-fn wall((a, wall_a, at_a): (&Event, u64, &str), (b, wall_b, at_b): (&Event, u64, &str), relation: Relation) -> Says {
+/// Compares two wall-clock readings. Wall clocks report an order even for concurrent events.
+fn compare_wall(
+    (a, wall_a, at_a): (&Event, u64, &str),
+    (b, wall_b, at_b): (&Event, u64, &str),
+    relation: Relation,
+) -> Says {
     let order = Order::total(&wall_a, &wall_b);
-    let by = span_text(wall_a.abs_diff(wall_b));
+    let by = duration_text(wall_a.abs_diff(wall_b));
     let verdict = match order {
         Order::Before => format!("before, by {by}"),
         Order::After => format!("after, by {by}"),
         Order::Equal | Order::Concurrent => "the same".to_owned(),
     };
-    // Where nothing else is to be known, true time decides.
+    // Concurrent events have no causal order, so judge by true time.
     let truth = match relation {
         Relation::Before => Order::Before,
         Relation::After => Order::After,
@@ -147,25 +153,27 @@ fn wall((a, wall_a, at_a): (&Event, u64, &str), (b, wall_b, at_b): (&Event, u64,
         Relation::Concurrent => Order::total(&a.time_us, &b.time_us),
     };
     let ahead = |wall_us: u64, event: &Event| i128::from(wall_us) - i128::from(event.time_us);
-    let apart = ahead(wall_a, a) - ahead(wall_b, b);
+    let skew = ahead(wall_a, a) - ahead(wall_b, b);
     let (worth, why) = if order == truth {
         let why = if relation == Relation::Concurrent { "right by chance" } else { "right, this time" };
         (Worth::Inconclusive, why.to_owned())
     } else if order == Order::Equal {
         (Worth::Inconclusive, "cannot tell".to_owned())
     } else {
-        let (slow, fast) = if apart > 0 { (at_b, at_a) } else { (at_a, at_b) };
-        let apart = span_text(apart.unsigned_abs().min(u128::from(u64::MAX)) as u64);
-        (Worth::Wrong, format!("lies: {slow} is {apart} behind {fast}"))
+        let (slow, fast) = if skew > 0 { (at_b, at_a) } else { (at_a, at_b) };
+        let skew = duration_text(skew.unsigned_abs().min(u128::from(u64::MAX)) as u64);
+        (Worth::Wrong, format!("lies: {slow} is {skew} behind {fast}"))
     };
     let readings = format!("{} {} {}", time_text(wall_a), sign(order), time_text(wall_b));
     Says { clock: Clock::Wall, readings, verdict, worth, why }
 }
 
-/// A clock whose readings can all be put in a row: C(a) < C(b) only means that b did not come first, and C(a) = C(b) at two
-/// events that neither did, for the clock of what comes later is larger.
-fn scalar(clock: Clock, order: Order, readings: String, relation: Relation) -> Says {
-    let against = matches!(
+/// Compares two readings of a totally ordered logical clock.
+///
+/// An effect always has a larger reading than its cause. So C(a) < C(b) implies only that b did not
+/// happen before a, and C(a) = C(b) implies that two distinct events are concurrent.
+fn compare_scalar(clock: Clock, order: Order, readings: String, relation: Relation) -> Says {
+    let contradicts = matches!(
         (relation, order),
         (Relation::Before, Order::After | Order::Equal) | (Relation::After, Order::Before | Order::Equal)
     );
@@ -175,7 +183,7 @@ fn scalar(clock: Clock, order: Order, readings: String, relation: Relation) -> S
         Order::Equal | Order::Concurrent if relation == Relation::Equal => "equal",
         Order::Equal | Order::Concurrent => "concurrent",
     };
-    let (worth, why) = match (against, relation, order) {
+    let (worth, why) = match (contradicts, relation, order) {
         (true, Relation::Before, _) => (Worth::Wrong, "lies: it was before"),
         (true, ..) => (Worth::Wrong, "lies: it was after"),
         (false, Relation::Equal, _) => (Worth::Exact, "the same event"),
@@ -186,39 +194,39 @@ fn scalar(clock: Clock, order: Order, readings: String, relation: Relation) -> S
     Says { clock, readings, verdict: verdict.to_owned(), worth, why: why.to_owned() }
 }
 
-/// Vectors of more entries do not fit into a line.
-const ENTRIES_MAX: usize = 4;
+/// The longest vector that fits on one line.
+const INLINE_ENTRIES_MAX: usize = 4;
 
-fn vector(components: &[Component], relation: Relation) -> Says {
+fn compare_vector(components: &[Component], relation: Relation) -> Says {
     let less = components.iter().any(|component| component.first < component.second);
     let more = components.iter().any(|component| component.first > component.second);
-    let said = match (less, more) {
+    let reported = match (less, more) {
         (false, false) => Relation::Equal,
         (true, false) => Relation::Before,
         (false, true) => Relation::After,
         (true, true) => Relation::Concurrent,
     };
-    let (worth, why) = if said == relation {
+    let (worth, why) = if reported == relation {
         (Worth::Exact, "exact".to_owned())
     } else {
         (Worth::Wrong, format!("lies: {}", relation_text(relation)))
     };
     let signs = [(Relation::Equal, "="), (Relation::Before, "<"), (Relation::After, ">"), (Relation::Concurrent, "∥")];
-    let sign = signs.into_iter().find(|(relation, _)| *relation == said).map_or("", |(_, sign)| sign);
+    let sign = signs.into_iter().find(|(relation, _)| *relation == reported).map_or("", |(_, sign)| sign);
     let counts = |count: fn(&Component) -> u64| {
         let counts: Vec<String> = components.iter().map(|component| count(component).to_string()).collect();
         format!("[{}]", counts.join(" "))
     };
-    // Long ones are in the table only.
-    let readings = if components.len() > ENTRIES_MAX {
+    // Long vectors appear only in the table.
+    let readings = if components.len() > INLINE_ENTRIES_MAX {
         format!("{sign}, see the table")
     } else {
         format!("{} {sign} {}", counts(|component| component.first), counts(|component| component.second))
     };
-    Says { clock: Clock::Vector, readings, verdict: relation_text(said).to_owned(), worth, why }
+    Says { clock: Clock::Vector, readings, verdict: relation_text(reported).to_owned(), worth, why }
 }
 
-/// How the first of two events stands to the second, in a word.
+/// Returns the word for a happened-before relation.
 #[must_use]
 pub const fn relation_text(relation: Relation) -> &'static str {
     match relation {
@@ -229,10 +237,11 @@ pub const fn relation_text(relation: Relation) -> &'static str {
     }
 }
 
-/// The shortest way along which one event came to be known to another.
-fn chain(diagram: &SpaceTime, from: u32, to: u32) -> Vec<u32> {
+/// Returns the shortest causal chain from one event to another.
+fn causal_chain(diagram: &SpaceTime, from: u32, to: u32) -> Vec<u32> {
     let index = diagram.index();
-    // Backwards, breadth first; messages before what lies at the same process, so that the way is easy to see.
+    // Search breadth-first, backwards. Prefer messages to local predecessors, which makes the chain
+    // easier to see.
     let mut next = vec![None; diagram.events.len()];
     let mut queue = VecDeque::from([to]);
     while let Some(event) = queue.pop_front() {
@@ -246,11 +255,11 @@ fn chain(diagram: &SpaceTime, from: u32, to: u32) -> Vec<u32> {
             }
         }
     }
-    let mut way = vec![from];
-    while let Some(event) = way.last().and_then(|&event| next[event as usize]) {
-        way.push(event);
+    let mut path = vec![from];
+    while let Some(event) = path.last().and_then(|&event| next[event as usize]) {
+        path.push(event);
     }
-    way
+    path
 }
 
 fn sentence(diagram: &SpaceTime, relation: Relation, chain: &[u32], components: &[Component]) -> String {
@@ -258,12 +267,12 @@ fn sentence(diagram: &SpaceTime, relation: Relation, chain: &[u32], components: 
     match relation {
         Relation::Equal => "This is one and the same event.".to_owned(),
         Relation::Before | Relation::After => {
-            let mut stations: Vec<&str> = chain.iter().map(process).collect();
-            stations.dedup();
+            let mut hops: Vec<&str> = chain.iter().map(process).collect();
+            hops.dedup();
             let (earlier, later) = if relation == Relation::Before { ("first", "second") } else { ("second", "first") };
-            match stations[..] {
+            match hops[..] {
                 [alone] => format!("Both are events of {alone}; the {earlier} came before the {later}."),
-                _ => format!("The {later} knows of the {earlier}, by way of {}.", stations.join(" → ")),
+                _ => format!("The {later} knows of the {earlier}, by way of {}.", hops.join(" → ")),
             }
         }
         Relation::Concurrent => {
@@ -283,8 +292,8 @@ fn sentence(diagram: &SpaceTime, relation: Relation, chain: &[u32], components: 
     }
 }
 
-/// A span of time: `12.5 ms`, `3.2 s`.
-fn span_text(span_us: u64) -> String {
+/// Formats a duration, such as `12.5 ms` or `13.2 s`.
+fn duration_text(span_us: u64) -> String {
     let (value, unit) = match span_us {
         0..1_000 => return format!("{span_us} µs"),
         1_000..10_000_000 => (span_us / 100, "ms"),
@@ -294,7 +303,7 @@ fn span_text(span_us: u64) -> String {
     format!("{} {unit}", text.trim_end_matches(".0"))
 }
 
-/// A reading of a clock, in ms.
+/// Formats a clock reading in ms.
 fn time_text(time_us: u64) -> String {
     format!("{}.{}", time_us / 1_000, time_us / 100 % 10)
 }

@@ -1,5 +1,5 @@
-//! Runs as links: `#v1.` and unpadded base64url of raw-deflated JSON. Where a text is asked for, a link will do as well as
-//! JSON.
+//! Run links: `#v1.` followed by raw-deflated JSON in unpadded base64url. Any input that takes a
+//! run as text accepts either a link or JSON.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -14,18 +14,19 @@ use lab::json::{self, parse};
 use lab::state::End;
 use lab::text::normalize;
 
-/// Most bytes that a link may inflate to.
+/// The maximum decompressed size of a link, in bytes.
 pub const INFLATED_MAX: usize = 256 * 1024;
 
 const PREFIX: &str = "v1.";
 
-/// Most bytes in a block that is stored as it is.
+/// The maximum size of an uncompressed deflate block, in bytes.
 const BLOCK_MAX: usize = u16::MAX as usize;
 
 /// Punctuation that ends a link in a sentence, in brackets or in quotes.
 const LINK_ENDS: &str = ".,;:!?)]}<>*\"'`’”»。";
 
-/// Whether a text is meant as a link: it starts with `http:`, `https:`, `#v` or `v1.`, or has `#v1.` in it and is no JSON.
+/// Returns whether a text looks like a link: it starts with `http:`, `https:`, `#v` or `v1.`, or it
+/// contains `#v1.` and is not JSON.
 #[must_use]
 pub fn looks_like_link(text: &str) -> bool {
     let is_json = text.trim_start_matches(['[', ' ', '\n']).starts_with('{');
@@ -33,13 +34,14 @@ pub fn looks_like_link(text: &str) -> bool {
         || (!is_json && (text.contains("#v1.") || text.contains("%23v1.")))
 }
 
-/// The text after the `#` of an address, which chat and mail programs may have escaped as `%23`.
+/// Returns the text after a URL's `#`, which chat and mail programs may have escaped as `%23`.
 #[must_use]
 pub fn fragment(text: &str) -> Option<&str> {
     text.split_once('#').or_else(|| text.split_once("%23")).map(|(_, fragment)| fragment)
 }
 
-/// A link's base64 without what mail and chat programs add: line breaks, quote marks, escapes and closing punctuation.
+/// Strips what mail and chat programs add to a link's base64: line breaks, quote markers, escapes
+/// and trailing punctuation.
 fn clean(payload: &str) -> String {
     let unescaped =
         payload.replace("%20", "").replace("%0A", "").replace("%0D", "").replace("%3E", ">").replace("%22", ">");
@@ -51,19 +53,19 @@ fn clean(payload: &str) -> String {
         .collect()
 }
 
-/// Writes a run as the fragment of a link, `#v1.…`; fails for a run that no reader would accept
-/// because it inflates to more than [`INFLATED_MAX`].
+/// Encodes a run as a `#v1.…` fragment. Fails if its JSON exceeds [`INFLATED_MAX`], because no
+/// decoder would accept the link.
 pub fn encode(run: &Run) -> Result<String, InputError> {
     encode_with(run, deflate)
 }
 
-/// The same link without compression, for whoever needs one at once and shows it to nobody: a page that goes without what
-/// compresses is smaller.
+/// Like [`encode`], but without compression, for links that are needed immediately and never shown.
+/// This keeps the compressor out of the caller's chunk.
 pub fn encode_at_length(run: &Run) -> Result<String, InputError> {
-    encode_with(run, |bytes| URL_SAFE_NO_PAD.encode(stored(bytes)))
+    encode_with(run, |bytes| URL_SAFE_NO_PAD.encode(stored_blocks(bytes)))
 }
 
-fn encode_with(run: &Run, packed: impl Fn(&[u8]) -> String) -> Result<String, InputError> {
+fn encode_with(run: &Run, pack: impl Fn(&[u8]) -> String) -> Result<String, InputError> {
     let json = run.to_json().to_string();
     if json.len() > INFLATED_MAX {
         let problem = format!(
@@ -74,23 +76,24 @@ fn encode_with(run: &Run, packed: impl Fn(&[u8]) -> String) -> Result<String, In
         );
         return Err(InputError::new("link", problem));
     }
-    Ok(format!("#{PREFIX}{}", packed(json.as_bytes())))
+    Ok(format!("#{PREFIX}{}", pack(json.as_bytes())))
 }
 
-/// Unpadded base64url of raw-deflated bytes.
+/// Compresses bytes with raw deflate and encodes them as unpadded base64url.
 pub fn deflate(bytes: &[u8]) -> String {
     URL_SAFE_NO_PAD.encode(compress_to_vec(bytes, 9))
 }
 
-/// Raw deflate that stores bytes as they are (RFC 1951, 3.2.4): blocks of a header, their length, its complement, the bytes.
-fn stored(bytes: &[u8]) -> Vec<u8> {
+/// Wraps bytes in uncompressed deflate blocks (RFC 1951, 3.2.4). Each block is a header, the
+/// length, its complement and the data.
+fn stored_blocks(bytes: &[u8]) -> Vec<u8> {
     let count = bytes.len().div_ceil(BLOCK_MAX).max(1);
     let mut out = Vec::with_capacity(bytes.len() + 5 * count);
-    for place in 0..count {
-        let from = place * BLOCK_MAX;
+    for index in 0..count {
+        let from = index * BLOCK_MAX;
         let block = &bytes[from..bytes.len().min(from + BLOCK_MAX)];
         let length = block.len() as u16;
-        out.push(u8::from(place + 1 == count));
+        out.push(u8::from(index + 1 == count));
         out.extend(length.to_le_bytes());
         out.extend((!length).to_le_bytes());
         out.extend(block);
@@ -98,8 +101,8 @@ fn stored(bytes: &[u8]) -> Vec<u8> {
     out
 }
 
-/// What [`deflate`] made; the error says what is wrong with it. It never takes more than `most`
-/// bytes of memory.
+/// Reverses [`deflate`], allocating at most `most` bytes for the output. The error is a message for
+/// the user.
 pub fn inflate(payload: &str, most: usize) -> Result<Vec<u8>, String> {
     let deflated =
         URL_SAFE_NO_PAD.decode(clean(payload)).map_err(|error| format!("is damaged: {error}; was it copied whole?"))?;
@@ -109,14 +112,15 @@ pub fn inflate(payload: &str, most: usize) -> Result<Vec<u8>, String> {
     })
 }
 
-/// Reads a link: a whole address with a fragment, a fragment, or its text.
+/// Decodes a run from a full URL, a fragment, or a fragment without its `#`.
 pub fn decode(catalog: &Catalog, text: &str) -> Result<Run, InputError> {
     Run::from_json(catalog, &data_of(text)?).map_err(|error| error.within("link"))
 }
 
 impl Run {
-    /// The lab that a run is about, given as JSON or as the text of a file or a link, for whoever has to fetch its code
-    /// before the rest can be read. None where it names none: reading says what is wrong then.
+    /// Returns the lab of a run given as JSON, as the text of a file or as a link, so that the
+    /// caller can load the lab's code before parsing the rest. Returns `None` if it names no known
+    /// lab; parsing then reports the error.
     #[must_use]
     pub fn lab_of(catalog: &Catalog, value: &Value) -> Option<&'static LabListing> {
         let lab_in = |data: &Value| catalog.find(data.get("lab")?.as_str()?).ok();
@@ -137,11 +141,11 @@ impl Run {
         }
     }
 
-    /// What shows the same run in a terminal, up to its end.
+    /// Returns the CLI command that plays this run to its recorded end.
     ///
     /// # Errors
     ///
-    /// When it has more commands than fit into a link.
+    /// Fails if the run has too many commands to fit in a link.
     pub fn command_line(&self) -> Result<String, InputError> {
         let mut line = "netsplit run ".to_owned();
         if self.commands.is_empty() {
@@ -162,7 +166,8 @@ impl Run {
     }
 }
 
-/// The runs in the text of a file, each as data or as a link, not checked yet. Only the output of a search has none or several.
+/// Extracts the runs from the text of a file, each as unvalidated JSON or a link. Only the output
+/// of a search can have zero or several.
 pub fn runs_in(text: &str) -> Result<Vec<Value>, InputError> {
     let text = normalize(text);
     if looks_like_link(text.trim()) {
@@ -184,7 +189,8 @@ pub fn runs_in(text: &str) -> Result<Vec<Value>, InputError> {
     read?;
     let run_of = |record: &Value| match &record["run"] {
         Value::Null if record["kind"].is_string() => None,
-        // Output without a link. If the run had commands, the replay misses this end and says so.
+        // The output has no link. If the run had commands, the replay will report that it missed
+        // this end.
         Value::Null => Some(json!({
             "lab": record["lab"], "variant": record["variant"], "seed": record["seed"], "set": record["set"],
             "end": {"step": record["steps"], "time_us": record["time_us"], "digest": record["digest"]},
@@ -194,7 +200,7 @@ pub fn runs_in(text: &str) -> Result<Vec<Value>, InputError> {
     Ok(records.iter().filter_map(run_of).collect())
 }
 
-/// The run in a link as data, not checked yet.
+/// Decodes a link into unvalidated run JSON.
 pub fn data_of(text: &str) -> Result<Value, InputError> {
     let wrong = |problem: String| InputError::new("link", problem);
     let mut links = text.split("#v1.").skip(1).map(clean);
@@ -225,10 +231,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_stored_inflates_to_itself() {
+    fn stored_blocks_round_trip() {
         for length in [0, 1, 300, BLOCK_MAX, BLOCK_MAX + 1, 3 * BLOCK_MAX - 1] {
-            let bytes: Vec<u8> = (0..length).map(|place| (place * 31 % 251) as u8).collect();
-            assert_eq!(inflate(&URL_SAFE_NO_PAD.encode(stored(&bytes)), INFLATED_MAX), Ok(bytes));
+            let bytes: Vec<u8> = (0..length).map(|index| (index * 31 % 251) as u8).collect();
+            assert_eq!(inflate(&URL_SAFE_NO_PAD.encode(stored_blocks(&bytes)), INFLATED_MAX), Ok(bytes));
         }
     }
 }

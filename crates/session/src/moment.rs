@@ -1,9 +1,12 @@
-//! A step as a moment: at which process it took place, and which message it received from which step.
+//! A step viewed as an event of a process: where it happened, and which message it received from
+//! which step.
 //!
-//! What counts as an event of a process is whatever a machine does or has done to it: boots, deliveries, timers, disk
-//! syncs, requests, crashes, restarts, pauses, and changes of its clock and disk. A message that reaches a machine
-//! which is down is no event of anybody. Happened-before is built from what the simulator records as causes: a message
-//! comes from the step that asked for it, also when it has had to wait for the disk.
+//! A process's events are its boots, deliveries, timers, disk syncs, requests, crashes, restarts,
+//! pauses, and changes to its clock and disk. A message that reaches a crashed node is not an event
+//! of any process.
+//!
+//! Happened-before follows the causes that the simulator records: a message comes from the step
+//! that requested the send, even if the send had to wait for the disk.
 
 use sim::{Command, LossReason, MessageId};
 use view::lens::space_time::{Stamp, Standing};
@@ -15,75 +18,77 @@ use lab::info::LabInfo;
 use lab::names::Names;
 use lab::plain::{PlainEvent, PlainOutcome, PlainRecord, Telling, Topic};
 
-/// A step, as far as processes and messages are concerned.
+/// A step, described in terms of processes and messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moment {
-    /// Which step.
+    /// The step number.
     pub step: u64,
-    /// When, in simulated µs.
+    /// The simulated time, in µs.
     pub time_us: u64,
-    /// The process at which it took place, by number; none where it is no event of any process.
+    /// The index of the process, or `None` if the step is not an event of any process.
     pub process: Option<u32>,
-    /// What happened, as a sentence.
+    /// A one-sentence description.
     pub text: String,
-    /// What happened, in a word or two.
+    /// A label of one or two words.
     pub label: String,
-    /// How much it matters.
+    /// The step's importance.
     pub weight: Weight,
-    /// What it is counted as where many are folded.
+    /// The topic under which the step is counted when many are folded together.
     pub topic: Topic,
-    /// What it means for the process.
+    /// The step's effect on whether the process is up.
     pub standing: Standing,
-    /// What clocks say of it.
+    /// The step's clock readings.
     pub stamp: Stamp,
-    /// The message that it received, and the step that sent it.
-    pub received: Option<(Passed, u64)>,
-    /// Messages that left.
-    pub sent: Vec<Passed>,
-    /// Messages that will never arrive; for those that reached a machine that is down, the step that sent them.
-    pub lost: Vec<(Passed, Option<u64>)>,
+    /// The message received, and the step that sent it.
+    pub received: Option<(MessageRef, u64)>,
+    /// The messages sent.
+    pub sent: Vec<MessageRef>,
+    /// The messages lost. One that reached a crashed node comes with the step that sent it.
+    pub lost: Vec<(MessageRef, Option<u64>)>,
 }
 
-/// A message, as it is told of.
+/// A message's identity and endpoints.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Passed {
-    /// Its id, as commands name it.
+pub struct MessageRef {
+    /// The message id, in the form that commands use.
     pub id: String,
-    /// Its kind; empty where only the id is known.
+    /// The message kind. Empty if only the id is known.
     pub kind: &'static str,
-    /// The process that sent it, by number.
+    /// The index of the sending process.
     pub sender: u32,
-    /// The process that it is for, by number.
+    /// The index of the receiving process.
     pub receiver: u32,
 }
 
-fn passed(id: MessageId, kind: &'static str, names: &Names) -> Passed {
-    Passed { id: write_message_id(id, names), kind, sender: id.from.0, receiver: id.to.0 }
+fn message_ref(id: MessageId, kind: &'static str, names: &Names) -> MessageRef {
+    MessageRef { id: write_message_id(id, names), kind, sender: id.from.0, receiver: id.to.0 }
 }
 
-/// A record as a moment. With `forgets`, whoever starts again knows nothing of what was there before.
+/// Converts a record to a moment. With `forgets`, a restarted process has no knowledge of its
+/// earlier events.
 pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets: bool) -> Moment {
     let (mut received, mut sent, mut lost) = (None, Vec::new(), Vec::new());
     match (&record.event, record.cause) {
-        (PlainEvent::Deliver(id, kind), Some(cause)) => received = Some((passed(*id, kind, names), cause)),
-        (PlainEvent::Vanish(id, kind), cause) => lost.push((passed(*id, kind, names), cause)),
+        (PlainEvent::Deliver(id, kind), Some(cause)) => received = Some((message_ref(*id, kind, names), cause)),
+        (PlainEvent::Vanish(id, kind), cause) => lost.push((message_ref(*id, kind, names), cause)),
         _ => {}
     }
     for outcome in &record.outcomes {
         match outcome {
-            PlainOutcome::Sent(id, _) => sent.push(passed(*id, "", names)),
+            PlainOutcome::Sent(id, _) => sent.push(message_ref(*id, "", names)),
             PlainOutcome::Lost(id, kind, why) => {
-                // What the network loses at once has never left before.
+                // A message that the network drops immediately has no `Sent` outcome of its own.
                 if matches!(why, LossReason::Cut | LossReason::Random) && record.node() == Some(id.from) {
-                    sent.push(passed(*id, kind, names));
+                    sent.push(message_ref(*id, kind, names));
                 }
-                lost.push((passed(*id, kind, names), None));
+                lost.push((message_ref(*id, kind, names), None));
             }
             _ => {}
         }
     }
     let process = match &record.event {
-        // What reaches a machine that is down is an event of nobody.
+        // A message that reaches a crashed node is not an event of any process, and neither is a
+        // layout change.
         PlainEvent::Vanish(..) | PlainEvent::Command(Command::Move { .. }) => None,
         _ => record.node().map(|node| node.0),
     };
@@ -100,7 +105,7 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
     Moment { step, time_us, process, text, label, weight, topic, standing, stamp, received, sent, lost }
 }
 
-/// A step in a word or two.
+/// Returns a label of one or two words for a step.
 fn label(record: &PlainRecord, names: &Names, info: &LabInfo) -> String {
     record.telling.label.clone().unwrap_or_else(|| match &record.event {
         PlainEvent::Boot(_) => "start".into(),

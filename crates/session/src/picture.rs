@@ -1,4 +1,4 @@
-//! The stage of a run as a picture that stands alone.
+//! Renders a run's stage and panes as standalone SVG.
 
 use view::layout::Point;
 use view::lens::ring;
@@ -13,20 +13,20 @@ use lab::entry::Entry;
 use lab::error::InputError;
 use lab::info::VariantKind;
 
-/// How large a space-time diagram is drawn, in pixels.
-const DIAGRAM: (f64, f64) = (960.0, 420.0);
+/// The width and minimum height of a space-time diagram, in pixels.
+const DIAGRAM_SIZE: (f64, f64) = (960.0, 420.0);
 
-/// How wide a pane is drawn, in pixels; a wide table takes more.
+/// The width of a pane, in pixels. A wide table may exceed it.
 const PANE_WIDTH: f64 = 480.0;
 
-/// What the lab's own stage shows at `time_us`, which lies between the last step and the next one, as SVG: a ring
-/// where the lab has one, or the network.
+/// Renders the lab's default stage view, such as its ring or the network. `time_us` must lie
+/// between the last step and the next.
 #[must_use]
 pub fn stage(session: &Session, time_us: f64, theme: Theme) -> String {
     of(session.run_as_opened().entry.info.picture, session, time_us, theme)
 }
 
-/// The same for any stage.
+/// Like [`stage()`], but renders the given view.
 #[must_use]
 pub fn of(stage: Picture, session: &Session, time_us: f64, theme: Theme) -> String {
     match stage {
@@ -36,20 +36,20 @@ pub fn of(stage: Picture, session: &Session, time_us: f64, theme: Theme) -> Stri
     }
 }
 
-/// Machines, links and messages.
+/// Renders the network view: nodes, links and messages.
 #[must_use]
 pub fn network(session: &Session, time_us: f64, theme: Theme) -> String {
     seated(session, time_us, theme, &[])
 }
 
-/// The nodes around their ring.
+/// Renders the ring view, with the nodes placed around the ring.
 #[must_use]
 pub fn ring(session: &Session, time_us: f64, theme: Theme) -> String {
     let seats = session.ask(&ring::Ask::default()).map(|ring| ring.seats(&ring.anchors(ring.newest(), &[], None)));
     seated(session, time_us, theme, &seats.unwrap_or_default())
 }
 
-/// What a lab's stage shows first: a fresh run at the moment at which the lab opens.
+/// Renders a new run of the lab at its opening time.
 pub fn opening(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
     let mut session = Run::of_opening(entry)?.open()?;
     let opening_us = session.opening_us();
@@ -57,23 +57,23 @@ pub fn opening(entry: &'static Entry, theme: Theme) -> Result<String, InputError
     Ok(stage(&session, opening_us as f64, theme))
 }
 
-/// What a lab's card shows where nothing moves: the still of its showcase.
+/// Renders the still image on a lab's card, taken from its showcase run.
 pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
     let mut session = Run::of_showcase(entry)?.open()?;
     session.seek(entry.info.showcase.still_us);
     Ok(stage(&session, entry.info.showcase.still_us as f64, theme))
 }
 
-/// Everything up to the present moment as a space-time diagram; of very many steps the last ones.
+/// Renders the run so far as a space-time diagram. A long run shows only its latest steps.
 #[must_use]
 pub fn diagram(session: &Session, time_us: f64, theme: Theme) -> String {
     let diagram = session.space_time(Window { from_us: 0, until_us: u64::MAX });
     let index = diagram.index();
     let aside = vec![false; diagram.processes.len()];
-    let height = DIAGRAM.1.max(Viewport::across_min(false, aside.len()));
+    let height = DIAGRAM_SIZE.1.max(Viewport::across_min(false, aside.len()));
     let badge = Badge::of(&diagram.processes, false, height);
     let viewport =
-        Viewport { along: DIAGRAM.0, across: height, upright: false, badge, from: 0.0, until: time_us.max(1.0) };
+        Viewport { along: DIAGRAM_SIZE.0, across: height, upright: false, badge, from: 0.0, until: time_us.max(1.0) };
     let lanes = viewport.lanes(&aside);
     let folded = diagram.folded(3);
     let scene = Scene {
@@ -91,14 +91,14 @@ pub fn diagram(session: &Session, time_us: f64, theme: Theme) -> String {
     space_time::picture::picture(&scene, &viewport, &Lit::default(), theme, &title(session, time_us))
 }
 
-/// A pane of the lab at the present moment, as SVG.
+/// Renders one of the lab's panes at the current time.
 #[must_use]
 pub fn pane(session: &Session, info: &PaneInfo, pane: &Pane, theme: Theme) -> String {
     let title = format!("{}: {}", info.heading, title(session, session.time_us() as f64));
     view::pane::picture(pane, PANE_WIDTH, theme, &title)
 }
 
-/// Puts nodes where a picture of the run wants them.
+/// Moves the stage's nodes to the given positions.
 pub fn seat(stage: &mut Stage, seats: &[(String, Point)]) {
     for node in &mut stage.nodes {
         if let Some((_, seat)) = seats.iter().find(|(id, _)| *id == node.id) {
@@ -107,7 +107,8 @@ pub fn seat(stage: &mut Stage, seats: &[(String, Point)]) {
     }
 }
 
-/// The same where somebody has seated nodes around the ring; without seats it is the network.
+/// Renders the ring view with the nodes at `seats`, or the network view if `seats` is empty or the
+/// lab has no ring.
 #[must_use]
 pub fn seated(session: &Session, time_us: f64, theme: Theme, seats: &[(String, Point)]) -> String {
     let title = title(session, time_us);
@@ -121,7 +122,7 @@ pub fn seated(session: &Session, time_us: f64, theme: Theme, seats: &[(String, P
     }
 }
 
-/// What a picture of a run at `time_us` is called.
+/// Returns the title of a picture of the run at `time_us`.
 #[must_use]
 pub fn title(session: &Session, time_us: f64) -> String {
     let run = session.run_as_opened();
@@ -132,7 +133,7 @@ pub fn title(session: &Session, time_us: f64) -> String {
     format!("{}{variant}, seed {}, at {}", run.entry.info.title, run.seed, seconds(time_us as u64))
 }
 
-/// A time in seconds, to the microsecond, without needless digits.
+/// Formats a time in seconds, with microsecond precision and no trailing zeros.
 fn seconds(time_us: u64) -> String {
     let text = format!("{}.{:06}", time_us / 1_000_000, time_us % 1_000_000);
     format!("{} s", text.trim_end_matches('0').trim_end_matches('.'))

@@ -1,25 +1,27 @@
-//! Moves an event of a run to another time: a receipt, by holding its message or delivering it sooner, or what
-//! somebody asked for, by asking at another time.
+//! Moves an event to another time. A delivery moves by holding the message or delivering it early,
+//! and a command moves by being reissued.
 //!
-//! Everything else that was done later is done again at its time. It all happens in a branch, so that what was before
-//! is not lost.
+//! Later commands are reapplied at their original times. The edit is made on a new branch, so the
+//! original history is preserved.
 
 use serde_json::{Value, json};
 
 use crate::session::Session;
 use lab::error::InputError;
 
-/// Lets the event of a step happen at `at_us` instead, and goes to where the run was, or to that time if it is later.
+/// Moves the event at `step` to `at_us`, then seeks to the later of that time and the session's
+/// previous time.
 ///
 /// # Errors
 ///
-/// When the event is neither a receipt nor a command, or its message is not under way at that time. The run is then
-/// what it was.
+/// Fails, leaving the run unchanged, if the event is neither a delivery nor a command, or if its
+/// message is not in flight at that time. Also fails, after making the edit, if a later command no
+/// longer applies.
 pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputError> {
     let (here_us, here) = (session.time_us(), session.step_count());
     let event = session.event(step).ok_or_else(|| InputError::new("", format!("there is no step {step}")))?;
-    let was_us = event["time_us"].as_u64().unwrap_or(0);
-    if was_us == at_us {
+    let original_us = event["time_us"].as_u64().unwrap_or(0);
+    if original_us == at_us {
         return Ok(());
     }
     let message = (event["what"] == "deliver").then(|| event["message"].as_str().unwrap_or_default().to_owned());
@@ -28,33 +30,33 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
         return Err(InputError::new("", problem));
     }
     let act = |id: &str, act: &str| json!({"do": "message", "id": id, "act": act});
-    // What is done instead, at which time.
+    // The commands to apply on the new branch, with their times.
     let mut timed: Vec<(u64, Value)> = Vec::new();
     match &message {
-        Some(id) if at_us < was_us => {
+        Some(id) if at_us < original_us => {
             session.seek(at_us);
-            if !under_way(session, id) {
-                go_back(session, here, here_us);
+            if !is_in_flight(session, id) {
+                restore_position(session, here, here_us);
                 return Err(InputError::new("", format!("{id} is not under way then")));
             }
             timed.push((at_us, act(id, "deliver")));
         }
         Some(id) => {
             session.seek_step(step - 1);
-            if !under_way(session, id) {
-                go_back(session, here, here_us);
+            if !is_in_flight(session, id) {
+                restore_position(session, here, here_us);
                 return Err(InputError::new("", format!("{id} is not under way before that")));
             }
             timed.push((0, act(id, "hold")));
             timed.push((at_us, act(id, "deliver")));
         }
-        None if at_us < was_us => session.seek(at_us),
+        None if at_us < original_us => session.seek(at_us),
         None => session.seek_step(step - 1),
     }
     let applied = session.applied();
     let all = session.run().to_json()["commands"].as_array().cloned().unwrap_or_default();
     session.fork();
-    // What was planned for later than anybody has seen stays planned; the rest is done again.
+    // Commands scheduled beyond the furthest point played stay scheduled. The rest are reapplied.
     let planned = session.run().to_json()["commands"].as_array().map_or(0, Vec::len).saturating_sub(applied);
     let done = applied..all.len().saturating_sub(planned).max(applied);
     let mut moved = None;
@@ -65,7 +67,7 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
             fields.remove("at_us");
             fields.remove("after");
         }
-        if message.is_none() && moved.is_none() && command_us == was_us && is_the_command(&bare, &event) {
+        if message.is_none() && moved.is_none() && command_us == original_us && is_event_of(&bare, &event) {
             moved = Some(bare);
         } else {
             timed.push((command_us, bare));
@@ -73,33 +75,33 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
     }
     timed.extend(moved.map(|command| (at_us, command)));
     view::order::by_key(&mut timed, |(timed_us, _)| *timed_us);
-    let mut lost = 0;
+    let mut failed = 0;
     for (timed_us, command) in timed {
         if timed_us > session.time_us() {
             session.seek(timed_us);
         }
-        // A message may not be there any more, and then there is nothing to do to it.
-        lost += u32::from(session.apply(&command).is_err());
+        // A command fails if the message that it refers to no longer exists.
+        failed += u32::from(session.apply(&command).is_err());
     }
     session.seek(here_us.max(at_us));
-    if lost > 0 {
-        let problem = format!("{lost} of what was done later is about messages that are not there any more");
+    if failed > 0 {
+        let problem = format!("{failed} of what was done later is about messages that are not there any more");
         return Err(InputError::new("", problem));
     }
     Ok(())
 }
 
-/// Goes to where a run was: after a step, at a time.
-fn go_back(session: &mut Session, step: u64, time_us: u64) {
+/// Restores the session's position: after `step`, at `time_us`.
+fn restore_position(session: &mut Session, step: u64, time_us: u64) {
     session.seek_step(step);
     session.seek(time_us);
 }
 
-fn under_way(session: &Session, id: &str) -> bool {
+fn is_in_flight(session: &Session, id: &str) -> bool {
     session.stage().messages.iter().any(|message| message.id == id)
 }
 
-/// Whether a command of the run is the one that an event was.
-fn is_the_command(command: &Value, event: &Value) -> bool {
+/// Returns whether `event` is the application of `command`.
+fn is_event_of(command: &Value, event: &Value) -> bool {
     *command == event["command"]
 }

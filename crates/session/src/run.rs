@@ -1,4 +1,4 @@
-//! A run as data: which lab, which settings, which seed, and what somebody did to it.
+//! A run as data: a lab, a variant, a seed, settings and timed commands.
 
 use serde_json::{Map, Value, json};
 use sim::{Command, NodeId, Set, Stamped};
@@ -16,16 +16,16 @@ use lab::names::Names;
 use lab::params::{ParamInfo, Settings};
 pub use lab::state::End;
 
-/// The version of the format itself.
+/// The version of the run JSON format.
 pub const FORMAT_VERSION: u64 = 1;
 
-/// The version of the engine. It grows whenever any golden digest changes.
+/// The engine version. It is incremented whenever any golden digest changes.
 pub const ENGINE_VERSION: u64 = 2;
 
-/// Largest seed: every number up to it is exact in JavaScript.
+/// The largest seed. JavaScript represents every integer up to this one exactly.
 pub const SEED_MAX: u64 = (1 << 53) - 1;
 
-/// A run.
+/// Everything needed to reproduce a simulation.
 #[derive(Clone, Debug)]
 pub struct Run {
     /// The lab.
@@ -34,29 +34,29 @@ pub struct Run {
     pub variant: &'static VariantInfo,
     /// The seed.
     pub seed: u64,
-    /// What was set.
+    /// The parameters that were set explicitly.
     pub settings: Settings,
-    /// What was done, ordered by time. Operations are kept as data.
+    /// The commands, ordered by time. Operations are stored as JSON.
     pub commands: Vec<Stamped<Value>>,
-    /// Where nodes stand that somebody has moved.
+    /// The positions of nodes that the user has moved.
     pub layout: sim::Map<NodeId, Point>,
-    /// Where the recording ended.
+    /// The point at which the recording ended.
     pub end: Option<End>,
-    /// The engine that recorded it.
+    /// The engine version that recorded the run.
     pub engine: u64,
-    /// The lab's revision that recorded it ([`LabInfo::revision`](lab::info::LabInfo::revision)).
+    /// The [lab revision](lab::info::LabInfo::revision) that recorded the run.
     pub revision: u64,
-    /// Keys that it set and that its lab does not have any more; they change nothing.
+    /// Parameters that the run sets but the lab no longer has. They have no effect.
     pub retired: Set<&'static str>,
 }
 
 impl Run {
-    /// A fresh run of a lab: `correct`, seed 1, defaults.
+    /// Creates a run of the lab with this id: variant `correct`, seed 1 and default settings.
     pub fn of_lab(catalog: &Catalog, id: &str) -> Result<Self, InputError> {
         catalog.find(id)?.entry().map(Self::of_entry)
     }
 
-    /// A fresh run of a lab, whether or not a catalogue has it.
+    /// Creates a default run of a lab, which need not be in a catalog.
     #[must_use]
     pub fn of_entry(entry: &'static Entry) -> Self {
         Self {
@@ -73,7 +73,7 @@ impl Run {
         }
     }
 
-    /// A fresh run as the page opens it.
+    /// Creates a run with the settings that the page opens the lab with.
     pub fn of_opening(entry: &'static Entry) -> Result<Self, InputError> {
         let mut run = Self::of_entry(entry);
         for (key, value) in entry.info.opens_with {
@@ -82,7 +82,7 @@ impl Run {
         Ok(run)
     }
 
-    /// The run that a lab's card shows.
+    /// Creates the showcase run that a lab's card shows.
     pub fn of_showcase(entry: &'static Entry) -> Result<Self, InputError> {
         let mut run = Self::of_entry(entry);
         let names = run.initial_names().with_added(command::ADDED_MAX);
@@ -92,19 +92,20 @@ impl Run {
         Ok(run)
     }
 
-    /// What it has chosen of its lab.
+    /// Returns the run's variant and settings as the lab sees them.
     #[must_use]
     pub const fn config(&self) -> RunConfig<'_> {
         RunConfig::new(self.entry.info, self.variant, &self.settings)
     }
 
-    /// Whether this engine and this revision of its lab recorded it, so that its digests are theirs.
+    /// Returns whether the run was recorded by the current engine and lab revision, so that its
+    /// digests are comparable.
     #[must_use]
     pub const fn is_current(&self) -> bool {
         self.engine == ENGINE_VERSION && self.revision == self.entry.info.revision
     }
 
-    /// What somebody has to know who compares this run with its recording, as sentences; nothing for most runs.
+    /// Returns warnings for a user who compares this run with its recording. Usually empty.
     #[must_use]
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = Vec::new();
@@ -126,25 +127,25 @@ impl Run {
         remarks
     }
 
-    /// What people call the nodes of this run, those included that commands add.
+    /// Returns the names of the run's nodes, including those that commands add.
     #[must_use]
     pub fn names(&self) -> Names {
         let initial = self.initial_names();
         initial.with_added(command::added(&self.commands, initial.len()))
     }
 
-    /// What people call the nodes that are there from the start.
+    /// Returns the names of the nodes that exist from the start.
     fn initial_names(&self) -> Names {
         (self.entry.names)(self.config())
     }
 
-    /// Sets the seed.
+    /// Validates and sets the seed.
     pub fn set_seed(&mut self, seed: u64) -> Result<(), InputError> {
         self.seed = check_seed(seed)?;
         Ok(())
     }
 
-    /// Replaces the commands by a JSON array of them.
+    /// Replaces the commands with those parsed from a JSON array.
     pub fn set_commands(&mut self, value: &Value) -> Result<(), InputError> {
         let entry = self.entry;
         let roster = Roster::new(&self.initial_names(), entry.info);
@@ -202,7 +203,7 @@ impl Run {
         Ok(run)
     }
 
-    /// Writes the run as JSON; what is at its default is left out.
+    /// Writes the run as JSON, omitting unset parameters, an empty layout and a missing end.
     #[must_use]
     pub fn to_json(&self) -> Value {
         let names = self.names();
@@ -231,7 +232,7 @@ impl Run {
     }
 }
 
-/// A seed that a run may have.
+/// Rejects a seed above [`SEED_MAX`].
 pub fn check_seed(seed: u64) -> Result<u64, InputError> {
     if seed > SEED_MAX {
         return Err(InputError::new("seed", format!("{seed} is too large; {SEED_MAX} is the largest")));

@@ -1,65 +1,64 @@
-//! What can be so in a run: what a step waits for, what a goal asks for, and what says which answer of a prediction came
-//! true.
+//! Conditions on a run, used by waits, goals, assertions and the answers of a prediction.
 
 use serde_json::Value;
 
 use lab::state::NodeState;
 use session::Session;
 
-/// Most steps of the simulation that one look goes through; what is left waits for the next one.
-const LOOK_STEPS: u64 = 5_000;
+/// The maximum number of simulation steps that one poll scans. The rest wait for the next poll.
+const POLL_STEPS_MAX: u64 = 5_000;
 
-/// Something that is so at some moment of a run, or not.
+/// A predicate on a run at one moment.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Condition {
-    /// A node says something about itself.
+    /// A node has emitted a note.
     Note {
-        /// What it says, such as `became-leader`.
+        /// The note's id, such as `became-leader`.
         note: String,
-        /// Which node; any, when it does not say.
+        /// The node, or `None` for any node.
         node: Option<String>,
     },
-    /// A property stands in some way.
+    /// A property has a given status.
     Property {
-        /// The property's identifier.
+        /// The property's id.
         property: String,
-        /// How it has to stand, such as `violated`.
+        /// The required status, such as `violated`.
         status: String,
-        /// Whether a safety property that broke where it is not promised counts too. Tours before format 3 wait for the anomalies
-        /// of weak stores as `violated`.
+        /// Whether to also match a safety property that failed where it is not guaranteed. Tours
+        /// before format 3 wait for the anomalies of weak stores as `violated`.
         or_conceded: bool,
     },
-    /// One of the lab's numbers.
+    /// A metric has a given value.
     Metric {
-        /// Its name.
+        /// The metric's name.
         metric: String,
-        /// What it has to be.
-        wanted: Wanted,
+        /// The required value.
+        constraint: Constraint,
     },
-    /// What a node has, as its state says.
+    /// A field of a node's state has a given value.
     Field {
-        /// Which node.
+        /// The node's name.
         node: String,
-        /// `role`, `label`, `up`, or a place in the node's `detail`, such as `ring.keys`.
+        /// `role`, `label`, `up`, or a path into the node's `detail`, such as `ring.keys`.
         field: String,
-        /// What it has to be.
-        wanted: Wanted,
+        /// The required value.
+        constraint: Constraint,
     },
 }
 
-/// What a value has to be.
+/// A constraint on a value.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Wanted {
-    /// This.
+pub enum Constraint {
+    /// The value equals this one.
     Is(Value),
-    /// A number from one to the other, both included. What is not there counts as 0.
+    /// The value is an integer in this inclusive range. A missing or null value counts as 0.
     Within(i64, i64),
 }
 
-impl Wanted {
-    fn fits(&self, value: Option<&Value>) -> bool {
+impl Constraint {
+    fn matches(&self, value: Option<&Value>) -> bool {
         match self {
-            Self::Is(wanted) => value == Some(wanted),
+            Self::Is(constraint) => value == Some(constraint),
             Self::Within(least, most) => {
                 let number = value.filter(|value| !value.is_null()).map_or(Some(0), Value::as_i64);
                 number.is_some_and(|number| (*least..=*most).contains(&number))
@@ -69,7 +68,7 @@ impl Wanted {
 
     fn describe(&self) -> String {
         match self {
-            Self::Is(wanted) => format!("is {wanted}"),
+            Self::Is(constraint) => format!("is {constraint}"),
             Self::Within(least, i64::MAX) => format!("is at least {least}"),
             Self::Within(i64::MIN, most) => format!("is at most {most}"),
             Self::Within(least, most) => format!("is from {least} to {most}"),
@@ -78,18 +77,19 @@ impl Wanted {
 }
 
 impl Condition {
-    /// The condition in words, for lists.
+    /// Describes the condition in English, for listings.
     #[must_use]
     pub fn describe(&self) -> String {
         match self {
             Self::Note { note, node } => format!("{} notes {note}", node.as_deref().unwrap_or("a node")),
             Self::Property { property, status, .. } => format!("{property} is {status}"),
-            Self::Metric { metric, wanted } => format!("{metric} {}", wanted.describe()),
-            Self::Field { node, field, wanted } => format!("{node}'s {field} {}", wanted.describe()),
+            Self::Metric { metric, constraint } => format!("{metric} {}", constraint.describe()),
+            Self::Field { node, field, constraint } => format!("{node}'s {field} {}", constraint.describe()),
         }
     }
 
-    /// Since when it is so, in µs; of a note only [`Watch`] knows.
+    /// Returns the time since which the condition has held, in µs. Always `None` for notes, which
+    /// [`Watch`] tracks.
     fn since_us(&self, session: &Session, from_us: u64) -> Option<u64> {
         let now_us = session.time_us();
         match self {
@@ -100,18 +100,19 @@ impl Condition {
                     let conceded = verdict.kind == "always" && verdict.suspended.is_some();
                     verdict.property == *property && (verdict.status == *status || *or_conceded && conceded)
                 });
-                // A verdict that rests on a step came true there; another one at some time up to now.
+                // A verdict tied to a step became true at that step. For any other, use the current
+                // time.
                 found.map(|verdict| verdict.time_us.filter(|time_us| *time_us >= from_us).unwrap_or(now_us))
             }
-            Self::Metric { wanted, .. } => wanted.fits(self.value(session).as_ref()).then_some(now_us),
-            Self::Field { node, field, wanted } => {
+            Self::Metric { constraint, .. } => constraint.matches(self.value(session).as_ref()).then_some(now_us),
+            Self::Field { node, field, constraint } => {
                 let node = session.state().nodes.into_iter().find(|found| found.id == *node)?;
-                wanted.fits(field_of(node, field).as_ref()).then_some(now_us)
+                constraint.matches(field_of(node, field).as_ref()).then_some(now_us)
             }
         }
     }
 
-    /// The present value of the property, metric or field.
+    /// Returns the current value of the property, metric or field.
     fn value(&self, session: &Session) -> Option<Value> {
         match self {
             Self::Note { .. } => None,
@@ -125,9 +126,10 @@ impl Condition {
         }
     }
 
-    /// Checks it at the end of a step that began at `start`. A missing field fails, so that a misspelled one cannot pass as 0.
+    /// Checks the condition at the end of a tour step that began at `start`. A missing field fails,
+    /// so that a misspelled one cannot pass as 0.
     pub(crate) fn assert(&self, session: &Session, start: (u64, u64)) -> Result<(), String> {
-        let holds = Watch::came_true(session, std::slice::from_ref(self), start);
+        let holds = Watch::all_hold(session, std::slice::from_ref(self), start);
         let found = match (self, self.value(session)) {
             (Self::Note { .. }, _) | (_, Some(_)) if holds => return Ok(()),
             (Self::Note { .. }, _) => "that does not happen in this step".to_owned(),
@@ -147,51 +149,53 @@ fn field_of(node: NodeState, field: &str) -> Option<Value> {
     }
 }
 
-/// Watches a run for conditions that all have to be so: notes since the beginning, everything else at the same moment.
+/// Watches a run for a conjunction of conditions. Notes may occur at any time after the start; all
+/// other conditions must hold at the same moment.
 #[derive(Clone, Debug)]
 pub(crate) struct Watch {
-    /// The last step of the simulation that was looked at.
+    /// The last simulation step scanned.
     scanned: u64,
-    /// When each note was made, in µs.
+    /// The time at which each condition's note occurred, in µs.
     noted: Vec<Option<u64>>,
 }
 
 impl Watch {
-    /// Looks at what comes after a step of the simulation.
+    /// Starts watching after simulation step `base_step`.
     pub const fn new(base_step: u64) -> Self {
         Self { scanned: base_step, noted: Vec::new() }
     }
 
-    /// When all came true, in µs, if they have: at or after `from_us`.
-    pub fn look(&mut self, session: &Session, when: &[Condition], from_us: u64) -> Option<u64> {
+    /// Scans new steps. If all conditions hold, returns the time at which they became true, in µs
+    /// and no earlier than `from_us`.
+    pub fn poll(&mut self, session: &Session, when: &[Condition], from_us: u64) -> Option<u64> {
         self.noted.resize(when.len(), None);
-        let last = session.step_count().min(self.scanned + LOOK_STEPS);
-        while self.scanned < last && self.misses_a_note(when) {
+        let last = session.step_count().min(self.scanned + POLL_STEPS_MAX);
+        while self.scanned < last && self.has_pending_note(when) {
             self.scanned += 1;
-            self.read(session.event(self.scanned).as_ref(), when, from_us);
+            self.scan_event(session.event(self.scanned).as_ref(), when, from_us);
         }
         let since =
             |(condition, noted): (&Condition, &Option<u64>)| noted.or_else(|| condition.since_us(session, from_us));
         when.iter().zip(&self.noted).map(since).try_fold(from_us, |latest, since| Some(latest.max(since?)))
     }
 
-    /// Whether all are so by now, however long ago it began.
-    pub fn came_true(session: &Session, when: &[Condition], (base_step, from_us): (u64, u64)) -> bool {
+    /// Returns whether all conditions hold now, scanning the whole run since `base_step`.
+    pub fn all_hold(session: &Session, when: &[Condition], (base_step, from_us): (u64, u64)) -> bool {
         let mut watch = Self::new(base_step);
         loop {
             let before = watch.scanned;
-            let found = watch.look(session, when, from_us).is_some();
+            let found = watch.poll(session, when, from_us).is_some();
             if found || watch.scanned == before {
                 return found;
             }
         }
     }
 
-    fn misses_a_note(&self, when: &[Condition]) -> bool {
+    fn has_pending_note(&self, when: &[Condition]) -> bool {
         when.iter().zip(&self.noted).any(|(one, noted)| matches!(one, Condition::Note { .. }) && noted.is_none())
     }
 
-    fn read(&mut self, event: Option<&Value>, when: &[Condition], from_us: u64) {
+    fn scan_event(&mut self, event: Option<&Value>, when: &[Condition], from_us: u64) {
         let Some(event) = event else { return };
         let time_us = event["time_us"].as_u64().unwrap_or(0);
         for (condition, noted) in when.iter().zip(&mut self.noted) {

@@ -1,35 +1,35 @@
-//! What is wrong with a tour: line, step, field, and what would be right.
+//! Errors in a tour file, located by line, step and field.
 
 use std::fmt;
 
 use lab::error::{InputError, OneLine};
 
-/// A problem in a tour's text.
+/// An error in a tour's text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TourError {
-    /// The line it is found in, from 1.
+    /// The 1-based line number.
     pub line: u32,
-    /// The step, from 1, unless the problem lies outside of all steps.
+    /// The 1-based step number, or `None` if the error is outside all steps.
     pub step: Option<u32>,
-    /// The field, such as `do[0].node`; empty when it is the text as a whole.
+    /// The field, such as `do[0].node`. Empty if the error concerns the whole text.
     pub field: String,
-    /// What is wrong, and what would be right.
+    /// The message: what is wrong and what was expected.
     pub problem: String,
 }
 
 impl TourError {
-    /// A problem of the whole text.
+    /// Creates an error about the whole text.
     pub(crate) fn whole(problem: impl Into<String>) -> Self {
         Self { line: 1, step: None, field: String::new(), problem: problem.into() }
     }
 
-    /// The same as a problem with an input called `tour`, for whoever shows problems in one line.
+    /// Converts to a one-line [`InputError`] for an input named `tour`.
     #[must_use]
     pub fn as_input(&self) -> InputError {
         InputError::new("tour", self.to_string())
     }
 
-    /// A problem at a place such as `step[2].do[0].node`.
+    /// Creates an error from one with a path such as `step[2].do[0].node`.
     pub(crate) fn at(line: u32, InputError { place, problem }: InputError) -> Self {
         let inside = place.strip_prefix("step[").and_then(|rest| rest.split_once(']'));
         let found = inside.and_then(|(index, rest)| Some((index.parse::<u32>().ok()?, rest)));
@@ -42,7 +42,7 @@ impl TourError {
     }
 }
 
-/// One line, whatever the text was: `line 12, step 3: do[0].node: there is no node "n9"`.
+/// Always a single line, such as `line 12, step 3: do[0].node: there is no node "n9"`.
 impl fmt::Display for TourError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "line {}", self.line)?;

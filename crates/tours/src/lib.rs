@@ -1,11 +1,11 @@
-//! Tours: lessons over a live simulation, as text files.
+//! Tours: text files that describe a lesson over a live simulation.
 //!
-//! A tour names a run (lab, variant, seed, settings) and leads through it in steps. A step has
-//! words, may ask for a prediction, does something to the run, asks the reader to do something, and
-//! waits for something to be so. `docs/TOURS.md` has the format for authors.
+//! A tour names a run (lab, variant, seed, settings) and walks through it in steps. A step shows
+//! text, and may ask for a prediction, apply commands, ask the reader to act, and wait for a
+//! condition. `docs/TOURS.md` documents the format.
 //!
-//! Reading is [`Tour::read`]; where each step begins and ends is a [`Plan`], found by playing the
-//! tour once; [`Player`] follows a reader through it. Nothing here knows a page.
+//! [`Tour::read`] parses a tour, [`Plan`] plays it once to find where each step starts and ends,
+//! and [`Player`] tracks a reader's progress. The crate does not depend on the page.
 
 mod condition;
 mod error;
@@ -16,9 +16,9 @@ mod read;
 mod source;
 pub mod words;
 
-pub use condition::{Condition, Wanted};
+pub use condition::{Condition, Constraint};
 pub use error::TourError;
-pub use plan::{Plan, Stop};
+pub use plan::{Plan, StepPlan};
 pub use player::{Player, Progress, Scene, Standing};
 
 use serde_json::Value;
@@ -29,26 +29,27 @@ use lab::info::LabInfo;
 use session::run::Run;
 use words::Paragraph;
 
-/// The version of the format. Older ones are read too: format 2 lacks `expect`, and format 1 also lacks predictions, goals, and
-/// conditions on metrics and fields.
+/// The current format version. Older versions still load: format 2 lacks `expect`, and format 1
+/// also lacks predictions, goals, and conditions on metrics and fields.
 pub const FORMAT_VERSION: u64 = 3;
 
-/// Most bytes of a tour's text.
+/// The maximum size of a tour's text, in bytes.
 pub const BYTES_MAX: usize = 256 * 1024;
 
-/// Most steps of a tour.
+/// The maximum number of steps in a tour.
 pub const STEPS_MAX: usize = 40;
 
-/// Most commands of a tour, all steps together.
+/// The maximum number of commands across all steps of a tour.
 pub const COMMANDS_MAX: usize = 400;
 
-/// Latest time that a tour may name, in µs: everybody who enters a step waits for the run up to it.
+/// The latest time that a tour may name, in µs. Entering a step simulates the run up to its start,
+/// and the reader waits for that.
 pub const TIME_US_MAX: u64 = 120 * 1_000_000;
 
-/// Slowest and fastest speed, in simulated seconds per real second.
+/// The minimum and maximum speed, in simulated seconds per real second.
 pub const SPEED_RANGE: (f64, f64) = (0.001, 1_000.0);
 
-/// What a step may light up besides nodes and links: the page's controls.
+/// The page controls that a step may highlight.
 pub const CONTROLS: &[&str] = &[
     "play",
     "step",
@@ -65,141 +66,142 @@ pub const CONTROLS: &[&str] = &[
     "variant",
 ];
 
-/// What a step may open or light up: the stage, which is always there, the built-in lenses, and the lab's own panes.
+/// Returns the lens ids that a step may open or highlight: the stage (always visible), the built-in
+/// lenses and the lab's own panes.
 pub fn lenses(lab: &LabInfo) -> Vec<&'static str> {
     let built_in = LensKind::BUILT_IN.into_iter().map(LensKind::id);
     std::iter::once("stage").chain(built_in).chain(lab.panes().map(|pane| pane.id)).collect()
 }
 
-/// A tour, as its file says.
+/// A parsed tour.
 #[derive(Clone, Debug)]
 pub struct Tour {
     /// Stable kebab-case identifier.
     pub id: String,
-    /// What people call it.
+    /// The display title.
     pub title: String,
-    /// What there is to learn, in a sentence or two.
+    /// A summary of the lesson in one or two sentences.
     pub summary: String,
-    /// What the reader has seen at its end, to follow “You saw”; may be empty.
+    /// The closing recap, which follows “You saw”. May be empty.
     pub saw: String,
-    /// At least one.
+    /// The steps. Never empty.
     pub steps: Vec<Step>,
-    /// Where things stand in the text, for errors that only playing brings to light.
+    /// Source line numbers, for errors that are found only by playing the tour.
     lines: source::Lines,
 }
 
 /// One step of a tour.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// What the reader reads.
+    /// The text shown to the reader.
     pub words: Vec<Paragraph>,
-    /// The run that the step belongs to, from its start, without any command.
+    /// The run that the step belongs to, without any commands.
     pub base: Run,
-    /// Whether the run begins anew here.
+    /// Whether the step starts a new run.
     pub anew: bool,
-    /// When the step begins; where the one before ended, when it does not say.
+    /// The start time in µs. Defaults to the end of the previous step.
     pub at_us: Option<u64>,
-    /// What the step does.
-    pub commands: Vec<Planned>,
-    /// What the reader is asked to predict before anything happens.
+    /// The commands that the step applies.
+    pub commands: Vec<StepCommand>,
+    /// A question to answer before the step plays.
     pub prediction: Option<Prediction>,
-    /// What the reader is asked to do.
+    /// An action for the reader to take.
     pub attempt: Option<Attempt>,
-    /// What the reader is asked to reach; what he is asked to do is then one way to it.
+    /// Goals for the reader to reach. With goals, `attempt` is one possible solution.
     pub goals: Vec<Goal>,
-    /// What is lit up: nodes, links, controls, lenses.
+    /// The nodes, links, controls and lenses to highlight.
     pub highlight: Vec<String>,
-    /// Which lenses are open; the lab's own when it is empty.
+    /// The lenses to open. If empty, the lab's defaults are used.
     pub lenses: Vec<String>,
-    /// Simulated seconds per real second; the lab's own when it does not say.
+    /// Simulated seconds per real second. Defaults to the lab's speed.
     pub speed: Option<f64>,
-    /// What the step waits for.
+    /// The event that ends the step.
     pub wait: Option<Wait>,
     /// Assertions about the run at the end of the step.
     pub expected: Vec<Condition>,
-    /// Whether the run plays on when the wait has come true.
+    /// Whether the run keeps playing after the wait is satisfied.
     pub go_on: bool,
-    /// For the speaker.
+    /// Speaker notes.
     pub notes: String,
 }
 
-/// A command of a step.
+/// A command in a step.
 #[derive(Clone, Debug)]
-pub struct Planned {
-    /// When it applies; at the step's beginning, when it does not say.
+pub struct StepCommand {
+    /// The time of the command, in µs. Defaults to the start of the step.
     pub at_us: Option<u64>,
-    /// What it does.
+    /// The command itself.
     pub command: Command<Value>,
-    /// Its first word, such as `cut`.
+    /// The command's verb, such as `cut`.
     pub word: String,
 }
 
-/// What the reader is asked to do.
+/// An action that the reader is asked to take.
 #[derive(Clone, Debug)]
 pub struct Attempt {
-    /// What the button says that does it.
+    /// The label of the button that performs the action.
     pub label: String,
-    /// What it does.
-    pub commands: Vec<Planned>,
+    /// The commands that the button applies.
+    pub commands: Vec<StepCommand>,
 }
 
-/// A question before its answer can be seen.
+/// A multiple-choice question about what will happen next.
 #[derive(Clone, Debug)]
 pub struct Prediction {
     /// The question.
     pub question: String,
-    /// Two to four.
+    /// Two to four answers.
     pub answers: Vec<Answer>,
-    /// Which of them comes true in this run, from 0.
+    /// The index of the answer that comes true in this run.
     pub right: usize,
-    /// What is said once it has: `It was n3: its timer was the shortest.`
+    /// The explanation shown afterwards, such as `It was n3: its timer was the shortest.`
     pub reveal: String,
 }
 
 /// One answer of a prediction.
 #[derive(Clone, Debug)]
 pub struct Answer {
-    /// What the reader says with it.
+    /// The answer's text.
     pub says: String,
-    /// What is so at the end of the step when it has come true.
+    /// The conditions that hold at the end of the step if this answer is correct.
     pub when: Vec<Condition>,
 }
 
-/// Something to reach, by whatever way.
+/// A goal that the reader may reach by any means.
 #[derive(Clone, Debug)]
 pub struct Goal {
-    /// What the reader reads.
+    /// The goal's text.
     pub says: String,
-    /// What has to be so.
+    /// The conditions that must all hold.
     pub when: Vec<Condition>,
-    /// How long that may take by the way that the step knows, in µs.
+    /// The time limit for the step's own solution, in µs.
     pub within_us: u64,
 }
 
-/// What a step waits for.
+/// The event that a step waits for.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Wait {
-    /// Something comes to be so.
+    /// A condition becomes true.
     Until {
-        /// What.
+        /// The condition.
         when: Condition,
-        /// How long that may take, in µs.
+        /// The timeout, in µs.
         within_us: u64,
     },
-    /// Time passes.
+    /// A fixed time passes.
     Time {
-        /// How much, from the step's beginning on, in µs.
+        /// The duration from the start of the step, in µs.
         time_us: u64,
     },
-    /// The reader gives a command.
+    /// The reader issues a command.
     Command {
-        /// Its first word, such as `cut`.
+        /// The command's verb, such as `cut`.
         word: String,
     },
 }
 
 impl Wait {
-    /// The wait in words, for lists.
+    /// Describes the wait in English, for listings.
     #[must_use]
     pub fn describe(&self) -> String {
         match self {
@@ -211,8 +213,9 @@ impl Wait {
 }
 
 impl Step {
-    /// What has to come to be so before the step is over, each with its bound in µs, in the order of the step.
-    fn pursued(&self) -> Vec<(&[Condition], u64)> {
+    /// Returns the condition sets that must come true to finish the step, in order, each with its
+    /// time limit in µs.
+    fn condition_sets(&self) -> Vec<(&[Condition], u64)> {
         let wait = self.wait.iter().filter_map(|wait| match wait {
             Wait::Until { when, within_us } => Some((std::slice::from_ref(when), *within_us)),
             Wait::Time { .. } | Wait::Command { .. } => None,
@@ -220,7 +223,7 @@ impl Step {
         wait.chain(self.goals.iter().map(|goal| (goal.when.as_slice(), goal.within_us))).collect()
     }
 
-    /// Whether the step ends with something that happens, and not when the reader has read it.
+    /// Returns whether the step ends on an event, rather than when the reader has read it.
     fn waits(&self) -> bool {
         self.wait.is_some() || !self.goals.is_empty()
     }

@@ -1,4 +1,4 @@
-//! Tours as fragments of an address: `#tour1.` and unpadded base64url of the raw-deflated text.
+//! Tours as URL fragments: `#tour1.` followed by the raw-deflated text in unpadded base64url.
 
 use crate::{BYTES_MAX, TourError};
 use lab::error::InputError;
@@ -6,7 +6,7 @@ use session::link::{deflate, fragment, inflate};
 
 const PREFIX: &str = "tour1.";
 
-/// Whether a fragment, with or without its `#`, is meant as a tour of any version.
+/// Returns whether a fragment, with or without its `#`, has the prefix of any tour link version.
 #[must_use]
 pub fn looks_like_tour(fragment: &str) -> bool {
     let fragment = fragment.strip_prefix('#').unwrap_or(fragment);
@@ -14,13 +14,13 @@ pub fn looks_like_tour(fragment: &str) -> bool {
     version.is_some_and(|(version, _)| !version.is_empty() && version.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Writes a tour's text as a fragment, `#tour1.…`.
+/// Encodes a tour's text as a `#tour1.…` fragment.
 pub fn encode(text: &str) -> Result<String, TourError> {
     check_size(text)?;
     Ok(format!("#{PREFIX}{}", deflate(text.as_bytes())))
 }
 
-/// The text of a tour in a fragment or in a whole address.
+/// Decodes a tour's text from a fragment or a full URL.
 pub fn decode(text: &str) -> Result<String, InputError> {
     let fragment = fragment(text).unwrap_or(text);
     let Some(payload) = fragment.strip_prefix(PREFIX) else {
@@ -31,7 +31,7 @@ pub fn decode(text: &str) -> Result<String, InputError> {
     String::from_utf8(bytes).map_err(|_| InputError::new("tour", "is not text in UTF-8"))
 }
 
-/// Refuses a text that nobody would read.
+/// Rejects a text larger than [`BYTES_MAX`].
 pub fn check_size(text: &str) -> Result<(), TourError> {
     if text.len() > BYTES_MAX {
         let kib = text.len().div_ceil(1024);
@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_survives_a_round_trip_and_broken_ones_say_why() {
+    fn round_trips_and_reports_damaged_links() {
         let fragment = encode("title = \"ä\"").unwrap();
         assert!(looks_like_tour(&fragment) && looks_like_tour(&fragment[1..]));
         assert!(looks_like_tour("#tour2.x") && !looks_like_tour("#v1.x") && !looks_like_tour("#tour.x"));

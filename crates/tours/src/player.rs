@@ -1,98 +1,99 @@
-//! Follows a reader through a tour.
+//! Tracks a reader's progress through a tour.
 //!
-//! To enter a step always gives the same run, whatever the reader did before: the commands of the
-//! steps above, at the times that the [`Plan`] found, and then the moment where the step begins. A
-//! reader who gives commands of his own or travels elsewhere is noticed, and may return; what he did
-//! is then replaced.
+//! Entering a step always produces the same run, whatever the reader did before: the commands of
+//! the earlier steps, at the times in the [`Plan`], positioned at the step's start. The player
+//! detects a reader who issues other commands or seeks elsewhere. Returning to the step discards
+//! those changes.
 
 use serde_json::Value;
 use sim::Stamped;
 
 use crate::condition::Watch;
-use crate::plan::{Plan, Stop, came_true};
+use crate::plan::{Plan, StepPlan, true_answers};
 use crate::{Step, Tour, TourError, Wait};
 use lab::command;
 use session::Session;
 use session::run::Run;
 
-/// How a step stands.
+/// The status of the current step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// The reader is asked what will happen.
+    /// The prediction is waiting for an answer.
     Asking,
-    /// It is to be read; nothing is waited for.
+    /// The step only shows text and waits for nothing.
     Reading,
-    /// The reader is asked to do something.
+    /// The step is waiting for the reader to act.
     Inviting,
-    /// Something is waited for.
+    /// The step is waiting for its condition or goals.
     Waiting,
-    /// What was waited for has come true.
+    /// The wait or the goals have been satisfied.
     Reached,
-    /// It can no longer come true within its bound.
+    /// The wait has timed out.
     Missed,
-    /// The reader is on his own.
+    /// The reader has left the tour's run.
     Away,
 }
 
-/// How far a step has come, beside how it stands.
+/// The state of the current step's prediction and goals.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
-    /// The answer that the reader gave, from 0.
+    /// The index of the answer that the reader chose.
     pub said: Option<usize>,
-    /// The answer that came true, from 0, once that can be seen; none of them when the reader had it go another way.
+    /// The index of the answer that came true, once known. `Some(None)` means that the reader's
+    /// commands led to an outcome that no answer describes.
     pub came_true: Option<Option<usize>>,
-    /// Which goals have been reached.
+    /// Whether each goal has been reached.
     pub met: Vec<bool>,
 }
 
-/// What is to be shown.
+/// The run and playback state that the page should show.
 #[derive(Clone, Copy, Debug)]
 pub struct Scene<'a> {
-    /// The run, commands planned for later included.
+    /// The run, including commands scheduled for later.
     pub run: &'a Run,
-    /// The moment to go to, in µs.
+    /// The time to seek to, in µs.
     pub time_us: u64,
-    /// Whether it plays from there.
+    /// Whether to start playing from there.
     pub plays: bool,
-    /// Where it stops to play, in µs.
+    /// The time at which to pause, in µs.
     pub until_us: Option<u64>,
     /// Simulated seconds per real second.
     pub speed: f64,
 }
 
-/// A reader's way through a tour.
+/// One reader's position and progress in a tour.
 #[derive(Debug)]
 pub struct Player {
     tour: Tour,
     plan: Plan,
     index: usize,
-    /// Whether the reader let the tour do what he is asked to do.
+    /// Whether the reader let the tour perform the requested action.
     tried: bool,
     reached: bool,
-    /// Whether the question has been answered, or left open on purpose.
+    /// Whether the prediction has been answered or skipped.
     answered: bool,
     progress: Progress,
-    /// One for each thing that the step pursues.
+    /// One watch for each of the step's condition sets.
     watches: Vec<Watch>,
-    /// The commands of the scene; known from the first look on.
-    given: Option<Vec<Stamped<Value>>>,
-    /// What the reader's own commands were found out for.
-    known: (String, Vec<u64>),
-    own: Own,
+    /// The scene's commands, captured on the first call to `look`.
+    scene_commands: Option<Vec<Stamped<Value>>>,
+    /// The branch and command times for which `edits` was computed.
+    edits_key: (String, Vec<u64>),
+    edits: ReaderEdits,
 }
 
-/// What the reader has done of his own accord.
+/// The reader's changes to the step's run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Own {
+enum ReaderEdits {
     Nothing,
-    /// He has given commands, the first at this time, in µs.
-    Since(u64, Vec<String>),
-    /// A command of the tour is gone.
-    Broken,
+    /// The reader added commands: the time of the first, in µs, and the verbs of all.
+    Added(u64, Vec<String>),
+    /// One of the tour's commands was removed.
+    Removed,
 }
 
 impl Player {
-    /// A reader before the first step.
+    /// Plans the tour and creates a player. Call [`Self::enter`] to show a step.
     pub fn new(tour: Tour) -> Result<Self, TourError> {
         let plan = Plan::of(&tour)?;
         Ok(Self {
@@ -104,41 +105,41 @@ impl Player {
             answered: false,
             progress: Progress::default(),
             watches: Vec::new(),
-            given: None,
-            known: (String::new(), Vec::new()),
-            own: Own::Nothing,
+            scene_commands: None,
+            edits_key: (String::new(), Vec::new()),
+            edits: ReaderEdits::Nothing,
         })
     }
 
-    /// The tour.
+    /// Returns the tour.
     #[must_use]
     pub const fn tour(&self) -> &Tour {
         &self.tour
     }
 
-    /// Where the steps begin and end.
+    /// Returns the timing of the steps.
     #[must_use]
     pub const fn plan(&self) -> &Plan {
         &self.plan
     }
 
-    /// The step that is shown, from 0.
+    /// Returns the index of the current step.
     #[must_use]
     pub const fn index(&self) -> usize {
         self.index
     }
 
-    /// The step that is shown.
+    /// Returns the current step.
     #[must_use]
     pub fn step(&self) -> &Step {
         &self.tour.steps[self.index]
     }
 
-    fn stop(&self) -> &Stop {
+    fn stop(&self) -> &StepPlan {
         &self.plan.stops[self.index]
     }
 
-    /// Enters a step afresh; the last one, when there are not so many.
+    /// Enters a step from its start. An index past the end selects the last step.
     pub fn enter(&mut self, index: usize) -> Scene<'_> {
         self.index = index.min(self.tour.steps.len() - 1);
         self.answered = false;
@@ -146,21 +147,21 @@ impl Player {
         self.begin(false)
     }
 
-    /// Takes an answer to the step's question, or none from somebody who would rather see what happens.
-    pub fn answer(&mut self, place: Option<usize>) {
+    /// Records the reader's answer to the prediction. `None` skips the question.
+    pub fn answer(&mut self, choice: Option<usize>) {
         self.answered = true;
-        self.progress.said = place.filter(|place| {
-            self.step().prediction.as_ref().is_some_and(|prediction| *place < prediction.answers.len())
+        self.progress.said = choice.filter(|choice| {
+            self.step().prediction.as_ref().is_some_and(|prediction| *choice < prediction.answers.len())
         });
     }
 
-    /// How far the step has come, as of the latest look.
+    /// Returns the step's progress as of the last call to [`Self::look`].
     #[must_use]
     pub const fn progress(&self) -> &Progress {
         &self.progress
     }
 
-    /// Does what the reader is asked to do, in the step as it was when it was entered.
+    /// Restarts the step and performs the requested action on the reader's behalf.
     pub fn attempt(&mut self) -> Scene<'_> {
         self.begin(self.step().attempt.is_some())
     }
@@ -168,48 +169,48 @@ impl Player {
     fn begin(&mut self, tried: bool) -> Scene<'_> {
         self.tried = tried;
         self.reached = false;
-        self.watch_anew();
-        self.given = None;
-        self.known = (String::new(), Vec::new());
-        self.own = Own::Nothing;
+        self.reset_watches();
+        self.scene_commands = None;
+        self.edits_key = (String::new(), Vec::new());
+        self.edits = ReaderEdits::Nothing;
         let (step, stop) = (self.step(), self.stop());
         let acts = step.waits() && (tried || step.attempt.is_none());
-        let asks = step.prediction.is_some() && !self.answered;
+        let is_asking = step.prediction.is_some() && !self.answered;
         Scene {
             run: if tried { stop.full() } else { &stop.run },
             time_us: stop.start_us,
-            plays: acts && !asks && stop.end_us > stop.start_us,
+            plays: acts && !is_asking && stop.end_us > stop.start_us,
             until_us: (acts && !step.go_on).then_some(stop.end_us),
             speed: step.speed.unwrap_or(step.base.entry.info.speed),
         }
     }
 
-    /// Looks at the run as it is now, and says how the step stands. Call it right after a scene was
-    /// shown, and from then on whenever the run has moved.
+    /// Inspects the session and returns the step's status. Call it right after showing a scene and
+    /// whenever the run changes.
     pub fn look(&mut self, session: &Session) -> Standing {
-        if !self.at_home(session) {
+        if !self.is_on_step_run(session) {
             return Standing::Away;
         }
-        let invites = self.step().attempt.is_some();
-        let since_us = match &self.own {
-            Own::Broken => return Standing::Away,
-            Own::Since(..) if !invites || self.tried => return Standing::Away,
-            Own::Since(at_us, _) => Some(*at_us),
-            Own::Nothing if self.asks(session) => return Standing::Asking,
-            Own::Nothing if invites && !self.tried => None,
-            Own::Nothing => Some(self.stop().start_us),
+        let has_action = self.step().attempt.is_some();
+        let since_us = match &self.edits {
+            ReaderEdits::Removed => return Standing::Away,
+            ReaderEdits::Added(..) if !has_action || self.tried => return Standing::Away,
+            ReaderEdits::Added(at_us, _) => Some(*at_us),
+            ReaderEdits::Nothing if self.is_asking(session) => return Standing::Asking,
+            ReaderEdits::Nothing if has_action && !self.tried => None,
+            ReaderEdits::Nothing => Some(self.stop().start_us),
         };
         let Some(since_us) = since_us else { return Standing::Inviting };
         if !self.step().waits() {
-            return if invites { Standing::Reached } else { Standing::Reading };
+            return if has_action { Standing::Reached } else { Standing::Reading };
         }
         if !self.reached {
             self.reached = self.has_come_true(session, since_us);
             if self.reached {
-                self.progress.came_true = self.answer_that_came_true(session);
+                self.progress.came_true = self.prediction_outcome(session);
             }
         }
-        // Whoever looks for a way of his own to a goal has all the time he wants.
+        // Goals have no timeout for a reader who is looking for their own solution.
         let bound_us = match &self.step().wait {
             Some(Wait::Until { within_us, .. }) => Some(*within_us),
             _ => None,
@@ -221,46 +222,49 @@ impl Player {
         }
     }
 
-    /// Whether the step's question is open. Whoever lets the run go on has seen what happens.
-    fn asks(&self, session: &Session) -> bool {
+    /// Returns whether the prediction is still open. Advancing the run closes it, because that
+    /// reveals the answer.
+    fn is_asking(&self, session: &Session) -> bool {
         let open = self.step().prediction.is_some() && !self.answered && !self.tried;
         open && session.time_us() == self.stop().start_us
     }
 
     fn has_come_true(&mut self, session: &Session, since_us: u64) -> bool {
-        match (&self.step().wait, &self.own) {
-            (Some(Wait::Command { word }), Own::Since(_, words)) => words.contains(word),
+        match (&self.step().wait, &self.edits) {
+            (Some(Wait::Command { word }), ReaderEdits::Added(_, words)) => words.contains(word),
             (Some(Wait::Command { .. }), _) => self.tried && session.time_us() >= self.stop().end_us,
             (Some(Wait::Time { time_us }), _) => session.time_us() >= since_us + time_us,
             _ => {
-                let pursued = self.tour.steps[self.index].pursued();
-                let goals = pursued.iter().zip(&mut self.watches).zip(&mut self.progress.met);
+                let condition_sets = self.tour.steps[self.index].condition_sets();
+                let goals = condition_sets.iter().zip(&mut self.watches).zip(&mut self.progress.met);
                 for (((when, _), watch), met) in goals {
-                    *met = *met || watch.look(session, when, since_us).is_some();
+                    *met = *met || watch.poll(session, when, since_us).is_some();
                 }
                 self.progress.met.iter().all(|met| *met)
             }
         }
     }
 
-    /// The answer that has come true, or that none has. For the tour's own run the plan has found out.
-    fn answer_that_came_true(&self, session: &Session) -> Option<Option<usize>> {
+    /// Returns the value for [`Progress::came_true`]. For an unmodified run, planning has already
+    /// verified the answer.
+    fn prediction_outcome(&self, session: &Session) -> Option<Option<usize>> {
         let prediction = self.step().prediction.as_ref()?;
-        Some(match self.own {
-            Own::Nothing => Some(prediction.right),
-            _ => came_true(self.step(), session, self.stop()).next(),
+        Some(match self.edits {
+            ReaderEdits::Nothing => Some(prediction.right),
+            _ => true_answers(self.step(), session, self.stop()).next(),
         })
     }
 
-    fn watch_anew(&mut self) {
-        let count = self.step().pursued().len();
+    fn reset_watches(&mut self) {
+        let count = self.step().condition_sets().len();
         self.watches = vec![Watch::new(self.stop().base_step); count];
         self.progress.met = vec![false; count];
         self.progress.came_true = None;
     }
 
-    /// Whether this is the step's run, from its beginning on; takes note of what the reader did.
-    fn at_home(&mut self, session: &Session) -> bool {
+    /// Returns whether the session is on the step's run, at or after its start. Also updates
+    /// `edits`.
+    fn is_on_step_run(&mut self, session: &Session) -> bool {
         let (ours, theirs) = (&self.stop().run, session.run_as_opened());
         let same = ours.entry.info.id == theirs.entry.info.id
             && ours.variant.id == theirs.variant.id
@@ -269,31 +273,32 @@ impl Player {
         if !same || session.time_us() < self.stop().start_us {
             return false;
         }
-        let known = (session.branch(), session.command_times_us());
-        if known != self.known || self.given.is_none() {
-            self.known = known;
-            self.take_note(session);
+        let edits_key = (session.branch(), session.command_times_us());
+        if edits_key != self.edits_key || self.scene_commands.is_none() {
+            self.edits_key = edits_key;
+            self.detect_edits(session);
         }
         true
     }
 
-    fn take_note(&mut self, session: &Session) {
+    fn detect_edits(&mut self, session: &Session) {
         let run = session.run();
-        let given = self.given.get_or_insert_with(|| run.commands.clone());
-        let own: Vec<&Stamped<Value>> = run.commands.iter().filter(|command| !given.contains(command)).collect();
-        self.own = match own.first() {
-            _ if !given.iter().all(|command| run.commands.contains(command)) => Own::Broken,
-            None => Own::Nothing,
+        let scene_commands = self.scene_commands.get_or_insert_with(|| run.commands.clone());
+        let added: Vec<&Stamped<Value>> =
+            run.commands.iter().filter(|command| !scene_commands.contains(command)).collect();
+        self.edits = match added.first() {
+            _ if !scene_commands.iter().all(|command| run.commands.contains(command)) => ReaderEdits::Removed,
+            None => ReaderEdits::Nothing,
             Some(first) => {
                 let names = run.names();
                 let word = |stamped: &&Stamped<Value>| {
                     let written = command::write_command(&stamped.command, &names, run.entry.info, Value::clone);
                     written["do"].as_str().unwrap_or_default().to_owned()
                 };
-                Own::Since(first.at_us, own.iter().map(word).collect())
+                ReaderEdits::Added(first.at_us, added.iter().map(word).collect())
             }
         };
-        // Another course of events: what was seen of it may never have happened.
-        self.watch_anew();
+        // The history changed, so events seen earlier may no longer have happened.
+        self.reset_watches();
     }
 }

@@ -1,12 +1,12 @@
-//! Reading a tour: strictly, so that whoever writes one is told at once what will not work.
+//! Parses and validates a tour. Validation is strict, so that authors see mistakes immediately.
 
 use serde_json::{Map, Value};
 use sim::Command;
 
 use crate::words::{self, Paragraph};
 use crate::{
-    Answer, Attempt, COMMANDS_MAX, CONTROLS, Condition, FORMAT_VERSION, Goal, Planned, Prediction, SPEED_RANGE,
-    STEPS_MAX, Step, TIME_US_MAX, Tour, TourError, Wait, Wanted, link, source,
+    Answer, Attempt, COMMANDS_MAX, CONTROLS, Condition, Constraint, FORMAT_VERSION, Goal, Prediction, SPEED_RANGE,
+    STEPS_MAX, Step, StepCommand, TIME_US_MAX, Tour, TourError, Wait, link, source,
 };
 use lab::command::{self, Roster, parse_duration};
 use lab::error::{InputError, alternatives};
@@ -25,25 +25,25 @@ const QUESTION_MAX: usize = 160;
 const REVEAL_MAX: usize = 200;
 const GOALS_MAX: usize = 4;
 
-/// How many answers a prediction has.
+/// The allowed number of answers in a prediction.
 const ANSWERS: std::ops::RangeInclusive<usize> = 2..=4;
 
-/// How many conditions may have to be so together.
+/// The maximum number of conditions in one list.
 const CONDITIONS_MAX: usize = 6;
 
-/// How the five kinds of verdicts are written.
+/// The names of the five verdict statuses.
 const STATUSES: [&str; 5] = ["holds", "violated", "pending", "met", "unseen"];
 
 impl Tour {
-    /// Reads the text of a tour.
+    /// Parses and validates the text of a tour.
     pub fn read(catalog: &Catalog, text: &str) -> Result<Self, TourError> {
         link::check_size(text)?;
         let (value, lines) = source::parse(text)?;
         read_tour(catalog, &value, lines.clone()).map_err(|error| lines.locate(error))
     }
 
-    /// The lab that the text of a tour is about, for whoever has to fetch its code before the rest can be read. None
-    /// where it names none: reading says what is wrong then.
+    /// Returns the tour's lab, so that the caller can load the lab's code before parsing the rest.
+    /// Returns `None` if the text names no known lab; [`Self::read`] then reports the error.
     #[must_use]
     pub fn lab_of(catalog: &Catalog, text: &str) -> Option<&'static LabListing> {
         link::check_size(text).ok()?;
@@ -51,13 +51,13 @@ impl Tour {
         catalog.find(value.get("lab")?.as_str()?).ok()
     }
 
-    /// The run that the tour opens with, without any command.
+    /// Returns the tour's initial run, without any commands.
     #[must_use]
     pub fn run(&self) -> &Run {
         &self.steps[0].base
     }
 
-    /// A problem with a step's field that only playing brings to light.
+    /// Creates an error for a step's field, for problems that are found only by playing the tour.
     pub(crate) fn problem(&self, index: usize, field: &str, problem: impl Into<String>) -> TourError {
         self.lines.locate(InputError::new(format!("step[{index}].{field}"), problem))
     }
@@ -101,7 +101,7 @@ fn read_run(catalog: &Catalog, fields: &mut Fields<'_>) -> Result<Run, InputErro
     Ok(run)
 }
 
-/// Reads `set`, if it is there.
+/// Applies the optional `set` table to the run.
 fn read_settings(fields: &mut Fields<'_>, run: &mut Run) -> Result<(), InputError> {
     match fields.get("set") {
         None => Ok(()),
@@ -113,16 +113,16 @@ fn read_settings(fields: &mut Fields<'_>, run: &mut Run) -> Result<(), InputErro
     }
 }
 
-/// Reads steps one after the other.
+/// Parses steps in order, carrying state from one to the next.
 struct Reader {
-    /// The run of the present step, without commands.
+    /// The current step's run, without commands.
     base: Run,
     roster: Roster,
     properties: Vec<&'static str>,
-    /// The latest `at` that a step has named.
+    /// The latest `at` time seen so far.
     at_us: u64,
     commands: usize,
-    /// The format that the text says it has.
+    /// The format version that the text declares.
     format: u64,
 }
 
@@ -226,8 +226,8 @@ impl Reader {
         })
     }
 
-    /// Refuses what a text of an older format cannot have.
-    fn needs_format(&self, format: u64) -> Result<(), InputError> {
+    /// Rejects a feature introduced in `format` if the text declares an older version.
+    fn require_format(&self, format: u64) -> Result<(), InputError> {
         if self.format < format {
             return Err(InputError::new(
                 "",
@@ -238,7 +238,7 @@ impl Reader {
     }
 
     fn prediction(&self, value: &Value) -> Result<Prediction, InputError> {
-        self.needs_format(2)?;
+        self.require_format(2)?;
         let mut fields = Fields::of(value, "a prediction")?;
         let question = line(&mut fields, "question", QUESTION_MAX)?;
         let reveal = line(&mut fields, "reveal", REVEAL_MAX)?;
@@ -247,21 +247,21 @@ impl Reader {
             return Err(InputError::new("answers", "are two to four"));
         }
         let (mut answers, mut marked) = (Vec::with_capacity(items.len()), Vec::new());
-        for (place, item) in items.iter().enumerate() {
-            let (answer, right) = self.answer(item).map_err(|error| error.within(&format!("answers[{place}]")))?;
+        for (index, item) in items.iter().enumerate() {
+            let (answer, right) = self.answer(item).map_err(|error| error.within(&format!("answers[{index}]")))?;
             answers.push(answer);
-            marked.extend(right.then_some(place));
+            marked.extend(right.then_some(index));
         }
         let [right] = marked[..] else {
             return Err(InputError::new("answers", format!("have {} marked `right = true`; it is one", marked.len())));
         };
         fields.finish()?;
-        keep_conceded_apart(&mut answers);
+        disambiguate_conceded(&mut answers);
         Ok(Prediction { question, answers, right, reveal })
     }
 
     fn expected(&self, value: &Value) -> Result<Vec<Condition>, InputError> {
-        self.needs_format(3)?;
+        self.require_format(3)?;
         self.conditions(value)
     }
 
@@ -275,12 +275,12 @@ impl Reader {
     }
 
     fn goals(&self, value: &Value) -> Result<Vec<Goal>, InputError> {
-        self.needs_format(2).map_err(|error| error.within("goal"))?;
+        self.require_format(2).map_err(|error| error.within("goal"))?;
         let items = match value {
             Value::Array(items) if (1..=GOALS_MAX).contains(&items.len()) => items,
             _ => return Err(InputError::new("goal", format!("is a list of one to {GOALS_MAX}: [[step.goal]]"))),
         };
-        let read = |(place, item)| self.goal(item).map_err(|error| error.within(&format!("goal[{place}]")));
+        let read = |(index, item)| self.goal(item).map_err(|error| error.within(&format!("goal[{index}]")));
         items.iter().enumerate().map(read).collect()
     }
 
@@ -293,18 +293,18 @@ impl Reader {
         Ok(Goal { says, when, within_us })
     }
 
-    /// One condition, or a list of them that all have to be so.
+    /// Parses one condition, or a list of conditions that must all hold.
     fn conditions(&self, value: &Value) -> Result<Vec<Condition>, InputError> {
         let one = |value: &Value| {
             let mut fields = Fields::of(value, "a condition")?;
-            let kind = kind_of_condition(value, &CONDITIONS)?;
+            let kind = condition_kind(value, &CONDITIONS)?;
             let condition = self.condition(&mut fields, kind)?;
             fields.finish()?;
             Ok(condition)
         };
         match value {
             Value::Array(items) if (1..=CONDITIONS_MAX).contains(&items.len()) => {
-                let read = |(place, item)| one(item).map_err(|error: InputError| error.within(&format!("[{place}]")));
+                let read = |(index, item)| one(item).map_err(|error: InputError| error.within(&format!("[{index}]")));
                 items.iter().enumerate().map(read).collect()
             }
             Value::Array(_) => Err(InputError::new("", format!("has one to {CONDITIONS_MAX} conditions"))),
@@ -322,7 +322,7 @@ impl Reader {
                 },
             }),
             "property" => {
-                let property = known(fields, "property", &self.properties)?;
+                let property = known_name(fields, "property", &self.properties)?;
                 let status = fields.text("status")?;
                 if !STATUSES.contains(&status) {
                     let problem = format!("is one of {}, not \"{status}\"", STATUSES.join(", "));
@@ -332,12 +332,12 @@ impl Reader {
                 Ok(Condition::Property { property, status: status.into(), or_conceded })
             }
             "metric" => {
-                let metric = known(fields, "metric", self.base.entry.info.metrics)?;
-                Ok(Condition::Metric { metric, wanted: wanted(fields)? })
+                let metric = known_name(fields, "metric", self.base.entry.info.metrics)?;
+                Ok(Condition::Metric { metric, constraint: constraint(fields)? })
             }
             _ => {
                 let (node, field) = (self.node_field(fields)?, line(fields, "field", ID_MAX)?);
-                Ok(Condition::Field { node, field, wanted: wanted(fields)? })
+                Ok(Condition::Field { node, field, constraint: constraint(fields)? })
             }
         }
     }
@@ -358,7 +358,7 @@ impl Reader {
         Ok(Attempt { label, commands })
     }
 
-    fn commands(&mut self, value: &Value) -> Result<Vec<Planned>, InputError> {
+    fn commands(&mut self, value: &Value) -> Result<Vec<StepCommand>, InputError> {
         let Value::Array(items) = value else {
             return Err(InputError::new("", format!("is a list, not {}", kind_of(value))));
         };
@@ -370,7 +370,7 @@ impl Reader {
         items.iter().enumerate().map(read).collect()
     }
 
-    fn command(&mut self, value: &Value) -> Result<Planned, InputError> {
+    fn command(&mut self, value: &Value) -> Result<StepCommand, InputError> {
         let Value::Object(map) = value else {
             return Err(InputError::new(
                 "",
@@ -392,14 +392,14 @@ impl Reader {
         if let Command::AddNode(node) = command {
             self.roster.add(node);
         }
-        // It has been read, so it has a word.
+        // The command parsed successfully, so it has a verb.
         let word = map.get("do").and_then(Value::as_str).unwrap_or_default().to_owned();
-        Ok(Planned { at_us, command, word })
+        Ok(StepCommand { at_us, command, word })
     }
 
     fn wait(&self, value: &Value) -> Result<Wait, InputError> {
         let mut fields = Fields::of(value, "what a step waits for")?;
-        let kind = kind_of_condition(value, &WAITS)?;
+        let kind = condition_kind(value, &WAITS)?;
         let wait = match kind {
             "time" => match time(&mut fields, "time")? {
                 None | Some(0) => return Err(InputError::new("time", "is a time above zero")),
@@ -408,7 +408,7 @@ impl Reader {
             "command" => Wait::Command { word: identifier(&mut fields, "command")? },
             kind => {
                 if matches!(kind, "metric" | "field") {
-                    self.needs_format(2).map_err(|error| error.within(kind))?;
+                    self.require_format(2).map_err(|error| error.within(kind))?;
                 }
                 Wait::Until { when: self.condition(&mut fields, kind)?, within_us: within(&mut fields)? }
             }
@@ -437,11 +437,11 @@ impl Reader {
         }
         let mut names = Vec::with_capacity(items.len());
         for (index, item) in items.iter().enumerate() {
-            let place = format!("{key}[{index}]");
+            let path = format!("{key}[{index}]");
             let name = item
                 .as_str()
-                .ok_or_else(|| InputError::new(place.as_str(), format!("is a name, not {}", kind_of(item))))?;
-            check(self, name).map_err(|error| error.within(&place))?;
+                .ok_or_else(|| InputError::new(path.as_str(), format!("is a name, not {}", kind_of(item))))?;
+            check(self, name).map_err(|error| error.within(&path))?;
             names.push(name.to_owned());
         }
         Ok(names)
@@ -474,8 +474,8 @@ impl Reader {
     }
 }
 
-/// Where one answer is `pending`, a conceded property must not make the answer `violated` true as well.
-fn keep_conceded_apart(answers: &mut [Answer]) {
+/// If one answer is `pending`, stops a conceded property from also matching the answer `violated`.
+fn disambiguate_conceded(answers: &mut [Answer]) {
     let is_pending = |one: &Condition| matches!(one, Condition::Property { status, .. } if status == "pending");
     if answers.iter().flat_map(|answer| &answer.when).any(is_pending) {
         for condition in answers.iter_mut().flat_map(|answer| &mut answer.when) {
@@ -486,12 +486,12 @@ fn keep_conceded_apart(answers: &mut [Answer]) {
     }
 }
 
-/// What a condition can be about, and what a step can wait for besides.
+/// The keys that select a kind of condition. Waits accept two more.
 const CONDITIONS: [&str; 4] = ["note", "property", "metric", "field"];
 const WAITS: [&str; 6] = ["note", "property", "metric", "field", "time", "command"];
 
-/// Which kind of condition this is: exactly one has to be named.
-fn kind_of_condition(value: &Value, kinds: &[&'static str]) -> Result<&'static str, InputError> {
+/// Returns the one key from `kinds` that the value has. Having none or several is an error.
+fn condition_kind(value: &Value, kinds: &[&'static str]) -> Result<&'static str, InputError> {
     let given: Vec<&'static str> = kinds.iter().copied().filter(|kind| value.get(kind).is_some()).collect();
     match given.as_slice() {
         [kind] => Ok(kind),
@@ -499,8 +499,8 @@ fn kind_of_condition(value: &Value, kinds: &[&'static str]) -> Result<&'static s
     }
 }
 
-/// A name that has to be one of these.
-fn known(fields: &mut Fields<'_>, key: &'static str, names: &[&'static str]) -> Result<String, InputError> {
+/// Reads a name that must be one of `names`.
+fn known_name(fields: &mut Fields<'_>, key: &'static str, names: &[&'static str]) -> Result<String, InputError> {
     let name = fields.text(key)?;
     if !names.contains(&name) {
         return Err(InputError::new(
@@ -511,21 +511,21 @@ fn known(fields: &mut Fields<'_>, key: &'static str, names: &[&'static str]) -> 
     Ok(name.to_owned())
 }
 
-/// What a metric or a node's field has to be.
-fn wanted(fields: &mut Fields<'_>) -> Result<Wanted, InputError> {
+/// Reads the constraint on a metric or field: `is`, or `at_least` and `at_most`.
+fn constraint(fields: &mut Fields<'_>) -> Result<Constraint, InputError> {
     let is = fields.get("is").cloned();
     let least = fields.signed("at_least", i64::MIN, i64::MAX)?;
     let most = fields.signed("at_most", i64::MIN, i64::MAX)?;
     match (is, least, most) {
-        (Some(value), None, None) => Ok(Wanted::Is(value)),
+        (Some(value), None, None) => Ok(Constraint::Is(value)),
         (None, None, None) | (Some(_), ..) => {
             Err(InputError::new("", "says what it has to be: `is`, or `at_least` and `at_most`"))
         }
-        _ => Ok(Wanted::Within(least.unwrap_or(i64::MIN), most.unwrap_or(i64::MAX))),
+        _ => Ok(Constraint::Within(least.unwrap_or(i64::MIN), most.unwrap_or(i64::MAX))),
     }
 }
 
-/// A list that has to be there.
+/// Reads a required list of at most `most` items.
 fn list<'a>(fields: &mut Fields<'a>, key: &'static str, most: usize) -> Result<&'a [Value], InputError> {
     match fields.need(key)? {
         Value::Array(items) if items.len() <= most => Ok(items),
@@ -547,7 +547,7 @@ fn read_speed(fields: &mut Fields<'_>) -> Result<Option<f64>, InputError> {
     }
 }
 
-/// A text that says something.
+/// Reads a non-empty text of at most `most` characters, after trimming.
 fn text(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<String, InputError> {
     let text = fields.text(key)?.trim();
     let count = text.chars().count();
@@ -560,7 +560,7 @@ fn text(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<Strin
     Ok(text.to_owned())
 }
 
-/// A text in one line.
+/// Reads a non-empty, single-line text.
 fn line(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<String, InputError> {
     let text = text(fields, key, most)?;
     if text.chars().any(char::is_control) {
@@ -571,8 +571,8 @@ fn line(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<Strin
 
 fn identifier(fields: &mut Fields<'_>, key: &'static str) -> Result<String, InputError> {
     let text = fields.text(key)?;
-    let fine = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
-    if text.is_empty() || text.len() > ID_MAX || !text.bytes().all(fine) {
+    let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+    if text.is_empty() || text.len() > ID_MAX || !text.bytes().all(is_allowed) {
         let problem = format!("is made of 1 to {ID_MAX} of a–z, 0–9 and -, not \"{text}\"");
         return Err(InputError::new(key, problem));
     }

@@ -1,8 +1,7 @@
-//! A tour's text as data, with the line of every value.
+//! Parses a tour's TOML into JSON values, recording the line of each value.
 //!
-//! `toml_parser` knows the language and reports what it reads as events; here the events become
-//! tables. The crate `toml` on top of it would do the same for 11 KB more of the page; the tests
-//! hold this to it.
+//! `toml_parser` handles the syntax and emits events; this module builds tables from them. The
+//! `toml` crate does the same, but would add 11 KB to the page. The tests compare the two.
 
 use std::borrow::Cow;
 use std::slice::Iter;
@@ -16,12 +15,12 @@ use crate::TourError;
 use lab::error::InputError;
 use lab::json::DEPTH_MAX;
 
-/// The line of every value, by its place: `step[2].do[0].node`.
+/// The line number of every value, keyed by a path such as `step[2].do[0].node`.
 #[derive(Clone, Debug, Default)]
 pub struct Lines(sim::Map<String, u32>);
 
 impl Lines {
-    /// The line of a place, or of what it is in.
+    /// Returns the line of a path, falling back to its nearest ancestor.
     pub fn of(&self, place: &str) -> u32 {
         let mut place = place;
         loop {
@@ -35,13 +34,13 @@ impl Lines {
         }
     }
 
-    /// A problem, with its line.
+    /// Adds the line number to an error.
     pub fn locate(&self, error: InputError) -> TourError {
         TourError::at(self.of(&error.place), error)
     }
 }
 
-/// Reads the text of a tour.
+/// Parses TOML text into a value and its line numbers.
 pub fn parse(text: &str) -> Result<(Value, Lines), TourError> {
     let source = Source::new(text);
     let tokens = source.lex().into_vec();
@@ -57,20 +56,20 @@ pub fn parse(text: &str) -> Result<(Value, Lines), TourError> {
     Ok((root.into_value(), builder.lines))
 }
 
-/// How a table came about, which says who may add to it.
+/// The way a table was defined, which determines how it may be extended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum How {
-    /// By a line of its own: `[set]`, or `[[step]]`.
-    Headed,
-    /// On the way to such a line's table.
-    OnTheWay,
-    /// By a key with dots.
+enum TableOrigin {
+    /// By its own header, such as `[set]` or `[[step]]`, or as a root or inline table.
+    Explicit,
+    /// Implicitly, as a parent of a table with a header.
+    Implicit,
+    /// By a dotted key.
     Dotted,
 }
 
 #[derive(Debug)]
 struct Table {
-    how: How,
+    origin: TableOrigin,
     entries: sim::Map<String, Node>,
 }
 
@@ -78,13 +77,13 @@ struct Table {
 enum Node {
     Value(Value),
     Table(Table),
-    /// Each `[[step]]` adds one.
+    /// An array of tables. Each `[[step]]` header appends one.
     Tables(Vec<Table>),
 }
 
 impl Table {
-    const fn new(how: How) -> Self {
-        Self { how, entries: sim::Map::new() }
+    const fn new(origin: TableOrigin) -> Self {
+        Self { origin, entries: sim::Map::new() }
     }
 
     fn into_value(self) -> Value {
@@ -97,13 +96,13 @@ impl Table {
     }
 }
 
-/// A part of a key, and where it stands in the text.
+/// One segment of a key, and its byte offset in the text.
 type Key = (String, usize);
 
 struct Builder<'a> {
     source: Source<'a>,
     line_starts: Vec<usize>,
-    /// The first thing that the parser complained about.
+    /// The first error that the parser reported.
     error: Option<ParseError>,
     lines: Lines,
 }
@@ -113,11 +112,11 @@ impl<'a> Builder<'a> {
         self.line_starts.partition_point(|start| *start <= at) as u32
     }
 
-    fn wrong(&self, at: usize, problem: impl Into<String>) -> TourError {
+    fn error_at(&self, at: usize, problem: impl Into<String>) -> TourError {
         TourError { line: self.line_of(at), ..TourError::whole(problem) }
     }
 
-    /// Complains when the parser has.
+    /// Returns the parser's error, if it has reported one.
     fn check(&self) -> Result<(), TourError> {
         let Some(error) = &self.error else { return Ok(()) };
         let at = error.unexpected().or_else(|| error.context()).map_or(0, |span| span.start());
@@ -127,11 +126,11 @@ impl<'a> Builder<'a> {
             problem.push_str(if index == 0 { "; expected is " } else { " or " });
             problem.push_str(what);
         }
-        Err(self.wrong(at, problem))
+        Err(self.error_at(at, problem))
     }
 
     fn document(&mut self, events: &mut Iter<'_, Event>) -> Result<Table, TourError> {
-        let mut root = Table::new(How::Headed);
+        let mut root = Table::new(TableOrigin::Explicit);
         let mut header: Vec<Key> = Vec::new();
         while let Some(event) = events.next() {
             match event.kind() {
@@ -141,17 +140,17 @@ impl<'a> Builder<'a> {
                 }
                 EventKind::SimpleKey => {
                     let key = self.key(Some(event), events)?;
-                    let (table, place) = self.walk(&mut root, String::new(), &header, How::OnTheWay)?;
+                    let (table, place) = self.walk(&mut root, String::new(), &header, TableOrigin::Implicit)?;
                     self.put(table, place, &key, events, header.len())?;
                 }
-                // Blanks and comments; everything else has been part of one of these.
+                // Whitespace and comments. The arms above consume every other event.
                 _ => {}
             }
         }
         Ok(root)
     }
 
-    /// Reads the parts of a key, up to what closes it.
+    /// Reads the segments of a key, through its closing token.
     fn key(&mut self, first: Option<&Event>, events: &mut Iter<'_, Event>) -> Result<Vec<Key>, TourError> {
         let mut parts = Vec::new();
         let mut next = first;
@@ -168,70 +167,74 @@ impl<'a> Builder<'a> {
                 _ => break,
             }
             if parts.len() > DEPTH_MAX {
-                return Err(self.wrong(event.span().start(), format!("a key has at most {DEPTH_MAX} parts")));
+                return Err(self.error_at(event.span().start(), format!("a key has at most {DEPTH_MAX} parts")));
             }
         }
         self.check()?;
         Ok(parts)
     }
 
-    /// Opens the table of a header.
-    fn open(&mut self, root: &mut Table, header: &[Key], one_more: bool) -> Result<(), TourError> {
-        let Some(((name, at), way)) = header.split_last() else { return Ok(()) };
-        let (parent, place) = self.walk(root, String::new(), way, How::OnTheWay)?;
-        let place = inside(&place, name);
+    /// Creates the table that a header names, or appends one to an array of tables.
+    fn open(&mut self, root: &mut Table, header: &[Key], is_array: bool) -> Result<(), TourError> {
+        let Some(((name, at), path)) = header.split_last() else { return Ok(()) };
+        let (parent, place) = self.walk(root, String::new(), path, TableOrigin::Implicit)?;
+        let place = join_path(&place, name);
         let line = self.line_of(*at);
-        let twice = self.wrong(*at, format!("is not TOML: there is a {place} already"));
-        match (parent.entries.get_mut(name), one_more) {
+        let duplicate = self.error_at(*at, format!("is not TOML: there is a {place} already"));
+        match (parent.entries.get_mut(name), is_array) {
             (None, true) => {
                 self.lines.0.insert(format!("{place}[0]"), line);
-                parent.entries.insert(name.clone(), Node::Tables(vec![Table::new(How::Headed)]));
+                parent.entries.insert(name.clone(), Node::Tables(vec![Table::new(TableOrigin::Explicit)]));
             }
-            (None, false) => drop(parent.entries.insert(name.clone(), Node::Table(Table::new(How::Headed)))),
+            (None, false) => drop(parent.entries.insert(name.clone(), Node::Table(Table::new(TableOrigin::Explicit)))),
             (Some(Node::Tables(tables)), true) => {
                 self.lines.0.insert(format!("{place}[{}]", tables.len()), line);
-                tables.push(Table::new(How::Headed));
+                tables.push(Table::new(TableOrigin::Explicit));
             }
-            (Some(Node::Table(table)), false) if table.how == How::OnTheWay => table.how = How::Headed,
-            (Some(_), _) => return Err(twice),
+            (Some(Node::Table(table)), false) if table.origin == TableOrigin::Implicit => {
+                table.origin = TableOrigin::Explicit
+            }
+            (Some(_), _) => return Err(duplicate),
         }
         self.lines.0.entry(place).or_insert(line);
         Ok(())
     }
 
-    /// The table at the end of a way, made where it is missing, and its place.
+    /// Follows `path` from `root`, creating missing tables. Returns the last table and its full
+    /// path.
     fn walk<'t>(
         &mut self,
         root: &'t mut Table,
         place: String,
-        way: &[Key],
-        how: How,
+        path: &[Key],
+        origin: TableOrigin,
     ) -> Result<(&'t mut Table, String), TourError> {
         let (mut table, mut place) = (root, place);
-        for (name, at) in way {
-            place = inside(&place, name);
+        for (name, at) in path {
+            place = join_path(&place, name);
             let line = self.line_of(*at);
             self.lines.0.entry(place.clone()).or_insert(line);
-            let node = table.entries.entry(name.clone()).or_insert_with(|| Node::Table(Table::new(how)));
+            let node = table.entries.entry(name.clone()).or_insert_with(|| Node::Table(Table::new(origin)));
             table = match node {
-                Node::Table(table) if how == How::OnTheWay || table.how != How::Headed => {
-                    // A dotted key defines the tables on its way; no header may do so again.
-                    if how == How::Dotted {
-                        table.how = How::Dotted;
+                Node::Table(table) if origin == TableOrigin::Implicit || table.origin != TableOrigin::Explicit => {
+                    // A dotted key defines the tables along its path, and no header may redefine
+                    // them.
+                    if origin == TableOrigin::Dotted {
+                        table.origin = TableOrigin::Dotted;
                     }
                     table
                 }
-                Node::Tables(tables) if how == How::OnTheWay && !tables.is_empty() => {
+                Node::Tables(tables) if origin == TableOrigin::Implicit && !tables.is_empty() => {
                     place = format!("{place}[{}]", tables.len() - 1);
                     tables.last_mut().expect("there is one")
                 }
-                _ => return Err(self.wrong(*at, format!("is not TOML: {place} is no table that can be added to"))),
+                _ => return Err(self.error_at(*at, format!("is not TOML: {place} is no table that can be added to"))),
             };
         }
         Ok((table, place))
     }
 
-    /// Reads a value and puts it into a table.
+    /// Reads a value and inserts it into a table.
     fn put(
         &mut self,
         table: &mut Table,
@@ -240,11 +243,11 @@ impl<'a> Builder<'a> {
         events: &mut Iter<'_, Event>,
         depth: usize,
     ) -> Result<(), TourError> {
-        let Some(((name, at), way)) = key.split_last() else { return Ok(()) };
-        let (table, place) = self.walk(table, place, way, How::Dotted)?;
-        let place = inside(&place, name);
+        let Some(((name, at), path)) = key.split_last() else { return Ok(()) };
+        let (table, place) = self.walk(table, place, path, TableOrigin::Dotted)?;
+        let place = join_path(&place, name);
         if table.entries.contains_key(name) {
-            return Err(self.wrong(*at, format!("is not TOML: there is a {place} already")));
+            return Err(self.error_at(*at, format!("is not TOML: there is a {place} already")));
         }
         self.lines.0.insert(place.clone(), self.line_of(*at));
         let value = self.value(events, &place, depth + key.len())?;
@@ -252,7 +255,7 @@ impl<'a> Builder<'a> {
         Ok(())
     }
 
-    /// Reads the value that comes next, after blanks.
+    /// Reads the next value, skipping whitespace and comments.
     fn value(&mut self, events: &mut Iter<'_, Event>, place: &str, depth: usize) -> Result<Value, TourError> {
         for event in events.by_ref() {
             match event.kind() {
@@ -260,7 +263,7 @@ impl<'a> Builder<'a> {
                 _ => return self.value_at(event, events, place, depth),
             }
         }
-        Err(self.wrong(0, "is not TOML: the text ends before a value"))
+        Err(self.error_at(0, "is not TOML: the text ends before a value"))
     }
 
     fn value_at(
@@ -272,7 +275,7 @@ impl<'a> Builder<'a> {
     ) -> Result<Value, TourError> {
         if depth > DEPTH_MAX {
             return Err(
-                self.wrong(event.span().start(), format!("{place} is nested more than {DEPTH_MAX} levels deep"))
+                self.error_at(event.span().start(), format!("{place} is nested more than {DEPTH_MAX} levels deep"))
             );
         }
         match event.kind() {
@@ -292,7 +295,7 @@ impl<'a> Builder<'a> {
                 Ok(Value::Array(items))
             }
             EventKind::InlineTableOpen => {
-                let mut table = Table::new(How::Headed);
+                let mut table = Table::new(TableOrigin::Explicit);
                 while let Some(event) = events.next() {
                     match event.kind() {
                         EventKind::InlineTableClose => break,
@@ -315,7 +318,7 @@ impl<'a> Builder<'a> {
         let mut decoded = Cow::Borrowed("");
         let kind = raw.decode_scalar(&mut decoded, &mut self.error);
         self.check()?;
-        let wrong = |problem: &str| {
+        let error_at = |problem: &str| {
             let line = self.line_of(at);
             TourError::at(line, InputError::new(place, problem))
         };
@@ -324,17 +327,17 @@ impl<'a> Builder<'a> {
             ScalarKind::Boolean(flag) => Ok(Value::Bool(flag)),
             ScalarKind::Integer(radix) => i64::from_str_radix(&decoded, radix.value())
                 .map(Value::from)
-                .map_err(|_| wrong("is too large a number")),
+                .map_err(|_| error_at("is too large a number")),
             ScalarKind::Float => {
                 let number = decoded.parse::<f64>().ok().and_then(Number::from_f64);
-                number.map(Value::Number).ok_or_else(|| wrong("is a number that netsplit does not know"))
+                number.map(Value::Number).ok_or_else(|| error_at("is a number that netsplit does not know"))
             }
-            ScalarKind::DateTime => Err(wrong("is a date; tours have none")),
+            ScalarKind::DateTime => Err(error_at("is a date; tours have none")),
         }
     }
 }
 
-fn inside(place: &str, name: &str) -> String {
+fn join_path(place: &str, name: &str) -> String {
     if place.is_empty() { name.to_owned() } else { format!("{place}.{name}") }
 }
 
@@ -344,8 +347,9 @@ mod tests {
     use proptest::prelude::*;
     use toml::de::{DeTable, DeValue};
 
-    /// What the crate `toml` says; `None` where it refuses a text, or where it holds what no tour may.
-    fn second_opinion(text: &str) -> Option<Value> {
+    /// Parses with the `toml` crate. Returns `None` for invalid text and for values that tours do
+    /// not allow.
+    fn parse_with_toml_crate(text: &str) -> Option<Value> {
         table(DeTable::parse(text).ok()?.get_ref())
     }
 
@@ -366,8 +370,8 @@ mod tests {
         })
     }
 
-    fn agree(text: &str) {
-        let (first, second) = (parse(text).map(|(value, _)| value), second_opinion(text));
+    fn assert_parsers_agree(text: &str) {
+        let (first, second) = (parse(text).map(|(value, _)| value), parse_with_toml_crate(text));
         match (&first, &second) {
             (Ok(first), Some(second)) => assert!(first == second, "{text}"),
             (Err(_), None) => {}
@@ -376,7 +380,7 @@ mod tests {
     }
 
     #[test]
-    fn both_read_the_same() {
+    fn agrees_with_toml_crate_on_edge_cases() {
         for text in [
             "",
             "a = 1",
@@ -439,11 +443,11 @@ mod tests {
             "a.b.c = 1\n[a.b]",
             "[x]\na.b = 1\n[x.a.c]\nd = 1",
         ] {
-            agree(text);
+            assert_parsers_agree(text);
         }
     }
 
-    /// Texts to damage, with all that tours are written with.
+    /// Real tours to corrupt. Together they cover the syntax that tours use.
     const SAMPLES: [&str; 3] = [
         include_str!("../../families/consensus/src/raft_election/tours/1-cut-the-leader-off.toml"),
         include_str!("../../families/partitioning/src/hash_ring/tours/1-one-server-leaves.toml"),
@@ -462,12 +466,12 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(3_000))]
 
         #[test]
-        fn both_read_the_same_of_anything(lines in prop::collection::vec(line(), 0..7)) {
-            agree(&lines.join("\n"));
+        fn agrees_with_toml_crate_on_random_documents(lines in prop::collection::vec(line(), 0..7)) {
+            assert_parsers_agree(&lines.join("\n"));
         }
 
         #[test]
-        fn both_refuse_the_same_damage(
+        fn agrees_with_toml_crate_on_corrupted_tours(
             which in 0..SAMPLES.len(),
             at in 0..100_000usize,
             cut in 0..30usize,
@@ -477,7 +481,7 @@ mod tests {
             let at = at % text.len();
             let end = (at + cut).min(text.len());
             text.splice(at..end, put.chars());
-            agree(&text.into_iter().collect::<String>());
+            assert_parsers_agree(&text.into_iter().collect::<String>());
         }
     }
 }

@@ -1,23 +1,23 @@
-//! The words of a step: paragraphs, `*emphasis*` and `` `code` ``, and nothing else.
+//! The markup of a step's text: only paragraphs, `*emphasis*` and `` `code` ``.
 
 use lab::error::InputError;
 
-/// Paragraphs are parted by an empty line.
+/// A paragraph. Blank lines separate paragraphs.
 pub type Paragraph = Vec<Span>;
 
-/// A stretch of text.
+/// A run of text in one style.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Span {
-    /// As it is.
+    /// Unstyled text.
     Plain(String),
-    /// Between two `*` or two `**`.
+    /// Text between `*` or `**` delimiters.
     Emphasis(String),
-    /// Between two `` ` ``; a `*` in there is a star.
+    /// Text between backticks. A `*` inside is literal.
     Code(String),
 }
 
 impl Span {
-    /// The text without its marks.
+    /// Returns the text without its delimiters.
     #[must_use]
     pub fn text(&self) -> &str {
         match self {
@@ -26,7 +26,7 @@ impl Span {
     }
 }
 
-/// Reads words. Line breaks within a paragraph are blanks.
+/// Parses a step's text. Line breaks within a paragraph become spaces.
 pub fn parse(text: &str) -> Result<Vec<Paragraph>, InputError> {
     let mut paragraphs: Vec<Vec<&str>> = vec![Vec::new()];
     for line in text.lines().map(str::trim) {
@@ -41,7 +41,7 @@ pub fn parse(text: &str) -> Result<Vec<Paragraph>, InputError> {
     paragraphs.into_iter().map(|lines| spans(&lines.join(" "))).collect()
 }
 
-/// The paragraphs as plain text.
+/// Renders the paragraphs as plain text.
 #[must_use]
 pub fn plain(paragraphs: &[Paragraph]) -> String {
     let text = |paragraph: &Paragraph| paragraph.iter().map(Span::text).collect::<String>();
@@ -55,16 +55,17 @@ fn spans(text: &str) -> Result<Paragraph, InputError> {
         let mark =
             &text[at..at + if is_code { 1 } else { text[at..].bytes().take_while(|&byte| byte == b'*').count() }];
         from = at + mark.len();
-        let behind = &text[from..];
-        // As in Markdown, a star before a blank is a star. So is one after a digit, as in 2*f.
-        let is_star = behind.chars().next().is_none_or(char::is_whitespace) || text[..at].ends_with(char::is_numeric);
-        if !is_code && is_star {
+        let rest = &text[from..];
+        // As in Markdown, a star before whitespace is literal. So is one after a digit, as in 2*f.
+        let is_literal_star =
+            rest.chars().next().is_none_or(char::is_whitespace) || text[..at].ends_with(char::is_numeric);
+        if !is_code && is_literal_star {
             continue;
         }
-        let mut ends = behind.match_indices(mark).map(|(end, _)| end);
-        let end = ends.find(|&end| is_code || !behind[..end].ends_with(char::is_whitespace)).filter(|&end| end > 0);
+        let mut ends = rest.match_indices(mark).map(|(end, _)| end);
+        let end = ends.find(|&end| is_code || !rest[..end].ends_with(char::is_whitespace)).filter(|&end| end > 0);
         let Some(end) = end else {
-            if marks_pair_up(text) {
+            if delimiters_are_paired(text) {
                 continue;
             }
             let shown: String = text[at..].chars().take(20).collect();
@@ -73,7 +74,7 @@ fn spans(text: &str) -> Result<Paragraph, InputError> {
         if at > plain_from {
             spans.push(Span::Plain(text[plain_from..at].to_owned()));
         }
-        let inner = behind[..end].to_owned();
+        let inner = rest[..end].to_owned();
         spans.push(if is_code { Span::Code(inner) } else { Span::Emphasis(inner) });
         from += end + mark.len();
         plain_from = from;
@@ -84,8 +85,9 @@ fn spans(text: &str) -> Result<Paragraph, InputError> {
     Ok(spans)
 }
 
-/// Whether each mark has a second one after it, blanks or not. Such a paragraph is valid in every tour format.
-fn marks_pair_up(mut text: &str) -> bool {
+/// Returns whether every delimiter has a matching one after it, ignoring the whitespace rules. Such
+/// a paragraph is valid in every tour format.
+fn delimiters_are_paired(mut text: &str) -> bool {
     while let Some(at) = text.find(['*', '`']) {
         match text[at + 1..].split_once(&text[at..=at]) {
             Some((inner, rest)) if !inner.is_empty() => text = rest,
@@ -100,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paragraphs_emphasis_and_code_are_read() {
+    fn parses_paragraphs_emphasis_and_code() {
         let words = parse("\nOne *two* three,\nand `a * b`.\n\n\nNext.\n").unwrap();
         assert_eq!(
             words,
@@ -116,12 +118,12 @@ mod tests {
             ]
         );
         assert_eq!(plain(&words), "One two three, and a * b.\n\nNext.");
-        // Nothing else is a mark.
+        // No other markup is recognized.
         assert_eq!(parse("<b>_x_</b>").unwrap(), [vec![Span::Plain("<b>_x_</b>".into())]]);
     }
 
     #[test]
-    fn a_star_in_a_formula_is_a_star() {
+    fn star_in_a_formula_is_literal() {
         for text in ["2 * f + 1 or 3 * f + 1", "n * m", "2*f+1 or 3*f+1", "A* search", "*a *", "* a ` b *", "**"] {
             assert_eq!(parse(text).unwrap(), [vec![Span::Plain(text.into())]]);
         }
@@ -131,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mark_without_its_partner_is_an_error() {
+    fn unmatched_delimiter_is_an_error() {
         for text in ["a *b", "a `b", "**a", "a*\n\n*b", "*ü"] {
             let problem = parse(text).unwrap_err().problem;
             assert!(problem.contains("without its partner"), "{text}: {problem}");

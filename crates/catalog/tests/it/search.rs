@@ -1,7 +1,7 @@
 //! Guided search finds every bug and shrinks it, and raises no false alarms.
 
 use lab::VariantKind;
-use search::{Hit, SMALL, Search};
+use search::{Hit, SMALL_HIT_COMMANDS, Search};
 use session::{Run, link};
 
 use crate::sweeps::{base, each_lab, status};
@@ -23,7 +23,7 @@ fn every_bug_is_found_and_shrunk_to_a_link_that_replays() {
             let what = format!("{lab} {}", variant.id);
             let search = search(&base(lab, variant.id), 0, BUDGET_STEPS);
             let hit = &search.best().unwrap_or_else(|| panic!("{what}: not found")).hit;
-            assert!(hit.run.commands.len() <= SMALL, "{what}: {} commands", hit.run.commands.len());
+            assert!(hit.run.commands.len() <= SMALL_HIT_COMMANDS, "{what}: {} commands", hit.run.commands.len());
             let run = link::decode(catalog::catalog(), &link::encode(&hit.run).unwrap()).unwrap();
             let mut session = run.open().unwrap();
             session.check_end().unwrap_or_else(|divergence| panic!("{what}: {divergence:?}"));

@@ -6,7 +6,7 @@ use clap::{ArgMatches, ValueHint};
 use console::style;
 use lab::error::OneLine;
 use serde_json::json;
-use session::diff::{Diff, FieldDiff, Parting};
+use session::diff::{Diff, DivergingStep, FieldDiff};
 
 use super::run::report::say_remarks;
 use crate::args::run_options::{FOR_HELP, RunOptions, default_horizon_us};
@@ -124,7 +124,7 @@ fn print(diff: &Diff, out: &mut impl Write) -> Result<(), Failure> {
     fields("checks", &diff.verdicts, out)
 }
 
-fn parting(first: &Parting, out: &mut impl Write) -> Result<(), Failure> {
+fn parting(first: &DivergingStep, out: &mut impl Write) -> Result<(), Failure> {
     let (run, node) = (first.run.to_uppercase(), first.node.as_deref().unwrap_or("the network"));
     let how = match first.differs {
         "event" => "the other run does not have it",

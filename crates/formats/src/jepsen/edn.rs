@@ -1,4 +1,5 @@
-//! EDN, read into JSON values: keywords and symbols become strings, lists and sets become arrays, tags are dropped.
+//! Parses EDN into JSON values: keywords and symbols become strings, lists and sets become arrays,
+//! and tags are dropped.
 
 use serde_json::{Map, Value};
 
@@ -6,7 +7,7 @@ use super::{at_line, numbers};
 use lab::error::InputError;
 use lab::json;
 
-/// The deepest nesting that is read.
+/// The maximum nesting depth.
 const DEPTH_MAX: u32 = 64;
 
 pub(super) struct Reader<'a> {
@@ -20,7 +21,7 @@ impl<'a> Reader<'a> {
         Self { rest: text, line }
     }
 
-    /// Takes everything before the first character at which `stop` holds.
+    /// Consumes and returns the text before the first character that matches `stop`.
     fn until(&mut self, stop: impl FnMut(char) -> bool) -> &'a str {
         let (taken, rest) = self.rest.split_at(self.rest.find(stop).unwrap_or(self.rest.len()));
         self.line += taken.matches('\n').count();
@@ -28,7 +29,7 @@ impl<'a> Reader<'a> {
         taken
     }
 
-    /// The next character that is no blank, comma or comment.
+    /// Skips whitespace, commas and comments, then returns the next character.
     pub(super) fn peek(&mut self) -> Option<char> {
         loop {
             self.until(|next| !next.is_whitespace() && next != ',');
@@ -39,7 +40,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Takes `mark` if it comes next.
+    /// Consumes `mark` if it comes next.
     pub(super) fn eat(&mut self, mark: &str) -> bool {
         self.peek();
         let Some(rest) = self.rest.strip_prefix(mark) else { return false };
@@ -47,7 +48,7 @@ impl<'a> Reader<'a> {
         true
     }
 
-    /// The next value, which is nested in `depth` others.
+    /// Parses the next value, at nesting level `depth`.
     pub(super) fn value(&mut self, depth: u32) -> Result<Value, InputError> {
         let Some(next) = self.peek() else { return Err(at_line(self.line, "a value is missing")) };
         if depth > DEPTH_MAX {
@@ -94,7 +95,8 @@ impl<'a> Reader<'a> {
         while let Some(key) = items.next() {
             let key = match key {
                 Value::String(key) => key,
-                // Quotes would be escaped again at every level of keys within keys, doubling each time.
+                // Replace quotes, whose escapes would otherwise double at each level of nested
+                // keys.
                 other => other.to_string().replace('"', "'").replace('\\', "/"),
             };
             let value = items.next().ok_or_else(|| at_line(line, format!("{key} has no value")))?;
@@ -106,7 +108,7 @@ impl<'a> Reader<'a> {
         Ok(Value::Object(map))
     }
 
-    /// What follows an opening quote. The escapes are those of JSON.
+    /// Parses a string after its opening quote, using JSON's escapes.
     fn string(&mut self) -> Result<Value, InputError> {
         let (line, mut escaped) = (self.line, false);
         let text = self.until(|next| {
@@ -125,7 +127,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// A number, `nil`, a boolean or a symbol.
+/// Parses a number, `nil`, a boolean or a symbol.
 fn atom(word: &str) -> Value {
     if word.eq_ignore_ascii_case("nil") {
         return Value::Null;

@@ -1,4 +1,4 @@
-//! The entries of a history in each format, and detection of the format.
+//! Detects the format of a history and splits it into entries.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use super::{Format, at_line, numbers};
 use lab::error::InputError;
 use lab::json;
 
-/// The loggers under which Jepsen prints operations as they happen.
+/// The names of the loggers that Jepsen uses to print operations as they happen.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
 /// The lines of a log that are not entries.
@@ -18,17 +18,17 @@ pub(super) struct Skipped {
     pub(super) first_repeat: Option<usize>,
 }
 
-/// Takes an entry and its line.
+/// A callback that receives each entry with its line number.
 type Sink<'a> = &'a mut dyn FnMut(usize, Value) -> Result<(), InputError>;
 
-/// A field's name, a type or a function in lower case, without the colon of a keyword.
-pub(super) fn fold(name: &str) -> String {
+/// Normalizes a field name, type or function: lowercase, without a keyword's colon.
+pub(super) fn normalize_name(name: &str) -> String {
     name.trim().trim_start_matches(':').to_ascii_lowercase()
 }
 
-/// [`fold`] for a value; empty unless it is a string.
+/// Applies [`normalize_name`] to a string value. Any other value gives an empty string.
 pub(super) fn word(value: &Value) -> String {
-    fold(value.as_str().unwrap_or_default())
+    normalize_name(value.as_str().unwrap_or_default())
 }
 
 pub(super) fn detect(text: &str) -> Format {
@@ -50,7 +50,7 @@ pub(super) fn detect(text: &str) -> Format {
     }
 }
 
-/// Hands each entry to `sink`.
+/// Calls `sink` with each entry.
 pub(super) fn read(text: &str, format: Format, sink: Sink<'_>) -> Result<Skipped, InputError> {
     match format {
         Format::Jsonl => json::each(&numbers::exact(text), sink).map(|()| Skipped::default()),
@@ -76,7 +76,8 @@ fn read_edn(text: &str, sink: Sink<'_>) -> Result<(), InputError> {
 
 fn read_log(text: &str, sink: Sink<'_>) -> Result<Skipped, InputError> {
     let lines = || (1..).zip(text.lines()).filter(|(_, text)| !text.trim().is_empty());
-    // After the last operation that names a logger, the checker's report repeats operations without one.
+    // After the last logged operation, the checker's report repeats operations without a logger
+    // name.
     let is_logged = |text| after_logger(text).is_some() && log_entry(text).is_some();
     let last_line = lines().filter(|&(_, text)| is_logged(text)).last().map_or(usize::MAX, |(line, _)| line);
     let (mut skipped, mut found) = (Skipped::default(), false);
@@ -108,11 +109,12 @@ fn first_word(text: &str) -> (&str, &str) {
     (word, rest.trim_start())
 }
 
-/// The process of the entry on a line of a log, and the text after it. Anything may precede the process, such as a time.
+/// Splits a log line into its entry's process and the text after it. Anything may precede the
+/// process, such as a timestamp.
 fn log_entry(line: &str) -> Option<(&str, &str)> {
     let message = after_logger(line).unwrap_or(line).trim_start_matches([' ', '\t', '-', ':']);
     let (mut process, mut rest) = first_word(message);
-    // A damaged entry is an error, not a line to skip.
+    // Accept a damaged entry here, so that it is reported as an error rather than skipped.
     if process.parse::<u64>().is_ok() && rest.starts_with(':') {
         return Some((process, rest));
     }
@@ -132,7 +134,7 @@ fn parse_log_entry(line: usize, process: &str, rest: &str) -> Result<Value, Inpu
     let process = process.parse::<u64>().map_or_else(|_| process.trim_start_matches(':').into(), Value::from);
     let mut reader = Reader::new(rest, line);
     let mut entry = json!({"process": process, "type": reader.value(0)?, "f": reader.value(0)?});
-    // A fault injector prints anything as its value.
+    // A fault injector may print anything as its value.
     let is_fault = process.is_string() && word(&entry["type"]) == "info";
     if !is_fault && process != "nemesis" {
         entry["value"] = reader.value(0)?;

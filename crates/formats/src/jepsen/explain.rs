@@ -1,29 +1,32 @@
-//! The evidence for a verdict, one key at a time: a linearization up to the violation, and why it cannot continue.
+//! Explains a verdict, one key at a time: a linearization up to the violation, and why it cannot be
+//! extended.
 //!
-//! A reason is either a plain fact of the history or a small change to it for which a linearization was found. So a search
-//! that runs out of budget makes a reason vaguer, never wrong.
+//! A reason is either a plain fact about the history or a small change to it for which a
+//! linearization was found. Running out of budget can therefore make a reason vaguer, but never
+//! wrong.
 
 use serde_json::Value;
 
 use super::Object;
+use super::describe::{State, cite, members, value};
 use super::objects::{Goal, solve};
 use super::read::{Operation, Outcome, before, items};
-use super::words::{State, cite, members, value};
 
-/// What the search for the order that is shown may cost: states in any case, and for each operation.
-const ORDER_STATES: (u64, u64) = (1_000_000, 256);
-/// The same for a changed history.
-const PROBE_STATES: (u64, u64) = (20_000, 32);
-/// How many of the latest completions are tried as the other side of a conflict.
-const SUSPECTS_MAX: usize = 8;
+/// The budget for finding the displayed linearization: a base number of states, plus a number per
+/// operation.
+const ORDER_BUDGET: (u64, u64) = (1_000_000, 256);
+/// The same budget for probing a modified history.
+const PROBE_BUDGET: (u64, u64) = (20_000, 32);
+/// The number of recent completions to try as the other side of a conflict.
+const CONFLICT_CANDIDATES_MAX: usize = 8;
 
-/// A sentence, and the other operation that it names.
+/// A sentence, and the index of the other operation that it cites.
 type Reason = (String, Option<usize>);
 
-/// The evidence for a violation. Indices count the operations of its key.
+/// The evidence for a violation. Indices refer to the operations of its key.
 pub(super) struct Violation {
     pub(super) why: String,
-    /// The other operation that `why` names.
+    /// The other operation that `why` cites.
     pub(super) conflict: Option<usize>,
     /// The longest partial linearization, if the budget sufficed.
     pub(super) order: Option<Vec<usize>>,
@@ -36,7 +39,7 @@ pub(super) struct Explainer<'a> {
     states_left: u64,
 }
 
-/// The history with an operation invoked just before an earlier event.
+/// Returns a copy of the history in which one operation is invoked just before the earlier `event`.
 fn invoked_before(operations: &[Operation], index: usize, event: u32) -> Vec<Operation> {
     let mut changed = operations.to_vec();
     for later in changed.iter_mut().flat_map(|it| std::iter::once(&mut it.call).chain(&mut it.end)) {
@@ -53,7 +56,8 @@ impl<'a> Explainer<'a> {
         Self { object, init, states_left: states_max }
     }
 
-    /// Explains why the operation at `index` is a violation. All operations have its key.
+    /// Explains why the operation at `index` is a violation. All `operations` must have the same
+    /// key.
     pub(super) fn violation(&mut self, operations: &[Operation], index: usize) -> Violation {
         let operation = &operations[index];
         let event = operation.answer().map_or(u32::MAX, |end| end.order);
@@ -80,7 +84,7 @@ impl<'a> Explainer<'a> {
         Violation { why: sentences.join(" "), conflict: conflict.flatten(), order, suggested_init }
     }
 
-    /// A convention of other tools under which this read of a register would be judged differently.
+    /// Describes a convention of other tools that would judge this register read differently.
     fn convention(&self, operation: &Operation) -> Option<&'static str> {
         if operation.f != "read" || self.object == Object::Set {
             return None;
@@ -97,7 +101,7 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    /// An initial value that would explain everything up to `event`, if none was given.
+    /// If no initial value was given, suggests one that explains everything up to `event`.
     fn suggested_init(&mut self, operations: &[Operation], operation: &Operation, event: u32) -> Option<Value> {
         let init = match self.object {
             _ if !self.init.is_null() => return None,
@@ -105,13 +109,14 @@ impl<'a> Explainer<'a> {
             Object::Mutex => Value::Bool(true),
             _ => operation.observed()?.clone(),
         };
-        // A stale read of something that the history writes earlier is not a matter of the initial value.
+        // A stale read of a value that the history writes earlier has nothing to do with the
+        // initial value.
         let wrote_it = |it: &Operation| it.may_write() && it.call.order < event && *it.payload() == init;
         if operations.iter().any(wrote_it) {
             return None;
         }
         let mut probe = Explainer::new(self.object, &init, self.states_left);
-        let fits = probe.search(&before(operations, event + 1), PROBE_STATES).is_some();
+        let fits = probe.search(&before(operations, event + 1), PROBE_BUDGET).is_some();
         self.states_left = probe.states_left;
         fits.then_some(init)
     }
@@ -123,7 +128,8 @@ impl<'a> Explainer<'a> {
         found.order
     }
 
-    /// An order that explains every completion before `event`, if possible without the unexplained operation.
+    /// Finds a linearization of every completion before `event`, preferably without the unexplained
+    /// operation.
     pub(super) fn order(
         &mut self,
         operations: &[Operation],
@@ -131,24 +137,25 @@ impl<'a> Explainer<'a> {
         unexplained: Option<usize>,
     ) -> Option<Vec<usize>> {
         let mut prefix = before(operations, event);
-        let order = self.search(&prefix, ORDER_STATES)?;
+        let order = self.search(&prefix, ORDER_BUDGET)?;
         let Some(used) = unexplained.filter(|index| order.contains(index)) else { return Some(order) };
         prefix[used].outcome = Outcome::Failed;
-        self.search(&prefix, PROBE_STATES).or(Some(order))
+        self.search(&prefix, PROBE_BUDGET).or(Some(order))
     }
 
-    /// Why nothing explains the operation at `index`, which completes with `event`.
+    /// Finds a reason why the operation at `index`, which completes at `event`, cannot be
+    /// linearized.
     fn reason(&mut self, operations: &[Operation], index: usize, event: u32) -> Option<Reason> {
         let mut prefix = before(operations, event + 1);
-        if let Some(reason) = self.unwritten(&prefix, index).or_else(|| self.lost_or_repeated(&prefix, index)) {
+        if let Some(reason) = self.unwritten_value(&prefix, index).or_else(|| self.lost_or_duplicated(&prefix, index)) {
             return Some(reason);
         }
         let answers = (0..).zip(&prefix).filter_map(|(other, it)| Some((it.answer()?.order, other)));
         let answers = sim::order::sorted_pairs(answers.filter(|&(end, _)| end < event));
         let call = &operations[index].call;
-        // The earlier an operation starts, the more orders there are.
+        // An earlier start only allows more orders, so binary search works.
         let fitting = answers.partition_point(|&(end, _)| {
-            end < call.order && self.search(&invoked_before(&prefix, index, end), PROBE_STATES).is_some()
+            end < call.order && self.search(&invoked_before(&prefix, index, end), PROBE_BUDGET).is_some()
         });
         if let Some(&(_, other)) = answers[..fitting].last() {
             let (cited, line) = (cite(&prefix[other as usize]), call.line);
@@ -157,20 +164,21 @@ impl<'a> Explainer<'a> {
             );
             return Some((why, Some(other as usize)));
         }
-        let other = answers.iter().rev().take(SUSPECTS_MAX).map(|&(_, other)| other as usize).find(|&other| {
-            let outcome = std::mem::replace(&mut prefix[other].outcome, Outcome::Unknown);
-            let fits = self.search(&prefix, PROBE_STATES).is_some();
-            prefix[other].outcome = outcome;
-            fits
-        })?;
+        let other =
+            answers.iter().rev().take(CONFLICT_CANDIDATES_MAX).map(|&(_, other)| other as usize).find(|&other| {
+                let outcome = std::mem::replace(&mut prefix[other].outcome, Outcome::Unknown);
+                let fits = self.search(&prefix, PROBE_BUDGET).is_some();
+                prefix[other].outcome = outcome;
+                fits
+            })?;
         Some((
             format!("It conflicts with {}: either result is possible, but not both.", cite(&prefix[other])),
             Some(other),
         ))
     }
 
-    /// It saw a value that nothing can have written.
-    fn unwritten(&self, prefix: &[Operation], index: usize) -> Option<Reason> {
+    /// Reports an operation that observed a value that nothing can have written.
+    fn unwritten_value(&self, prefix: &[Operation], index: usize) -> Option<Reason> {
         let (operation, one) = (&prefix[index], std::slice::from_ref);
         let (seen, mut written) = match (self.object, operation.f) {
             (Object::Set, "read") => (items(operation.payload())?, members(self.init)),
@@ -193,8 +201,8 @@ impl<'a> Explainer<'a> {
         Some((format!("Nothing had written {} by then{more}.", value(stray)), attempt))
     }
 
-    /// A set lacks an acknowledged member, or a queue hands out a value twice.
-    fn lost_or_repeated(&self, prefix: &[Operation], index: usize) -> Option<Reason> {
+    /// Reports a set that lacks an acknowledged member, or a queue that returns a value twice.
+    fn lost_or_duplicated(&self, prefix: &[Operation], index: usize) -> Option<Reason> {
         let (operation, seen) = (&prefix[index], prefix[index].payload());
         if self.object == Object::Set {
             let seen = members(seen);

@@ -1,12 +1,14 @@
-//! Queues in which no value is enqueued twice, linearized without a search in O(n log n).
+//! Linearizes a queue history in O(n log n), without a search, if no value is enqueued twice.
 //!
-//! Each value passes through the queue once, so a linearization is an order of the values and the empty dequeues. It is built
-//! from the front, with every operation as early as possible. An empty dequeue goes next if it can. Otherwise, of the values
-//! that can be enqueued next, the one whose dequeue starts first does. Neither choice loses a solution: in any linearization
-//! that item can be moved to the front, which delays no operation past its completion.
+//! Each value passes through the queue once, so a linearization is an order of the values and the
+//! empty dequeues. It is built greedily from the front, with every operation as early as possible.
+//! An empty dequeue goes next if it can. Otherwise the next value is the one whose dequeue starts
+//! first, among those that can be enqueued now. Neither choice loses a solution: in any
+//! linearization that item can be moved to the front without delaying an operation past its
+//! completion.
 //!
-//! Dequeues with an unknown outcome take the values that nobody received, earliest first. An enqueue with an unknown outcome
-//! counts only if its value was received.
+//! Dequeues with an unknown outcome take the values that no client received, earliest first. An
+//! enqueue with an unknown outcome counts only if its value was received.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -17,7 +19,8 @@ use super::read::Operation;
 
 const NEVER: u32 = u32::MAX;
 
-/// When an operation may take effect. Initial values and dequeues that never come have no operation.
+/// The interval in which an operation may take effect. `operation` is `None` for an initial value
+/// and for a dequeue that never happens.
 #[derive(Clone, Copy)]
 struct Interval {
     start: u32,
@@ -29,15 +32,15 @@ const NO_DEQUEUE: Interval = Interval { start: NEVER, end: NEVER, operation: Non
 
 pub(super) struct Fifo<'a> {
     operations: &'a [Operation],
-    /// The number of the value that each operation enqueues or receives.
+    /// The id of the value that each operation enqueues or receives.
     values: &'a [Option<u32>],
     initial: &'a [u32],
-    /// Operations placed, over all attempts.
+    /// The number of operations placed, across all attempts.
     pub(super) states: u64,
 }
 
 impl<'a> Fifo<'a> {
-    /// None if a value is enqueued twice. Values are numbered from 0 without gaps.
+    /// Returns `None` if a value is enqueued twice. Value ids must be consecutive from 0.
     pub(super) fn new(operations: &'a [Operation], values: &'a [Option<u32>], initial: &'a [u32]) -> Option<Self> {
         let enqueues = operations.iter().zip(values).filter(|(operation, _)| operation.f == "enqueue");
         let mut enqueued = enqueues.filter_map(|(_, value)| value.as_ref()).chain(initial);
@@ -46,10 +49,10 @@ impl<'a> Fifo<'a> {
         unique.then_some(Self { operations, values, initial, states: 0 })
     }
 
-    /// A linearization of the history up to and including the event `until`.
+    /// Linearizes the history up to and including event `until`, if possible.
     pub(super) fn linearize(&mut self, until: u32) -> Option<Vec<usize>> {
         let (pairs, empties) = self.pair_up(until)?;
-        // Items are numbered: first the pairs, then the empty dequeues.
+        // Items are numbered with the pairs first, then the empty dequeues.
         let ends = pairs.iter().map(|[enqueue, dequeue]| enqueue.end.min(dequeue.end));
         let deadlines = sorted_pairs(ends.chain(empties.iter().map(|empty| empty.end)).zip(0..));
         let mut waiting = sorted_pairs(pairs.iter().map(|[enqueue, _]| enqueue.start).zip(0..)).into_iter().peekable();
@@ -80,7 +83,8 @@ impl<'a> Fifo<'a> {
                 placed.extend([(enqueued_at, enqueue), (dequeued_at, dequeue)]);
             }
         }
-        // Dequeues with an unknown outcome explain nothing after the last one with a known outcome.
+        // After the last dequeue with a known outcome, those with an unknown outcome explain
+        // nothing. Drop them.
         let dequeues = |it: &Interval| it.operation.is_some_and(|index| self.operations[index].f == "dequeue");
         for (_, idle) in placed.iter_mut().rev().filter(|(_, it)| dequeues(it)).take_while(|(_, it)| it.end == NEVER) {
             idle.operation = None;
@@ -89,14 +93,17 @@ impl<'a> Fifo<'a> {
         Some(order.into_iter().filter_map(|(_, place)| placed[place as usize].1.operation).collect())
     }
 
-    /// The enqueue and dequeue of each value, and the empty dequeues. None if a value is received twice or from nowhere.
+    /// Returns the enqueue and dequeue of each value, and the empty dequeues. Returns `None` if a
+    /// value is received twice or was never enqueued.
     fn pair_up(&self, until: u32) -> Option<(Vec<[Interval; 2]>, Vec<Interval>)> {
         let mut by_value = vec![[None; 2]; self.values.len() + self.initial.len()];
         for (at, &value) in (0..).zip(self.initial) {
             by_value[value as usize][0] = Some(Interval { start: at, end: at, operation: None });
         }
         let (shift, mut empties, mut unknown) = (self.initial.len() as u32, Vec::new(), Vec::new());
-        for (index, it) in self.operations.iter().enumerate().filter(|(_, it)| it.matters() && it.call.order <= until) {
+        for (index, it) in
+            self.operations.iter().enumerate().filter(|(_, it)| it.is_relevant() && it.call.order <= until)
+        {
             let end = it.answer().filter(|end| end.order <= until).map_or(NEVER, |end| end.order + shift);
             let interval = Interval { start: it.call.order + shift, end, operation: Some(index) };
             match (it.f, self.values[index].map(|value| &mut by_value[value as usize])) {

@@ -1,9 +1,10 @@
-//! Grow-only sets, linearized without a search, in memory proportional to the history.
+//! Linearizes a grow-only set history without a search, in memory proportional to the history.
 //!
-//! Reads return the whole set, so they must form a chain under inclusion, and sorting them by size gives their order. Reads
-//! of the same size form a level. A member belongs to the level that first has it: all its adds take effect after the reads
-//! of the level before, and one of them before the reads of its own. Placing every operation as early as these rules allow
-//! delays nothing, so a linearization exists exactly if that misses no completion.
+//! Reads return the whole set, so they must form a chain under inclusion, and sorting them by size
+//! gives their order. Reads of the same size form a level. A member belongs to the first level that
+//! contains it: all its adds take effect after the reads of the previous level, and at least one
+//! before the reads of its own. Placing every operation as early as these rules allow delays
+//! nothing, so a linearization exists if and only if that placement misses no completion.
 
 use sim::order::sorted_pairs;
 
@@ -13,17 +14,17 @@ const NEVER: u32 = u32::MAX;
 
 pub(super) struct GrowSet<'a> {
     pub(super) operations: &'a [Operation],
-    /// The numbers of the values that each operation adds or has read.
+    /// The ids of the values that each operation adds or reads.
     pub(super) members: &'a [Vec<u32>],
-    /// The values below this number are members from the start.
+    /// The values with an id below this are initial members.
     pub(super) initial: usize,
-    /// The number of different values.
+    /// The number of distinct values.
     pub(super) values: usize,
-    /// Operations placed, over all attempts.
+    /// The number of operations placed, across all attempts.
     pub(super) states: u64,
 }
 
-/// The reads of one size, by index, and the number of members that they are the first to have.
+/// The indices of all reads of one size, and the number of members that first appear in them.
 #[derive(Default)]
 struct Level {
     reads: Vec<usize>,
@@ -32,7 +33,7 @@ struct Level {
 }
 
 impl GrowSet<'_> {
-    /// A linearization of the history up to and including the event `until`.
+    /// Linearizes the history up to and including event `until`, if possible.
     pub(super) fn linearize(&mut self, until: u32) -> Option<Vec<usize>> {
         let operations = self.operations;
         let deadline = |index: usize| operations[index].answer().map(|end| end.order).filter(|&end| end <= until);
@@ -40,7 +41,7 @@ impl GrowSet<'_> {
         let (mut levels, level_of) = self.levels(reads)?;
         let last = levels.len() - 1;
         for (index, it) in operations.iter().enumerate() {
-            if it.f == "add" && it.matters() && it.call.order <= until {
+            if it.f == "add" && it.is_relevant() && it.call.order <= until {
                 levels[level_of[self.members[index][0] as usize].unwrap_or(last)].adds.push(index);
             }
         }
@@ -49,7 +50,7 @@ impl GrowSet<'_> {
         let (mut placed, mut previous_read) = (Vec::new(), 0);
         for (number, Level { reads, mut new_members, adds }) in levels.into_iter().enumerate() {
             let mut ready = previous_read;
-            // Adds are in the order of their invocations, so the first of each member is the earliest.
+            // Adds are in invocation order, so the first add of each member is its earliest.
             for index in adds {
                 let at = operations[index].call.order.max(previous_read);
                 if number != last && !std::mem::replace(&mut present[self.members[index][0] as usize], true) {
@@ -76,8 +77,10 @@ impl GrowSet<'_> {
         Some(order.into_iter().map(|(_, place)| placed[place as usize].1).collect())
     }
 
-    /// The levels, from that of the initial members to one for the values that nobody read, and the level of each value that
-    /// was read. None unless the reads form a chain, without a member twice in a read.
+    /// Returns the levels and the level of each value that was read. The first level holds the
+    /// initial members and the last the values that were never read.
+    ///
+    /// Returns `None` if the reads do not form a chain, or if a read has a duplicate member.
     fn levels(&self, reads: impl Iterator<Item = usize>) -> Option<(Vec<Level>, Vec<Option<usize>>)> {
         let (mut level_of, mut last_reader) = (vec![None; self.values], vec![None; self.values]);
         level_of[..self.initial].fill(Some(0));
@@ -95,7 +98,7 @@ impl GrowSet<'_> {
                     (level_of[member as usize], known) = (Some(number), known + 1);
                 }
             }
-            // Otherwise it lacks a member of a read that is no larger.
+            // On a mismatch, this read lacks a member of another read that is no larger.
             if known != size as usize {
                 return None;
             }

@@ -1,10 +1,15 @@
-//! Histories of other systems, as Jepsen records them: are they linearizable?
+//! Checks histories in Jepsen's formats for linearizability.
 //!
-//! An operation is an `invoke` and, later, a completion by the same process. After `ok` it took effect between the two.
-//! After `fail` it never did, and is left out. After `info`, or without a completion, it may take effect at any later
-//! time or never. Fault injectors are skipped. The order of the lines is the order of the events; `time` is only checked
-//! against it.
+//! An operation is an `invoke` followed by a completion from the same process:
+//!
+//! - `ok`: it took effect between the two.
+//! - `fail`: it never took effect, and is ignored.
+//! - `info`, or no completion: it may take effect at any later time, or never.
+//!
+//! Fault injectors are skipped. Line order defines event order; `time` is only checked for
+//! consistency with it.
 
+mod describe;
 mod edn;
 mod entries;
 mod explain;
@@ -19,7 +24,6 @@ mod read;
 mod tests;
 mod times;
 mod verdict;
-mod words;
 mod workload;
 
 use serde_json::Value;
@@ -31,26 +35,28 @@ use lab::text::escape_controls;
 /// The default budget, in states.
 pub const STATES_MAX: u64 = 10_000_000;
 
-/// The data type that a history is checked against. Values are any JSON. With a field `key`, or with values `[key, value]` as under
-/// `jepsen.independent`, each key is an object of its own.
+/// The data type that a history is checked against. Values may be any JSON.
+///
+/// If operations have a `key` field, or `[key, value]` values as in `jepsen.independent`, each key
+/// is a separate object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Object {
-    /// `read` and `write`; it starts as null.
+    /// `read` and `write`. The value starts as null.
     Register,
-    /// The same, with `cas` of `[from, to]`.
+    /// A register that also has `cas` of `[from, to]`.
     CasRegister,
     /// `get`, `put` and `append` of `[key, value]`. Appends build a string or a list; null counts as an empty one.
     Kv,
     /// `acquire` when it is free and `release` when it is held, by any process.
     Mutex,
-    /// `enqueue` and `dequeue`, first in, first out; an empty queue returns null.
+    /// `enqueue` and `dequeue` in FIFO order. An empty queue returns null.
     Queue,
     /// `add`, and `read`, which returns each member once, in any order.
     Set,
 }
 
 impl Object {
-    /// All of them, by name.
+    /// Every model, with its name.
     pub const ALL: [(&str, Self); 6] = [
         ("register", Self::Register),
         ("cas-register", Self::CasRegister),
@@ -75,21 +81,21 @@ impl Object {
     }
 }
 
-/// How a history is written.
+/// The file format of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// `{"process":3,"type":"invoke","f":"write","value":5}`, one after the other or in one array.
+    /// `{"process":3,"type":"invoke","f":"write","value":5}`, in sequence or in one array.
     Jsonl,
-    /// `{:process 3, :type :invoke, :f :write, :value 5}`, one after the other or in one vector.
+    /// `{:process 3, :type :invoke, :f :write, :value 5}`, in sequence or in one vector.
     JepsenEdn,
     /// `INFO jepsen.util - 3 :invoke :write 5`, among other lines.
     JepsenLog,
-    /// EDN with the key in a field of its own: `:key "x", :value "y"`.
+    /// EDN with a separate key field: `:key "x", :value "y"`.
     PorcupineKv,
 }
 
 impl Format {
-    /// All of them, by name.
+    /// Every format, with its name.
     pub const ALL: [(&str, Self); 4] = [
         ("jsonl", Self::Jsonl),
         ("jepsen-edn", Self::JepsenEdn),
@@ -97,36 +103,39 @@ impl Format {
         ("porcupine-kv", Self::PorcupineKv),
     ];
 
-    /// The format that a text appears to have.
+    /// Detects the format of a text.
     #[must_use]
     pub fn of(text: &str) -> Self {
         entries::detect(text)
     }
 }
 
-/// What a check found.
+/// The result of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// None when the budget ran out first.
+    /// Whether the history is linearizable, or `None` if the budget ran out first.
     pub linearizable: Option<bool>,
-    /// Invocations, however they ended.
+    /// The number of invocations, regardless of outcome.
     pub operations: usize,
     /// States explored.
     pub states: u64,
-    /// The line, from 1, of the first completion that nothing explains.
+    /// The 1-based line of the first completion that no linearization explains.
     pub first_unexplained: Option<usize>,
-    /// False when the budget ran out. A violation is certain even then, but there may be an earlier one.
+    /// False if the budget ran out. A reported violation is still certain, but there may be an
+    /// earlier one.
     pub complete: bool,
 }
 
-/// Checks a history. `init` is the first value of a register or of every key, whether a mutex is held, or a list of
-/// what is in a queue or set; null for an object that starts empty.
+/// Checks a history.
+///
+/// `init` is the initial state: the value of a register or of every key, whether a mutex is held,
+/// or the list of items in a queue or set. Null means that the object starts empty.
 pub fn check(text: &str, format: Format, object: Object, init: &Value, states_max: u64) -> Result<Report, InputError> {
     let history = History::read(text, Some(format), Some(object))?;
     Ok(objects::verdict(&history.operations, object, init, states_max)?.report)
 }
 
-/// An initial value as somebody types it: JSON, `nil`, or a string without its quotes.
+/// Parses a user-supplied initial value: JSON, `nil`, or an unquoted string.
 #[must_use]
 pub fn initial(text: &str) -> Value {
     let text = if text == "nil" { "null" } else { text };

@@ -1,13 +1,13 @@
-//! Sequential models with small states, for long histories. Values are numbered before they get here.
+//! Sequential models with compact states, for long histories. Callers intern values as ids first.
 
 use std::rc::Rc;
 
 use check::linearizability::Model;
 
-/// Registers by number. An operation answers whether it found what it expects.
+/// Registers keyed by id. An operation returns whether it found the value it expected.
 pub(super) struct Registers;
 
-/// A read only expects, a write only writes, and a compare-and-set does both.
+/// A read sets only `expects`, a write only `writes`, and a compare-and-set both.
 #[derive(Clone)]
 pub(super) struct RegisterOp {
     pub(super) key: u32,
@@ -48,7 +48,7 @@ impl Model for Registers {
     }
 }
 
-/// First in, first out. An operation enqueues a value or, without one, dequeues.
+/// A FIFO queue. `Some(value)` enqueues and `None` dequeues.
 pub(super) struct Queue;
 
 impl Model for Queue {
@@ -79,8 +79,10 @@ impl Model for Queue {
     }
 }
 
-/// Byte strings under keys. A string matters only as the start of something that was read, so a state is a [`Prefix`]:
-/// its size is fixed, and all orders of appends that nobody saw are one state.
+/// A map from keys to byte strings.
+///
+/// A string matters only as a prefix of some value that was read, so the state is a [`Prefix`].
+/// That has a fixed size, and all unobserved orders of appends collapse into one state.
 pub(super) struct Kv;
 
 #[derive(Clone)]
@@ -88,13 +90,14 @@ pub(super) struct KvOp {
     pub(super) key: u32,
     /// `get`, `put` or `append`.
     pub(super) f: &'static str,
-    /// What is written, or what a `get` asks to be confirmed.
+    /// The bytes to write, or those that a `get` expects.
     pub(super) bytes: Rc<[u8]>,
-    /// Everything that was read of this key, sorted.
+    /// Every value read from this key, sorted.
     pub(super) reads: Rc<[Vec<u8>]>,
 }
 
-/// The first `length` bytes of the reads `from..to`. The default stands for a string with which no read starts.
+/// The first `length` bytes of the reads `from..to`. The default represents a string that is not a
+/// prefix of any read.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub(super) struct Prefix {
     from: usize,

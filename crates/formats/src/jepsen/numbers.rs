@@ -1,4 +1,4 @@
-//! One form for each number, so that values compare by what they mean: 5.0 is 5, and no integer is rounded.
+//! Canonicalizes numbers so that they compare by value: 5.0 equals 5, and no integer is rounded.
 
 use std::borrow::Cow;
 
@@ -6,10 +6,11 @@ use serde_json::Value;
 
 use lab::json;
 
-/// The most digits of an integer. A double is below 10³⁰⁹.
+/// The maximum number of zeros that an integer may end in. Every double is below 10³⁰⁹.
 const DIGITS_MAX: usize = 400;
 
-/// The value of a JSON number that is whole, however it is written. Beyond 64 bits it is a string of its digits and `N`.
+/// Returns the canonical value of a JSON number that is an integer, in any notation. Beyond 64
+/// bits, the value is a string of its digits followed by `N`.
 pub(super) fn integer(number: &str) -> Option<Value> {
     let (sign, unsigned) = number.strip_prefix('-').map_or(("", number), |rest| ("-", rest));
     let (mantissa, exponent) = unsigned.split_once(['e', 'E']).unwrap_or((unsigned, "0"));
@@ -30,7 +31,7 @@ pub(super) fn integer(number: &str) -> Option<Value> {
     Some(fitting.unwrap_or_else(|| format!("{digits}N").into()))
 }
 
-/// Rewrites the whole numbers of a JSON text as [`integer`] has them, before the parser can round them.
+/// Rewrites every integer in a JSON text to its [`integer`] form, before the parser can round it.
 pub(super) fn exact(text: &str) -> Cow<'_, str> {
     let (bytes, mut out) = (text.as_bytes(), String::new());
     let (mut at, mut copied, mut in_string) = (0, 0, false);
@@ -61,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whole_numbers_have_one_form_and_nothing_else_changes() {
+    fn canonicalizes_only_integers() {
         assert_eq!(exact("[5.0,5e0,500E-2,0.5e1,-0.0,-7,1.20e2]"), "[5,5,5,5,0,-7,120]");
         assert_eq!(exact("[9007199254740993.0,18446744073709551615]"), "[9007199254740993,18446744073709551615]");
         assert_eq!(exact("[18446744073709551617,1e20]"), r#"["18446744073709551617N","100000000000000000000N"]"#);

@@ -1,4 +1,4 @@
-//! What operations mean for each kind of object, in the terms of a model that the checker can run.
+//! Translates the operations of each object type into a model that the checker can run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -17,18 +17,18 @@ use super::read::{OPERATIONS_MAX, Operation, Outcome, before, items};
 use super::{Object, Report};
 use lab::error::InputError;
 
-/// Numbers for values, in order of appearance.
+/// Interns values as ids, in order of first appearance.
 #[derive(Default)]
-pub(super) struct Numbers(BTreeMap<String, u32>);
+pub(super) struct Interner(BTreeMap<String, u32>);
 
-impl Numbers {
+impl Interner {
     pub(super) fn of(&mut self, value: &Value) -> u32 {
         let next = self.0.len() as u32;
         *self.0.entry(value.to_string()).or_insert(next)
     }
 }
 
-/// What to search for, and within how many states.
+/// The result to search for, with its budget in states.
 #[derive(Clone, Copy)]
 pub(super) enum Goal {
     Verdict(u64),
@@ -36,7 +36,7 @@ pub(super) enum Goal {
     Order(u64),
 }
 
-/// What a search found. Operations are given by their index.
+/// The result of a search. Operations are given by index.
 pub(super) struct Solution {
     pub(super) report: Report,
     pub(super) unexplained: Option<usize>,
@@ -58,8 +58,8 @@ impl Solution {
     }
 }
 
-/// The verdict on a whole history. A value that nobody wrote is a violation whatever the budget, so only the events before
-/// it are searched.
+/// Checks a whole history. Observing a value that was never written is a violation regardless of
+/// the budget, so only the events before it are searched.
 pub(super) fn verdict(
     operations: &[Operation],
     object: Object,
@@ -73,10 +73,11 @@ pub(super) fn verdict(
     Ok(Solution::new(operations, report.states, report.complete, unexplained.or(Some(index)), None))
 }
 
-/// Event and index of the first completion that saw a value which nothing invoked before it can have stored.
+/// Finds the first completion that observed a value that no earlier invocation can have stored.
+/// Returns its event and its operation's index.
 fn first_unwritten(operations: &[Operation], object: Object, init: &Value) -> Option<(u32, usize)> {
     let identity = |value: &Value| match object {
-        Object::Kv => bytes("put", value, false),
+        Object::Kv => encode("put", value, false),
         _ => value.to_string().into_bytes(),
     };
     let initial = match object {
@@ -86,7 +87,7 @@ fn first_unwritten(operations: &[Operation], object: Object, init: &Value) -> Op
     };
     let mut first_values = BTreeSet::new();
     first_values.extend(initial.iter().map(identity));
-    let (mut keys, mut appended, mut written) = (Numbers::default(), BTreeSet::new(), BTreeMap::new());
+    let (mut keys, mut appended, mut written) = (Interner::default(), BTreeSet::new(), BTreeMap::new());
     for operation in operations.iter().filter(|operation| operation.may_write()) {
         let key = keys.of(&operation.key);
         if operation.f == "append" {
@@ -105,9 +106,9 @@ fn first_unwritten(operations: &[Operation], object: Object, init: &Value) -> Op
     unwritten.min()
 }
 
-/// The indices of the operations of each key, in the order in which the keys appear.
+/// Groups operation indices by key, with the keys in order of first appearance.
 pub(super) fn by_key(operations: &[Operation]) -> Vec<Vec<usize>> {
-    let (mut keys, mut parts) = (Numbers::default(), Vec::<Vec<usize>>::new());
+    let (mut keys, mut parts) = (Interner::default(), Vec::<Vec<usize>>::new());
     for (index, operation) in operations.iter().enumerate() {
         let key = keys.of(&operation.key) as usize;
         parts.resize_with(keys.0.len(), Vec::new);
@@ -116,7 +117,8 @@ pub(super) fn by_key(operations: &[Operation]) -> Vec<Vec<usize>> {
     parts
 }
 
-/// [`solve`] for any number of keys. Queues and sets are solved one at a time, each with its share of the remaining budget.
+/// Like [`solve`], for any number of keys. Queues and sets are solved one key at a time, each with
+/// its share of the remaining budget.
 fn solve_each_key(
     operations: &[Operation],
     object: Object,
@@ -139,7 +141,7 @@ fn solve_each_key(
     Ok(Solution::new(operations, states, complete, first, None))
 }
 
-/// Searches a history. A queue or set must have one key.
+/// Searches a history. A queue or set history must have a single key.
 pub(super) fn solve(
     operations: &[Operation],
     object: Object,
@@ -155,16 +157,18 @@ pub(super) fn solve(
     }
 }
 
-/// Checks the operations that matter. `setup` runs before them and makes the initial state; `meaning` gives an operation's
-/// counterpart in the model and the answer that it must get if it was answered.
-fn judge<M: Model>(
+/// Checks the relevant operations against model `M`.
+///
+/// `setup` runs first and establishes the initial state. `translate` returns an operation's
+/// counterpart in the model, and the result that it must produce if the operation was answered.
+fn check_model<M: Model>(
     operations: &[Operation],
     setup: Vec<(M::Op, M::Ret)>,
-    mut meaning: impl FnMut(&Operation) -> (M::Op, M::Ret),
+    mut translate: impl FnMut(&Operation) -> (M::Op, M::Ret),
     state_words: usize,
     goal: Goal,
 ) -> Solution {
-    // Only the order of events counts.
+    // Only the order of events matters.
     let at = At { step: 0, time_us: 0 };
     let id = |position: usize| OpId { at_us: position as u64, node: NodeId(0), ordinal: 0 };
     let (mut history, first) = (History::default(), setup.len());
@@ -172,7 +176,7 @@ fn judge<M: Model>(
         history.invoke(id(position), at, op);
         history.answer(id(position), at, ret);
     }
-    let indices: Vec<usize> = (0..operations.len()).filter(|&index| operations[index].matters()).collect();
+    let indices: Vec<usize> = (0..operations.len()).filter(|&index| operations[index].is_relevant()).collect();
     let kept: Vec<&Operation> = indices.iter().map(|&index| &operations[index]).collect();
     let events = (0..).zip(&kept).flat_map(|(index, operation)| {
         std::iter::once(&operation.call).chain(&operation.end).map(move |event| (event.order, index))
@@ -181,7 +185,7 @@ fn judge<M: Model>(
     for (order, index) in sorted_pairs(events) {
         let (operation, id) = (kept[index as usize], id(first + index as usize));
         if order == operation.call.order {
-            let (op, ret) = meaning(operation);
+            let (op, ret) = translate(operation);
             history.invoke(id, at, op);
             rets.push(ret);
         } else if operation.answer().is_some() {
@@ -203,14 +207,14 @@ fn judge<M: Model>(
 }
 
 fn register(operations: &[Operation], init: &Value, goal: Goal) -> Solution {
-    let (mut keys, mut numbers) = (Numbers::default(), Numbers::default());
+    let (mut keys, mut numbers) = (Interner::default(), Interner::default());
     for operation in operations {
         keys.of(&operation.key);
     }
     let mut number = |value: &Value| Some(numbers.of(value));
     let writes = number(init);
     let setup = (0..keys.0.len() as u32).map(|key| (RegisterOp { key, expects: None, writes }, true)).collect();
-    let meaning = |operation: &Operation| {
+    let translate = |operation: &Operation| {
         let (expects, writes) = match operation.f {
             "read" => (operation.answer().and_then(|end| number(&end.value)), None),
             "write" => (None, number(&operation.call.value)),
@@ -218,53 +222,53 @@ fn register(operations: &[Operation], init: &Value, goal: Goal) -> Solution {
         };
         (RegisterOp { key: keys.of(&operation.key), expects, writes }, operation.outcome == Outcome::Ok)
     };
-    judge::<Registers>(operations, setup, meaning, 0, goal)
+    check_model::<Registers>(operations, setup, translate, 0, goal)
 }
 
-/// A mutex is a register that is swapped between 0 and 1.
+/// Models a mutex as a register with compare-and-set between 0 and 1.
 fn mutex(operations: &[Operation], init: &Value, goal: Goal) -> Result<Solution, InputError> {
     if !init.is_null() && !init.is_boolean() {
         return Err(InputError::new("init", "must be true (the mutex is held) or false"));
     }
-    let mut keys = Numbers::default();
+    let mut keys = Interner::default();
     for operation in operations {
         keys.of(&operation.key);
     }
     let writes = Some(init.as_bool().map_or(0, u32::from));
     let setup = (0..keys.0.len() as u32).map(|key| (RegisterOp { key, expects: None, writes }, true)).collect();
-    let meaning = |operation: &Operation| {
+    let translate = |operation: &Operation| {
         let held = u32::from(operation.f == "acquire");
         (RegisterOp { key: keys.of(&operation.key), expects: Some(1 - held), writes: Some(held) }, true)
     };
-    Ok(judge::<Registers>(operations, setup, meaning, 0, goal))
+    Ok(check_model::<Registers>(operations, setup, translate, 0, goal))
 }
 
-fn first_items(init: &Value) -> Result<&[Value], InputError> {
+fn initial_items(init: &Value) -> Result<&[Value], InputError> {
     let items = items(init).filter(|items| items.len() < OPERATIONS_MAX);
     items.ok_or_else(|| InputError::new("init", "must be a list, such as [1,2]"))
 }
 
 fn queue(operations: &[Operation], init: &Value, goal: Goal) -> Result<Solution, InputError> {
-    let mut numbers = Numbers::default();
-    let setup: Vec<_> = first_items(init)?.iter().map(|item| (Some(numbers.of(item)), None)).collect();
+    let mut numbers = Interner::default();
+    let setup: Vec<_> = initial_items(init)?.iter().map(|item| (Some(numbers.of(item)), None)).collect();
     let (mut length, mut longest) = (setup.len(), setup.len());
-    for operation in operations.iter().filter(|operation| operation.matters()) {
+    for operation in operations.iter().filter(|operation| operation.is_relevant()) {
         let took = operation.answer().is_some_and(|end| !end.value.is_null());
         length = if operation.f == "enqueue" { length + 1 } else { length.saturating_sub(usize::from(took)) };
         longest = longest.max(length);
     }
-    let mut meaning = |operation: &Operation| match (operation.f, &operation.call.value) {
+    let mut translate = |operation: &Operation| match (operation.f, &operation.call.value) {
         ("enqueue", value) => (Some(numbers.of(value)), None),
         _ => (None, operation.answer().filter(|end| !end.value.is_null()).map(|end| numbers.of(&end.value))),
     };
     let mut values = Vec::new();
     for operation in operations {
-        let (enqueued, dequeued) = if operation.matters() { meaning(operation) } else { (None, None) };
+        let (enqueued, dequeued) = if operation.is_relevant() { translate(operation) } else { (None, None) };
         values.push(enqueued.or(dequeued));
     }
     let initial: Vec<u32> = setup.iter().filter_map(|(value, _)| *value).collect();
     let Some(mut fifo) = Fifo::new(operations, &values, &initial) else {
-        return Ok(judge::<Queue>(operations, setup, meaning, longest, goal));
+        return Ok(check_model::<Queue>(operations, setup, translate, longest, goal));
     };
     let order = fifo.linearize(u32::MAX);
     let unexplained = match (&order, goal) {
@@ -275,8 +279,8 @@ fn queue(operations: &[Operation], init: &Value, goal: Goal) -> Result<Solution,
 }
 
 fn set(operations: &[Operation], init: &Value, goal: Goal) -> Result<Solution, InputError> {
-    let mut numbers = Numbers::default();
-    for member in first_items(init)? {
+    let mut numbers = Interner::default();
+    for member in initial_items(init)? {
         numbers.of(member);
     }
     let initial = numbers.0.len();
@@ -297,15 +301,17 @@ fn set(operations: &[Operation], init: &Value, goal: Goal) -> Result<Solution, I
     Ok(Solution::new(operations, set.states, order.is_some() || unexplained.is_some(), unexplained, order))
 }
 
-/// The operation whose completion ends the shortest prefix that is not linearizable, found by bisection.
+/// Finds, by binary search, the operation whose completion ends the shortest non-linearizable
+/// prefix.
 fn first_unexplained(operations: &[Operation], is_linearizable_until: &mut dyn FnMut(u32) -> bool) -> Option<usize> {
     let answers = sorted_pairs((0..).zip(operations).filter_map(|(index, it)| Some((it.answer()?.order, index))));
     let explained = answers.partition_point(|&(until, _)| is_linearizable_until(until));
     answers.get(explained).map(|&(_, index)| index as usize)
 }
 
-/// A value as bytes, such that appending is concatenation. The marks are bytes that UTF-8 does not use.
-fn bytes(f: &str, value: &Value, of_list: bool) -> Vec<u8> {
+/// Encodes a value as bytes so that appending is concatenation. The delimiters are bytes that never
+/// occur in UTF-8.
+fn encode(f: &str, value: &Value, of_list: bool) -> Vec<u8> {
     let marked = |mark: u8, value: &Value| [&[mark], value.to_string().as_bytes(), &[mark]].concat();
     match value {
         _ if of_list && f == "append" => marked(0xfe, value),
@@ -317,13 +323,13 @@ fn bytes(f: &str, value: &Value, of_list: bool) -> Vec<u8> {
 }
 
 fn kv(operations: &[Operation], init: &Value, goal: Goal) -> Solution {
-    let (mut keys, mut lists) = (Numbers::default(), BTreeSet::new());
+    let (mut keys, mut lists) = (Interner::default(), BTreeSet::new());
     let mut reads: Vec<BTreeSet<Vec<u8>>> = Vec::new();
-    for operation in operations.iter().filter(|operation| operation.matters()) {
+    for operation in operations.iter().filter(|operation| operation.is_relevant()) {
         let (key, value) = (keys.of(&operation.key), operation.payload());
         reads.resize_with(keys.0.len(), BTreeSet::new);
         if operation.f == "get" {
-            reads[key as usize].insert(bytes("get", value, false));
+            reads[key as usize].insert(encode("get", value, false));
         }
         if value.is_array() {
             lists.insert(key);
@@ -331,11 +337,11 @@ fn kv(operations: &[Operation], init: &Value, goal: Goal) -> Solution {
     }
     let reads: Vec<Rc<[Vec<u8>]>> = reads.into_iter().map(|reads| reads.into_iter().collect()).collect();
     let op = |key: u32, f, bytes| (KvOp { key, f, bytes, reads: reads[key as usize].clone() }, true);
-    let init: Rc<[u8]> = bytes("put", init, false).into();
+    let init: Rc<[u8]> = encode("put", init, false).into();
     let setup = (0..reads.len() as u32).map(|key| op(key, "put", init.clone())).collect();
-    let meaning = |operation: &Operation| {
+    let translate = |operation: &Operation| {
         let (key, value) = (keys.of(&operation.key), operation.payload());
-        op(key, operation.f, bytes(operation.f, value, lists.contains(&key)).into())
+        op(key, operation.f, encode(operation.f, value, lists.contains(&key)).into())
     };
-    judge::<Kv>(operations, setup, meaning, 0, goal)
+    check_model::<Kv>(operations, setup, translate, 0, goal)
 }

@@ -1,18 +1,20 @@
-//! What the dialog *Check a history* asks for, in JSON: a verdict with a row for each operation, or a drawing of some rows.
+//! The JSON interface of the *Check a history* dialog: returns a verdict with one row per
+//! operation, or a drawing of some rows.
 
 use serde_json::{Value, json};
 use view::pane::{Axis, Block, Item, Lane, Lanes, Mark, Pattern, Span};
 use view::shapes::Shape;
 
+use super::describe::{self, State};
 use super::explain::Explainer;
 use super::objects::by_key;
 use super::read::{self, Event, Operation, Outcome};
 use super::verdict::{Evidence, History};
-use super::words::{self, State};
 use super::{Format, Object, STATES_MAX, initial};
 use lab::error::InputError;
 
-/// Checks `{text, format, model, init}`, detecting what is left empty, or draws `{lanes, from, lines, width}`.
+/// Handles a request. `{text, format, model, init}` checks a history, detecting an empty format or
+/// model. `{lanes, from, lines, width}` draws rows.
 pub fn answer(request: &str) -> Result<String, InputError> {
     let request = lab::json::parse(request.as_bytes(), "not JSON")?;
     match request["text"].as_str() {
@@ -31,37 +33,43 @@ fn check(text: &str, request: &Value) -> Result<String, InputError> {
 
     let mut keys = by_key(&history.operations);
     let violated = verdict.evidence.as_ref().map(|evidence| evidence.key);
-    if let Some(place) = violated {
-        keys[..=place].rotate_right(1);
+    if let Some(position) = violated {
+        keys[..=position].rotate_right(1);
     }
     let event = verdict.evidence.as_ref().map_or(u32::MAX, |evidence| evidence.event);
     let mut parts = Vec::new();
-    for (place, indices) in keys.iter().enumerate() {
+    for (position, indices) in keys.iter().enumerate() {
         let operations = history.select(indices);
-        let evidence = verdict.evidence.as_ref().filter(|_| place == 0);
+        let evidence = verdict.evidence.as_ref().filter(|_| position == 0);
         let order = match evidence {
             Some(evidence) => evidence.violation.order.clone(),
             None => verdict.report.linearizable.and_then(|_| explainer.order(&operations, event, None)),
         };
-        parts.push(part(&operations, order.as_deref(), State::new(history.object, &init), evidence));
+        parts.push(key_json(&operations, order.as_deref(), State::new(history.object, &init), evidence));
     }
     let mut checked = verdict.to_json();
     checked["excerpt"] = verdict.excerpt.into();
     Ok(with_list(&checked, "parts", &parts))
 }
 
-/// An object as JSON, with one more field whose items are JSON already. A long history would take ten times the memory as
-/// values.
+/// Serializes an object with one extra list field whose items are already JSON text. As `Value`s, a
+/// long history would take ten times the memory.
 fn with_list(object: &Value, name: &str, items: &[String]) -> String {
     let object = object.to_string();
     format!("{},\"{name}\":[{}]}}", &object[..object.len() - 1], items.join(","))
 }
 
-/// One key as JSON: a row for each operation, and the line of each event. A row's `from` and `until` count these events.
-fn part(operations: &[Operation], order: Option<&[usize]>, mut state: State, evidence: Option<&Evidence>) -> String {
+/// Serializes one key: a row per operation, and the line of each event. A row's `from` and `until`
+/// are indices into these events.
+fn key_json(
+    operations: &[Operation],
+    order: Option<&[usize]>,
+    mut state: State,
+    evidence: Option<&Evidence>,
+) -> String {
     let events = operations.iter().flat_map(|it| std::iter::once(&it.call).chain(&it.end));
     let events = sim::order::sorted_pairs(events.map(|event| (event.order, event.line as u32)));
-    let place = |event: &Event| events.partition_point(|&(order, _)| order < event.order);
+    let position = |event: &Event| events.partition_point(|&(order, _)| order < event.order);
     let row = |index: usize| {
         let it = &operations[index];
         let outcome = match it.outcome {
@@ -70,8 +78,8 @@ fn part(operations: &[Operation], order: Option<&[usize]>, mut state: State, evi
             Outcome::Unknown | Outcome::Unseen => "unknown",
         };
         let mut row = json!({
-            "process": words::process(it), "label": words::label(it), "outcome": outcome,
-            "from": place(&it.call), "until": it.end.as_ref().map_or(events.len(), place),
+            "process": describe::process(it), "label": describe::label(it), "outcome": outcome,
+            "from": position(&it.call), "until": it.end.as_ref().map_or(events.len(), position),
             "lines": [it.call.line, it.end.as_ref().map(|end| end.line)],
         });
         match evidence {
@@ -87,9 +95,9 @@ fn part(operations: &[Operation], order: Option<&[usize]>, mut state: State, evi
         state.apply(operation);
         row["rank"] = rank.into();
         row["state"] = state.text().into();
-        // An operation that timed out lasts until it takes effect.
-        now = place(&operation.call).max(now);
-        if operation.end.as_ref().is_some_and(|end| place(end) <= now) {
+        // Extend an operation that timed out to the point where it takes effect.
+        now = position(&operation.call).max(now);
+        if operation.end.as_ref().is_some_and(|end| position(end) <= now) {
             row["until"] = (now + 1).into();
         }
         rows[index] = row.to_string();
@@ -97,7 +105,7 @@ fn part(operations: &[Operation], order: Option<&[usize]>, mut state: State, evi
     for (index, unordered) in rows.iter_mut().enumerate().filter(|(_, text)| text.is_empty()) {
         *unordered = row(index).to_string();
     }
-    let key = operations.first().filter(|it| !it.key.is_null()).map(|it| words::value(&it.key));
+    let key = operations.first().filter(|it| !it.key.is_null()).map(|it| describe::value(&it.key));
     let lines: Vec<u32> = events.iter().map(|&(_, line)| line).collect();
     with_list(&json!({"key": key, "ordered": order.map(<[usize]>::len), "lines": lines}), "rows", &rows)
 }
@@ -116,7 +124,8 @@ fn span(row: &Value) -> Span {
     Span { item: item.full(from.to_string()), from, until: row["until"].as_u64() }
 }
 
-/// Lanes of rows as SVG, from the event `from` on; `lines` has the line of each event in view. A row's group has `data-from`.
+/// Draws lanes of rows as SVG, starting at event `from`. `lines` holds the line of each visible
+/// event. Each row's group has a `data-from` attribute.
 fn draw(request: &Value) -> String {
     let list = |value| read::items(value).unwrap_or_default();
     let lane = |rows| {
@@ -130,7 +139,7 @@ fn draw(request: &Value) -> String {
     let (width, height) = (drawing.width as u32, drawing.height as u32);
     let mut svg = format!("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\">");
     for mut part in drawing.parts {
-        // The axis counts events, but people look for lines.
+        // The axis counts events, but users look for line numbers.
         if let (None, Some(Shape::Text { text, .. })) = (&part.item, part.shapes.last_mut()) {
             let line = text.parse().ok().and_then(|event: u64| lines.get(event.checked_sub(from)? as usize));
             *text = line.map(Value::to_string).unwrap_or_default();

@@ -1,33 +1,34 @@
-//! From text to operations: each invocation is paired with its completion.
+//! Parses a history into operations by pairing each invocation with its completion.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-use super::entries::{self, fold, word};
+use super::entries::{self, normalize_name, word};
 use super::times::Times;
 use super::{Format, Object, at_line};
 use lab::error::InputError;
 use lab::json;
 
-/// The most operations of a history. The checker takes twice as many: each key may need one for its first value.
+/// The maximum number of operations in a history. It is half the checker's limit, because each key
+/// may need an extra operation for its initial value.
 pub(super) const OPERATIONS_MAX: usize = check::operations::OPERATIONS_MAX as usize / 2;
-/// The most processes that wait for a completion at once.
-const OPEN_MAX: usize = 10_000;
-/// Jepsen's fields besides those that the check reads.
-const OTHER_FIELDS: [&str; 3] = ["index", "error", "node"];
+/// The maximum number of operations pending at once.
+const PENDING_MAX: usize = 10_000;
+/// Jepsen fields that the check ignores.
+const IGNORED_FIELDS: [&str; 3] = ["index", "error", "node"];
 
 /// An invocation or a completion.
 #[derive(Clone)]
 pub(super) struct Event {
-    /// Its place among all events, from 1; a line of EDN may have several.
+    /// The 1-based position among all events. One line of EDN may hold several events.
     pub(super) order: u32,
     pub(super) line: usize,
     pub(super) value: Value,
 }
 
 impl Event {
-    /// The halves of a value that must look like `shape`.
+    /// Splits a two-element value. `shape` describes the expected form in the error.
     pub(super) fn pair(&self, shape: &str) -> Result<(&Value, &Value), InputError> {
         match self.value.as_array().map(Vec::as_slice) {
             Some([first, second]) => Ok((first, second)),
@@ -39,18 +40,18 @@ impl Event {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
     Ok,
-    /// A `cas` found another value.
+    /// A `cas` found a different value.
     Mismatch,
     Failed,
     Unknown,
-    /// Unknown, and of no consequence: nobody read what it wrote.
+    /// Unknown but irrelevant, because the value it wrote was never read.
     Unseen,
 }
 
 #[derive(Clone)]
 pub(super) struct Operation {
     pub(super) process: String,
-    /// The key of the independent object that it uses; otherwise null.
+    /// The key of the independent object that it uses, or null.
     pub(super) key: Value,
     pub(super) f: &'static str,
     pub(super) call: Event,
@@ -59,22 +60,22 @@ pub(super) struct Operation {
 }
 
 impl Operation {
-    /// The completion, if it says what happened.
+    /// Returns the completion if it reports a definite result.
     pub(super) fn answer(&self) -> Option<&Event> {
         self.end.as_ref().filter(|_| matches!(self.outcome, Outcome::Ok | Outcome::Mismatch))
     }
 
-    /// Whether it can have changed or seen anything.
-    pub(super) fn matters(&self) -> bool {
+    /// Returns whether the operation can have changed or observed anything.
+    pub(super) fn is_relevant(&self) -> bool {
         self.answer().is_some() || (self.outcome == Outcome::Unknown && !matches!(self.f, "read" | "get"))
     }
 
-    /// Whether its completion carries a result.
+    /// Returns whether the operation's completion carries a result.
     pub(super) fn is_query(&self) -> bool {
         matches!(self.f, "read" | "get" | "dequeue")
     }
 
-    /// The value that it writes or has received.
+    /// Returns the value that the operation writes or received.
     pub(super) fn payload(&self) -> &Value {
         match self.f {
             "cas" => &self.call.value[1],
@@ -83,7 +84,7 @@ impl Operation {
         }
     }
 
-    /// The value that it found, if its completion says so.
+    /// Returns the value that the operation observed, if its completion reveals one.
     pub(super) fn observed(&self) -> Option<&Value> {
         match (self.f, self.outcome) {
             ("cas", Outcome::Ok) => Some(&self.call.value[0]),
@@ -92,17 +93,17 @@ impl Operation {
         }
     }
 
-    /// Whether it can have stored a value.
+    /// Returns whether the operation can have stored a value.
     pub(super) fn may_write(&self) -> bool {
         !self.is_query() && !matches!(self.outcome, Outcome::Failed | Outcome::Mismatch)
     }
 }
 
-/// A history as it is written, before a model gives it a meaning.
+/// A parsed history that has not been fitted to a model yet.
 pub(super) struct Paired {
-    /// In the order of their invocations.
+    /// The operations, in invocation order.
     pub(super) operations: Vec<Operation>,
-    /// Lines without an event of a client.
+    /// The number of lines without a client event.
     pub(super) skipped_lines: usize,
     pub(super) warnings: Vec<String>,
 }
@@ -111,29 +112,29 @@ pub(super) struct Paired {
 struct Pairing {
     object: Option<Object>,
     operations: Vec<Operation>,
-    /// Every client so far, with the operation that it waits for.
+    /// Every client seen so far, with the index of its pending operation.
     clients: BTreeMap<String, Option<usize>>,
-    waiting: usize,
+    pending: usize,
     events: u32,
     skipped: usize,
     times: Times,
-    /// Whether any result has the field `value`. Some serializers omit a null.
+    /// Whether any result has a `value` field. Some serializers omit a null.
     has_results: bool,
-    /// The complaint about the first result that has other fields instead.
+    /// The error for the first result that has unknown fields instead of `value`.
     misnamed_result: Option<InputError>,
 }
 
-/// Removes a field, in whatever case its name is written.
+/// Removes and returns a field, matching its name case-insensitively.
 fn take(entry: &mut Map<String, Value>, name: &str) -> Option<Value> {
     entry.swap_remove(name).or_else(|| {
-        let written = entry.keys().find(|key| key.len() >= name.len() && fold(key) == name)?.clone();
+        let written = entry.keys().find(|key| key.len() >= name.len() && normalize_name(key) == name)?.clone();
         entry.swap_remove(&written)
     })
 }
 
-/// The fields that are left of an entry and are not Jepsen's.
+/// Returns the remaining fields of an entry that are not Jepsen's.
 fn unknown_fields(entry: &Map<String, Value>) -> Vec<&str> {
-    entry.keys().map(String::as_str).filter(|name| !OTHER_FIELDS.contains(&fold(name).as_str())).collect()
+    entry.keys().map(String::as_str).filter(|name| !IGNORED_FIELDS.contains(&normalize_name(name).as_str())).collect()
 }
 
 fn missing_value(line: usize, entry: &Map<String, Value>) -> InputError {
@@ -143,7 +144,7 @@ fn missing_value(line: usize, entry: &Map<String, Value>) -> InputError {
     }
 }
 
-/// The complaint about a function that `object`, or every model, lacks.
+/// Builds the error for a function that `object` lacks, or that every model lacks.
 pub(super) fn unknown_function(line: usize, f: &Value, object: Option<Object>) -> InputError {
     let workload = match word(f).as_str() {
         "txn" => "transaction histories are not supported, and ",
@@ -211,24 +212,24 @@ impl Pairing {
         Ok(())
     }
 
-    /// Starts an operation, and returns its index.
+    /// Starts an operation and returns its index.
     fn invoke(&mut self, process: String, f: &'static str, key: Value, call: Event) -> Result<usize, InputError> {
         let index = self.operations.len();
         let problem = if let Some(open) = self.clients.insert(process.clone(), Some(index)).flatten() {
             format!("process {process} still waits for its operation of line {}", self.operations[open].call.line)
         } else if index >= OPERATIONS_MAX {
             format!("there are more than {OPERATIONS_MAX} operations")
-        } else if self.waiting >= OPEN_MAX {
-            format!("more than {OPEN_MAX} processes wait at once")
+        } else if self.pending >= PENDING_MAX {
+            format!("more than {PENDING_MAX} processes wait at once")
         } else {
-            self.waiting += 1;
+            self.pending += 1;
             self.operations.push(Operation { process, key, f, call, end: None, outcome: Outcome::Unknown });
             return Ok(index);
         };
         Err(at_line(call.line, problem))
     }
 
-    /// Ends the operation that a process waits for, and returns its index.
+    /// Completes a process's pending operation and returns its index.
     fn complete(&mut self, process: &str, f: &str, key: &Value, end: Event) -> Result<usize, InputError> {
         let refuse = |problem: String| Err(at_line(end.line, problem));
         let Some(index) = self.clients.get_mut(process).and_then(Option::take) else {
@@ -244,13 +245,13 @@ impl Pairing {
         if !key.is_null() && *key != open.key {
             return refuse(format!("the key is {key}, but {} was asked for", open.key));
         }
-        self.waiting -= 1;
+        self.pending -= 1;
         open.end = Some(end);
         Ok(index)
     }
 }
 
-/// Pairs the events of a history. `object` only words the complaint about a function that no model has.
+/// Pairs the events of a history. `object` affects only the message for an unknown function.
 pub(super) fn pair(text: &str, format: Format, object: Option<Object>) -> Result<Paired, InputError> {
     let mut pairing = Pairing { object, ..Pairing::default() };
     let skipped = entries::read(text, format, &mut |line, entry| pairing.add(line, entry))?;
@@ -267,12 +268,12 @@ pub(super) fn pair(text: &str, format: Format, object: Option<Object>) -> Result
     Ok(Paired { operations: pairing.operations, skipped_lines: skipped.lines + pairing.skipped, warnings })
 }
 
-/// The items of a list; null is an empty one.
+/// Returns the items of a list, treating null as empty.
 pub(super) fn items(value: &Value) -> Option<&[Value]> {
     if value.is_null() { Some(&[]) } else { value.as_array().map(Vec::as_slice) }
 }
 
-/// The history as it stood before an event. Indices stay the same.
+/// Returns the history as it stood before `event`. Indices are preserved.
 pub(super) fn before(operations: &[Operation], event: u32) -> Vec<Operation> {
     let mut prefix = operations[..operations.partition_point(|it| it.call.order < event)].to_vec();
     for open in prefix.iter_mut().filter(|it| it.answer().is_some_and(|end| end.order >= event)) {

@@ -1,20 +1,20 @@
-//! Histories by hand, random ones against brute force, and damaged ones.
+//! Tests with fixed histories, random histories checked against brute force, and corrupted input.
 
 use serde_json::{Value, json};
 use sim::hash::mix;
 
 use super::{Format, Object, STATES_MAX, check, page};
 
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn below(&mut self, bound: usize) -> usize {
         self.0 = mix(self.0.wrapping_add(0x9e37_79b9_7f4a_7c15));
         (self.0 % bound as u64) as usize
     }
 }
 
-/// An operation of a random history. `start` and `end` are lines.
+/// An operation of a random history. `start` and `end` are line numbers.
 #[derive(Clone)]
 struct Op {
     f: &'static str,
@@ -25,7 +25,8 @@ struct Op {
     end: usize,
 }
 
-/// The objects once more, as plainly as possible. None where the operation cannot succeed.
+/// A simple reference implementation of the objects. Returns `None` if the operation cannot
+/// succeed.
 fn apply(state: &mut Value, f: &str, argument: &Value) -> Option<Value> {
     let mut list = state.as_array().cloned().unwrap_or_default();
     let key = argument[0].as_str().unwrap_or_default();
@@ -68,9 +69,10 @@ fn brute_force(state: &Value, left: &[&Op], until: usize) -> bool {
     })
 }
 
-/// What clients see of an object which, if it is `faulty`, loses its state now and then. With `unique`, no value is used twice.
-fn random(
-    dice: &mut Dice,
+/// Generates a client history. A `faulty` object occasionally loses its state. With `unique`, no
+/// value is used twice.
+fn random_history(
+    rng: &mut Rng,
     object: Object,
     clients: usize,
     lines: usize,
@@ -80,38 +82,38 @@ fn random(
     let (mut ops, mut written, mut state) = (Vec::<Op>::new(), Vec::new(), Value::Null);
     let mut open = vec![None; clients];
     while written.len() < lines {
-        let (process, line) = (dice.below(clients), written.len() + 1);
+        let (process, line) = (rng.below(clients), written.len() + 1);
         let mut write = |kind: &str, f: &str, value: &Value| {
             written.push(json!({"process": process, "type": kind, "f": f, "value": value}).to_string());
         };
         match open[process].and_then(|index: usize| ops.get_mut(index)) {
             None => {
-                let f = object.functions()[dice.below(object.functions().len())];
+                let f = object.functions()[rng.below(object.functions().len())];
                 let argument = match f {
-                    "cas" => json!([dice.below(3), dice.below(3)]),
-                    "get" | "put" | "append" => vec![["x", "y"][dice.below(2)], ["a", "b", "ab"][dice.below(3)]].into(),
+                    "cas" => json!([rng.below(3), rng.below(3)]),
+                    "get" | "put" | "append" => vec![["x", "y"][rng.below(2)], ["a", "b", "ab"][rng.below(3)]].into(),
                     _ if unique => line.into(),
-                    _ => dice.below(3).into(),
+                    _ => rng.below(3).into(),
                 };
                 write("invoke", f, &argument);
                 open[process] = Some(ops.len());
                 ops.push(Op { f, argument, result: Value::Null, kind: "new", start: line, end: usize::MAX });
             }
             Some(op) if op.kind == "new" => {
-                if faulty && dice.below(3) == 0 {
+                if faulty && rng.below(3) == 0 {
                     state = match state.as_array().filter(|_| unique && object == Object::Queue) {
-                        // A queue also reorders and repeats.
+                        // A faulty queue also reorders and duplicates items.
                         Some(items) => {
-                            (dice.below(2)..items.len()).map(|_| items[dice.below(items.len())].clone()).collect()
+                            (rng.below(2)..items.len()).map(|_| items[rng.below(items.len())].clone()).collect()
                         }
                         None => Value::Null,
                     };
                 }
-                let result = if dice.below(10) == 0 { None } else { apply(&mut state, op.f, &op.argument) };
+                let result = if rng.below(10) == 0 { None } else { apply(&mut state, op.f, &op.argument) };
                 (op.kind, op.result) = result.map_or(("fail", Value::Null), |result| ("ok", result));
             }
             Some(op) => {
-                if dice.below(10) == 0 {
+                if rng.below(10) == 0 {
                     op.kind = "info";
                 }
                 (op.end, open[process]) = (line, None);
@@ -132,12 +134,12 @@ fn unexplained(text: &str, object: Object, init: &Value) -> Option<usize> {
 }
 
 #[test]
-fn verdict_and_line_are_those_of_brute_force_and_no_budget_makes_them_wrong() {
+fn agrees_with_brute_force_under_any_budget() {
     const LINES: usize = 24;
     for (name, object) in Object::ALL {
-        let (mut dice, mut violated, mut unknown) = (Dice(1), 0, 0);
+        let (mut rng, mut violated, mut unknown) = (Rng(1), 0, 0);
         for round in 0..500 {
-            let (ops, text) = random(&mut dice, object, 2 + round % 3, LINES, true, false);
+            let (ops, text) = random_history(&mut rng, object, 2 + round % 3, LINES, true, false);
             if ops.iter().all(|op| op.kind != "ok" || op.end > LINES) {
                 assert!(check(&text, Format::Jsonl, object, &Value::Null, 0).is_err());
                 continue;
@@ -145,11 +147,11 @@ fn verdict_and_line_are_those_of_brute_force_and_no_budget_makes_them_wrong() {
             let kept: Vec<&Op> = ops.iter().filter(|op| op.kind != "fail" || op.end > LINES).collect();
             let wanted = (1..=LINES).find(|&until| !brute_force(&Value::Null, &kept, until));
             assert_eq!(unexplained(&text, object, &Value::Null), wanted, "{name}\n{text}");
-            let hurried = check(&text, Format::Jsonl, object, &Value::Null, dice.below(60) as u64).unwrap();
-            assert_ne!(hurried.linearizable, Some(wanted.is_some()), "{name}\n{text}");
-            assert!(!hurried.complete || hurried.first_unexplained == wanted, "{name}\n{text}");
+            let limited = check(&text, Format::Jsonl, object, &Value::Null, rng.below(60) as u64).unwrap();
+            assert_ne!(limited.linearizable, Some(wanted.is_some()), "{name}\n{text}");
+            assert!(!limited.complete || limited.first_unexplained == wanted, "{name}\n{text}");
             violated += usize::from(wanted.is_some());
-            unknown += usize::from(hurried.linearizable.is_none());
+            unknown += usize::from(limited.linearizable.is_none());
         }
         // A set needs no budget.
         let as_expected = if object == Object::Set { unknown == 0 } else { unknown > 20 };
@@ -161,17 +163,20 @@ fn verdict_and_line_are_those_of_brute_force_and_no_budget_makes_them_wrong() {
 fn longer_histories_of_correct_objects_are_linearizable() {
     for (_, object) in Object::ALL {
         let lines = if object == Object::Queue { 100 } else { 400 };
-        assert_eq!(unexplained(&random(&mut Dice(2), object, 5, lines, false, false).1, object, &Value::Null), None);
+        assert_eq!(
+            unexplained(&random_history(&mut Rng(2), object, 5, lines, false, false).1, object, &Value::Null),
+            None
+        );
     }
 }
 
-/// A log of operations that succeed one after the other.
-fn in_turn(operations: &[&str]) -> String {
+/// Builds a log of operations that succeed one after another.
+fn sequential_log(operations: &[&str]) -> String {
     operations.iter().map(|op| format!("0 :invoke :{op}\n0 :ok :{op}\n")).collect()
 }
 
 #[test]
-fn objects_start_as_they_are_told() {
+fn objects_start_from_the_initial_value() {
     for (object, init, op) in [
         (Object::Register, json!(0), "read 0"),
         (Object::CasRegister, json!("a"), "cas [:a nil]"),
@@ -180,22 +185,23 @@ fn objects_start_as_they_are_told() {
         (Object::Queue, json!([4, 5]), "dequeue 4"),
         (Object::Set, json!([4, 5]), "read #{5 4}"),
     ] {
-        assert_eq!(unexplained(&in_turn(&[op]), object, &init), None, "{op}");
-        assert_eq!(unexplained(&in_turn(&[op]), object, &Value::Null), Some(2), "{op}");
+        assert_eq!(unexplained(&sequential_log(&[op]), object, &init), None, "{op}");
+        assert_eq!(unexplained(&sequential_log(&[op]), object, &Value::Null), Some(2), "{op}");
     }
 }
 
 #[test]
-fn appends_build_lists_too_and_a_set_has_nothing_twice() {
-    let list = in_turn(&["get [:x nil]", "append [:x 1]", "append [:x :a]", "get [:x [1 :a]]", "get [:x [:a 1]]"]);
+fn appends_build_lists_and_sets_reject_duplicates() {
+    let list =
+        sequential_log(&["get [:x nil]", "append [:x 1]", "append [:x :a]", "get [:x [1 :a]]", "get [:x [:a 1]]"]);
     assert_eq!(unexplained(&list, Object::Kv, &Value::Null), Some(10));
-    assert_eq!(unexplained(&in_turn(&["read [1 1]"]), Object::Set, &json!([1, 2])), Some(2));
+    assert_eq!(unexplained(&sequential_log(&["read [1 1]"]), Object::Set, &json!([1, 2])), Some(2));
 }
 
 #[test]
-fn a_cas_is_answered_by_ok_false_and_not_by_fail() {
+fn cas_mismatch_is_ok_false_not_fail() {
     let judged = |end| {
-        let text = format!("0 :invoke :cas [1 2]\n0 {end}\n{}", in_turn(&["read 1"]));
+        let text = format!("0 :invoke :cas [1 2]\n0 {end}\n{}", sequential_log(&["read 1"]));
         unexplained(&text, Object::CasRegister, &json!(1))
     };
     let ends = [":fail :cas [1 2]", ":fail :cas :timed-out", ":ok :cas false", ":ok :cas true"];
@@ -204,7 +210,7 @@ fn a_cas_is_answered_by_ok_false_and_not_by_fail() {
 
 #[test]
 fn large_integers_are_not_rounded() {
-    let text = |read| in_turn(&["write 18446744073709551617N", read]);
+    let text = |read| sequential_log(&["write 18446744073709551617N", read]);
     assert_eq!(unexplained(&text("read 18446744073709551617"), Object::Register, &Value::Null), None);
     assert_eq!(unexplained(&text("read 18446744073709551618"), Object::Register, &Value::Null), Some(4));
 }
@@ -215,15 +221,16 @@ fn independent_queues_sets_and_mutexes_are_checked_key_by_key() {
         (Object::Queue, ["enqueue [:x 1]", "enqueue [:y 2]"], "dequeue", ["2", "nil"]),
         (Object::Set, ["add [:x 1]", "add [:y 2]"], "read", ["[2]", "[1 2]"]),
     ] {
-        let text =
-            |result| format!("{}0 :invoke :{query} [:y nil]\n0 :ok :{query} [:y {result}]", in_turn(&[first, second]));
+        let text = |result| {
+            format!("{}0 :invoke :{query} [:y nil]\n0 :ok :{query} [:y {result}]", sequential_log(&[first, second]))
+        };
         assert_eq!(results.map(|result| unexplained(&text(result), object, &Value::Null)), [None, Some(6)]);
     }
-    let locks = in_turn(&["acquire [:x nil]", "acquire [:y nil]", "acquire [:x nil]"]);
+    let locks = sequential_log(&["acquire [:x nil]", "acquire [:y nil]", "acquire [:x nil]"]);
     assert_eq!(unexplained(&locks, Object::Mutex, &Value::Null), Some(6));
 }
 
-/// In each format, a read on line 3 of something that nobody wrote.
+/// One sample per format, each with a read on line 3 of a value that was never written.
 const SAMPLES: [&str; 4] = [
     r#"{"process":0,"type":"invoke","f":"get","value":null,"time":5}
        {"process":"nemesis","type":"info","f":"start"}
@@ -273,16 +280,16 @@ fn errors_name_the_line() {
 }
 
 #[test]
-fn damaged_input_is_judged_or_refused() {
-    let (mut dice, marks) = (Dice(3), "{}[]()#\\\":;,\n 0-é\0".chars().collect::<Vec<_>>());
+fn corrupted_input_gives_a_verdict_or_an_error() {
+    let (mut rng, marks) = (Rng(3), "{}[]()#\\\":;,\n 0-é\0".chars().collect::<Vec<_>>());
     for ((_, format), sample) in Format::ALL.into_iter().zip(SAMPLES) {
         for _ in 0..2_000 {
             let mut text: Vec<char> = sample.chars().collect();
-            for _ in 0..=dice.below(3) {
-                let at = dice.below(text.len());
-                text[at] = marks[dice.below(marks.len())];
+            for _ in 0..=rng.below(3) {
+                let at = rng.below(text.len());
+                text[at] = marks[rng.below(marks.len())];
             }
-            let text: String = text.iter().take(dice.below(4 * text.len())).collect();
+            let text: String = text.iter().take(rng.below(4 * text.len())).collect();
             if let Err(error) = check(&text, format, Object::Kv, &Value::Null, 1_000) {
                 assert!(error.place.starts_with("line ") || error.problem.contains("no operations"), "{error}");
             }
@@ -293,9 +300,9 @@ fn damaged_input_is_judged_or_refused() {
 #[test]
 fn queues_with_unique_values_agree_with_brute_force_and_need_no_budget() {
     const LINES: usize = 26;
-    let (mut dice, mut violated) = (Dice(4), 0);
+    let (mut rng, mut violated) = (Rng(4), 0);
     for round in 0..1_000 {
-        let (ops, text) = random(&mut dice, Object::Queue, 2 + round % 3, LINES, true, true);
+        let (ops, text) = random_history(&mut rng, Object::Queue, 2 + round % 3, LINES, true, true);
         let kept: Vec<&Op> = ops.iter().filter(|op| op.kind != "fail" || op.end > LINES).collect();
         let init = if round % 10 == 0 { json!([100, 101]) } else { Value::Null };
         let wanted = (1..=LINES).find(|&until| !brute_force(&init, &kept, until));
@@ -304,13 +311,13 @@ fn queues_with_unique_values_agree_with_brute_force_and_need_no_budget() {
         violated += usize::from(wanted.is_some());
     }
     assert!((100..900).contains(&violated), "{violated}");
-    let long = random(&mut dice, Object::Queue, 30, 10_000, false, true).1;
+    let long = random_history(&mut rng, Object::Queue, 30, 10_000, false, true).1;
     assert_eq!(unexplained(&long, Object::Queue, &Value::Null), None);
 }
 
 #[test]
 fn independent_registers_are_checked_key_by_key() {
-    let start = in_turn(&["write [:x 1]", "write [:y 2]", "cas [:y [2 3]]"]);
+    let start = sequential_log(&["write [:x 1]", "write [:y 2]", "cas [:y [2 3]]"]);
     let read = |value| format!("{start}0 :invoke :read [:x nil]\n0 :ok :read [:x {value}]");
     assert_eq!(unexplained(&read(1), Object::CasRegister, &Value::Null), None);
     assert_eq!(unexplained(&read(3), Object::CasRegister, &Value::Null), Some(8));
@@ -321,11 +328,11 @@ fn on_page(text: &str, model: &str) -> Value {
 }
 
 #[test]
-fn the_order_on_the_page_is_a_linearization_of_what_precedes_the_violation() {
+fn page_shows_a_linearization_up_to_the_violation() {
     for (name, object) in Object::ALL {
-        let mut dice = Dice(5);
+        let mut rng = Rng(5);
         for round in 0..200 {
-            let (ops, text) = random(&mut dice, object, 2 + round % 3, 30, true, round % 2 == 0);
+            let (ops, text) = random_history(&mut rng, object, 2 + round % 3, 30, true, round % 2 == 0);
             if ops.iter().all(|op| op.kind != "ok" || op.end == usize::MAX) {
                 continue;
             }
@@ -353,20 +360,24 @@ fn the_order_on_the_page_is_a_linearization_of_what_precedes_the_violation() {
 }
 
 #[test]
-fn the_page_detects_the_model_and_says_why() {
-    let failed = "1 :invoke :write 7\n1 :fail :write 7\n".to_owned() + &in_turn(&["read 7"]);
+fn page_detects_the_model_and_explains_the_violation() {
+    let failed = "1 :invoke :write 7\n1 :fail :write 7\n".to_owned() + &sequential_log(&["read 7"]);
     for (text, model, why) in [
-        (in_turn(&["write 1", "write 2", "read 2", "read 1"]), "register", "before “write 2” (process 0, line 4)"),
-        (in_turn(&["write 1", "read 7"]), "register", "Nothing had written 7"),
-        (in_turn(&["write 1", "read nil"]), "register", "Knossos accepts a read of nil"),
-        (in_turn(&["read \"a\u{202e}b\""]), "register", "read → \"a\\u202eb\""),
+        (
+            sequential_log(&["write 1", "write 2", "read 2", "read 1"]),
+            "register",
+            "before “write 2” (process 0, line 4)",
+        ),
+        (sequential_log(&["write 1", "read 7"]), "register", "Nothing had written 7"),
+        (sequential_log(&["write 1", "read nil"]), "register", "Knossos accepts a read of nil"),
+        (sequential_log(&["read \"a\u{202e}b\""]), "register", "read → \"a\\u202eb\""),
         (failed, "register", "“write 7” (process 1, line 2) failed"),
-        (in_turn(&["write 1", "cas [1 2]", "cas [1 3]"]), "cas-register", "conflicts with “cas 1→2”"),
-        (in_turn(&["put [:x :a]", "put [:y :c]", "append [:x :b]", "get [:x :b]"]), "kv", "the value is \"ab\""),
-        (in_turn(&["acquire nil", "acquire nil"]), "mutex", "the mutex is held"),
-        (in_turn(&["enqueue 1", "enqueue 2", "dequeue 2"]), "queue", "the queue is [1, 2]"),
-        (in_turn(&["enqueue 1", "dequeue 1", "dequeue 1"]), "queue", "line 4) had already taken it"),
-        (in_turn(&["add 1", "add 2", "read [2]"]), "set", "1 is missing"),
+        (sequential_log(&["write 1", "cas [1 2]", "cas [1 3]"]), "cas-register", "conflicts with “cas 1→2”"),
+        (sequential_log(&["put [:x :a]", "put [:y :c]", "append [:x :b]", "get [:x :b]"]), "kv", "the value is \"ab\""),
+        (sequential_log(&["acquire nil", "acquire nil"]), "mutex", "the mutex is held"),
+        (sequential_log(&["enqueue 1", "enqueue 2", "dequeue 2"]), "queue", "the queue is [1, 2]"),
+        (sequential_log(&["enqueue 1", "dequeue 1", "dequeue 1"]), "queue", "line 4) had already taken it"),
+        (sequential_log(&["add 1", "add 2", "read [2]"]), "set", "1 is missing"),
     ] {
         let shown = on_page(&text, "");
         assert!(shown["model"] == model && shown["reason"].as_str().unwrap().contains(why), "{why}: {shown}");

@@ -1,4 +1,4 @@
-//! Checks the field `time` against the order of the lines, which is the order that counts.
+//! Checks the `time` field against the line order, which is authoritative.
 
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ pub(super) struct Times {
     /// The time of each operation's invocation, if it is a number.
     invoked: Vec<Option<f64>>,
     longest_operation: f64,
-    /// The latest time so far, and its line.
+    /// The latest time seen so far, and its line.
     latest: (Value, usize),
     first_step_back: Option<StepBack>,
     largest_step_back: Option<StepBack>,
@@ -21,12 +21,13 @@ struct StepBack {
     line: usize,
     /// An earlier line with a later time.
     other_line: usize,
-    /// Zero for times that are text.
+    /// The size of the step back. Zero if the times are strings.
     length: f64,
 }
 
 impl Times {
-    /// Notes an event of the operation with this index. Operations are invoked in the order of their indices.
+    /// Records an event of the operation with this index. Operations must be invoked in index
+    /// order.
     pub(super) fn add(&mut self, index: usize, line: usize, time: Value) {
         match (self.invoked.get(index), time.as_f64()) {
             (None, time) => self.invoked.push(time),
@@ -51,8 +52,8 @@ impl Times {
         }
     }
 
-    /// Refuses a history in which time goes back by more than any operation lasts. A smaller step back can be a race between
-    /// threads that log, and gets a warning.
+    /// Rejects a history in which time goes back by more than the longest operation lasts. A
+    /// smaller step back may be a race between logging threads, and only produces a warning.
     pub(super) fn check(&self) -> Result<Option<String>, InputError> {
         if let Some(StepBack { line, other_line, length }) = self.largest_step_back
             && length > self.longest_operation

@@ -1,4 +1,4 @@
-//! A history that has been read, and the verdict on it as the page and the command line give it.
+//! A parsed history, and the verdict on it that the page and the CLI report.
 
 use std::borrow::Cow;
 
@@ -11,7 +11,7 @@ use super::{Format, Object, Report, workload};
 use lab::error::InputError;
 use lab::text::{escape_controls, normalize};
 
-/// The most characters of a line that a verdict quotes.
+/// The maximum number of characters that a verdict quotes from a line.
 const EXCERPT_MAX: usize = 200;
 
 /// A history with at least one operation to check.
@@ -24,7 +24,7 @@ pub struct History<'a> {
     warnings: Vec<String>,
 }
 
-/// A [`Report`] with what it rests on.
+/// A [`Report`] together with its assumptions and evidence.
 pub struct Verdict {
     /// The result of the search.
     pub report: Report,
@@ -32,34 +32,35 @@ pub struct Verdict {
     pub format: &'static str,
     /// The name of the model, given or detected.
     pub model: &'static str,
-    /// The operations that count: all but those that failed and reads without a result.
+    /// The number of operations checked: all except failed ones and reads without a result.
     pub checked: usize,
-    /// Lines without an event of a client, such as the nemesis's. Blank lines are not counted.
+    /// The number of non-blank lines without a client event, such as nemesis lines.
     pub skipped_lines: usize,
-    /// Assumptions made in reading the history.
+    /// Assumptions made while parsing the history.
     pub warnings: Vec<String>,
     /// The start of the first unexplained line.
     pub excerpt: Option<String>,
     pub(super) evidence: Option<Evidence>,
 }
 
-/// A violation and its place.
+/// A violation and its location.
 pub(super) struct Evidence {
     /// The position of its key in [`by_key`].
     pub(super) key: usize,
-    /// The unexplained operation, among those of its key.
+    /// The index of the unexplained operation among those of its key.
     pub(super) index: usize,
-    /// The order of its completion among all events.
+    /// The position of its completion among all events.
     pub(super) event: u32,
     pub(super) violation: Violation,
 }
 
 impl<'a> History<'a> {
-    /// Reads a history. A format or model that is not given is detected.
+    /// Parses a history, detecting the format and model if they are not given.
     ///
     /// # Errors
     ///
-    /// If a line cannot be read, the history does not fit the model, or no operation succeeded.
+    /// Fails if a line cannot be parsed, the history does not fit the model, or no operation
+    /// succeeded.
     pub fn read(text: &'a str, format: Option<Format>, object: Option<Object>) -> Result<Self, InputError> {
         let text = normalize(text);
         let format = format.unwrap_or_else(|| Format::of(&text));
@@ -70,11 +71,12 @@ impl<'a> History<'a> {
         Ok(Self { text, format, object, operations, skipped_lines, warnings })
     }
 
-    /// Checks the history as [`check`](super::check) does, and explains a violation within a second budget of the same size.
+    /// Checks the history like [`check`](super::check), then explains any violation using a second
+    /// budget of the same size.
     ///
     /// # Errors
     ///
-    /// If `init` does not fit the model.
+    /// Fails if `init` does not fit the model.
     pub fn judge(&self, init: &Value, states_max: u64) -> Result<Verdict, InputError> {
         let Solution { report, unexplained, .. } = objects::verdict(&self.operations, self.object, init, states_max)?;
         let name_of_format = Format::ALL.into_iter().find(|&(_, format)| format == self.format);
@@ -83,7 +85,7 @@ impl<'a> History<'a> {
             report,
             format: name_of_format.map_or("", |(name, _)| name),
             model: name_of_model.map_or("", |(name, _)| name),
-            checked: self.operations.iter().filter(|it| it.matters() || it.outcome == Outcome::Unseen).count(),
+            checked: self.operations.iter().filter(|it| it.is_relevant() || it.outcome == Outcome::Unseen).count(),
             skipped_lines: self.skipped_lines,
             warnings: self.warnings.clone(),
             excerpt: report.first_unexplained.map(|line| self.excerpt(line)),
@@ -113,20 +115,20 @@ impl<'a> History<'a> {
 }
 
 impl Verdict {
-    /// The explanation of a violation, in sentences.
+    /// Returns the explanation of the violation, if there is one.
     #[must_use]
     pub fn reason(&self) -> Option<&str> {
         self.evidence.as_ref().map(|evidence| evidence.violation.why.as_str())
     }
 
-    /// An initial value, as JSON, that would explain the first unexplained line.
+    /// Returns an initial value, as JSON, that would explain the first unexplained line.
     #[must_use]
     pub fn suggested_init(&self) -> Option<String> {
         let init = self.evidence.as_ref()?.violation.suggested_init.as_ref()?;
         Some(escape_controls(&init.to_string())).filter(|text| text.len() <= EXCERPT_MAX)
     }
 
-    /// The output of `check-history --json`.
+    /// Returns the output of `check-history --json`.
     #[must_use]
     pub fn to_json(&self) -> Value {
         let Report { linearizable, operations, states, first_unexplained, complete } = self.report;

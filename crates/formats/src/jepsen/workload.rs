@@ -1,4 +1,5 @@
-//! Fits paired operations to a model: detects it, separates keys from values, and refuses other workloads.
+//! Fits paired operations to a model: detects the model, separates keys from values, and rejects
+//! unsupported workloads.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,7 @@ use super::read::{Event, Operation, Outcome, Paired, items, unknown_function};
 use super::{Object, at_line};
 use lab::error::InputError;
 
-/// The simplest model that gets furthest before it meets an operation it does not have.
+/// Picks the simplest model that supports the longest prefix of the operations.
 pub(super) fn detect(operations: &[Operation]) -> Object {
     let reach = |object: Object| operations.iter().take_while(|it| object.functions().contains(&it.f)).count();
     Object::ALL
@@ -20,7 +21,8 @@ pub(super) fn detect(operations: &[Operation]) -> Object {
         .unwrap_or(Object::Register)
 }
 
-/// Leaves each operation with its key apart from its values, and with values of the shape that the model takes.
+/// Separates each operation's key from its values, and checks that the values have the shape that
+/// the model expects.
 pub(super) fn fit(history: &mut Paired, object: Object) -> Result<(), InputError> {
     let Paired { operations, warnings, skipped_lines } = history;
     if let Some(other) = operations.iter().find(|it| !object.functions().contains(&it.f)) {
@@ -46,12 +48,13 @@ pub(super) fn fit(history: &mut Paired, object: Object) -> Result<(), InputError
     if object != Object::Mutex && !operations.iter().any(has_result) {
         warnings.push("no operation returned a value, so any order of them is valid".into());
     }
-    drop_unseen(operations);
+    mark_unseen(operations);
     Ok(())
 }
 
-/// Whether values are wrapped as `[key, value]`, as under `jepsen.independent`. It shows in operations without an argument,
-/// which are invoked with `[key, null]`, or else in `cas` of `[key, [from, to]]`.
+/// Detects whether values are wrapped as `[key, value]`, as in `jepsen.independent`. Either the
+/// operations without an argument are invoked with `[key, null]`, or every `cas` has the form
+/// `[key, [from, to]]`.
 fn is_independent(operations: &[Operation]) -> bool {
     let all = |functions: &[&str], is_wrapped: fn(&[Value]) -> bool| {
         let mut chosen = operations.iter().filter(|it| functions.contains(&it.f)).peekable();
@@ -79,16 +82,16 @@ fn split_keys(operations: &mut [Operation], object: Object) -> Result<(), InputE
     operations.iter_mut().filter(|it| it.key.is_null()).try_for_each(split_key)
 }
 
-/// Moves the key out of the values `[key, value]` of an operation.
+/// Moves the key out of an operation's `[key, value]` values.
 fn split_key(operation: &mut Operation) -> Result<(), InputError> {
     let split = |event: &Event| event.pair("[key, value]").map(|(key, value)| (key.clone(), value.clone()));
-    let (is_query, matters) = (operation.is_query(), operation.matters());
+    let (is_query, is_relevant) = (operation.is_query(), operation.is_relevant());
     let call = &mut operation.call;
     match split(call) {
         Ok(halves) => (operation.key, call.value) = halves,
-        // A query may name its key alone, or only in its result.
+        // A query may give only its key, or give the key only in its result.
         Err(_) if is_query => operation.key = call.value.get(0).cloned().unwrap_or_default(),
-        Err(error) if matters => return Err(error),
+        Err(error) if is_relevant => return Err(error),
         Err(_) => {}
     }
     let (Outcome::Ok, Some(end)) = (operation.outcome, &mut operation.end) else { return Ok(()) };
@@ -105,7 +108,8 @@ fn split_key(operation: &mut Operation) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Applies an `ok` whose value differs from its invocation's. Returns a warning unless it is a plain acknowledgment or refusal.
+/// Handles an `ok` whose value differs from its invocation's. Returns a warning unless it is a
+/// plain acknowledgment or refusal.
 fn apply_completion(operation: &mut Operation) -> Option<String> {
     let end = operation.end.as_ref()?;
     let (invoked, completed) = (&operation.call.value, &end.value);
@@ -134,7 +138,7 @@ fn apply_completion(operation: &mut Operation) -> Option<String> {
     }
 }
 
-/// Whether a value is a list of micro-operations, such as `[["r", 1, null], ["w", 2, 5]]`.
+/// Returns whether a value is a list of micro-operations, such as `[["r", 1, null], ["w", 2, 5]]`.
 fn is_transaction(value: &Value) -> bool {
     let is_step = |step: &Value| matches!(items(step), Some([f, _, _]) if matches!(word(f).as_str(), "r" | "w" | "read" | "write" | "append"));
     value.as_array().is_some_and(|steps| !steps.is_empty() && steps.iter().all(is_step))
@@ -153,17 +157,18 @@ fn check_shape(operation: &Operation, object: Object) -> Result<(), InputError> 
         ("read", Some(end)) if object == Object::Set && items(&end.value).is_none() => {
             Err(at_line(end.line, "value: must be a list of members"))
         }
-        ("cas", _) if operation.matters() => call.pair("[from, to]").map(drop),
-        ("enqueue", _) if operation.matters() && call.value.is_null() => {
+        ("cas", _) if operation.is_relevant() => call.pair("[from, to]").map(drop),
+        ("enqueue", _) if operation.is_relevant() && call.value.is_null() => {
             Err(at_line(call.line, "value: null stands for an empty queue"))
         }
         _ => Ok(()),
     }
 }
 
-/// A `write` or `add` that may have happened, and whose value nobody read, explains nothing and only slows the search
-/// down. That does not hold beside a `cas`, which depends on values without returning them.
-fn drop_unseen(operations: &mut [Operation]) {
+/// Marks each `write` or `add` with an unknown outcome as unseen if its value was never read: it
+/// explains nothing and only slows the search. This is unsound if there is a `cas`, which depends
+/// on values without returning them.
+fn mark_unseen(operations: &mut [Operation]) {
     if operations.iter().any(|operation| operation.f == "cas") {
         return;
     }

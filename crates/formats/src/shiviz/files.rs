@@ -1,4 +1,4 @@
-//! Splits the files of a ShiViz log into executions, and chooses how each is read.
+//! Splits the files of a ShiViz log into executions and chooses the regex for each.
 
 use std::borrow::Cow;
 
@@ -10,35 +10,37 @@ use super::pattern::{Header, build, compile};
 use lab::error::InputError;
 use lab::text::{line_breaks, normalize};
 
-/// Most warnings about a log.
+/// The maximum number of warnings per log.
 const WARNINGS_MAX: usize = 10;
 
 /// One file of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogFile {
-    /// Its name, for messages. It may be empty.
+    /// The file name, for messages. May be empty.
     pub name: String,
-    /// Its text.
+    /// The file's contents.
     pub text: String,
 }
 
-/// A log that has been read.
+/// A parsed log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
-    /// Its executions.
+    /// The executions in the log.
     pub executions: Vec<Execution>,
-    /// Assumptions made in reading it.
+    /// Assumptions made while parsing.
     pub warnings: Vec<String>,
 }
 
-/// Reads a log of one execution by a regular expression with groups named `event`, `host` and `clock`, as JavaScript
-/// writes them. Without one, a log that starts with a regular expression of its own is read by that, as ShiViz does with
-/// files; any other by that of [`format_of`](super::format_of), or by [`DEFAULT_REGEX`].
+/// Parses a log with one execution.
+///
+/// `regex` uses JavaScript syntax and has groups named `event`, `host` and `clock`. Without it, a
+/// regex on the log's first line is used, as ShiViz does for files. Otherwise the regex comes from
+/// [`format_of`](super::format_of), falling back to [`DEFAULT_REGEX`].
 ///
 /// # Errors
 ///
-/// When nothing can be read at all, or when the log says that it has several executions. What is wrong with single lines is
-/// in [`Imported::malformed`].
+/// Fails if no event can be read, or if the log declares several executions. Problems with
+/// individual lines are reported in [`Imported::malformed`].
 pub fn import(text: &str, regex: Option<&str>) -> Result<Imported, InputError> {
     let source = Source::new("", text);
     if regex.is_none() && Header::of(&source.text).delimiter.is_some() {
@@ -48,30 +50,32 @@ pub fn import(text: &str, regex: Option<&str>) -> Result<Imported, InputError> {
     Ok(read_sources(&[source], regex, None)?.executions.swap_remove(0).log)
 }
 
-/// Reads a log of several executions, which are separated by whatever matches `delimiter`, a regular expression that may have
-/// a group named `trace`: what each is called. Without one, a log that starts with regular expressions of its own may have it
-/// in its second line, and any log may use [`DELIMITER`]. Otherwise as [`import`]. Lines are counted from the beginning of the
-/// whole log.
+/// Like [`import`], for a log with several executions.
+///
+/// `delimiter` is a regex that matches the separators; its optional `trace` group names the
+/// execution. Without it, the second line of the log's header may supply one, and any log may use
+/// [`DELIMITER`]. Line numbers count from the start of the whole log.
 ///
 /// # Errors
 ///
-/// As [`import`], when there is nothing in any execution.
+/// Fails like [`import`] if no execution has an event.
 pub fn import_all(text: &str, regex: Option<&str>, delimiter: Option<&str>) -> Result<Vec<Execution>, InputError> {
     read_with_any_delimiter(&[Source::new("", text)], regex, delimiter).map(|log| log.executions)
 }
 
-/// Reads files that together are one log, such as GoVector's one per process. Each is read as by [`import_all`], and their
-/// executions are joined in order.
+/// Parses a log that is split across files, such as GoVector's one file per process. Each file is
+/// parsed as by [`import_all`], and their executions are joined in order.
 ///
 /// # Errors
 ///
-/// As [`import_all`], and when the files have different numbers of executions.
+/// Fails like [`import_all`], or if the files have different numbers of executions.
 pub fn import_files(files: &[LogFile], regex: Option<&str>, delimiter: Option<&str>) -> Result<Log, InputError> {
     let sources: Vec<Source<'_>> = files.iter().map(|file| Source::new(&file.name, &file.text)).collect();
     read_with_any_delimiter(&sources, regex, delimiter)
 }
 
-/// A line like [`DELIMITER`] may also be an event's text, so it separates only if that leaves fewer problems.
+/// Parses with or without [`DELIMITER`], whichever gives fewer problems: a line that looks like a
+/// delimiter may be an event's text.
 fn read_with_any_delimiter(
     sources: &[Source<'_>],
     regex: Option<&str>,
@@ -92,13 +96,13 @@ fn read_with_any_delimiter(
     if problems(&separated) < problems(&whole) { separated } else { whole }
 }
 
-/// A file, with the line ends of Unix.
+/// A file with its line endings normalized.
 struct Source<'a> {
     name: &'a str,
     text: Cow<'a, str>,
 }
 
-/// The share of one execution in one file.
+/// The part of one file that belongs to one execution.
 struct Part<'a> {
     label: &'a str,
     text: &'a str,
@@ -110,19 +114,19 @@ impl<'a> Source<'a> {
         Self { name, text: normalize(text) }
     }
 
-    /// The same error, naming the file.
-    fn place(&self, error: InputError) -> InputError {
+    /// Adds the file name to an error.
+    fn in_file(&self, error: InputError) -> InputError {
         if self.name.is_empty() { error } else { InputError::new(self.name, error.to_string()) }
     }
 
-    /// The text after the header, split at each delimiter.
+    /// Splits the text after the header at each delimiter.
     fn parts(&self, header: &Header<'_>, delimiter: Option<&str>) -> Result<Vec<Part<'_>>, InputError> {
         let body = &self.text[header.length..];
         let mut part = Part { label: "", text: body, first_line: 1 + line_breaks(&self.text[..header.length]) as u32 };
         let Some(pattern) = delimiter.or(header.delimiter) else { return Ok(vec![part]) };
         let place = if delimiter.is_some() { "the delimiter" } else { "line 2" };
         let (mut parts, mut start) = (Vec::new(), 0);
-        for found in build(pattern).map_err(|error| self.place(error.within(place)))?.captures_iter(body) {
+        for found in build(pattern).map_err(|error| self.in_file(error.within(place)))?.captures_iter(body) {
             let Some(whole) = found.get(0).filter(|whole| !whole.is_empty()) else { continue };
             let first_line = part.first_line + line_breaks(&body[start..whole.end()]) as u32;
             parts.push(Part { text: &body[start..whole.start()], ..part });
@@ -138,18 +142,18 @@ impl<'a> Source<'a> {
     }
 
     fn warning(&self, warning: &str) -> String {
-        self.place(InputError::new("", warning)).to_string()
+        self.in_file(InputError::new("", warning)).to_string()
     }
 }
 
 fn read_sources(sources: &[Source<'_>], regex: Option<&str>, delimiter: Option<&str>) -> Result<Log, InputError> {
     let given =
         regex.map(|regex| compile(regex).map_err(|error| error.within("the regular expression"))).transpose()?;
-    let (mut readers, mut warnings, mut read_by) = (Vec::<(&str, Reader)>::new(), Vec::new(), DEFAULT_REGEX);
+    let (mut readers, mut warnings, mut used_pattern) = (Vec::<(&str, Reader)>::new(), Vec::new(), DEFAULT_REGEX);
     let mut known: [Option<Regex>; FORMATS.len()] = Default::default();
     for (file, source) in (0..).zip(sources).filter(|(_, source)| !source.text.trim().is_empty()) {
         let header = if regex.is_some() { Header::default() } else { Header::of(&source.text) };
-        let own = header.regex().transpose().map_err(|error| source.place(error))?;
+        let own = header.regex().transpose().map_err(|error| source.in_file(error))?;
         let parts = source.parts(&header, delimiter)?;
         if parts.len() == 1 && delimiter.is_none() && header.delimiter.is_some() {
             warnings.push(source.warning("line 2: is taken as the delimiter of executions, and matches nothing"));
@@ -157,12 +161,12 @@ fn read_sources(sources: &[Source<'_>], regex: Option<&str>, delimiter: Option<&
         if !readers.is_empty() && readers.len() != parts.len() {
             let (here, before) = (parts.len() - 1, readers.len() - 1);
             let problem = format!("has {here} delimiters of executions, but the files before it have {before}");
-            return Err(source.place(InputError::new("", problem)));
+            return Err(source.in_file(InputError::new("", problem)));
         }
         readers.resize_with(parts.len(), Default::default);
         for (part, (label, reader)) in parts.iter().zip(&mut readers).filter(|(part, _)| !part.text.trim().is_empty()) {
             let by = if let Some((text, regex)) = regex.or(header.events).zip(given.as_ref().or(own.as_ref())) {
-                read_by = text;
+                used_pattern = text;
                 regex
             } else {
                 let detected = detect(part.text);
@@ -173,16 +177,16 @@ fn read_sources(sources: &[Source<'_>], regex: Option<&str>, delimiter: Option<&
                         format.name
                     )));
                 }
-                read_by = detected.map_or(DEFAULT_REGEX, |detected| detected.format.regex);
-                match &mut known[FORMATS.iter().position(|format| format.regex == read_by).unwrap_or(0)] {
+                used_pattern = detected.map_or(DEFAULT_REGEX, |detected| detected.format.regex);
+                match &mut known[FORMATS.iter().position(|format| format.regex == used_pattern).unwrap_or(0)] {
                     Some(regex) => &*regex,
-                    empty => &*empty.insert(compile(read_by)?),
+                    empty => &*empty.insert(compile(used_pattern)?),
                 }
             };
             if label.is_empty() {
                 *label = part.label;
             }
-            let continued = reader.read(file, part.text, part.first_line, by).map_err(|error| source.place(error))?;
+            let continued = reader.read(file, part.text, part.first_line, by).map_err(|error| source.in_file(error))?;
             if let Some(line) = continued {
                 warnings
                     .push(source.warning(&format!("line {line}: indented lines are read as part of an event's text")));
@@ -196,15 +200,15 @@ fn read_sources(sources: &[Source<'_>], regex: Option<&str>, delimiter: Option<&
     if executions.iter().all(|execution| execution.log.events.is_empty()) {
         let first = executions.first().and_then(|execution| execution.log.malformed.first());
         let source = sources.get(first.map_or(0, |bad| bad.file as usize));
-        let error = nothing(first, read_by);
-        return Err(if let Some(source) = source { source.place(error) } else { error });
+        let error = no_events_error(first, used_pattern);
+        return Err(if let Some(source) = source { source.in_file(error) } else { error });
     }
     warnings.truncate(WARNINGS_MAX);
     Ok(Log { executions, warnings })
 }
 
-/// Why a log without any event cannot be read.
-fn nothing(first: Option<&Malformed>, pattern: &str) -> InputError {
+/// Builds the error for a log without any event.
+fn no_events_error(first: Option<&Malformed>, pattern: &str) -> InputError {
     let why = first.map_or_else(String::new, |bad| format!("; line {}: {}", bad.line, bad.problem));
     let read = FORMATS
         .iter()

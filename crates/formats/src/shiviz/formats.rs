@@ -1,42 +1,42 @@
-//! The ways in which people's logs are written, and which of them a log is in.
+//! The known log formats, and format detection.
 
 use super::pattern::build;
 
-/// ShiViz's own default.
+/// ShiViz's default regex.
 pub const DEFAULT_REGEX: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})";
 
-/// The other order, which GoVector and many of ShiViz's examples have.
+/// Host and clock before the event, as in GoVector and many of ShiViz's examples.
 pub const HOST_FIRST_REGEX: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
-/// A line for each event, whatever stands before the host.
+/// One line per event, with any prefix before the host.
 const ONE_LINE_REGEX: &str = r"(?<host>[\w.:@\x{a1}-\x{10ffff}-]+)\]? (?<clock>{[^{}]*}) (?<event>.+)";
 
-/// Traces of TLC, the model checker of TLA+, with `Host` and `Clock` among the variables.
+/// Traces from TLC, the TLA+ model checker, with `Host` and `Clock` among the variables.
 const TLC_REGEX: &str =
     r#"^State \d+: <(?<event>\w+).*>\n/\\ Host = (?<host>.*)\n/\\ Clock = "(?<clock>.*)"(?:\n/\\ .*)*"#;
 
-/// What stands between executions in ShiViz's examples.
+/// The separator between executions in ShiViz's examples.
 pub const DELIMITER: &str = r"^=== (?<trace>.*) ===$";
 
-/// This much of a log is tried with each format if no line has a host and its clock, in bytes.
-const SAMPLE: usize = 64 * 1024;
+/// The number of bytes tried against each format if no line has a host and its clock.
+const SAMPLE_BYTES: usize = 64 * 1024;
 
-/// How many opening braces of a line are tried as the start of its clock.
+/// The maximum number of opening braces on a line to try as the start of its clock.
 const CLOCK_STARTS_MAX: usize = 4;
 
 /// The text of the first event that GoVector logs.
 const GOVECTOR_START: &str = "Initialization Complete";
 
-/// A way in which logs are written.
+/// A log format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Format {
-    /// What people choose.
+    /// The display name.
     pub name: &'static str,
-    /// What reads its events.
+    /// The regex that matches its events.
     pub regex: &'static str,
 }
 
-/// The formats that are known; whoever has another one writes a regular expression.
+/// The known formats. Any other needs a custom regex.
 pub const FORMATS: [Format; 4] = [
     Format { name: "Event, then host and clock", regex: DEFAULT_REGEX },
     Format { name: "Host and clock, then event", regex: HOST_FIRST_REGEX },
@@ -44,17 +44,18 @@ pub const FORMATS: [Format; 4] = [
     Format { name: "TLA+ trace", regex: TLC_REGEX },
 ];
 
-/// The format that a log is in; none that is known if nothing in it is an event.
+/// Detects the format of a log. Returns `None` if no known format finds an event.
 #[must_use]
 pub fn format_of(log: &str) -> Option<&'static Format> {
     detect(log).map(|detected| detected.format)
 }
 
-/// The format of a log.
+/// The result of format detection.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Detected {
     pub(super) format: &'static Format,
-    /// Whether the other order of the two lines fits just as well, with another line left over.
+    /// Whether the opposite order of the two lines fits equally well, with a different line left
+    /// over.
     pub(super) is_guess: bool,
 }
 
@@ -62,10 +63,10 @@ pub(super) fn detect(log: &str) -> Option<Detected> {
     let certain = |format| Detected { format, is_guess: false };
     let lines: Vec<&str> = log.lines().map(str::trim_end).collect();
     let kinds = classify(&lines);
-    let is_text = |at: usize| kinds.get(at) == Some(&Kind::Text);
-    let clocks = || (0..kinds.len()).filter(|&at| matches!(kinds[at], Kind::Clock | Kind::ClockAndText));
+    let is_text = |at: usize| kinds.get(at) == Some(&LineKind::Text);
+    let clocks = || (0..kinds.len()).filter(|&at| matches!(kinds[at], LineKind::Clock | LineKind::ClockAndText));
     let (Some(first), Some(last)) = (clocks().next(), clocks().next_back()) else {
-        let sample = &log[..log.floor_char_boundary(SAMPLE)];
+        let sample = &log[..log.floor_char_boundary(SAMPLE_BYTES)];
         return FORMATS
             .iter()
             .find(|format| build(format.regex).is_ok_and(|regex| regex.is_match(sample)))
@@ -74,7 +75,7 @@ pub(super) fn detect(log: &str) -> Option<Detected> {
     let count = clocks().count();
     let after_text = clocks().filter(|&at| at > 0 && is_text(at - 1)).count();
     let before_text = clocks().filter(|&at| is_text(at + 1)).count();
-    if 2 * clocks().filter(|&at| kinds[at] == Kind::ClockAndText).count() > count {
+    if 2 * clocks().filter(|&at| kinds[at] == LineKind::ClockAndText).count() > count {
         // ShiViz's default ignores what follows the clock.
         let is_default = count > 1 && after_text == count && clocks().all(|at| starts_with_host(lines[at]));
         return Some(certain(&FORMATS[if is_default { 0 } else { 2 }]));
@@ -85,37 +86,39 @@ pub(super) fn detect(log: &str) -> Option<Detected> {
     if !is_text(last + 1) {
         return Some(certain(&FORMATS[0]));
     }
-    // Text stands before the first clock and after the last. The one that is less like the others is the stray line.
+    // There is text both before the first clock and after the last. The stray line is the one that
+    // is less like the others.
     let between: Vec<&str> = (first..last).filter(|&at| is_text(at)).map(|at| lines[at]).collect();
-    let is_banner = unlikeness(lines[first - 1], &between) > unlikeness(lines[last + 1], &between);
+    let is_banner = dissimilarity(lines[first - 1], &between) > dissimilarity(lines[last + 1], &between);
     let host_first = is_banner || lines[first + 1].ends_with(GOVECTOR_START);
     Some(Detected { format: &FORMATS[usize::from(host_first)], is_guess: true })
 }
 
 /// The role of a line in a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum LineKind {
     Blank,
     Text,
-    /// It ends with a host and its clock.
+    /// The line ends with a host and its clock.
     Clock,
     /// Text follows the host and its clock.
     ClockAndText,
 }
 
-fn classify(lines: &[&str]) -> Vec<Kind> {
+fn classify(lines: &[&str]) -> Vec<LineKind> {
     let kind = |line: &&str| match after_clock(line) {
-        Some("") => Kind::Clock,
-        Some(_) => Kind::ClockAndText,
-        None if line.is_empty() => Kind::Blank,
-        None => Kind::Text,
+        Some("") => LineKind::Clock,
+        Some(_) => LineKind::ClockAndText,
+        None if line.is_empty() => LineKind::Blank,
+        None => LineKind::Text,
     };
-    let mut kinds: Vec<Kind> = lines.iter().map(kind).collect();
-    // A clock that lacks its own host differs from a message with JSON in it by having no clock next to it.
+    let mut kinds: Vec<LineKind> = lines.iter().map(kind).collect();
+    // A clock that lacks its own host looks like a message containing JSON. Treat it as a clock
+    // only if no adjacent line is one.
     for (at, line) in lines.iter().enumerate() {
-        let is_alone = kinds[at.saturating_sub(1)..kinds.len().min(at + 2)].iter().all(|&kind| kind != Kind::Clock);
-        if kinds[at] == Kind::Text && is_alone && starts_with_host(line) && line.ends_with('}') {
-            kinds[at] = Kind::Clock;
+        let is_alone = kinds[at.saturating_sub(1)..kinds.len().min(at + 2)].iter().all(|&kind| kind != LineKind::Clock);
+        if kinds[at] == LineKind::Text && is_alone && starts_with_host(line) && line.ends_with('}') {
+            kinds[at] = LineKind::Clock;
         }
     }
     kinds
@@ -125,7 +128,7 @@ fn starts_with_host(line: &str) -> bool {
     line.split_once(' ').is_some_and(|(_, clock)| clock.starts_with('{'))
 }
 
-/// The rest of a line after a host and a clock that names this host, if it has them.
+/// If a line has a host followed by a clock that includes that host, returns the rest of the line.
 pub(super) fn after_clock(line: &str) -> Option<&str> {
     line.match_indices(" {").take(CLOCK_STARTS_MAX).find_map(|(at, _)| {
         let (before, (clock, rest)) = (&line[..at], line[at..].split_once('}')?);
@@ -138,13 +141,14 @@ pub(super) fn after_clock(line: &str) -> Option<&str> {
     })
 }
 
-/// How much a line differs from the most similar of these messages: first by its first word, then by its length.
-fn unlikeness(line: &str, messages: &[&str]) -> Option<(bool, usize)> {
+/// Measures how much a line differs from the most similar of `messages`: by first word, then by
+/// length.
+fn dissimilarity(line: &str, messages: &[&str]) -> Option<(bool, usize)> {
     let first_word = line.split_whitespace().next();
     messages.iter().map(|other| (other.split_whitespace().next() != first_word, other.len().abs_diff(line.len()))).min()
 }
 
-/// What separates the executions of a log, if it does so as ShiViz's examples do.
+/// Returns [`DELIMITER`] if the log separates executions the way ShiViz's examples do.
 #[must_use]
 pub fn delimiter_of(log: &str) -> Option<&'static str> {
     let separates = |line: &str| line.trim_end().strip_prefix("=== ").is_some_and(|rest| rest.ends_with(" ==="));
@@ -156,8 +160,8 @@ mod tests {
     use super::*;
     use crate::shiviz::{import, import_all};
 
-    /// The same two events as each format writes them.
-    const WRITTEN: [&str; 4] = [
+    /// The same two events in each format.
+    const SAMPLES: [&str; 4] = [
         "a sends\na {\"a\":1}\nb hears\nb {\"a\":1, \"b\":1}\n",
         "a {\"a\":1}\na sends\nb {\"a\":1, \"b\":1}\nb hears\n",
         "[INFO] [14:37:20.543] [akka://Broadcast/user/a] {\"a\" : 1} a sends\n2014 b {\"a\":1, \"b\":1} b hears\n",
@@ -166,8 +170,8 @@ mod tests {
     ];
 
     #[test]
-    fn a_log_says_how_it_is_written() {
-        for (format, log) in FORMATS.iter().zip(WRITTEN) {
+    fn detects_each_format() {
+        for (format, log) in FORMATS.iter().zip(SAMPLES) {
             assert_eq!(format_of(log), Some(format), "{log}");
             let read = import(log, None).expect("a log");
             assert_eq!((read.hosts.join(" "), read.events.len()), ("a b".into(), 2), "{log}");
@@ -203,7 +207,7 @@ mod tests {
 
     #[test]
     fn line_ends_and_trailing_blanks_change_nothing() {
-        for log in WRITTEN.map(str::to_owned).into_iter().chain([format!("{HOST_FIRST_REGEX}\n\n{}", WRITTEN[1])]) {
+        for log in SAMPLES.map(str::to_owned).into_iter().chain([format!("{HOST_FIRST_REGEX}\n\n{}", SAMPLES[1])]) {
             for line_end in ["\r\n", "\r", " \t\n"] {
                 assert_eq!(
                     import(&format!("\u{feff}{}", log.replace('\n', line_end)), None),
@@ -221,19 +225,19 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_looks_like_a_delimiter_stays_a_text() {
+    fn event_text_may_look_like_a_delimiter() {
         let executions = import_all("a {\"a\":1}\n=== start ===\na {\"a\":2}\nends\n", None, None).expect("a log");
         assert_eq!((executions.len(), executions[0].log.events[0].text.as_str()), (1, "=== start ==="));
     }
 
     #[test]
-    fn executions_are_told_apart_where_a_log_says_so() {
-        let log = format!("=== first ===\n{}=== second ===\n{0}", WRITTEN[0]);
+    fn splits_executions_at_delimiters() {
+        let log = format!("=== first ===\n{}=== second ===\n{0}", SAMPLES[0]);
         let delimiter = delimiter_of(&log);
         assert_eq!(delimiter, Some(DELIMITER));
         let executions = import_all(&log, None, delimiter).expect("executions");
         assert_eq!(executions.iter().map(|part| part.label.as_str()).collect::<Vec<_>>(), ["first", "second"]);
-        assert_eq!(delimiter_of(WRITTEN[0]), None);
+        assert_eq!(delimiter_of(SAMPLES[0]), None);
         assert_eq!(delimiter_of("a === b ===\n"), None);
     }
 }

@@ -1,4 +1,4 @@
-//! Reads the events of one execution of a ShiViz log.
+//! Parses the events of one execution of a ShiViz log.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -16,89 +16,90 @@ use lab::error::InputError;
 use lab::json::parse;
 use lab::text::isolate;
 
-/// Most events of a log.
+/// The maximum number of events in an execution.
 const EVENTS_MAX: usize = 200_000;
 
-/// Most lines of an execution that cannot be read.
+/// The maximum number of malformed lines in an execution.
 const MALFORMED_MAX: usize = 1_000_000;
 
-/// An execution that somebody recorded.
+/// An imported execution.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Imported {
-    /// The hosts that events are of, and after them others that clocks name.
+    /// The names of the hosts that have events or appear in clocks.
     pub hosts: Vec<String>,
-    /// The events, in the order of the log.
+    /// The events, in log order.
     pub events: Vec<ImportedEvent>,
-    /// What is wrong, in the order of lines. Nothing that the log says is missing from events without being here.
+    /// Problems, in line order. Anything in the log that is missing from `events` is reported here.
     pub malformed: Vec<Malformed>,
 }
 
 /// One event of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImportedEvent {
-    /// The file that has it, by number.
+    /// The index of the file that contains the event.
     pub file: u32,
-    /// The line of the log at which it starts, from 1.
+    /// The 1-based line on which the event starts.
     pub line: u32,
-    /// The host, by number.
+    /// The index of the event's host.
     pub host: u32,
-    /// Its vector clock.
+    /// The event's vector clock.
     pub clock: VectorClock,
-    /// What happened.
+    /// The event's text.
     pub text: String,
 }
 
-/// What is wrong with a line.
+/// A problem with one line of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Malformed {
-    /// The file, by number.
+    /// The index of the file.
     pub file: u32,
-    /// The line, from 1.
+    /// The 1-based line number.
     pub line: u32,
-    /// What is wrong.
+    /// A description of the problem.
     pub problem: String,
 }
 
-/// One of the executions of a log.
+/// One execution of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Execution {
-    /// What the separator before it calls it; empty where that has no group `trace`, and for what stands before the first.
+    /// The `trace` group of the preceding delimiter. Empty if there is no such group or no
+    /// preceding delimiter.
     pub label: String,
-    /// What is in it. There may be no events in what stands before the first separator.
+    /// The execution's contents. The text before the first delimiter may have no events.
     pub log: Imported,
 }
 
-/// Follows which lines belong to events, and complains about the others.
+/// Tracks which lines belong to events, and reports the others as malformed.
 #[derive(Debug)]
-struct Lines<'a> {
+struct LineTracker<'a> {
     text: &'a str,
     file: u32,
-    /// Everything before has been looked at: a position, and the number of its line.
+    /// The scan position and its line number.
     at: usize,
     line: u32,
-    /// Where the last event ended.
+    /// The offset at which the last event ended.
     end: usize,
 }
 
-impl<'a> Lines<'a> {
-    /// An event goes from `start` to `end`: complains about lines before it that are of no event, and returns the
-    /// number of its first line.
-    fn take(&mut self, start: usize, end: usize, malformed: &mut Vec<Malformed>) -> u32 {
-        // The line in which the last event ended, or the file began, may go on.
+impl<'a> LineTracker<'a> {
+    /// Advances to an event that spans `start..end`, reporting earlier lines that belong to no
+    /// event. Returns the event's first line number.
+    fn advance(&mut self, start: usize, end: usize, malformed: &mut Vec<Malformed>) -> u32 {
+        // The scan starts on the first line of the previous event, or of the file.
         while let Some(length) = self.text[self.at..].find('\n').filter(|length| self.at + length < start) {
             let line_end = self.at + length;
-            self.complain(line_end, malformed);
+            self.report(line_end, malformed);
             self.at = line_end + 1;
             self.line += 1;
         }
         if start == self.text.len() {
-            self.complain(start, malformed);
+            self.report(start, malformed);
         }
         self.end = end;
         self.line
     }
 
-    fn complain(&self, line_end: usize, malformed: &mut Vec<Malformed>) {
+    fn report(&self, line_end: usize, malformed: &mut Vec<Malformed>) {
         let touched = self.end > self.at;
         if !touched && malformed.len() <= MALFORMED_MAX && !self.text[self.at..line_end].trim().is_empty() {
             malformed.push(Malformed { file: self.file, line: self.line, problem: "belongs to no event".into() });
@@ -114,16 +115,22 @@ pub(super) struct Reader {
     pub(super) malformed: Vec<Malformed>,
 }
 
-/// Whether a line continues the text of the line above it, as in a stack trace.
+/// Returns whether a line continues the previous line's text, as in a stack trace.
 fn is_continuation(line: &str) -> bool {
     line.starts_with([' ', '\t']) && !line.trim().is_empty() && after_clock(line).is_none()
 }
 
-/// Widens the text of an event by the indented lines that belong to it. `free` is the part of the log that no other event has.
-fn widen(log: &str, mut text: Range<usize>, whole: &Range<usize>, free: &Range<usize>) -> Range<usize> {
+/// Extends an event's text over its indented continuation lines. `free` is the range that no other
+/// event occupies.
+fn extend_over_continuations(
+    log: &str,
+    mut text: Range<usize>,
+    whole: &Range<usize>,
+    free: &Range<usize>,
+) -> Range<usize> {
     if text.end == whole.end {
         let following = log[text.end..free.end].strip_prefix('\n').unwrap_or_default().split_inclusive('\n');
-        // A line that runs into the next event is that event's.
+        // A line that runs into the next event belongs to that event.
         let lines = following.map_while(|line| line.strip_suffix('\n').or((free.end == log.len()).then_some(line)));
         text.end += lines.take_while(|line| is_continuation(line)).map(|line| 1 + line.len()).sum::<usize>();
     }
@@ -136,7 +143,8 @@ fn widen(log: &str, mut text: Range<usize>, whole: &Range<usize>, free: &Range<u
 }
 
 impl Reader {
-    /// Reads a part of a file that starts in `first_line`. Returns the line of the first event with a text of several lines.
+    /// Parses a part of a file that starts on `first_line`. Returns the line of the first event
+    /// with continuation lines.
     pub(super) fn read(
         &mut self,
         file: u32,
@@ -144,26 +152,26 @@ impl Reader {
         first_line: u32,
         regex: &Regex,
     ) -> Result<Option<u32>, InputError> {
-        let (mut lines, mut continued) = (Lines { text: log, file, at: 0, line: first_line, end: 0 }, None);
+        let (mut lines, mut continued) = (LineTracker { text: log, file, at: 0, line: first_line, end: 0 }, None);
         let mut matches = regex.captures_iter(log).peekable();
         while let Some(found) = matches.next() {
             let group = |name: &str| found.name(name).map_or("", |part| part.as_str());
             let whole = found.get(0).map_or(0..0, |whole| whole.range());
             let next = matches.peek().and_then(|next| next.get(0)).map_or(log.len(), |next| next.start());
             let matched = found.name("event").map_or(whole.end..whole.end, |event| event.range());
-            let text = widen(log, matched.clone(), &whole, &(lines.end..next));
-            let line = lines.take(whole.start.min(text.start), whole.end.max(text.end), &mut self.malformed);
+            let text = extend_over_continuations(log, matched.clone(), &whole, &(lines.end..next));
+            let line = lines.advance(whole.start.min(text.start), whole.end.max(text.end), &mut self.malformed);
             if text != matched {
                 continued.get_or_insert(line);
             }
-            if let Err(error) = self.event(file, line, group("host").trim(), group("clock"), &log[text]) {
+            if let Err(error) = self.add_event(file, line, group("host").trim(), group("clock"), &log[text]) {
                 let InputError { place, problem } = error;
                 let problem = if place.is_empty() { problem } else { format!("{place}: {problem}") };
                 self.malformed.push(Malformed { file, line, problem });
             }
             self.check_limits()?;
         }
-        lines.take(log.len(), log.len(), &mut self.malformed);
+        lines.advance(log.len(), log.len(), &mut self.malformed);
         self.check_limits().map(|()| continued)
     }
 
@@ -181,7 +189,7 @@ impl Reader {
         Ok(())
     }
 
-    fn event(&mut self, file: u32, line: u32, host: &str, clock: &str, text: &str) -> Result<(), InputError> {
+    fn add_event(&mut self, file: u32, line: u32, host: &str, clock: &str, text: &str) -> Result<(), InputError> {
         if host.is_empty() {
             return Err(InputError::new("", "has no host"));
         }
@@ -190,7 +198,7 @@ impl Reader {
         {
             return Err(InputError::new("", "has another host and clock in place of the event's text"));
         }
-        // TLA+ writes its quotation marks with backslashes.
+        // TLA+ escapes its quotes with backslashes.
         let problem = format!("the clock of {host} is no JSON");
         let value = parse(clock.as_bytes(), &problem)
             .or_else(|error| parse(clock.replace("\\\"", "\"").as_bytes(), "").map_err(|_| error))?;
@@ -203,7 +211,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Checks that the clocks belong together, and leaves out what is there twice.
+    /// Checks that the clocks are consistent, and drops duplicate events.
     pub(super) fn finish(mut self, file_names: &[&str]) -> Imported {
         let mut chains: Vec<BTreeMap<u64, u32>> = vec![BTreeMap::new(); self.hosts.names.len()];
         let mut kept: Vec<ImportedEvent> = Vec::with_capacity(self.events.len());
@@ -227,13 +235,13 @@ impl Reader {
             let (mut expected, mut before): (u64, Option<&VectorClock>) = (1, None);
             for (&own, &number) in chain {
                 let event = &kept[number as usize];
-                let mut complain =
+                let mut report =
                     |problem: String| self.malformed.push(Malformed { file: event.file, line: event.line, problem });
                 if own != expected {
-                    complain(format!("event {own} of {name} follows event {}", expected - 1));
+                    report(format!("event {own} of {name} follows event {}", expected - 1));
                 }
                 if before.is_some_and(|before| !before.at_most(&event.clock)) {
-                    complain(format!("event {own} of {name} has forgotten what event {} knew", expected - 1));
+                    report(format!("event {own} of {name} has forgotten what event {} knew", expected - 1));
                 }
                 for (other, count) in event.clock.entries() {
                     let news = before.is_none_or(|before| before.get(other) < count) && other.index() != host;
@@ -241,17 +249,17 @@ impl Reader {
                     let other_name = &self.hosts.names[other.index()];
                     match known {
                         None if news => {
-                            complain(format!(
+                            report(format!(
                                 "event {own} of {name} knows of event {count} of {other_name}, which is not here"
                             ));
                         }
                         Some(&cause) if !kept[cause as usize].clock.at_most(&event.clock) => {
-                            complain(format!(
+                            report(format!(
                                 "event {own} of {name} knows of event {count} of {other_name}, but not of all that it knew"
                             ));
                         }
                         Some(&cause) if kept[cause as usize].clock == event.clock => {
-                            complain(format!(
+                            report(format!(
                                 "event {own} of {name} knows of event {count} of {other_name}, which knows of it in turn"
                             ));
                         }
@@ -267,26 +275,28 @@ impl Reader {
 }
 
 impl Imported {
-    /// How many lines, and events that cannot be read, are left out: what is wrong with others is only said.
+    /// Counts the lines and unreadable events that were dropped. The other problems are only
+    /// reported.
     #[must_use]
     pub fn left_out(&self) -> usize {
         let kept = sorted_pairs(self.events.iter().map(|event| (event.file, event.line)));
         self.malformed.iter().filter(|bad| kept.binary_search(&(bad.file, bad.line)).is_err()).count()
     }
 
-    /// How two events stand to each other.
+    /// Returns the causal order of two events.
     #[must_use]
     pub fn order(&self, first: u32, second: u32) -> Order {
         self.events[first as usize].clock.compare(&self.events[second as usize].clock)
     }
 
-    /// How many hosts have events.
+    /// Counts the hosts that have events.
     #[must_use]
     pub fn hosts_with_events(&self) -> usize {
         self.events.iter().map(|event| event.host).collect::<sim::Set<_>>().len()
     }
 
-    /// The events of each host in their order there: how many there were before, and which.
+    /// Returns each host's events in local order, as pairs of the host's own clock entry and the
+    /// event's index.
     fn chains(&self) -> Vec<Vec<(u64, u32)>> {
         let mut chains: Vec<BTreeMap<u64, u32>> = vec![BTreeMap::new(); self.hosts.len()];
         for (number, event) in (0u32..).zip(&self.events) {
@@ -296,7 +306,7 @@ impl Imported {
         chains.iter().map(list).collect()
     }
 
-    /// How many pairs of events are concurrent: all, less those of which one knows of the other.
+    /// Counts the pairs of concurrent events: all pairs minus the causally ordered ones.
     #[must_use]
     pub fn concurrent_pairs(&self) -> u64 {
         let chains = self.chains();
@@ -306,15 +316,18 @@ impl Imported {
                 let chain = &chains[host.index()];
                 ordered += chain.partition_point(|&(own, _)| own <= count) as u64;
             }
-            // Itself.
+            // Exclude the event itself.
             ordered -= 1;
         }
         let count = self.events.len() as u64;
         (count * count.saturating_sub(1) / 2).saturating_sub(ordered)
     }
 
-    /// The messages that the clocks show: for each event, what it knows more than the event before it at its host, by
-    /// the shortest way. A message that brings nothing new leaves no trace in clocks.
+    /// Infers messages from the clocks, as (send, receive) event indices.
+    ///
+    /// An event receives from each event that it newly knows of, unless it also learns of that
+    /// event through another. A message that carries no new knowledge leaves no trace in the
+    /// clocks.
     #[must_use]
     pub fn messages(&self) -> Vec<(u32, u32)> {
         let chains = self.chains();
@@ -349,17 +362,18 @@ impl Imported {
         sorted_pairs(messages)
     }
 
-    /// The log as a diagram. There is no time in a log: events stand where logical time puts them, one step apart.
+    /// Converts the log to a diagram. A log has no timestamps, so events are placed by logical
+    /// time, one step apart.
     #[must_use]
     pub fn space_time(&self) -> SpaceTime {
-        // Whatever comes before another knows of less.
+        // A cause always has a smaller clock sum than its effect, so this is a topological order.
         let known = |event: &ImportedEvent| event.clock.entries().map(|(_, count)| u128::from(count)).sum::<u128>();
         let known: Vec<u128> = self.events.iter().map(known).collect();
         let mut order: Vec<u32> = (0..known.len() as u32).collect();
         view::order::by_key(&mut order, |&number| known[number as usize]);
-        let mut place_of = vec![0u32; order.len()];
+        let mut position_of = vec![0u32; order.len()];
         for (place, &number) in (0u32..).zip(&order) {
-            place_of[number as usize] = place;
+            position_of[number as usize] = place;
         }
         let processes: Vec<String> = self.hosts.iter().map(|host| isolate(host)).collect();
         let events = (1u64..).zip(&order).map(|(step, &number)| {
@@ -383,8 +397,8 @@ impl Imported {
             kind: String::new(),
             sender: self.events[from as usize].host,
             receiver: self.events[to as usize].host,
-            from: Some(place_of[from as usize]),
-            to: Some(place_of[to as usize]),
+            from: Some(position_of[from as usize]),
+            to: Some(position_of[to as usize]),
             lost: false,
             due_us: None,
         });

@@ -1,25 +1,26 @@
-//! Writes a run as a sequence diagram for Mermaid.
+//! Writes a run as a Mermaid sequence diagram.
 //!
-//! Messages stand in the order in which they arrive or are lost, turning points as notes. Mermaid draws nothing of a
-//! text of more than 50,000 characters (`maxTextSize`), so a diagram ends before that and says how much is missing.
+//! Messages appear in the order in which they arrive or are lost, and milestones appear as notes.
+//! Mermaid refuses a text of more than 50,000 characters (`maxTextSize`), so the diagram stops
+//! before that and says how much is missing.
 
 use std::fmt::Write as _;
 
 use view::narration::Weight;
 
 use lab::text::escape_controls;
-use session::moment::{Moment, Passed};
+use session::moment::{MessageRef, Moment};
 
-/// Most messages and notes of a diagram: what somebody may still read.
+/// The maximum number of messages and notes, which keeps a diagram readable.
 const LINES_MAX: u32 = 400;
 
-/// Most bytes of a diagram, the last note not counted.
+/// The maximum size of a diagram in bytes, not counting the final note.
 const BYTES_MAX: usize = 48_000;
 
-/// Most characters of a note.
+/// The maximum number of characters in a note.
 const NOTE_MAX: usize = 120;
 
-/// A sequence diagram in the making.
+/// Builds a sequence diagram.
 #[derive(Debug)]
 pub struct Mermaid {
     processes: Vec<String>,
@@ -29,7 +30,7 @@ pub struct Mermaid {
 }
 
 impl Mermaid {
-    /// Starts a diagram of a run with these processes.
+    /// Starts a diagram for a run with these processes.
     #[must_use]
     pub fn new(processes: Vec<String>) -> Self {
         let mut text = "sequenceDiagram\n".to_owned();
@@ -41,19 +42,19 @@ impl Mermaid {
 
     /// Adds the next step of the run.
     pub fn add(&mut self, moment: &Moment) {
-        if let Some((passed, _)) = &moment.received {
-            self.arrow(passed, "->>", "");
+        if let Some((message, _)) = &moment.received {
+            self.arrow(message, "->>", "");
         }
-        for (passed, _) in &moment.lost {
-            self.arrow(passed, "--x", " (lost)");
+        for (message, _) in &moment.lost {
+            self.arrow(message, "--x", " (lost)");
         }
         if let Some(process) = moment.process.filter(|_| moment.weight == Weight::Milestone) {
-            let line = format!("  Note over {}: {}\n", self.name(process), plain(&moment.text));
+            let line = format!("  Note over {}: {}\n", self.name(process), escape(&moment.text));
             self.line(&line);
         }
     }
 
-    /// The diagram, and how many messages and notes are not in it.
+    /// Returns the diagram and the number of messages and notes that were left out.
     #[must_use]
     pub fn finish(mut self) -> (String, u64) {
         if self.left_out > 0
@@ -69,14 +70,14 @@ impl Mermaid {
         self.processes.get(process as usize).map_or("unknown", String::as_str)
     }
 
-    fn arrow(&mut self, passed: &Passed, arrow: &str, remark: &str) {
-        let (sender, receiver) = (self.name(passed.sender), self.name(passed.receiver));
-        let line = format!("  {sender}{arrow}{receiver}: {}{remark}\n", plain(passed.kind));
+    fn arrow(&mut self, message: &MessageRef, arrow: &str, remark: &str) {
+        let (sender, receiver) = (self.name(message.sender), self.name(message.receiver));
+        let line = format!("  {sender}{arrow}{receiver}: {}{remark}\n", escape(message.kind));
         self.line(&line);
     }
 
     fn line(&mut self, line: &str) {
-        // Once something is missing, so is all that follows: a diagram with holes would tell another story.
+        // After one line is dropped, drop all the rest: a diagram with gaps would be misleading.
         if self.left_out > 0 || self.lines >= LINES_MAX || self.text.len() + line.len() > BYTES_MAX {
             self.left_out += 1;
             return;
@@ -86,9 +87,9 @@ impl Mermaid {
     }
 }
 
-/// Text without what Mermaid reads as its own: a semicolon ends a statement, `#` begins an entity, `%%{` a directive, `$$`
-/// a formula, and `<` and `&` are HTML.
-fn plain(text: &str) -> String {
+/// Escapes Mermaid syntax: `;` ends a statement, `#` starts an entity, `%%{` a directive and `$$` a
+/// formula, and `<` and `&` are HTML.
+fn escape(text: &str) -> String {
     let mut out = String::new();
     for character in text.chars().take(NOTE_MAX) {
         match character {
@@ -109,6 +110,6 @@ mod tests {
 
     #[test]
     fn markup_in_a_text_is_written_as_entities() {
-        assert_eq!(plain("%%{init}<br>$$x$$ &lt #1"), "#37;#37;{init}#60;br>#36;#36;x#36;#36; #38;lt #35;1");
+        assert_eq!(escape("%%{init}<br>$$x$$ &lt #1"), "#37;#37;{init}#60;br>#36;#36;x#36;#36; #38;lt #35;1");
     }
 }

@@ -1,10 +1,12 @@
-//! Executions as text that other tools read and write: ShiViz logs, both ways, and Mermaid's sequence diagrams.
+//! Imports and exports ShiViz logs, and exports Mermaid sequence diagrams.
 //!
-//! A ShiViz log has for each event its text, its host, and its vector clock as JSON. Which part is where a regular
-//! expression says, with groups named `event`, `host` and `clock`; its own default takes two lines for an event, the
-//! text and then `host {"host": 1}`. The local host must be in the clock; its entry counts the host's events from 1.
-//! Ivan Beschastnikh et al., "Debugging Distributed Systems", CACM 59(8), 2016; format: bestchai.bitbucket.io/shiviz.
-//! A second regular expression says what separates executions, where there are several in one log.
+//! Each event in a ShiViz log has a text, a host and a vector clock in JSON. A regex with groups
+//! named `event`, `host` and `clock` extracts them. ShiViz's default uses two lines per event: the
+//! text, then `host {"host": 1}`. The clock must include the local host, whose entry counts its
+//! events from 1. If a log has several executions, a second regex matches their separator.
+//!
+//! See Ivan Beschastnikh et al., "Debugging Distributed Systems", CACM 59(8), 2016. The format is
+//! described at bestchai.bitbucket.io/shiviz.
 
 mod export;
 mod files;
@@ -26,11 +28,11 @@ use sim::NodeId;
 use lab::error::InputError;
 use lab::json::kind_of;
 
-/// Most hosts of a log.
+/// The maximum number of hosts in a log.
 pub const HOSTS_MAX: usize = 1_000;
 
-/// How the events with these vector clocks stand to each other; clocks are objects of names and whole numbers, and
-/// what is missing is 0.
+/// Compares two vector clocks, each a JSON object that maps host names to counts. A missing entry
+/// counts as 0.
 pub fn compare(first: &str, second: &str) -> Result<Order, InputError> {
     let mut hosts = Hosts::default();
     let mut read = |text: &str, which: &str| -> Result<VectorClock, InputError> {
@@ -42,7 +44,7 @@ pub fn compare(first: &str, second: &str) -> Result<Order, InputError> {
     Ok(first.compare(&second))
 }
 
-/// Names of hosts, numbered in the order in which they come up.
+/// Interns host names, in order of first appearance.
 #[derive(Debug, Default)]
 struct Hosts {
     names: Vec<String>,

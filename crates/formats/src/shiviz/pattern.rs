@@ -1,21 +1,22 @@
-//! Regular expressions for logs, written as for JavaScript, and the header in which a log brings its own.
+//! Compiles log regexes written in JavaScript syntax, and parses the header in which a log supplies
+//! its own.
 
 use regex_lite::{Regex, RegexBuilder};
 
 use lab::error::InputError;
 
-/// Longest regular expression, in bytes.
+/// The maximum length of a regex, in bytes.
 const REGEX_BYTES_MAX: usize = 2_000;
 
-/// The first event of a log lies within so many bytes.
+/// The number of bytes searched for a log's first event.
 const FIRST_EVENT_BYTES_MAX: usize = 64 * 1024;
 
-/// The regular expressions with which a log begins, if it does, as ShiViz has it.
+/// The optional regexes on the first two lines of a log, following ShiViz's convention.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Header<'a> {
-    /// For events.
+    /// The event regex.
     pub(super) events: Option<&'a str>,
-    /// For what separates executions; the line may be blank or missing.
+    /// The regex that separates executions. Its line may be blank or missing.
     pub(super) delimiter: Option<&'a str>,
     /// The length of the header, in bytes.
     pub(super) length: usize,
@@ -38,24 +39,25 @@ impl<'a> Header<'a> {
         Self { delimiter, length: first.len() + second.len(), ..header }
     }
 
-    /// The regular expression for events, which has to match whole lines.
+    /// Compiles the event regex, anchored to whole lines.
     pub(super) fn regex(&self) -> Option<Result<Regex, InputError>> {
         self.events.map(|line| compile(&format!("^{line}$")).map_err(|error| error.within("line 1")))
     }
 }
 
-/// The regular expression of events.
+/// Compiles an event regex, checking that it has the required groups.
 pub(super) fn compile(pattern: &str) -> Result<Regex, InputError> {
     for name in ["host", "clock", "event"] {
         if !pattern.contains(&format!("(?<{name}>")) && !pattern.contains(&format!("(?P<{name}>")) {
             return Err(InputError::new("", format!("has no group (?<{name}>…); it takes host, clock and event")));
         }
     }
-    // Unanchored, the empty rest of a clock's line passes for an event whenever the next text ends in braces.
+    // Without the anchor, the empty rest of a clock's line would match as an event whenever the
+    // next text ends in braces.
     if pattern.starts_with(r"(?<event>.*)\n") { build(&format!("^{pattern}")) } else { build(pattern) }
 }
 
-/// As JavaScript would read it.
+/// Compiles a regex written in JavaScript syntax.
 pub(super) fn build(pattern: &str) -> Result<Regex, InputError> {
     let wrong = |problem: String| InputError::new("", problem);
     if pattern.len() > REGEX_BYTES_MAX {
@@ -65,8 +67,8 @@ pub(super) fn build(pattern: &str) -> Result<Regex, InputError> {
     builder.multi_line(true).build().map_err(|error| wrong(format!("cannot be read: {error}")))
 }
 
-/// JavaScript takes a brace that counts nothing for a brace, and so a bracket within brackets. The end of a line also matches
-/// trailing blanks.
+/// Translates JavaScript regex syntax, in which a brace that is not a quantifier is literal, as is
+/// `[` inside a class. Also lets a line end match trailing whitespace.
 fn from_javascript(pattern: &str) -> String {
     let mut out = String::with_capacity(pattern.len() + 8);
     let (mut in_class, mut rest) = (false, pattern);
@@ -76,7 +78,7 @@ fn from_javascript(pattern: &str) -> String {
             '\\' => {
                 taken += rest[1..].chars().next().map_or(0, char::len_utf8);
                 match &rest[..taken] {
-                    // A slash needs no escape anywhere else.
+                    // Only JavaScript needs to escape a slash.
                     "\\/" => out.push('/'),
                     "\\n" if !in_class => out.push_str("(?:[ \\t]*\\n)"),
                     escape => out.push_str(escape),
@@ -107,7 +109,7 @@ fn from_javascript(pattern: &str) -> String {
     out
 }
 
-/// The length of `{2}`, `{2,}` or `{2,5}` at the start of a pattern.
+/// Returns the length of a leading `{2}`, `{2,}` or `{2,5}`.
 fn quantifier(rest: &str) -> Option<usize> {
     let end = rest.find('}')?;
     let (low, high) = rest[1..end].split_once(',').unwrap_or((&rest[1..end], "0"));
@@ -121,7 +123,7 @@ mod tests {
     use crate::shiviz::FORMATS;
 
     #[test]
-    fn patterns_of_javascript_are_understood() {
+    fn translates_javascript_syntax() {
         for (javascript, ours) in [
             ("(?<clock>{.*})", r"(?<clock>\{.*\})"),
             (r"(?<clock>\{.*\})", r"(?<clock>\{.*\})"),
@@ -136,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pattern_that_cannot_work_says_why() {
+    fn invalid_pattern_gives_a_specific_error() {
         let problem = |pattern: &str| compile(pattern).unwrap_err().to_string();
         assert!(problem("(?<host>a)(?<clock>b)").contains("no group (?<event>"));
         assert!(problem("(?<host>a)(?<clock>b)(?<event>c").contains("cannot be read"));

@@ -1,4 +1,4 @@
-//! Whether a run has achieved what its lab dares people to do.
+//! Checks whether a run has met one of its lab's challenges.
 
 use sim::{Command, DiskMode};
 
@@ -7,19 +7,19 @@ use super::Session;
 use lab::challenge::Challenge;
 
 impl Session {
-    /// Whether the run has met a challenge by now.
+    /// Returns whether the run has met the challenge at the current time.
     #[must_use]
     pub fn has_met(&self, challenge: &Challenge) -> bool {
-        let stands =
+        let has_status =
             |id: &str, status: &str| self.verdicts().iter().any(|one| one.property == id && one.status == status);
         self.run_as_opened().variant.id == challenge.variant
-            && stands(challenge.property, challenge.status)
-            && faults(self) <= challenge.faults_max
+            && has_status(challenge.property, challenge.status)
+            && count_faults(self) <= challenge.faults_max
     }
 }
 
-/// How many faults have been made by now. Repairs, requests and settings are none.
-fn faults(session: &Session) -> usize {
+/// Counts the faults injected so far. Repairs, requests and setting changes do not count.
+fn count_faults(session: &Session) -> usize {
     let now_us = session.time_us();
     let is_fault = |command: &Command<serde_json::Value>| match command {
         Command::Crash(_)

@@ -1,5 +1,8 @@
-//! Comparing two runs while they play: how their nodes differ now, and a search for their first divergence that works a
-//! step at a time. `diff.rs`, which compares whole runs natively, identifies steps and fields with the same functions.
+//! Compares two runs while they play: how their nodes differ now, and an incremental search for
+//! their first divergence.
+//!
+//! `diff.rs` compares whole runs natively, and uses the same functions to identify steps and
+//! fields.
 
 use serde::Serialize;
 use serde_json::Value;
@@ -13,52 +16,52 @@ use lab::error::InputError;
 use lab::plain::{PlainEvent, PlainRecord};
 use lab::trace;
 
-/// The most steps of a run that are searched, not counting the past that two branches share.
+/// The maximum number of steps searched per run, not counting the prefix that both share.
 const STEPS_MAX: usize = 50_000;
-/// How many steps of that past are replayed at a time.
+/// The number of steps of the shared prefix replayed per call.
 const SHARED_STEPS: u32 = 200;
-/// A step that the other run has not taken this much later counts as missing there, in µs.
-const PATIENCE_US: u64 = 5_000_000;
+/// A step that the other run has not taken within this time counts as missing there, in µs.
+const MATCH_TIMEOUT_US: u64 = 5_000_000;
 
-/// A node that differs.
+/// A node whose state differs between two runs.
 #[derive(Clone, Debug, Serialize)]
 pub struct NodeDiff {
-    /// Its name.
+    /// The node's name.
     pub node: String,
-    /// What differs.
+    /// The fields that differ.
     pub fields: Vec<FieldDiff>,
 }
 
-/// A field that differs. It is null in a run that lacks it.
+/// A field that differs between two runs. Its value is null in a run that lacks it.
 #[derive(Clone, Debug, Serialize)]
 pub struct FieldDiff {
-    /// Its path, such as `detail.log[3].term`.
+    /// The field's path, such as `detail.log[3].term`.
     pub field: String,
-    /// Its value in A.
+    /// The value in run A.
     pub a: Value,
-    /// Its value in B.
+    /// The value in run B.
     pub b: Value,
 }
 
-/// What the runs do differently where they diverge.
+/// The first point at which two runs behave differently.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FirstDivergence {
-    /// When the earlier of the two gets there, in µs.
+    /// The time at which the earlier run reaches that point, in µs.
     pub time_us: u64,
-    /// The difference in a sentence.
+    /// A one-sentence description of the difference.
     pub text: String,
-    /// The step of each run; none in a run that has nothing in its place.
+    /// The step in each run, or `None` for a run that has no corresponding step.
     pub steps: [Option<Sentence>; 2],
 }
 
 /// The result of a [`DivergenceSearch`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Alignment {
-    /// The runs agree as far as was asked.
+    /// The runs agree up to the requested time.
     Same,
-    /// They agree up to this time, in µs, where the search ran out of steps.
+    /// The runs agree up to this time, in µs, at which the search hit its step limit.
     SameUntil(u64),
-    /// They diverge.
+    /// The runs diverge.
     Diverged(FirstDivergence),
 }
 
@@ -78,22 +81,23 @@ struct Lane {
     unmatched: [Vec<Unmatched>; 2],
 }
 
-/// One of the two runs, replayed.
+/// The replay of one of the two runs.
 struct Replay {
     session: Session,
-    /// The identities of the steps after the shared past.
+    /// The identities of the steps after the shared prefix.
     identities: Vec<u64>,
-    /// The time of the last of them; the end of time once nothing is left to happen.
+    /// The time of the last step replayed, or `u64::MAX` once no events remain.
     reached_us: u64,
 }
 
 /// Replays two runs side by side until they diverge.
 pub struct DivergenceSearch {
     replays: [Replay; 2],
-    /// Up to when the runs are the same by their data, in µs, until that has been replayed.
+    /// The end of the prefix in which both runs have the same setup and commands, in µs. `None` if
+    /// there is no such prefix or it has been replayed.
     shared_us: Option<u64>,
     shared_steps: u64,
-    /// By node; commands on the network are under the empty name.
+    /// Lanes by node name. Network commands use the empty name.
     lanes: Map<String, Lane>,
 }
 
@@ -104,21 +108,22 @@ fn same_setup(a: &Run, b: &Run) -> bool {
 impl DivergenceSearch {
     /// Starts at the beginning of both runs.
     pub fn new([a, b]: &[Run; 2]) -> Result<Self, InputError> {
-        let alike = a.commands.iter().zip(&b.commands).take_while(|(a, b)| a == b).count();
-        let fork_us = [a, b].into_iter().filter_map(|run| Some(run.commands.get(alike)?.at_us)).min();
+        let common = a.commands.iter().zip(&b.commands).take_while(|(a, b)| a == b).count();
+        let fork_us = [a, b].into_iter().filter_map(|run| Some(run.commands.get(common)?.at_us)).min();
         let shared_us = fork_us.unwrap_or(u64::MAX).checked_sub(1).filter(|_| same_setup(a, b));
         let replay = |run: &Run| run.open().map(|session| Replay { session, identities: Vec::new(), reached_us: 0 });
         Ok(Self { replays: [replay(a)?, replay(b)?], shared_us, shared_steps: 0, lanes: Map::new() })
     }
 
-    /// Whether these are the runs that it compares.
+    /// Returns whether this search is comparing these runs.
     #[must_use]
     pub fn compares(&self, runs: &[Run; 2]) -> bool {
         let own = self.replays.iter().map(|replay| &replay.session.run);
         own.zip(runs).all(|(own, run)| same_setup(own, run) && own.commands == run.commands)
     }
 
-    /// Does a little work; call it until it says how the runs align up to a time. It can then go on to a later time.
+    /// Does a small amount of work. Call it until it returns the alignment up to `until_us`; the
+    /// search can then continue to a later time.
     pub fn advance(&mut self, until_us: u64) -> Option<Alignment> {
         if let Some(shared_us) = self.shared_us {
             if until_us <= shared_us {
@@ -142,7 +147,7 @@ impl DivergenceSearch {
         }
         if let Some((step, node, heads)) = earliest
             && reached_us > step.time_us
-            && (step.is_command || heads.iter().all(Option::is_some) || reached_us - step.time_us > PATIENCE_US)
+            && (step.is_command || heads.iter().all(Option::is_some) || reached_us - step.time_us > MATCH_TIMEOUT_US)
         {
             return Some(Alignment::Diverged(self.describe(step, node, heads)));
         }
@@ -153,11 +158,11 @@ impl DivergenceSearch {
         None
     }
 
-    /// Takes the next step of one run, and matches it with the other's if it can.
+    /// Takes the next step of one run and tries to match it with a step of the other.
     fn step(&mut self, side: usize) {
         let Replay { session, identities, reached_us } = &mut self.replays[side];
         let number = self.shared_steps + identities.len() as u64 + 1;
-        // Nodes have booted by the time a run is open.
+        // Opening a run has already executed the boot steps.
         if number > session.step_count() {
             session.step();
         }
@@ -166,13 +171,13 @@ impl DivergenceSearch {
             return;
         };
         *reached_us = record.time_us;
-        // In the shared past, a step's number identifies it.
+        // Within the shared prefix, a step's number is its identity.
         let identity = |step: u64| identities.get(step.checked_sub(self.shared_steps + 1)? as usize).copied();
         let hashes = hashes(session, &record, record.cause.map(|cause| identity(cause).unwrap_or(cause)));
         let lane = self.lanes.entry(record.node().map_or("", |node| session.names.of(node)).to_owned()).or_default();
         identities.push(StableHasher::of(&(hashes[0], (lane.matched + lane.unmatched[side].len()) as u64)));
-        let twin = lane.unmatched[1 - side].first();
-        if lane.unmatched[side].is_empty() && twin.is_some_and(|twin| twin.hashes == hashes) {
+        let candidate = lane.unmatched[1 - side].first();
+        if lane.unmatched[side].is_empty() && candidate.is_some_and(|candidate| candidate.hashes == hashes) {
             lane.unmatched[1 - side].remove(0);
             lane.matched += 1;
         } else {
@@ -196,7 +201,8 @@ impl DivergenceSearch {
 }
 
 impl Session {
-    /// The nodes whose state differs from that in another run right now. Of a node that is up in only one, just that is said.
+    /// Returns the nodes whose current state differs from that in `other`. For a node that is up in
+    /// only one run, only that difference is reported.
     #[must_use]
     pub fn differing_nodes(&self, other: &Self) -> Vec<NodeDiff> {
         let mut names = self.processes();
@@ -222,39 +228,40 @@ impl Session {
     }
 }
 
-/// Hashes of the step that a session has just taken: of its event with the identity of its cause, of its effects, and of its
-/// node's state.
+/// Returns three hashes of the step that the session just took: its event together with the
+/// identity of its cause, its effects, and its node's state.
 pub(super) fn hashes(session: &Session, record: &PlainRecord, cause: Option<u64>) -> [u64; 3] {
     let mut event = trace::event(record, session.names(), session.run.entry.info);
-    let effects = timeless(&event["outcomes"].take());
-    // The times in a command are its arguments.
+    let effects = hash_without_times(&event["outcomes"].take());
+    // Times in a command are arguments, so they must stay in the hash.
     let command = event["command"].take().to_string();
     event["step"] = Value::Null;
     event["cause"] = cause.into();
-    let state = record.node().map_or(0, |node| timeless(&session.detail(node)));
-    [StableHasher::of(&(timeless(&event), command)), effects, state]
+    let state = record.node().map_or(0, |node| hash_without_times(&session.detail(node)));
+    [StableHasher::of(&(hash_without_times(&event), command)), effects, state]
 }
 
-/// A hash of a value without its times and without the serial numbers of messages, which shift when one is left out.
-fn timeless(value: &Value) -> u64 {
+/// Hashes a value, ignoring times and message serial numbers, which shift when a message is
+/// omitted.
+fn hash_without_times(value: &Value) -> u64 {
     match value {
-        Value::Array(items) => items.iter().fold(1, |hash, item| StableHasher::of(&(hash, timeless(item)))),
+        Value::Array(items) => items.iter().fold(1, |hash, item| StableHasher::of(&(hash, hash_without_times(item)))),
         Value::Object(fields) => fields.iter().fold(2, |hash, (key, value)| match value.as_str() {
             _ if key.ends_with("_us") || key.ends_with("_ms") => hash,
             Some(id) if key == "message" => StableHasher::of(&(hash, id.split('#').next())),
-            _ => StableHasher::of(&(hash, key, timeless(value))),
+            _ => StableHasher::of(&(hash, key, hash_without_times(value))),
         }),
         plain => StableHasher::of(plain),
     }
 }
 
-/// The keys of two objects, each once.
+/// Returns the union of two objects' keys.
 pub(super) fn keys<'a>(a: &'a Value, b: &'a Value) -> impl Iterator<Item = &'a String> {
     let of = |value: &'a Value| value.as_object().into_iter().flat_map(|fields| fields.keys());
     of(a).chain(of(b).filter(move |key| a.get(key).is_none()))
 }
 
-/// The innermost fields below `path` in which two values differ.
+/// Returns the innermost fields under `path` in which two values differ.
 pub(super) fn fields(path: &str, a: &Value, b: &Value) -> Vec<FieldDiff> {
     match (a, b) {
         _ if a == b => Vec::new(),

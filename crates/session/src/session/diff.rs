@@ -1,9 +1,10 @@
-//! Two runs of a lab, aligned by cause: where they first part, and how their nodes differ.
+//! Diffs two runs of a lab, aligned by cause: where they first diverge and how their nodes differ.
 //!
-//! A step is identified by what happened and by the identity of the step that caused it, never by its number or time. Two
-//! runs agree while each node takes the same steps in the same order, with the same effects, into the same state. So a
-//! message that is only slower changes nothing until it is overtaken at its receiver. Payloads are not compared: they show
-//! in the receiver's state.
+//! A step is identified by its event and by the identity of the step that caused it, never by its
+//! number or time. Two runs agree as long as each node takes the same steps in the same order, with
+//! the same effects and resulting state. A slower message therefore makes no difference until
+//! another overtakes it at the receiver. Payloads are not compared, because they show up in the
+//! receiver's state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,21 +18,21 @@ use super::compare::{fields, hashes, keys};
 use crate::run::Run;
 use lab::error::InputError;
 
-/// The most steps of a run that are compared.
+/// The maximum number of steps per run.
 const STEPS_MAX: u64 = 1_000_000;
 
-/// How run A and run B differ.
+/// The differences between run A and run B.
 #[derive(Clone, Debug, Serialize)]
 pub struct Diff {
-    /// Up to when both were played, in µs.
+    /// The time up to which both runs were played, in µs.
     pub time_us: u64,
-    /// Where they part; none if they agree.
-    pub first_divergence: Option<Parting>,
-    /// Steps that both have, by cause.
+    /// The first divergence, or `None` if the runs agree.
+    pub first_divergence: Option<DivergingStep>,
+    /// The number of steps in both runs, matched by cause.
     pub common_steps: usize,
-    /// Steps that only A has.
+    /// The number of steps only in A.
     pub only_a: usize,
-    /// Steps that only B has.
+    /// The number of steps only in B.
     pub only_b: usize,
     /// The nodes that differ at the end.
     pub nodes: Vec<NodeDiff>,
@@ -43,25 +44,30 @@ pub struct Diff {
     pub violated: bool,
 }
 
-/// The earliest step at which a node does not do what it does in the other run.
+/// The earliest step at which a node behaves differently in the two runs.
 #[derive(Clone, Debug, Serialize)]
-pub struct Parting {
+pub struct DivergingStep {
     /// The run that gets there first: `a` or `b`.
     pub run: &'static str,
-    /// The step, in that run.
+    /// The step number in that run.
     pub step: u64,
-    /// Its time, in µs.
+    /// The step's time, in µs.
     pub time_us: u64,
-    /// The node; none for a command on the network.
+    /// The node, or `None` for a network command.
     pub node: Option<String>,
-    /// `event`: the other run lacks the step. `order`: it takes it later. `effects`: it takes it, and sends, writes or notes
-    /// something else. `state`: only the node's state differs.
+    /// The kind of difference:
+    ///
+    /// - `event`: the other run lacks the step.
+    /// - `order`: the other run takes it later.
+    /// - `effects`: the other run takes it, but sends, writes or notes something else.
+    /// - `state`: only the node's state differs.
     pub differs: &'static str,
-    /// The node's next step in A, as in [`lab::trace`], with its sentence as `text`; none if it takes no more.
+    /// The node's next step in A, in the format of [`lab::trace`] with its narration as `text`.
+    /// `None` if the node takes no more steps.
     pub a: Option<Value>,
-    /// The same of B.
+    /// The same for B.
     pub b: Option<Value>,
-    /// How the node differs right after the step.
+    /// The node's fields that differ right after the step.
     pub fields: Vec<FieldDiff>,
 }
 
@@ -75,19 +81,19 @@ struct Step {
     state: u64,
 }
 
-/// A run that has been played.
-struct Played {
+/// A run that has been played, with the hashes of its steps.
+struct PlayedRun {
     session: Session,
-    /// The steps of each node, and under none the commands on the network.
+    /// The steps of each node. Network commands use the key `None`.
     lanes: BTreeMap<Option<String>, Vec<Step>>,
     identities: BTreeSet<u64>,
 }
 
-impl Played {
+impl PlayedRun {
     fn of(run: &Run, time_us: u64) -> Result<Self, InputError> {
         let (mut session, mut lanes) = (run.open()?, BTreeMap::<_, Vec<Step>>::new());
         let (mut identities, mut repeats) = (Vec::<u64>::new(), BTreeMap::<u64, u64>::new());
-        // Nodes have booted by the time a run is open.
+        // Opening a run has already executed the boot steps.
         while (identities.len() as u64) < session.step_count() || !session.advance(time_us, 1) {
             let number = identities.len() as u64 + 1;
             let Some(record) = session.look(number).filter(|_| number <= STEPS_MAX) else {
@@ -107,7 +113,7 @@ impl Played {
         self.lanes.get(node).map_or(&[], Vec::as_slice)
     }
 
-    /// The nodes now, by name.
+    /// Returns the current state of each node, keyed by name.
     fn nodes(&self) -> Value {
         let nodes = self.session.state().nodes.into_iter();
         nodes
@@ -117,42 +123,43 @@ impl Played {
             .collect()
     }
 
-    fn told(&self, step: Option<Step>) -> Option<Value> {
+    fn narrated_event(&self, step: Option<Step>) -> Option<Value> {
         let mut event = self.session.event(step?.number)?;
         event["text"] = self.session.sentence(step?.number)?.text.into();
         Some(event)
     }
 }
 
-/// Finds where the runs part, and moves both sessions there.
-fn parting(runs: &mut [Played; 2]) -> Option<Parting> {
+/// Finds the first divergence and seeks both sessions to it.
+fn find_divergence(runs: &mut [PlayedRun; 2]) -> Option<DivergingStep> {
     let same = |(a, b): &(&Step, &Step)| (a.identity, a.effects, a.state) == (b.identity, b.effects, b.state);
     let candidates = (0..2).flat_map(|side| runs[side].lanes.iter().map(move |lane| (side, lane)));
     let candidates = candidates.filter_map(|(side, (node, lane))| {
         let agreed = lane.iter().zip(runs[1 - side].lane(node)).take_while(same).count();
         Some((*lane.get(agreed)?, side, node.clone(), agreed))
     });
-    // Of two steps at one moment, the one that the other run lacks has displaced the other.
+    // Between two simultaneous steps, prefer the one that the other run lacks: it displaced the
+    // other.
     let shared = |step: &Step, side: usize| runs[1 - side].identities.contains(&step.identity);
     let (step, side, node, agreed) =
         candidates.min_by_key(|(step, side, ..)| (step.time_us, step.number, shared(step, *side)))?;
-    let next = |run: &Played| run.lane(&node).get(agreed).copied();
-    let twin = |run: &Played| next(run).filter(|next| next.identity == step.identity);
-    let differs = match twin(&runs[1 - side]) {
-        Some(twin) if twin.effects == step.effects => "state",
+    let next = |run: &PlayedRun| run.lane(&node).get(agreed).copied();
+    let counterpart = |run: &PlayedRun| next(run).filter(|next| next.identity == step.identity);
+    let differs = match counterpart(&runs[1 - side]) {
+        Some(counterpart) if counterpart.effects == step.effects => "state",
         Some(_) => "effects",
         None if shared(&step, side) => "order",
         None => "event",
     };
-    let [a, b] = runs.each_ref().map(|run| run.told(next(run)));
+    let [a, b] = runs.each_ref().map(|run| run.narrated_event(next(run)));
     let after = runs.each_mut().map(|run| {
-        let last = twin(run).or(run.lane(&node)[..agreed].last().copied())?;
+        let last = counterpart(run).or(run.lane(&node)[..agreed].last().copied())?;
         run.session.seek_step(last.number);
         run.nodes().get(node.as_ref()?).cloned()
     });
     let after = after.map(Option::unwrap_or_default);
     let fields = fields("", &after[0], &after[1]);
-    Some(Parting { run: ["a", "b"][side], step: step.number, time_us: step.time_us, node, differs, a, b, fields })
+    Some(DivergingStep { run: ["a", "b"][side], step: step.number, time_us: step.time_us, node, differs, a, b, fields })
 }
 
 impl Diff {
@@ -162,10 +169,10 @@ impl Diff {
         if labs[0] != labs[1] {
             return Err(InputError::new("", format!("the runs are of different labs, {}", labs.join(" and "))));
         }
-        let mut runs = [Played::of(a, time_us)?, Played::of(b, time_us)?];
+        let mut runs = [PlayedRun::of(a, time_us)?, PlayedRun::of(b, time_us)?];
         let common_steps = runs[0].identities.intersection(&runs[1].identities).count();
         let [only_a, only_b] = runs.each_ref().map(|run| run.identities.len() - common_steps);
-        let [a, b] = runs.each_ref().map(Played::nodes);
+        let [a, b] = runs.each_ref().map(PlayedRun::nodes);
         let nodes = keys(&a, &b).map(|node| NodeDiff { node: node.clone(), fields: fields("", &a[node], &b[node]) });
         let nodes = nodes.filter(|node| !node.fields.is_empty()).collect();
         let [a, b] = runs.each_ref().map(|run| Value::Object(run.session.metrics()));
@@ -174,7 +181,7 @@ impl Diff {
         let violated = verdicts.iter().flatten().any(|verdict| verdict.status == "violated");
         let [a, b] =
             verdicts.map(|all| all.iter().map(|verdict| (verdict.property, verdict.status)).collect::<Value>());
-        let (verdicts, first_divergence) = (fields("", &a, &b), parting(&mut runs));
+        let (verdicts, first_divergence) = (fields("", &a, &b), find_divergence(&mut runs));
         Ok(Self { time_us, first_divergence, common_steps, only_a, only_b, nodes, metrics, verdicts, violated })
     }
 }

@@ -1,4 +1,4 @@
-//! Which of a protocol's handlers ran last, for the lens that shows its source.
+//! Finds the protocol handler that ran last, for the Code lens.
 
 use serde_json::Value;
 use sim::Command;
@@ -6,23 +6,24 @@ use sim::Command;
 use super::Session;
 use lab::plain::{PlainEvent, PlainOutcome, PlainRecord};
 
-/// A step in which a node ran its algorithm.
+/// A step in which a node ran a protocol handler.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Handled {
     /// The kind of node; see [`sim::Protocol::actor`].
     pub actor: &'static str,
     /// The method of [`sim::Protocol`] that ran.
     pub handler: &'static str,
-    /// The name of the message, timer or operation; empty for a boot.
+    /// The name of the message, timer or operation. Empty for a boot.
     pub event: String,
-    /// The names of the notes that the handler made.
+    /// The names of the notes that the handler emitted.
     pub notes: Vec<&'static str>,
-    /// The step in words.
+    /// The step's narration.
     pub sentence: String,
 }
 
 impl Session {
-    /// The newest of the last `steps` steps in which this node, or any node, ran a handler.
+    /// Searches the last `steps` steps for the most recent one in which `node`, or any node if
+    /// `None`, ran a handler.
     #[must_use]
     pub fn last_handled(&self, node: Option<&str>, steps: usize) -> Option<Handled> {
         (1..=self.step_count()).rev().take(steps).find_map(|step| {
@@ -30,15 +31,22 @@ impl Session {
             let id = record.node().filter(|&id| node.is_none_or(|node| node == self.names.of(id)))?;
             let (handler, event) = handler(&record)?;
             let is_up = self.core.net().is_up(id);
-            // A crashed node has no state that says what it was.
-            let inside = self.node_snapshot((!is_up).then_some(step), id)?;
+            // A crashed node has no current state, so read its actor from the snapshot at that
+            // step.
+            let snapshot = self.node_snapshot((!is_up).then_some(step), id)?;
             let (event, notes) = (event.to_owned(), record.notes().collect());
-            inside.up.then_some(Handled { actor: inside.actor, handler, event, notes, sentence: record.telling.text })
+            snapshot.up.then_some(Handled {
+                actor: snapshot.actor,
+                handler,
+                event,
+                notes,
+                sentence: record.telling.text,
+            })
         })
     }
 }
 
-/// The handler that a step ran, and the name of what it was given.
+/// Returns the handler that a step ran and the name of its input.
 fn handler(record: &PlainRecord) -> Option<(&'static str, &str)> {
     let refused = matches!(record.outcomes[..], [PlainOutcome::Refused(_)]);
     match &record.event {

@@ -1,4 +1,4 @@
-//! Operations and states in a few words. Nothing here decides a verdict.
+//! Short descriptions of operations and states. Nothing here affects a verdict.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -8,28 +8,28 @@ use super::Object;
 use super::read::{Operation, Outcome, items};
 use lab::text::isolate;
 
-/// How many characters are kept at each end of a long text.
-const KEPT: usize = 20;
-/// How many items of a collection are listed.
-const LISTED: usize = 5;
+/// The number of characters kept at each end of a long text.
+const EDGE_CHARS: usize = 20;
+/// The maximum number of items listed from a collection.
+const LISTED_ITEMS_MAX: usize = 5;
 
-/// A text without its middle, if it is long.
-fn short(text: &str) -> String {
-    match (text.char_indices().nth(KEPT), text.char_indices().nth_back(KEPT - 1)) {
+/// Elides the middle of a long text.
+fn elide(text: &str) -> String {
+    match (text.char_indices().nth(EDGE_CHARS), text.char_indices().nth_back(EDGE_CHARS - 1)) {
         (Some((head, _)), Some((tail, _))) if head + 1 < tail => format!("{}…{}", &text[..head], &text[tail..]),
         _ => text.to_owned(),
     }
 }
 
 pub(super) fn value(value: &Value) -> String {
-    isolate(&short(&value.to_string()))
+    isolate(&elide(&value.to_string()))
 }
 
 pub(super) fn process(operation: &Operation) -> String {
-    isolate(&short(operation.process.trim_matches('"')))
+    isolate(&elide(operation.process.trim_matches('"')))
 }
 
-/// `write 2`, `read → 2`, `cas 1→2`.
+/// Returns a short label, such as `write 2`, `read → 2` or `cas 1→2`.
 pub(super) fn label(operation: &Operation) -> String {
     let (f, payload) = (operation.f, value(operation.payload()));
     match f {
@@ -43,13 +43,13 @@ pub(super) fn label(operation: &Operation) -> String {
     }
 }
 
-/// An operation within a sentence, with the line of its completion.
+/// Formats an operation for use in a sentence, with its process and the line of its completion.
 pub(super) fn cite(operation: &Operation) -> String {
     let line = operation.end.as_ref().unwrap_or(&operation.call).line;
     format!("“{}” (process {}, line {line})", label(operation), process(operation))
 }
 
-/// An object on which a linearization is replayed.
+/// The state of an object while a linearization is replayed on it.
 pub(super) enum State {
     Value(Value),
     Mutex(bool),
@@ -97,7 +97,7 @@ impl State {
 
     pub(super) fn text(&self) -> String {
         match self {
-            Self::Value(Value::String(text)) => isolate(&Value::String(short(text)).to_string()),
+            Self::Value(Value::String(text)) => isolate(&Value::String(elide(text)).to_string()),
             Self::Value(Value::Array(items)) => format!("[{}]", list(items.iter().map(Value::to_string))),
             Self::Value(held) => value(held),
             Self::Mutex(held) => if *held { "held" } else { "free" }.to_owned(),
@@ -107,16 +107,19 @@ impl State {
     }
 }
 
-/// The items of a list, as JSON. A lab has a set of `String`, and code shared with it would move to the page's main file.
+/// Returns the items of a list as a set of JSON texts.
+///
+/// The elements are `Box<str>` because a lab uses a set of `String`, and code shared with a lab
+/// would move into the page's main chunk.
 pub(super) fn members(list: &Value) -> BTreeSet<Box<str>> {
-    // Collecting would compile a sort.
+    // `collect` would compile a sort into the page.
     let mut members = BTreeSet::new();
     members.extend(items(list).unwrap_or_default().iter().map(|item| item.to_string().into_boxed_str()));
     members
 }
 
 fn list(items: impl ExactSizeIterator<Item = String>) -> String {
-    let more = items.len().saturating_sub(LISTED);
-    let listed = items.take(LISTED).map(|item| isolate(&short(&item))).collect::<Vec<_>>().join(", ");
+    let more = items.len().saturating_sub(LISTED_ITEMS_MAX);
+    let listed = items.take(LISTED_ITEMS_MAX).map(|item| isolate(&elide(&item))).collect::<Vec<_>>().join(", ");
     if more == 0 { listed } else { format!("{listed} and {more} more") }
 }

@@ -1,20 +1,20 @@
-//! Ways to a lab other than its family: what one needs to know in which order, products that one knows already, and mistakes
-//! that stay in mind.
+//! Ways to discover a lab other than by family: learning paths, familiar products and memorable
+//! bugs.
 
 use session::LabListing;
 
 use crate::catalog;
 
-/// Labs to take one after the other.
+/// A learning path: a sequence of labs.
 #[derive(Debug)]
 pub struct Path {
-    /// Whom it is for, or what for.
+    /// The title, which names the audience or the goal.
     pub title: &'static str,
-    /// Their identifiers, in this order.
+    /// The lab ids, in order.
     pub labs: &'static [&'static str],
 }
 
-/// What people have in mind when they come.
+/// The learning paths.
 pub const PATHS: [Path; 8] = [
     Path {
         title: "New to consensus",
@@ -41,7 +41,7 @@ pub const PATHS: [Path; 8] = [
     },
 ];
 
-/// Products, and services, by names that labs have among their topics.
+/// Names of products and services, spelled as in the labs' topics.
 const PRODUCTS: [&str; 28] = [
     "etcd",
     "Consul",
@@ -73,7 +73,7 @@ const PRODUCTS: [&str; 28] = [
     "Argo Rollouts",
 ];
 
-/// Products that labs explain, each with these labs.
+/// Returns each product that some lab covers, with those labs.
 pub fn products() -> impl Iterator<Item = (&'static str, Vec<&'static LabListing>)> {
     let explained = |name: &'static str| {
         let labs: Vec<_> = catalog().iter().filter(|lab| lab.card.topics.contains(&name)).collect();
@@ -82,13 +82,14 @@ pub fn products() -> impl Iterator<Item = (&'static str, Vec<&'static LabListing
     PRODUCTS.into_iter().filter_map(explained)
 }
 
-/// A mistake that stays in mind: a run of it is recorded in its system's folder, where `expect.json` has the headline.
+/// A memorable bug. The lab's directory has a recorded run of it, and its `expect.json` has the
+/// headline.
 #[derive(Debug)]
 pub struct Headline {
-    /// What happens, in a few words.
+    /// A short description of the failure.
     pub text: &'static str,
-    /// The lab.
+    /// The lab's id.
     pub lab: &'static str,
-    /// The variant with the mistake.
+    /// The id of the buggy variant.
     pub variant: &'static str,
 }
