@@ -9,10 +9,9 @@ use sim::{Command, DiskMode, LinkChange, NodeId, Operation, ParamKey, Stamped};
 
 use crate::cast::Cast;
 use crate::error::InputError;
-use crate::info::LabInfo;
 use crate::names::Names;
 use crate::ops;
-use crate::params::{self, Setting};
+use crate::params::{self, ParamInfo, Setting};
 
 /// A reference to a node. Commands also take a name or a [`NodeId`] directly.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,8 +58,8 @@ impl From<NodeId> for NodeRef {
 /// The run against which a command is resolved.
 #[derive(Clone, Copy, Debug)]
 pub struct Resolver<'a> {
-    /// The lab.
-    pub info: &'a LabInfo,
+    /// The lab's parameters.
+    pub params: &'a [ParamInfo],
     /// The nodes that a command may name.
     pub names: &'a Names,
     /// The nodes that hold each role.
@@ -70,8 +69,8 @@ pub struct Resolver<'a> {
 impl<'a> Resolver<'a> {
     /// A resolver in which no node holds a role.
     #[must_use]
-    pub fn new(info: &'a LabInfo, names: &'a Names) -> Self {
-        Self { info, names, cast: Cast::default() }
+    pub fn new(params: &'a [ParamInfo], names: &'a Names) -> Self {
+        Self { params, names, cast: Cast::default() }
     }
 
     fn node(&self, node: &NodeRef) -> Result<NodeId, InputError> {
@@ -173,7 +172,7 @@ pub fn request(node: impl Into<NodeRef>, op: impl Operation + 'static) -> LabCom
 pub fn set(param: impl Into<ParamKey>, value: impl ParamValue) -> LabCommand {
     let (key, (low, high)) = (param.into(), value.to_range());
     LabCommand::new(move |resolver| {
-        let param = resolver.info.param_set_by(key);
+        let param = resolver.params.iter().find(|param| param.id() == key);
         param.ok_or_else(|| InputError::new("key", "is not a parameter of this lab"))?.check(Setting { low, high })?;
         Ok(Command::Set { key, value: (low, high) })
     })
@@ -184,7 +183,7 @@ pub fn set(param: impl Into<ParamKey>, value: impl ParamValue) -> LabCommand {
 pub fn set_text(key: &str, text: &str) -> LabCommand {
     let (key, text) = (key.to_owned(), text.to_owned());
     LabCommand::new(move |resolver| {
-        let param = params::find(resolver.info.params, &key)?;
+        let param = params::find(resolver.params, &key)?;
         let Setting { low, high } = param.parse(&text)?;
         Ok(Command::Set { key: param.id(), value: (low, high) })
     })
@@ -282,14 +281,15 @@ mod tests {
     use sim::Named;
 
     use super::*;
-    use crate::kit::{DISK_SYNC, LATENCY};
+    use crate::params::{DISTANCE, Shape, number};
 
     #[derive(Clone, Named, Operation)]
     enum Op {
         Forward(NodeId, u64),
     }
 
-    static INFO: LabInfo = LabInfo { params: &[LATENCY], ..LabInfo::BASE };
+    const LATENCY: ParamInfo =
+        ParamInfo { shape: Shape::Range, ..number("latency-ms", "Latency", 5, (0, 10_000), "ms") };
     const N1: NodeId = NodeId(0);
     const N2: NodeId = NodeId(1);
     const N3: NodeId = NodeId(2);
@@ -298,7 +298,7 @@ mod tests {
     fn resolve(command: LabCommand) -> Result<Command<Value>, String> {
         let names = Names::from(check::Names::servers(3));
         let cast = Cast { new: Some((N3, 1)), ..Cast::default() };
-        command.resolve(&Resolver { info: &INFO, names: &names, cast }).map_err(|error| error.to_string())
+        command.resolve(&Resolver { params: &[LATENCY], names: &names, cast }).map_err(|error| error.to_string())
     }
 
     #[test]
@@ -323,7 +323,7 @@ mod tests {
             (crash("n4"), "there is no node \"n4\""),
             (crash(OLD_LEADER), "no node has this role now"),
             (crash("n1").one_way(), "only a command on a link has a direction"),
-            (set(DISK_SYNC, 1), "is not a parameter of this lab"),
+            (set(DISTANCE, 1), "is not a parameter of this lab"),
             (set(LATENCY, 10_001), "10001 is out of range"),
         ] {
             let error = resolve(command).unwrap_err();

@@ -1,16 +1,12 @@
 //! Hints: the short guided sequence that follows a lab's opening prompt.
 //!
 //! A lab lists its [`Hint`]s, each with a trigger. [`Progress`] is part of the observer state, so seeking back in time
-//! restores the hint of that moment. Simulation builds no text: [`Goal`] fills in the names when a hint is displayed.
+//! restores the hint of that moment. Simulation builds no text: [`Goal`](crate::Goal) fills in the names when a hint is displayed.
 
-use serde_json::Value;
 use sim::{Net, NodeId};
 
 use crate::cast::Cast;
-use crate::cmd::{LabCommand, Resolver};
-use crate::command::write_command;
-use crate::info::LabInfo;
-use crate::names::Names;
+use crate::cmd::LabCommand;
 
 /// How long a hint waits for the next trigger after the latest command, in real µs at the lab's own speed.
 pub const PATIENCE_US: f64 = 15_000_000.0;
@@ -90,11 +86,11 @@ impl Hint {
 /// The hints that a run has triggered so far.
 #[derive(Clone)]
 pub struct Progress {
-    hints: &'static [Hint],
+    pub(crate) hints: &'static [Hint],
     /// The number of servers. Clients have the ids after them.
     pub servers: u32,
     /// The cast at the moment when each hint was triggered.
-    casts: Vec<Cast>,
+    pub(crate) casts: Vec<Cast>,
 }
 
 impl Progress {
@@ -119,70 +115,4 @@ impl Progress {
         let reached = servers().filter(|&other| other == node || net.link_up(node, other) && net.link_up(other, node));
         2 * reached.count() <= servers().count()
     }
-}
-
-/// The current prompt or hint, ready to display.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Goal {
-    /// The titles of the earlier steps, in order.
-    pub done: Vec<String>,
-    /// The number of steps: the prompt and all hints.
-    pub count: usize,
-    /// The title of the current step.
-    pub title: String,
-    /// Its text; may be empty.
-    pub text: String,
-    /// Its buttons: each label, with its commands as a JSON list.
-    pub acts: Vec<(&'static str, String)>,
-    /// The id of the tour that continues from here, or empty.
-    pub tour: &'static str,
-    /// See [`Hint::expects_violation`].
-    pub expects_violation: bool,
-}
-
-impl Goal {
-    /// Whether the step depends on something that may never happen: one of its buttons is disabled, or it has none and
-    /// waits for a later hint. `is_enabled` takes a button's commands.
-    pub fn can_stall(&self, is_enabled: impl Fn(&str) -> bool) -> bool {
-        if self.acts.is_empty() {
-            return !self.done.is_empty() && self.done.len() + 1 < self.count;
-        }
-        self.acts.iter().any(|(_, commands)| !is_enabled(commands))
-    }
-
-    /// The step that a run has reached. `now` is the current cast, which the opening prompt uses.
-    pub fn of(info: &LabInfo, progress: &Progress, now: Cast, names: &Names) -> Self {
-        let (prompt_title, prompt_text) = info.prompt;
-        let mut reached = progress.hints.iter().zip(&progress.casts);
-        let titles = reached.clone().map(|(hint, cast)| cast.fill(hint.title, names).unwrap_or_default());
-        let mut done: Vec<String> = std::iter::once(prompt_title.to_owned()).chain(titles).collect();
-        let title = done.pop().unwrap_or_default();
-        let last = reached.next_back();
-        let (text, actions, cast, tour) = match last {
-            Some((hint, cast)) => (hint.text, hint.actions, *cast, hint.tour),
-            None => (prompt_text, info.actions, now, ""),
-        };
-        let resolver = Resolver { info, names, cast };
-        Self {
-            count: progress.hints.len() + 1,
-            title,
-            text: cast.fill(text, names).unwrap_or_default(),
-            acts: actions
-                .iter()
-                .filter_map(|action| Some((action.label, button_commands(action, &resolver)?)))
-                .collect(),
-            tour,
-            done,
-            expects_violation: last.is_some_and(|(hint, _)| hint.expects_violation),
-        }
-    }
-}
-
-/// The commands of a button, or `None` if one of them cannot be resolved now.
-fn button_commands(action: &Action, resolver: &Resolver<'_>) -> Option<String> {
-    let mut commands = Vec::new();
-    for command in (action.commands)() {
-        commands.push(write_command(&command.resolve(resolver).ok()?, resolver.names, resolver.info, Value::clone));
-    }
-    Some(Value::Array(commands).to_string())
 }

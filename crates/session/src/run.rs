@@ -87,7 +87,7 @@ impl Run {
         let mut run = Self::of_entry(entry);
         let names = run.initial_names().with_added(command::ADDED_MAX);
         for command in (entry.info.showcase.commands)() {
-            run.commands.push(command.resolve(&Resolver::new(entry.info, &names))?);
+            run.commands.push(command.resolve(&Resolver::new(entry.info.params, &names))?);
         }
         Ok(run)
     }

@@ -78,7 +78,7 @@ impl<L: Lab> Scenario<L> {
     pub fn commands(mut self, commands: impl IntoIterator<Item = TimedCommand>) -> Self {
         let names = self.run.names().with_added(ADDED_MAX);
         for command in commands {
-            let stamped = command.resolve(&Resolver::new(self.run.entry.info, &names)).expect("a valid command");
+            let stamped = command.resolve(&Resolver::new(self.run.entry.info.params, &names)).expect("a valid command");
             self.run.commands.push(stamped);
         }
         self.run.commands.sort_by_key(|stamped| stamped.at_us);

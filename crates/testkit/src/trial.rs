@@ -194,7 +194,7 @@ impl<L: Lab> Trial<L> {
     #[track_caller]
     pub(crate) fn resolve(&self, command: &LabCommand) -> Command<Op<L>> {
         let names = self.names.with_added(ADDED_MAX);
-        self.read_op(command.resolve(&Resolver::new(self.info, &names)).expect("a valid command"))
+        self.read_op(command.resolve(&Resolver::new(self.info.params, &names)).expect("a valid command"))
     }
 
     #[track_caller]

@@ -19,7 +19,8 @@ use lab::cast::Cast;
 use lab::command::write_message_id;
 use lab::command_text::{self, Words};
 use lab::erased::{InFlightMessage, NodeSnapshot};
-use lab::hints::{Goal, PATIENCE_US};
+use lab::goal::Goal;
+use lab::hints::PATIENCE_US;
 use lab::plain::PlainRecord;
 use lab::state::{
     BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, Violation, WorkState,

@@ -60,7 +60,7 @@ fn a_mutant_misleads_only_the_oracle() {
             *count = 10 - *count;
         }
     });
-    assert_eq!(mutant.violation(&MONOTONIC), "7 follows 9");
+    assert_eq!(mutant.violation(&MONOTONIC), "1 follows 9", "n1 notes 9 but sends 1");
     assert_eq!(mutant.node("n2").count, 3);
 
     let mutant =
