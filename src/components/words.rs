@@ -7,10 +7,9 @@ use catalog::address::SPEED_RANGE;
 /// What the arc around a node is.
 pub const TIMER: &str = "time left on its timer";
 
-/// A sentence as it is set: what happened stands out from why.
-pub fn told(text: &str) -> AnyView {
-    let (what, why) = text.split_at(text.find(": ").unwrap_or(text.len()));
-    view! { <strong>{what.to_owned()}</strong>{why.to_owned()} }.into_any()
+/// A sentence with its headline in bold and its reason in plain text.
+pub fn told(statement: &view::narration::Statement) -> AnyView {
+    view! { <strong>{statement.headline()}</strong>{statement.tail()} }.into_any()
 }
 
 /// A speed on labels: `0.5×`, `1/20×`; the fastest is as fast as it goes.

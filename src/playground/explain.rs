@@ -19,7 +19,7 @@ impl Playground {
         let story = explanation.story.iter();
         let story = story.map(|told| json!({"step": told.step, "time_us": told.time_us, "text": told.text}));
         let mut data = json!({
-            "name": violation.name,
+            "name": violation.property.name,
             "reason": violation.reason,
             "step": violation.step,
             "time_us": violation.time_us,

@@ -97,17 +97,27 @@ impl Contrast {
         Run::from_json(catalog::catalog(), &data)
     }
 
-    /// What sets one of the two runs apart from the other, in words.
-    pub fn words(&self, playground: Playground) -> String {
-        if let Difference::Branch(other) = &self.difference {
-            return playground.acting().read(|session| {
-                let id = if playground.is_second() { other.clone() } else { session.branch() };
-                let branches = session.strip().branches;
-                let name = branches.into_iter().find(|branch| branch.id == id).map(|branch| branch.name);
-                format!("Branch {id}: {}", name.unwrap_or_default())
-            });
+    /// A short name for one of the two runs: its variant, its settings or `Branch b`.
+    pub fn title(&self, playground: Playground) -> String {
+        match self.branch(playground) {
+            Some(id) => format!("Branch {id}"),
+            None => playground.read(|session| self.words_of(session.run_as_opened())),
         }
-        playground.read(|session| self.words_of(session.run_as_opened()))
+    }
+
+    /// The title, and for a branch what was done in it.
+    pub fn words(&self, playground: Playground) -> String {
+        let title = self.title(playground);
+        let Some(id) = self.branch(playground) else { return title };
+        let branches = playground.acting().read(|session| session.strip().branches);
+        let name = branches.into_iter().find(|branch| branch.id == id).map(|branch| branch.name);
+        format!("{title}: {}", name.unwrap_or_default())
+    }
+
+    /// The branch that one of the two runs shows, if they differ by branch.
+    fn branch(&self, playground: Playground) -> Option<String> {
+        let Difference::Branch(other) = &self.difference else { return None };
+        Some(if playground.is_second() { other.clone() } else { playground.acting().read(|session| session.branch()) })
     }
 
     fn words_of(&self, run: &Run) -> String {

@@ -18,6 +18,7 @@ use crate::command_text::Words;
 use crate::info::Roles;
 use crate::names::Names;
 use crate::state::branch_name;
+use crate::violation::Violation;
 
 /// Most ended bands that a branch keeps.
 const CLOSED_MAX: usize = 512;
@@ -64,7 +65,7 @@ struct BranchBands {
     /// The steps of the commands that were applied, in order.
     commands: Vec<u64>,
     /// The violations known at the furthest moment that has been simulated.
-    violations: Vec<Mark>,
+    violations: Vec<Violation>,
     /// The last step that has been entered.
     last_step: u64,
 }
@@ -87,7 +88,7 @@ impl BranchBands {
             closed.to_step <= step
         });
         self.commands.retain(|&command| command <= step);
-        self.violations.retain(|violation| violation.step.is_some_and(|shown| shown <= step));
+        self.violations.retain(|violation| violation.step <= step);
         self.last_step = self.last_step.min(step);
     }
 }
@@ -153,7 +154,7 @@ impl Spans {
     }
 
     /// The present is the furthest moment that has been simulated: what lasts and what is violated is known.
-    pub fn arrive(&self, violations: Vec<Mark>) {
+    pub fn arrive(&self, violations: Vec<Violation>) {
         let mut log = self.log.borrow_mut();
         let here = log.here();
         here.open.clone_from(&self.open);
@@ -189,7 +190,7 @@ impl Spans {
         self.log.borrow_mut().here().commands.clone()
     }
 
-    pub fn violations(&self) -> Vec<Mark> {
+    pub fn violations(&self) -> Vec<Violation> {
         self.log.borrow_mut().here().violations.clone()
     }
 
@@ -279,7 +280,8 @@ fn band(span: &RoleSpan, to: Option<(u64, u64)>, names: &Names, words: &Roles) -
     };
     let hue = last.checked_sub(1).map(|index| (index % u64::from(view::shapes::HUES)) as u32);
     let hue = hue.filter(|_| kind != BandKind::Many);
-    Band { kind, label, hue, lane: 0, lanes: 1, from_step, from_us, to }
+    let short = if kind == BandKind::Many { "many" } else { name }.to_owned();
+    Band { kind, label, short, hue, lane: 0, lanes: 1, from_step, from_us, to }
 }
 
 /// From when to when nodes are paused, in µs.
@@ -297,17 +299,6 @@ pub fn pauses_us<Op>(commands: &[Stamped<Op>]) -> Vec<(u64, Option<u64>)> {
         }
     }
     pauses.into_iter().map(|(_, from_us, to_us)| (from_us, to_us)).collect()
-}
-
-/// The mark of a violation.
-pub fn violation(name: &str, evidence: &check::Evidence) -> Mark {
-    Mark {
-        kind: MarkKind::Violation,
-        short: name.to_owned(),
-        text: format!("{name} violated: {}", evidence.reason),
-        step: Some(evidence.step),
-        at_us: evidence.time_us,
-    }
 }
 
 /// The marks of a branch's commands. What was done to several things at the same time is one mark; `steps` are those

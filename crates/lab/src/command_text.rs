@@ -2,49 +2,45 @@
 
 use serde_json::Value;
 use sim::{Command, DiskMode, LinkChange, MessageAct, NodeId, ParamKey, Stamped};
-use view::narration::Weight;
 use view::timeline::MarkKind;
 
 use crate::info::LabInfo;
 use crate::names::Names;
+use crate::narration::{Narration, milestone, routine};
 use crate::params::{ParamInfo, Setting, Shape};
-use crate::plain::{OTHER, PlainEvent, PlainOutcome, Topic};
+use crate::plain::{PlainEvent, PlainOutcome};
 
-/// What is said of a step that is the same in every lab, and what it is counted as; nothing for steps in which the
-/// algorithm acts.
-pub fn common(
-    event: &PlainEvent,
-    outcomes: &[PlainOutcome],
-    names: &Names,
-    info: &LabInfo,
-) -> Option<(String, Weight, Topic)> {
-    Some(match event {
-        PlainEvent::Boot(_) | PlainEvent::Deliver(..) | PlainEvent::Timer(..) => return None,
-        PlainEvent::Command(Command::Request { .. }) => return None,
-        PlainEvent::Command(what) => (command(what, outcomes, names, info), Weight::Milestone, OTHER),
+/// Narrates a step that is the same in every lab; none for steps in which the algorithm acts.
+pub fn common(event: &PlainEvent, outcomes: &[PlainOutcome], names: &Names, info: &LabInfo) -> Option<Narration> {
+    match event {
+        PlainEvent::Boot(_) | PlainEvent::Deliver(..) | PlainEvent::Timer(..) => None,
+        PlainEvent::Command(what) => command(what, outcomes, names, info),
         PlainEvent::Vanish(id, kind) => {
-            let text = format!("{}'s {kind} reaches {}, which is down", names.of(id.from), names.of(id.to));
-            (text, Weight::Routine, ("message to a crashed node", "messages to crashed nodes"))
+            let narration = routine(format!("{kind} reaches {}, which is down", names.of(id.to)));
+            Some(
+                narration
+                    .by(names.of(id.from))
+                    .possessive()
+                    .counted(("message to a crashed node", "messages to crashed nodes")),
+            )
         }
-        PlainEvent::Synced(node) => {
-            (format!("{}'s write is on disk", names.of(*node)), Weight::Routine, ("disk sync", "disk syncs"))
-        }
-    })
+        PlainEvent::Synced(_) => Some(routine("write is on disk").possessive().counted(("disk sync", "disk syncs"))),
+    }
 }
 
-/// Tells of a command other than a request.
-fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, info: &LabInfo) -> String {
-    let lost = outcomes.iter().filter(|outcome| matches!(outcome, PlainOutcome::Lost(..))).count();
-    let with_losses = |text: String| match lost {
-        0 => text,
-        1 => format!("{text}; a message in flight is lost"),
-        _ => format!("{text}; {lost} messages in flight are lost"),
+/// Narrates a command. Requests are left to the lab.
+fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, info: &LabInfo) -> Option<Narration> {
+    let losses = match outcomes.iter().filter(|outcome| matches!(outcome, PlainOutcome::Lost(..))).count() {
+        0 => String::new(),
+        1 => "; a message in flight is lost".to_owned(),
+        lost => format!("; {lost} messages in flight are lost"),
     };
-    let link = |from: NodeId, to: NodeId, both: bool| {
-        let arrow = if both { "–" } else { "→" };
-        format!("the link {}{arrow}{}", names.of(from), names.of(to))
+    let link = |from: &NodeId, to: &NodeId, both: &bool, action: &str| {
+        let arrow = if *both { "–" } else { "→" };
+        milestone(format!("The link {}{arrow}{} {action}", names.of(*from), names.of(*to))).no_subject()
     };
-    match command {
+    let machine = |node: &NodeId, action: &str| milestone(action).by(names.of(*node));
+    Some(match command {
         Command::Crash(node) => {
             let unsynced = outcomes.iter().find_map(|outcome| match outcome {
                 PlainOutcome::WritesLost(count) => Some(*count),
@@ -55,86 +51,84 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
                 Some(1) => "its disk is kept, but for one write that was not synced".to_owned(),
                 Some(count) => format!("its disk is kept, but for {count} writes that were not synced"),
             };
-            format!("{} crashes: its memory is gone, {disk}", names.of(*node))
+            machine(node, "crashes").because(format!("its memory is gone, {disk}"))
         }
-        Command::Pause(node) => format!("{} is paused; incoming messages wait", names.of(*node)),
-        Command::Resume(node) => format!("{} resumes, and handles what has been waiting", names.of(*node)),
-        Command::Cut { from, to, both } => with_losses(format!("{} is cut", capital(&link(*from, *to, *both)))),
-        Command::Heal { from, to, both } => format!("{} is healed", capital(&link(*from, *to, *both))),
+        Command::Pause(node) => machine(node, "is paused; incoming messages wait"),
+        Command::Resume(node) => machine(node, "resumes, and handles what has been waiting"),
+        Command::Cut { from, to, both } => link(from, to, both, &format!("is cut{losses}")),
+        Command::Heal { from, to, both } => link(from, to, both, "is healed"),
         Command::Partition(groups) => {
             let groups: Vec<String> = groups
                 .iter()
                 .map(|group| group.iter().map(|&node| names.of(node)).collect::<Vec<_>>().join(", "))
                 .collect();
-            with_losses(format!("The network splits: {}", groups.join(" | ")))
+            milestone("The network splits").no_subject().because(groups.join(" | ") + &losses)
         }
-        Command::HealAll => "All links are healed".to_owned(),
-        Command::Link { from, to, both, change } => {
-            format!("{} {}", capital(&link(*from, *to, *both)), manners(change))
-        }
-        Command::Hold { from, to, both } => format!("{} holds its messages", capital(&link(*from, *to, *both))),
-        Command::Release { from, to, both } => format!("{} releases its messages", capital(&link(*from, *to, *both))),
+        Command::HealAll => milestone("All links are healed").no_subject(),
+        Command::Link { from, to, both, change } => link(from, to, both, &manners(change)),
+        Command::Hold { from, to, both } => link(from, to, both, "holds its messages"),
+        Command::Release { from, to, both } => link(from, to, both, "releases its messages"),
         Command::Message { id, act } => {
             let missed = outcomes.iter().any(|outcome| matches!(outcome, PlainOutcome::Missed(_)));
             let copied = outcomes.iter().any(|outcome| matches!(outcome, PlainOutcome::Sent(..)));
-            let what = match act {
-                _ if missed => "is no longer in flight: nothing changes",
-                MessageAct::Duplicate if !copied => "is not duplicated: its link is cut",
-                MessageAct::Drop => "is dropped",
-                MessageAct::Hold => "is held",
-                MessageAct::Release => "is released",
-                MessageAct::Duplicate => "is duplicated",
-                MessageAct::Deliver => "is delivered now",
+            let message = |action: &str| {
+                milestone(format!("A message from {} to {} {action}", names.of(id.from), names.of(id.to))).no_subject()
             };
-            format!("A message from {} to {} {what}", names.of(id.from), names.of(id.to))
+            match act {
+                _ if missed => message("is no longer in flight").because("nothing changes"),
+                MessageAct::Duplicate if !copied => message("is not duplicated").because("its link is cut"),
+                MessageAct::Drop => message("is dropped"),
+                MessageAct::Hold => message("is held"),
+                MessageAct::Release => message("is released"),
+                MessageAct::Duplicate => message("is duplicated"),
+                MessageAct::Deliver => message("is delivered now"),
+            }
         }
-        Command::Clock { node, offset_us: 0, drift_ppm: 0 } => {
-            format!("{}'s clock is reset", names.of(*node))
-        }
+        Command::Clock { node, offset_us: 0, drift_ppm: 0 } => machine(node, "clock is reset").possessive(),
         Command::Clock { node, offset_us, drift_ppm } => {
             let ahead = if *offset_us < 0 { "behind" } else { "ahead" };
             let fast = if *drift_ppm < 0 { "slow" } else { "fast" };
-            format!(
-                "{}'s clock is set {} {ahead} and runs {} ppm {fast}",
-                names.of(*node),
-                milliseconds(offset_us.unsigned_abs()),
-                drift_ppm.unsigned_abs()
-            )
+            let (offset, drift) = (milliseconds(offset_us.unsigned_abs()), drift_ppm.unsigned_abs());
+            machine(node, &format!("clock is set {offset} {ahead} and runs {drift} ppm {fast}")).possessive()
         }
         Command::Disk { node, mode, sync_us } => {
-            let what = match mode {
-                DiskMode::Normal => "works normally",
-                DiskMode::LoseUnsynced => "will lose unsynced writes on a crash",
-                DiskMode::Torn => "will leave a corrupt record on a crash",
-                DiskMode::Slow => "is slow",
-                DiskMode::Full => "is full: nothing more becomes durable",
-            };
             let sync = match sync_us {
                 None => String::new(),
                 Some((low, high)) if low == high => format!("; a write takes {}", milliseconds(*low)),
                 Some((low, high)) => format!("; a write takes {} to {}", milliseconds(*low), milliseconds(*high)),
             };
-            format!("{}'s disk {what}{sync}", names.of(*node))
+            let disk = |action: &str| machine(node, &format!("disk {action}{sync}"));
+            let narration = match mode {
+                DiskMode::Normal => disk("works normally"),
+                DiskMode::LoseUnsynced => disk("will lose unsynced writes on a crash"),
+                DiskMode::Torn => disk("will leave a corrupt record on a crash"),
+                DiskMode::Slow => disk("is slow"),
+                DiskMode::Full => machine(node, "disk is full").because(format!("nothing more becomes durable{sync}")),
+            };
+            narration.possessive()
         }
-        Command::AddNode(node) => format!("{} joins the network with an empty disk", names.of(*node)),
-        Command::RemoveNode(node) => with_losses(format!("{} is removed for good, with its disk", names.of(*node))),
+        Command::AddNode(node) => machine(node, "joins the network with an empty disk"),
+        Command::RemoveNode(node) => machine(node, &format!("is removed for good, with its disk{losses}")),
         Command::Set { key: ParamKey::DISTANCE_US, value: (0, _) } => {
-            "Latency no longer depends on distance".to_owned()
+            milestone("Latency no longer depends on distance").no_subject()
         }
         Command::Set { key: ParamKey::DISTANCE_US, value: (us, _) } => {
-            format!("Latency now grows with distance: {} per unit", milliseconds(*us))
+            milestone("Latency now grows with distance").no_subject().because(format!("{} per unit", milliseconds(*us)))
         }
-        Command::Set { key, value: (low, high) } => match info.param_set_by(*key) {
-            Some(param) if param.shape == Shape::Switch => {
-                format!("{} is switched {}", param.title, if *low == 0 { "off" } else { "on" })
-            }
-            Some(param) => format!("{} is set to {}", param.title, value_of(param, (*low, *high))),
-            None => "A parameter is set".to_owned(),
-        },
-        Command::Move { node, .. } => format!("{} is moved", names.of(*node)),
-        Command::Restart(node) => format!("{} restarts from its disk", names.of(*node)),
-        Command::Request { .. } => String::new(),
-    }
+        Command::Set { key, value: (low, high) } => {
+            let text = match info.param_set_by(*key) {
+                Some(param) if param.shape == Shape::Switch => {
+                    format!("{} is switched {}", param.title, if *low == 0 { "off" } else { "on" })
+                }
+                Some(param) => format!("{} is set to {}", param.title, value_of(param, (*low, *high))),
+                None => "A parameter is set".to_owned(),
+            };
+            milestone(text).no_subject()
+        }
+        Command::Move { node, .. } => machine(node, "is moved"),
+        Command::Restart(node) => machine(node, "restarts from its disk"),
+        Command::Request { .. } => return None,
+    })
 }
 
 /// A command in a few words, from which marks, lists, branches and sentences about it are made.

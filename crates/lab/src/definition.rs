@@ -14,8 +14,8 @@ use crate::bands::RoleChange;
 use crate::command::ADDED_MAX;
 use crate::info::{LabInfo, VariantInfo};
 use crate::names::Names;
+use crate::narration::Narration;
 use crate::params::{ParamInfo, Setting, Settings, param};
-use crate::plain::Telling;
 
 /// A lab's cluster for one variant and one choice of parameters.
 pub struct Setup<L: Lab> {
@@ -202,9 +202,9 @@ pub trait Lab: Sized + 'static {
     /// A node's state as data, in documented fields. [`derived!`](crate::derived!) implements it from attributes.
     fn detail(node: &Self::Protocol, names: &Names) -> Value;
 
-    /// What happened in a step in which the algorithm acted: one that boots a node, delivers a message, runs a timer or
-    /// handles a request. Everything else is told alike in every lab. It is asked only of steps that somebody looks at.
-    fn tell(record: &Record<Self::Protocol>, names: &Names) -> Telling;
+    /// Describes a step in which the algorithm acted: a boot, a delivery, a timer or a request. All other steps read the same
+    /// in every lab. It is only called for steps that are displayed; see [`crate::narration`].
+    fn narrate(record: &Record<Self::Protocol>, names: &Names) -> Narration;
 
     /// What a note means for the role of the node that says it, for the bands of the timeline.
     fn role_change(_note: &<Self::Protocol as Protocol>::Note) -> Option<RoleChange> {

@@ -2,71 +2,10 @@
 //! sentences, traces, diagrams and counts are all made of it, once for all labs.
 
 use serde_json::Value;
-use sim::{Command, LossReason, MessageId, NodeId, Protocol, Record, RequestId};
-use view::lens::space_time::Stamp;
-use view::narration::Weight;
+use sim::{Command, LossReason, MessageId, NodeId, RequestId};
+use view::narration::Sentence;
 
-use crate::names::Names;
-
-/// A kind of routine event, in the singular and the plural.
-pub type Topic = (&'static str, &'static str);
-
-/// What has no name of its own.
-pub const OTHER: Topic = ("other step", "other steps");
-
-/// What a lab says of a step in which its algorithm acted: a boot, a delivery, a timer, a request.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Telling {
-    /// What happened and why, as a sentence.
-    pub text: String,
-    /// How much it matters.
-    pub weight: Weight,
-    /// The step in a word or two, to stand beside a dot; none for what it is called anyway.
-    pub label: Option<String>,
-    /// What it is counted as where many are told in one line.
-    pub topic: Topic,
-    /// What the clocks say of it that the algorithm keeps; none where it keeps none.
-    pub stamp: Option<Stamp>,
-}
-
-impl Telling {
-    /// A sentence and how much it matters.
-    #[must_use]
-    pub fn new((text, weight): (String, Weight)) -> Self {
-        Self { text, weight, label: None, topic: OTHER, stamp: None }
-    }
-
-    /// The same, counted as this.
-    #[must_use]
-    pub fn counted(self, topic: Topic) -> Self {
-        Self { topic, ..self }
-    }
-
-    /// The same, with a word or two beside its dot.
-    #[must_use]
-    pub fn labelled(self, label: Option<String>) -> Self {
-        Self { label, ..self }
-    }
-
-    /// The same, with what the algorithm's clocks say.
-    #[must_use]
-    pub fn stamped(self, stamp: Option<Stamp>) -> Self {
-        Self { stamp, ..self }
-    }
-}
-
-/// What a step was about: the weightiest thing that its node says of itself, of several the last; where it says nothing,
-/// what `otherwise` has to say. Both are given the node's name.
-pub fn told<P: Protocol>(
-    record: &Record<P>,
-    names: &Names,
-    note: impl Fn(&P::Note, &str) -> Option<(String, Weight)>,
-    otherwise: impl FnOnce(&str) -> (String, Weight),
-) -> (String, Weight) {
-    let me = record.event.node().map_or("", |node| names.of(node));
-    let told = record.notes().filter_map(|said| note(said, me)).max_by_key(|(_, weight)| *weight);
-    told.unwrap_or_else(|| otherwise(me))
-}
+use crate::narration::Narration;
 
 /// What happened, as far as all algorithms have it in common.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -126,10 +65,18 @@ pub struct PlainRecord {
     /// What it led to, in order.
     pub outcomes: Vec<PlainOutcome>,
     /// What the lab says of it; for steps that are the same in every lab, what is said of them everywhere.
-    pub telling: Telling,
+    pub narration: Narration,
+    /// A hash of the node's notes with their fields, to tell whether two steps report the same; none without notes.
+    pub notes_hash: Option<u64>,
 }
 
 impl PlainRecord {
+    /// The step as a line of the story.
+    #[must_use]
+    pub fn into_sentence(self) -> Sentence {
+        Sentence::new(self.step, self.time_us, self.narration.weight, self.narration.statement)
+    }
+
     /// The node at which it took place; none for commands on links.
     #[must_use]
     pub fn node(&self) -> Option<NodeId> {

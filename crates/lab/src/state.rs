@@ -225,19 +225,6 @@ pub fn digest_text(digest: u64) -> String {
     format!("{digest:016x}")
 }
 
-/// A promise that was broken.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
-    /// What the property is called.
-    pub name: String,
-    /// What shows it, as a sentence that names nodes and steps.
-    pub reason: String,
-    /// The step that shows it.
-    pub step: u64,
-    /// When, in simulated µs.
-    pub time_us: u64,
-}
-
 /// Something that a lab counts or measures.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Figure {

@@ -1,25 +1,25 @@
 //! Why a run violates a property: the causal cone of the violation, and a short story picked from it.
 //!
-//! The cone is everything that happened before (in Lamport's sense) the violating step or a step that its reason cites. A
-//! missed deadline is no step's fault, so its cone is the past of the nodes that the reason names, or of all nodes. The story
-//! also has faults and the named nodes' milestones from outside the cone: what a node never heard of can be the point.
+//! The cone is everything that happened before (in Lamport's sense) the violating step or a step that it cites. A
+//! missed deadline is no step's fault, so its cone is the past of the nodes that it cites, or of all nodes. The story
+//! also has faults and those nodes' milestones from outside the cone: what a node never heard of can be the point.
 
 use std::cmp::Reverse;
 
 use sim::{Command, NodeId, Set};
 use view::narration::{Sentence, Weight};
 
-use crate::causes::{decision, matters, speaks_of, steps_named};
+use crate::causes::{decision, is_fault, matters};
 use crate::session::Session;
 use crate::space_time::STEPS_MAX;
+use lab::Violation;
 use lab::plain::{PlainEvent, PlainRecord};
-use lab::state::Violation;
 
 /// With the violation itself, a story has at most a dozen sentences.
 const SENTENCES_MAX: usize = 11;
 /// Faults leave room for what the nodes did about them.
 const FAULTS_MAX: usize = 4;
-/// The rank of a step that the reason cites. Faults of the nodes that it names come next, then the ranks of [`matters`].
+/// The rank of a step that the violation cites. Faults of the nodes that it cites come next, then the ranks of [`matters`].
 const CITED: u8 = u8::MAX;
 /// Ordinary events, whose rank is below this, only fill up a story that has fewer sentences than that.
 const TURNING_POINT: u8 = 2;
@@ -42,15 +42,15 @@ impl Session {
     pub fn explain(&self) -> Option<Explanation> {
         let violation = self.violation()?;
         let first = violation.step.saturating_sub(STEPS_MAX) + 1;
-        let mut cited = steps_named(&violation.reason);
+        let mut cited = Set::new();
+        cited.extend(violation.citations.steps.iter().copied());
         let steps = cited.iter().copied().filter(|&step| step < first).chain(first..=violation.step);
         let records: Vec<PlainRecord> = steps.filter_map(|step| self.look(step)).collect();
 
         let nodes = || (0..self.names().len() as u32).map(NodeId);
         let mut named = Set::new();
-        named.extend(nodes().filter(|&node| speaks_of(&violation.reason, self.names().of(node))));
-        let overdue =
-            self.verdicts().iter().any(|verdict| verdict.name == violation.name && verdict.kind == "eventually");
+        named.extend(violation.citations.nodes());
+        let overdue = violation.property.kind == check::Kind::Eventually;
         if !overdue {
             cited.insert(violation.step);
         }
@@ -69,10 +69,6 @@ fn process(record: &PlainRecord) -> Option<NodeId> {
     record
         .node()
         .filter(|_| !matches!(record.event, PlainEvent::Vanish(..) | PlainEvent::Command(Command::Move { .. })))
-}
-
-fn is_fault(record: &PlainRecord) -> bool {
-    matches!(&record.event, PlainEvent::Command(command) if !matches!(command, Command::Request { .. }))
 }
 
 /// These steps, all steps of these nodes, and whatever happened before any of them.
@@ -115,7 +111,7 @@ fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set
         } else if in_cone || is_named || record.node().is_none() {
             let is_request = matches!(record.event, PlainEvent::Command(Command::Request { .. }));
             let is_link = is_direct && matches!(record.event, PlainEvent::Deliver(..));
-            let is_event = in_cone && (is_link || record.telling.weight > Weight::Routine);
+            let is_event = in_cone && (is_link || record.narration.weight > Weight::Routine);
             matters(&record, is_direct, is_named).or(is_request.then_some(3)).or(is_event.then_some(is_named.into()))
         } else {
             matters(&record, false, false).filter(|_| is_fault(&record)).map(|_| 3)
@@ -128,20 +124,30 @@ fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set
 
 /// The best of the ranked steps, in the order in which they happened.
 fn story(session: &Session, ranked: Vec<(u8, PlainRecord)>) -> Vec<Sentence> {
-    let (mut story, mut faults) = (Vec::<Sentence>::new(), 0);
+    let (mut story, mut faults) = (Vec::<PlainRecord>::new(), 0);
     for (rank, record) in ranked {
         if story.len() >= if rank < TURNING_POINT { SENTENCES_ENOUGH } else { SENTENCES_MAX } {
             break;
         }
         let is_fault = is_fault(&record);
         faults += usize::from(is_fault);
-        let PlainRecord { step, time_us, telling, .. } = decision(session, record);
-        let is_surplus =
-            if is_fault { faults > FAULTS_MAX } else { story.iter().any(|told| told.text == telling.text) };
-        if (rank == CITED || !is_surplus) && story.iter().all(|told| told.step != step) {
-            let place = story.partition_point(|told| told.step < step);
-            story.insert(place, Sentence { step, time_us, text: telling.text, weight: telling.weight });
+        let record = decision(session, record);
+        let is_surplus = if is_fault { faults > FAULTS_MAX } else { story.iter().any(|told| repeats(told, &record)) };
+        if (rank == CITED || !is_surplus) && story.iter().all(|told| told.step != record.step) {
+            story.insert(story.partition_point(|told| told.step < record.step), record);
         }
     }
-    story
+    story.into_iter().map(PlainRecord::into_sentence).collect()
+}
+
+/// Whether two steps report the same: one node makes the same notes or, without notes, handles the same kind of event.
+fn repeats(a: &PlainRecord, b: &PlainRecord) -> bool {
+    if a.node() != b.node() || a.notes_hash != b.notes_hash {
+        return false;
+    }
+    match (&a.event, &b.event) {
+        _ if a.notes_hash.is_some() => true,
+        (PlainEvent::Deliver(a, a_kind), PlainEvent::Deliver(b, b_kind)) => (a.from, a_kind) == (b.from, b_kind),
+        (a, b) => a == b,
+    }
 }

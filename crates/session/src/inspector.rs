@@ -8,7 +8,7 @@ use view::lens::inspector::{Field, Group, Part};
 
 use lab::command_text;
 use lab::erased::NodeSnapshot;
-use lab::plain::Topic;
+use lab::narration::Topic;
 use lab::state::Figure;
 
 /// Counts topics, the most frequent first: `9 heartbeats, 1 disk sync`.

@@ -16,7 +16,8 @@ use lab::command::write_message_id;
 use lab::command_text::Words;
 use lab::info::LabInfo;
 use lab::names::Names;
-use lab::plain::{PlainEvent, PlainOutcome, PlainRecord, Telling, Topic};
+use lab::narration::{Narration, Topic};
+use lab::plain::{PlainEvent, PlainOutcome, PlainRecord};
 
 /// A step, described in terms of processes and messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -99,15 +100,16 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
         _ => Standing::Same,
     };
     let label = label(&record, names, info);
-    let PlainRecord { step, time_us, wall_us, telling, .. } = record;
-    let Telling { text, weight, topic, stamp, .. } = telling;
+    let PlainRecord { step, time_us, wall_us, narration, .. } = record;
+    let Narration { statement, weight, topic, stamp, .. } = narration;
+    let text = statement.text();
     let stamp = stamp.unwrap_or(Stamp { wall_us, ..Stamp::default() });
     Moment { step, time_us, process, text, label, weight, topic, standing, stamp, received, sent, lost }
 }
 
 /// Returns a label of one or two words for a step.
 fn label(record: &PlainRecord, names: &Names, info: &LabInfo) -> String {
-    record.telling.label.clone().unwrap_or_else(|| match &record.event {
+    record.narration.label.clone().unwrap_or_else(|| match &record.event {
         PlainEvent::Boot(_) => "start".into(),
         PlainEvent::Deliver(_, kind) | PlainEvent::Vanish(_, kind) => (*kind).into(),
         PlainEvent::Timer(_, timer) => (*timer).into(),

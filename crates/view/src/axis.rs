@@ -153,8 +153,7 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
         path.push_str(&format!("M{x} {}H{}V{bottom}H{x}z", tenth(y + 0.8), tenth(right)));
         let room = right - left - 10.0;
         let fits = |text: &str| text.chars().count() as f64 * LETTER <= room;
-        let name = band.label.split(' ').next().unwrap_or_default();
-        let text = [&*band.label, name].into_iter().find(|text| fits(text));
+        let text = [&*band.label, &*band.short].into_iter().find(|text| fits(text));
         if let Some(text) = text.filter(|_| height >= LABEL_HEIGHT) {
             let on_hue = band.kind == BandKind::Holds;
             drawn.labels.push(Label { x: left + 5.0, y: tenth(y + height / 2.0 + 3.5), text: text.to_owned(), on_hue });
@@ -373,6 +372,7 @@ mod tests {
         let band = |from_us, to: Option<u64>, kind| Band {
             kind,
             label: "n1 · term 1".into(),
+            short: "n1".into(),
             hue: Some(0),
             lane: 0,
             lanes: 1,

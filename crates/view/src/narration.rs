@@ -1,21 +1,98 @@
-//! What happened, in words, and told shorter: what several nodes do alike is one line, and so is whatever lies between two
-//! turning points.
+//! Narration as data, and the story made of it: nodes that do the same thing share a line, and so do the steps between two
+//! turning points. Text is rendered from a [`Statement`] and never parsed.
 
 use serde::Serialize;
 
 use crate::order;
 
-/// One event, told: what happened and why.
+/// The parts of a sentence: `n1` `votes for n5`: `its log is up to date`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Statement {
+    /// The name that the sentence starts with, usually a node's. Without one, `action` is a whole clause.
+    pub subject: Option<String>,
+    /// The subject's possessive ending, if it has one: the `'s` of `n1's timer runs out`.
+    pub possessive: Option<&'static str>,
+    /// What the subject does: `votes for n5`.
+    pub action: String,
+    /// The action for several subjects: `vote for n5`. Without it a group reads `Each of n1 and n2 votes for n5`.
+    pub plural: Option<String>,
+    /// Why, or with what result. It follows a colon, and short forms leave it out.
+    pub reason: Option<String>,
+}
+
+impl Statement {
+    /// A clause with no separate subject.
+    #[must_use]
+    pub fn clause(text: String, reason: Option<String>) -> Self {
+        Self { action: text, reason, ..Self::default() }
+    }
+
+    /// The sentence without its reason.
+    #[must_use]
+    pub fn headline(&self) -> String {
+        match &self.subject {
+            Some(subject) => format!("{subject}{} {}", self.possessive.unwrap_or_default(), self.action),
+            None => self.action.clone(),
+        }
+    }
+
+    /// The text after the headline: a colon and the reason, or nothing.
+    #[must_use]
+    pub fn tail(&self) -> String {
+        self.reason.as_ref().map_or_else(String::new, |reason| format!(": {reason}"))
+    }
+
+    /// The whole sentence.
+    #[must_use]
+    pub fn text(&self) -> String {
+        self.headline() + &self.tail()
+    }
+
+    /// Whether the two differ at most in their subject.
+    fn is_like(&self, other: &Self) -> bool {
+        (self.possessive, &self.action, &self.reason) == (other.possessive, &other.action, &other.reason)
+    }
+}
+
+/// What a sentence reports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SentenceKind {
+    /// A step of the run.
+    Step,
+    /// A violation that showed at that step.
+    Violation,
+}
+
+/// A statement about one step of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Sentence {
-    /// The step it tells of.
+    /// The step.
     pub step: u64,
     /// When, in simulated µs.
     pub time_us: u64,
-    /// The sentence, without the time.
+    /// `statement`, rendered for display.
     pub text: String,
     /// How much it matters.
     pub weight: Weight,
+    /// What it reports.
+    #[serde(skip)]
+    pub kind: SentenceKind,
+    /// Its parts.
+    #[serde(skip)]
+    pub statement: Statement,
+}
+
+impl Sentence {
+    /// The sentence for a step.
+    #[must_use]
+    pub fn new(step: u64, time_us: u64, weight: Weight, statement: Statement) -> Self {
+        Self { step, time_us, text: statement.text(), weight, kind: SentenceKind::Step, statement }
+    }
+
+    /// A summary that starts at the same step.
+    fn summary(&self, text: String) -> Self {
+        Self::new(self.step, self.time_us, self.weight, Statement::clause(text, None))
+    }
 }
 
 /// How much an event matters to somebody who follows along.
@@ -50,6 +127,12 @@ pub struct Line {
     pub parts: Vec<Line>,
 }
 
+impl Line {
+    fn single(sentence: &Sentence) -> Self {
+        Self { told: sentence.clone(), parts: Vec::new() }
+    }
+}
+
 /// So many lines may lie between two nodes that do the same, for both to be told in one.
 const NEAR_LINES: usize = 16;
 /// Longer lists of nodes only count the others.
@@ -58,9 +141,8 @@ const NAMED_MAX: usize = 4;
 /// The lines of a story, oldest first. `names` are those of the nodes. A story without a turning point tells its steps.
 #[must_use]
 pub fn lines(story: &[Sentence], names: &[String], detail: Detail) -> Vec<Line> {
-    let single = |told: &Sentence| Line { told: told.clone(), parts: Vec::new() };
     if detail == Detail::All {
-        return story.iter().map(single).collect();
+        return story.iter().map(Line::single).collect();
     }
     let steps = steps(story, names);
     if detail != Detail::TurningPoints || steps.iter().all(|line| line.told.weight < Weight::Milestone) {
@@ -88,108 +170,79 @@ fn in_short(mut parts: Vec<Line>) -> Option<Line> {
     let common = parts.iter().max_by_key(|line| line.parts.len())?;
     let more = parts.len() - 1;
     let steps = if more == 1 { "step" } else { "steps" };
-    let text = format!("{}, and {more} more {steps}", without_reason(&common.told.text));
-    Some(Line { told: Sentence { text, ..parts[0].told.clone() }, parts })
+    let text = format!("{}, and {more} more {steps}", common.told.statement.headline());
+    Some(Line { told: parts[0].told.summary(text), parts })
 }
 
-/// Sentences that say the same of several nodes, word for word.
-struct Alike<'a> {
-    /// What they say; nothing where nobody else may join in.
-    what: Option<&'a str>,
-    /// The nodes, by their places among the names.
-    who: Vec<usize>,
-    told: Vec<&'a Sentence>,
+/// Sentences that differ only in the node that is their subject.
+struct Group<'a> {
+    /// The subjects, as indices into the names. Empty for a sentence that stands alone.
+    nodes: Vec<usize>,
+    sentences: Vec<&'a Sentence>,
 }
 
-/// Each event; those that say the same of several nodes, reasons included, are one line.
+/// One line per event, except that nodes that do the same thing for the same reason share one.
 fn steps(story: &[Sentence], names: &[String]) -> Vec<Line> {
-    let mut groups: Vec<Alike<'_>> = Vec::new();
+    let mut groups: Vec<Group<'_>> = Vec::new();
     for sentence in story {
-        let subject = subject(&sentence.text, names).filter(|_| sentence.weight < Weight::Milestone);
+        let node = groupable_node(sentence, names);
         let near = groups.iter_mut().rev().take(NEAR_LINES);
-        let mut since = near.take_while(|group| group.told[0].weight < Weight::Milestone);
-        let joins = |group: &&mut Alike<'_>| {
-            subject.is_some_and(|(who, what)| group.what == Some(what) && !group.who.contains(&who))
-        };
-        match since.find(joins) {
+        let mut since_milestone = near.take_while(|group| group.sentences[0].weight < Weight::Milestone);
+        match node.and_then(|node| since_milestone.find(|group| group.accepts(node, sentence))) {
             Some(group) => {
-                group.who.extend(subject.map(|(who, _)| who));
-                group.told.push(sentence);
+                group.nodes.extend(node);
+                group.sentences.push(sentence);
             }
-            None => groups.push(Alike {
-                what: subject.map(|(_, what)| what),
-                who: subject.into_iter().map(|(who, _)| who).collect(),
-                told: vec![sentence],
-            }),
+            None => groups.push(Group { nodes: Vec::from_iter(node), sentences: vec![sentence] }),
         }
     }
     groups.into_iter().map(|group| group.line(names)).collect()
 }
 
-impl Alike<'_> {
-    fn line(mut self, names: &[String]) -> Line {
-        let single = |told: &Sentence| Line { told: told.clone(), parts: Vec::new() };
-        let mut line = single(self.told[0]);
-        if let Some(what) = self.what.filter(|_| self.told.len() > 1) {
-            order::by_key(&mut self.who, |who| *who);
-            line.told.text = together(&self.who, without_reason(what), names);
-            line.parts = self.told.into_iter().map(single).collect();
-        }
-        line
+/// The index of the node that is the sentence's subject. Milestones are never grouped.
+fn groupable_node(sentence: &Sentence, names: &[String]) -> Option<usize> {
+    if sentence.weight == Weight::Milestone {
+        return None;
     }
+    let subject = sentence.statement.subject.as_ref()?;
+    names.iter().position(|name| name == subject)
 }
 
-/// The node that a sentence begins with, by its place among the names, and what it says of it.
-fn subject<'a>(text: &'a str, names: &[String]) -> Option<(usize, &'a str)> {
-    let end = text.find([' ', '\'', '’'])?;
-    Some((names.iter().position(|name| *name == text[..end])?, &text[end..]))
-}
+impl Group<'_> {
+    fn accepts(&self, node: usize, sentence: &Sentence) -> bool {
+        !self.nodes.is_empty()
+            && !self.nodes.contains(&node)
+            && self.sentences[0].statement.is_like(&sentence.statement)
+    }
 
-/// What is done, without the reason.
-fn without_reason(text: &str) -> &str {
-    text.split_once(": ").map_or(text, |(what, _)| what)
+    fn line(mut self, names: &[String]) -> Line {
+        let first = self.sentences[0];
+        if self.sentences.len() == 1 {
+            return Line::single(first);
+        }
+        order::by_key(&mut self.nodes, |node| *node);
+        let text = together(&self.nodes, &first.statement, names);
+        Line { told: first.summary(text), parts: self.sentences.into_iter().map(Line::single).collect() }
+    }
 }
 
 /// What several nodes do, in one sentence: `All five apply entry 2`.
-fn together(who: &[usize], what: &str, names: &[String]) -> String {
-    let kind = |name: &str| name.trim_end_matches(|digit: char| digit.is_ascii_digit()).len();
-    let first = &names[who[0]];
-    let alike = names.iter().filter(|name| name[..kind(name)] == first[..kind(first)]).count();
-    let Some(what) = what.strip_prefix(' ') else {
-        // `'s vote reaches n3`.
-        let owners: Vec<String> = who.iter().map(|&place| format!("{}’s", names[place])).collect();
-        return format!("{}{}", list(&owners), what.trim_start_matches(['\'', '’', 's']));
-    };
-    let all = who.len() == alike && alike > 2;
-    let named = || list(&who.iter().map(|&place| names[place].clone()).collect::<Vec<_>>());
-    match plural(what) {
-        Some(what) if all => format!("All {} {what}", number(alike)),
-        Some(what) => format!("{} {what}", named()),
-        None if all => format!("Each of the {} {what}", number(alike)),
-        None => format!("Each of {} {what}", named()),
+fn together(nodes: &[usize], statement: &Statement, names: &[String]) -> String {
+    let action = &statement.action;
+    let named = |ending: &str| list(&nodes.iter().map(|&node| format!("{}{ending}", names[node])).collect::<Vec<_>>());
+    if statement.possessive.is_some() {
+        return format!("{} {}", named("’s"), statement.plural.as_ref().unwrap_or(action));
     }
-}
-
-/// `votes for n3` as several do it; none where more than the first word would have to change.
-fn plural(what: &str) -> Option<String> {
-    let (verb, rest) = what.split_once(' ').unwrap_or((what, ""));
-    if rest.contains(" and ") || ["it", "itself"].iter().any(|word| rest.split(' ').any(|known| known == *word)) {
-        return None;
+    // Node ids of one kind share a prefix: n1 and n2, c1 and c2.
+    let prefix = |node: usize| names[node].trim_end_matches(|digit: char| digit.is_ascii_digit());
+    let peers = (0..names.len()).filter(|&node| prefix(node) == prefix(nodes[0]));
+    let all = nodes.len() > 2 && peers.eq(nodes.iter().copied());
+    match &statement.plural {
+        Some(plural) if all => format!("All {} {plural}", number(nodes.len())),
+        Some(plural) => format!("{} {plural}", named("")),
+        None if all => format!("Each of the {} {action}", number(nodes.len())),
+        None => format!("Each of {} {action}", named("")),
     }
-    let verb = match verb {
-        "is" => "are".to_owned(),
-        "has" => "have".to_owned(),
-        _ => match verb.strip_suffix("ies") {
-            Some(stem) => format!("{stem}y"),
-            None => {
-                let stem = verb.strip_suffix('s')?;
-                let long = ["sse", "she", "che", "xe", "oe"].iter().any(|end| stem.ends_with(end));
-                (if long { &stem[..stem.len() - 1] } else { stem }).to_owned()
-            }
-        },
-    };
-    let rest = rest.split(' ').map(|word| if word == "its" { "their" } else { word }).collect::<Vec<_>>().join(" ");
-    Some(format!("{verb} {rest}").trim_end().to_owned())
 }
 
 fn number(count: usize) -> String {
@@ -211,71 +264,95 @@ fn list(items: &[String]) -> String {
 mod tests {
     use super::*;
 
-    fn story(told: &[(&str, Weight)]) -> Vec<Sentence> {
-        let sentence = |(place, &(text, weight)): (usize, &(&str, Weight))| Sentence {
-            step: place as u64 + 1,
-            time_us: 0,
-            text: text.into(),
-            weight,
-        };
-        told.iter().enumerate().map(sentence).collect()
+    fn says(subject: &str, action: &str, plural: Option<&str>, reason: Option<&str>) -> Statement {
+        let (plural, reason) = (plural.map(str::to_owned), reason.map(str::to_owned));
+        Statement { subject: Some(subject.into()), possessive: None, action: action.into(), plural, reason }
     }
 
-    fn texts(told: &[(&str, Weight)], detail: Detail) -> Vec<String> {
+    fn event(statement: Statement) -> Sentence {
+        Sentence::new(1, 0, Weight::Event, statement)
+    }
+
+    fn milestone(statement: Statement) -> Sentence {
+        Sentence::new(1, 0, Weight::Milestone, statement)
+    }
+
+    fn texts(story: &[Sentence], detail: Detail) -> Vec<String> {
         let names = ["n1", "n2", "n3", "c1", "c2"].map(str::to_owned);
-        lines(&story(told), &names, detail).into_iter().map(|line| line.told.text).collect()
+        lines(story, &names, detail).into_iter().map(|line| line.told.text).collect()
     }
 
     #[test]
-    fn what_several_do_alike_is_one_line() {
-        use Weight::Event;
-        let told = [
-            ("n2 applies entry 2, x=1: it is committed", Event),
-            ("c1 gets its answer: done", Event),
-            ("n1 applies entry 2, x=1: it is committed", Event),
-            ("n3 applies entry 2, x=1: it is committed", Event),
-            ("n3 votes yes to T1 and locks its account", Event),
-            ("c2 gets its answer: done", Event),
-            ("n1 votes yes to T1 and locks its account", Event),
-            ("n1's vote for term 1 reaches n2", Event),
-            ("n3's vote for term 1 reaches n2", Event),
+    fn nodes_that_do_the_same_share_a_line() {
+        let applies = |node| event(says(node, "applies entry 2", Some("apply entry 2"), Some("it is committed")));
+        let answered = |node| event(says(node, "gets its answer", Some("get their answer"), Some("done")));
+        let locks = |node| event(says(node, "votes yes and locks its account", None, None));
+        let vote = |node| event(Statement { possessive: Some("'s"), ..says(node, "vote reaches n2", None, None) });
+        assert_eq!(
+            [applies("n2").text, vote("n1").text],
+            ["n2 applies entry 2: it is committed", "n1's vote reaches n2"]
+        );
+        let story = [
+            applies("n2"),
+            answered("c1"),
+            applies("n1"),
+            applies("n3"),
+            locks("n3"),
+            answered("c2"),
+            locks("n1"),
+            vote("n1"),
+            vote("n3"),
         ];
         let lines = [
-            "All three apply entry 2, x=1",
+            "All three apply entry 2",
             "c1 and c2 get their answer",
-            "Each of n1 and n3 votes yes to T1 and locks its account",
-            "n1’s and n3’s vote for term 1 reaches n2",
+            "Each of n1 and n3 votes yes and locks its account",
+            "n1’s and n3’s vote reaches n2",
         ];
-        assert_eq!(texts(&told, Detail::Steps), lines);
-        // Who does it again has done it twice.
-        assert_eq!(texts(&[("c1 reads x", Event), ("c1 reads x", Event)], Detail::Steps).len(), 2);
+        assert_eq!(texts(&story, Detail::Steps), lines);
+        assert_eq!(
+            texts(&["n1", "n2", "n3"].map(locks), Detail::Steps),
+            ["Each of the three votes yes and locks its account"]
+        );
+        assert_eq!(texts(&["n1", "n2", "c1"].map(applies), Detail::Steps), ["n1, n2 and c1 apply entry 2"]);
+        assert_eq!(texts(&["c1", "c1"].map(answered), Detail::Steps).len(), 2, "a repetition is a line of its own");
     }
 
     #[test]
     fn another_reason_is_another_line() {
-        let told = [
-            ("n1 refuses to vote for n2: it hears a leader", Weight::Event),
-            ("n3 refuses to vote for n2: its vote in term 1 went to n1", Weight::Event),
-        ];
-        assert_eq!(texts(&told, Detail::Steps), told.map(|(text, _)| text));
+        let refuses = |node, reason| event(says(node, "refuses to vote for n2", None, Some(reason)));
+        let story = [refuses("n1", "it hears a leader"), refuses("n3", "it has voted")];
+        assert_eq!(texts(&story, Detail::Steps), story.clone().map(|sentence| sentence.text));
     }
 
     #[test]
-    fn turning_points_stand_alone_and_the_rest_is_told_in_short() {
-        use Weight::{Event, Milestone};
-        let told = [
-            ("n1 votes for n2 in term 1", Event),
-            ("n2 leads term 1: with 2 votes it has a majority", Milestone),
-            ("c1 requests x=1", Event),
-            ("n1 appends entry 1: there is no earlier entry to compare", Event),
-            ("n3 appends entry 1: there is no earlier entry to compare", Event),
-            ("Election Safety violated: n1 and n2 both lead term 1", Milestone),
-            ("n1 crashes", Milestone),
-            ("n3 crashes", Milestone),
+    fn the_text_is_not_parsed() {
+        let clause = |text: &str| event(Statement::clause(text.into(), None));
+        assert_eq!(texts(&[clause("n1 boots"), clause("n2 boots")], Detail::Steps), ["n1 boots", "n2 boots"]);
+        let stores = |node| event(says(node, "stores {x: 1}", Some("store {x: 1}"), None));
+        assert_eq!(texts(&["n1", "n2"].map(stores), Detail::Steps), ["n1 and n2 store {x: 1}"]);
+    }
+
+    #[test]
+    fn turning_points_stand_alone_and_the_rest_is_summarized() {
+        let appends = |node| event(says(node, "appends entry 1", Some("append entry 1"), Some("it is the first")));
+        let story = [
+            event(says("n1", "votes for n2", None, None)),
+            milestone(says("n2", "leads term 1", None, Some("it has a majority"))),
+            event(says("c1", "requests x=1", None, None)),
+            appends("n1"),
+            appends("n3"),
+            milestone(says("n1", "crashes", None, None)),
+            milestone(says("n3", "crashes", None, None)),
         ];
-        let lines =
-            [told[0].0, told[1].0, "n1 and n3 append entry 1, and 1 more step", told[5].0, told[6].0, told[7].0];
-        assert_eq!(texts(&told, Detail::TurningPoints), lines);
-        assert_eq!(texts(&told[..1], Detail::TurningPoints), [told[0].0], "a story without a turning point has steps");
+        let lines = [
+            "n1 votes for n2",
+            "n2 leads term 1: it has a majority",
+            "n1 and n3 append entry 1, and 1 more step",
+            "n1 crashes",
+            "n3 crashes",
+        ];
+        assert_eq!(texts(&story, Detail::TurningPoints), lines);
+        assert_eq!(texts(&story[..1], Detail::TurningPoints), lines[..1], "a story without a turning point has steps");
     }
 }

@@ -38,6 +38,8 @@ pub struct Band {
     pub kind: BandKind,
     /// In words: "n1 · term 1".
     pub label: String,
+    /// The label for a narrow band: "n1".
+    pub short: String,
     /// The hue of its number.
     pub hue: Option<u32>,
     /// Bands of one kind that overlap are in different lanes, counted from 0.
@@ -217,7 +219,17 @@ mod tests {
 
     fn band(kind: BandKind, from_step: u64, to_step: Option<u64>) -> Band {
         let to = to_step.map(|step| (step, step * 1_000));
-        Band { kind, label: String::new(), hue: None, lane: 9, lanes: 9, from_step, from_us: from_step * 1_000, to }
+        Band {
+            kind,
+            label: String::new(),
+            short: String::new(),
+            hue: None,
+            lane: 9,
+            lanes: 9,
+            from_step,
+            from_us: from_step * 1_000,
+            to,
+        }
     }
 
     fn mark(kind: MarkKind, step: Option<u64>, at_us: u64) -> Mark {

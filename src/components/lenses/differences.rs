@@ -120,9 +120,7 @@ pub fn Differences() -> impl IntoView {
     let titles = Memo::new(move |_| {
         playground.retellings.track();
         let pair = playground.contrast.get().zip(playground.beside.get());
-        // Of `Branch b: drop …`, the stage has the rest.
-        let short = |words: String| words.split(": ").next().unwrap_or_default().to_owned();
-        pair.map(|(contrast, second)| [playground, second].map(|run| short(contrast.words(run)))).unwrap_or_default()
+        pair.map(|(contrast, second)| [playground, second].map(|run| contrast.title(run))).unwrap_or_default()
     });
     let divergence = move || match result.get() {
         None => note("Looking for the first divergence…".into()),
@@ -130,7 +128,7 @@ pub fn Differences() -> impl IntoView {
         Some(Alignment::SameUntil(time_us)) => {
             note(format!("No divergence up to {}, where the search stops.", seconds(time_us)))
         }
-        Some(Alignment::Diverged(first)) => first_divergence(playground, first, titles.get()),
+        Some(Alignment::Diverged(first)) => first_divergence(playground, *first, titles.get()),
     };
     let table = move || {
         let (mut nodes, checks, [a, b]) = (nodes.get(), checks.get(), titles.get());

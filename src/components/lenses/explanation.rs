@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use session::explanation::Explanation;
 use view::lens::space_time::plan::Axis;
+use view::narration::Statement;
 use view::{Sentence, seconds};
 
 use crate::components::icons::{Glyph, Icon};
@@ -52,7 +53,7 @@ pub fn ExplanationLens() -> impl IntoView {
         playground.close_explanation();
         page::focus_soon(EXPLAIN_ID);
     };
-    let line = move |(place, Sentence { step, time_us, text, .. }): (usize, Sentence)| {
+    let line = move |(place, Sentence { step, time_us, statement, .. }): (usize, Sentence)| {
         let current = move || {
             playground.revision.track();
             playground.read(|session| session.step_count() == step).then_some("step")
@@ -67,7 +68,7 @@ pub fn ExplanationLens() -> impl IntoView {
             <li on:pointerenter=move |_| diagram.hovered.set(Some(step)) on:pointerleave=move |_| diagram.hovered.set(None)>
                 <button aria-current=current on:click=move |_| playground.seek_step(step)>
                     <i>{place + 1}</i>
-                    <span><time>{seconds(time_us)}</time>" "{told(&text)}</span>
+                    <span><time>{seconds(time_us)}</time>" "{told(&statement)}</span>
                 </button>
                 {question.map(ask)}
             </li>
@@ -75,7 +76,8 @@ pub fn ExplanationLens() -> impl IntoView {
     };
     let story = move || {
         let Explanation { violation, story, .. } = playground.explanation.get()?;
-        let verdict = told(&format!("{} is violated: {}", violation.name, violation.reason));
+        let verdict =
+            told(&Statement::clause(format!("{} is violated", violation.property.name), Some(violation.reason)));
         let time_us = violation.time_us;
         Some(view! {
             {story.into_iter().enumerate().map(line).collect_view()}

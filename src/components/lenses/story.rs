@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use view::Sentence;
 use view::lens::LensKind;
-use view::narration::{self, Detail, Weight};
+use view::narration::{self, Detail, SentenceKind, Weight};
 use view::seconds;
 
 use crate::components::list::For;
@@ -32,7 +32,7 @@ impl Line {
     fn key(&self) -> (u64, u64) {
         match self {
             // A violation comes right after the step that did it, and is told of the same one.
-            Self::Told(line) => (line.told.step, u64::from(line.told.text.contains(" violated: "))),
+            Self::Told(line) => (line.told.step, u64::from(line.told.kind == SentenceKind::Violation)),
             Self::Routine(from, to) => (*from, *to + 1),
         }
     }
@@ -231,7 +231,7 @@ fn told_line(
                 on:click=click
             >
                 <span class="when">{move || line.with(|line| seconds(line.told.time_us))}</span>
-                <span>{move || line.with(|line| told(&line.told.text))}</span>
+                <span>{move || line.with(|line| told(&line.told.statement))}</span>
             </button>
             {parts}
         </li>

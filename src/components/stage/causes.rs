@@ -2,10 +2,8 @@
 //!
 //! The banner comes with the stage; the causes come with a [`Part`], and stand on the timeline as well.
 
-use lab::VariantKind;
-use lab::state::Violation;
+use lab::{VariantKind, Violation};
 use leptos::prelude::*;
-use session::causes::blames;
 use view::Sentence;
 use view::seconds;
 
@@ -33,9 +31,11 @@ impl Broken {
         }))
     }
 
-    /// Whether a node is to blame for it, by what led to it.
-    pub fn blames(self, causes: &[Sentence], node: &str) -> bool {
-        self.0.with(|broken| broken.as_ref().is_some_and(|broken| blames(&broken.reason, causes, node)))
+    /// Whether a node is at fault for it.
+    pub fn blames(self, playground: Playground, node: &str) -> bool {
+        let blamed =
+            self.0.with(|broken| broken.as_ref().map(|broken| playground.read(|session| session.blamed(broken))));
+        blamed.is_some_and(|blamed| blamed.iter().any(|name| name == node))
     }
 }
 
@@ -47,15 +47,15 @@ pub fn Violated() -> impl IntoView {
     // The heading says it in full to those who hear the page.
     let flaw = move || {
         let variant = playground.variant.get();
-        let what = variant.summary.split(": ").next().unwrap_or_default().trim_end_matches('.');
-        (variant.kind != VariantKind::Correct).then(|| view! { <p class="flaw" aria-hidden="true">{what}"."</p> })
+        (variant.kind != VariantKind::Correct)
+            .then(|| view! { <p class="flaw" aria-hidden="true">{variant.summary}</p> })
     };
     move || {
-        broken.get().map(|Violation { name, reason, step, .. }| {
+        broken.get().map(|Violation { property, reason, step, .. }| {
             view! {
                 <section class="broken" aria-label="What broke">
                     <button class="verdict-banner" title="Go to the step that shows it" on:click=move |_| playground.seek_step(step)>
-                        <b>{format!("{name} is violated")}</b>
+                        <b>{format!("{} is violated", property.name)}</b>
                         <span>{reason}</span>
                     </button>
                     {flaw()}
@@ -72,14 +72,14 @@ pub fn Causes() -> impl IntoView {
     let (desk, playground, mode) = (use_desk(), use_playground(), use_mode());
     let Broken(broken) = expect_context();
     Effect::new(move |_| {
-        let of = |broken: Violation| playground.read(|session| session.causes(broken.step, &broken.reason));
+        let of = |broken: Violation| playground.read(|session| session.causes(&broken));
         playground.causes.set(broken.get().map(of).unwrap_or_default());
     });
     on_cleanup(move || playground.causes.set(Vec::new()));
     let cause = move |(place, cause): (usize, Sentence)| {
         let step = cause.step;
         // What happened; why stands below the stage once somebody goes there.
-        let what = cause.text.split(": ").next().unwrap_or_default().to_owned();
+        let what = cause.statement.headline();
         let here = move || {
             playground.revision.track();
             playground.read(|session| session.step_count() == step).then_some("step")

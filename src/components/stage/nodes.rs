@@ -120,7 +120,7 @@ fn NodeView(index: usize) -> impl IntoView {
     });
     let broken = expect_context::<Broken>();
     let blamed = Memo::new(move |_| {
-        let is_blamed = |node: &Node| playground.causes.with(|causes| broken.blames(causes, &node.id));
+        let is_blamed = |node: &Node| broken.blames(playground, &node.id);
         node.with(|node| node.as_ref().is_some_and(is_blamed))
     });
     let open = Memo::new(move |_| node.with(|node| node.as_ref().is_some_and(shapes::is_open)));

@@ -83,17 +83,18 @@ fn Caption(axis: Axis) -> impl IntoView {
     let playground = use_playground();
     let text = move || {
         if let Some(hint) = axis.hint.get() {
-            return (None, hint);
+            return (None, hint.into_any());
         }
         if let Some((_, notice)) = axis.notice.get().filter(|(at_us, _)| *at_us == playground.time_us.get()) {
-            return (None, notice);
+            return (None, notice.into_any());
         }
-        let sentence = playground.caption.get();
-        sentence.map_or((None, String::new()), |sentence| (Some(seconds(sentence.time_us)), sentence.text))
+        match playground.caption.get() {
+            Some(sentence) => (Some(seconds(sentence.time_us)), told(&sentence.statement)),
+            None => (None, String::new().into_any()),
+        }
     };
     let words = move || {
         let (when, text) = text();
-        let text = if when.is_some() { told(&text) } else { text.into_any() };
         view! { <b>{when.map(|when| format!("{when} "))}</b>{text} }
     };
     view! { <p class="caption">{words}</p> }.into_any()

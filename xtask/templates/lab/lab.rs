@@ -93,7 +93,7 @@ impl Lab for CounterLab {
         json!({ "number": node.number })
     }
 
-    fn tell(record: &Record<Counter>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Counter>, names: &Names) -> Narration {
         let me = record.event.node().map_or("", |node| names.of(node));
         let told = match (record.notes().next(), &record.event) {
             (Some(Note::Started(number)), _) => (format!("{me} starts with {number}"), Weight::Routine),
@@ -103,7 +103,7 @@ impl Lab for CounterLab {
             }
             _ => (format!("{me} hears nothing new"), Weight::Routine),
         };
-        Telling::new(told)
+        Narration::new(told)
     }
 
     fn metrics(oracle: &CounterOracle) -> Vec<u64> {

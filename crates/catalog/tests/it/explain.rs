@@ -40,7 +40,7 @@ fn every_bug_has_a_short_story_and_the_cone_that_the_diagram_has() {
         if name == "raft-election/forgets-vote" {
             assert_eq!(past.len() + 1, cone.len());
             assert!(cone.len() < diagram.events.len());
-            for cause in session.causes(violation.step, &violation.reason) {
+            for cause in session.causes(&violation) {
                 assert!(story.contains(&cause), "{cause:?}");
             }
         }

@@ -236,7 +236,7 @@ fn what_broke_has_its_causes_in_order() {
     let mut told = String::new();
     for (name, session) in broken() {
         let violation = session.violation().unwrap_or_else(|| panic!("{name}: nothing is violated at its end"));
-        let causes = session.causes(violation.step, &violation.reason);
+        let causes = session.causes(&violation);
         assert!((1..=4).contains(&causes.len()), "{name}: {causes:?}");
         assert!(causes.windows(2).all(|pair| pair[0].step < pair[1].step), "{name}: {causes:?}");
         // What the step itself was about comes last; a write that reaches the disk was decided before.

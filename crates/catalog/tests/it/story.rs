@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use session::{Run, Session};
-use view::narration::{Detail, Line, Sentence, Weight, lines};
+use view::narration::{Detail, Line, Sentence, SentenceKind, Weight, lines};
 
 /// The leader is cut off at 0.3 s.
 fn two_leaders() -> Session {
@@ -89,6 +89,7 @@ fn a_broken_promise_is_a_sentence_of_its_own() {
     assert!(session.violations().is_empty());
     session.check_end().unwrap();
     let broken = session.violations();
+    assert!(broken[0].text.starts_with("One Vote per Term violated: n1 votes"), "{broken:?}");
     assert_eq!(broken[0].weight, Weight::Milestone);
-    assert!(broken[0].text.contains(" violated: ") && broken[0].step <= session.step_count(), "{broken:?}");
+    assert!(broken[0].kind == SentenceKind::Violation && broken[0].step <= session.step_count(), "{broken:?}");
 }

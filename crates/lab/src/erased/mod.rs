@@ -138,6 +138,7 @@ pub trait Core {
     fn verdicts(&self) -> Vec<Verdict>;
     fn violated(&self) -> bool;
     fn suspension(&self, property: &check::Property) -> Option<&'static str>;
+    fn citations(&self, property: &check::Property) -> Option<check::Citations>;
     fn metrics(&self) -> Vec<u64>;
     /// Who was in charge when.
     fn spans(&self) -> &Spans;

@@ -228,6 +228,10 @@ impl<L: Lab> Core for OfLab<L> {
         self.timeline.observer().0.suspension(property)
     }
 
+    fn citations(&self, property: &check::Property) -> Option<check::Citations> {
+        self.timeline.observer().0.citations(property, self.net().time_us())
+    }
+
     fn metrics(&self) -> Vec<u64> {
         L::metrics(&self.timeline.observer().0)
     }

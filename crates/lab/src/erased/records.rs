@@ -1,15 +1,16 @@
 //! Records of a lab without its types, and told.
 
 use serde_json::Value;
+use sim::hash::StableHasher;
 use sim::{Command, Event, Named, Outcome, Protocol, Record, Write};
-use view::narration::Weight;
 
 use crate::command_text;
 use crate::definition::Lab;
 use crate::info::LabInfo;
 use crate::names::Names;
+use crate::narration::{Narration, actor, routine};
 use crate::ops;
-use crate::plain::{PlainEvent, PlainOutcome, PlainRecord, Telling};
+use crate::plain::{PlainEvent, PlainOutcome, PlainRecord};
 
 /// A record, looked at: without the algorithm's types, and told.
 pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &LabInfo) -> PlainRecord {
@@ -27,12 +28,17 @@ pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &
         Event::Command(command) => matches!(command, Command::Request { .. } | Command::Restart(_)),
         Event::Vanish { .. } | Event::Synced(_) => false,
     };
-    let mut telling = if acted { L::tell(record, names) } else { Telling::new((String::new(), Weight::Routine)) };
-    if let Some((text, weight, topic)) = command_text::common(&event, &outcomes, names, info) {
-        telling = Telling { text, weight, topic: if acted { telling.topic } else { topic }, ..telling };
-    }
+    let own = if acted { L::narrate(record, names) } else { routine("") };
+    let narration = match command_text::common(&event, &outcomes, names, info) {
+        // A restart reads the same everywhere, but keeps the lab's topic, label and clocks.
+        Some(common) if acted => Narration { topic: own.topic, label: own.label, stamp: own.stamp, ..common },
+        Some(common) => common,
+        None => own,
+    };
+    let narration = narration.with_actor(actor(record, names));
+    let notes_hash = record.notes().fold(None, |before: Option<u64>, note| Some(StableHasher::of(&(before, note))));
     let (step, time_us, wall_us, cause) = (record.step, record.time_us, record.wall_us, record.cause);
-    PlainRecord { step, time_us, wall_us, cause, event, outcomes, telling }
+    PlainRecord { step, time_us, wall_us, cause, event, outcomes, narration, notes_hash }
 }
 
 /// A command with its operation as data.

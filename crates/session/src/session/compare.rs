@@ -62,7 +62,7 @@ pub enum Alignment {
     /// The runs agree up to this time, in µs, at which the search hit its step limit.
     SameUntil(u64),
     /// The runs diverge.
-    Diverged(FirstDivergence),
+    Diverged(Box<FirstDivergence>),
 }
 
 /// A step that the other run has not matched yet.
@@ -149,7 +149,7 @@ impl DivergenceSearch {
             && reached_us > step.time_us
             && (step.is_command || heads.iter().all(Option::is_some) || reached_us - step.time_us > MATCH_TIMEOUT_US)
         {
-            return Some(Alignment::Diverged(self.describe(step, node, heads)));
+            return Some(Alignment::Diverged(Box::new(self.describe(step, node, heads))));
         }
         if self.replays[behind].identities.len() == STEPS_MAX {
             return Some(Alignment::SameUntil(agreed_us));

@@ -40,7 +40,7 @@ impl Session {
                 handler,
                 event,
                 notes,
-                sentence: record.telling.text,
+                sentence: record.narration.statement.text(),
             })
         })
     }

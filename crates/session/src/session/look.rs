@@ -5,15 +5,16 @@ use std::any::Any;
 use serde_json::{Map, Value};
 use sim::{BranchId, Command, NodeId, Presence};
 use view::lens::{Inspector, Question};
-use view::narration::{Sentence, Weight};
+use view::narration::Sentence;
 use view::pane::{Pane, PaneAsk};
 use view::stage::{Condition, Link, Loss, Message, Node, Stage, Work};
-use view::timeline::{Mark, Strip};
+use view::timeline::Strip;
 
 use super::Session;
 
 use crate::inspector;
 use crate::moment::{self, Moment};
+use lab::Violation;
 use lab::bands::{self, Course};
 use lab::cast::Cast;
 use lab::command::write_message_id;
@@ -23,8 +24,7 @@ use lab::goal::Goal;
 use lab::hints::PATIENCE_US;
 use lab::plain::PlainRecord;
 use lab::state::{
-    BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, Violation, WorkState,
-    branch_name,
+    BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, WorkState, branch_name,
 };
 
 /// A stage shows all its links up to so many; beyond, a net of lines would hide everything.
@@ -226,7 +226,7 @@ impl Session {
         let courses: Vec<Course> = self.core.branches().into_iter().map(course).collect();
         let commands = &courses[shown.0 as usize].commands;
         let mut marks = bands::command_marks(commands, &spans.command_steps(), |command| self.words(command));
-        marks.extend(spans.violations());
+        marks.extend(spans.violations().iter().map(Violation::mark));
         Strip {
             bands: self.run.entry.info.roles.map_or_else(Vec::new, |roles| spans.bands(&self.names, roles)),
             marks: bands::in_order(marks),
@@ -268,26 +268,19 @@ impl Session {
     /// A step in words; none when this branch has not been there.
     #[must_use]
     pub fn sentence(&self, step: u64) -> Option<Sentence> {
-        let PlainRecord { time_us, telling, .. } = self.look(step)?;
-        Some(Sentence { step, time_us, text: telling.text, weight: telling.weight })
+        self.look(step).map(PlainRecord::into_sentence)
     }
 
-    /// The promises that the branch is known to break, as far as it has been simulated, as sentences about the steps that
-    /// did it.
+    /// The story's lines for the violations of this branch, as far as it has been simulated.
     #[must_use]
     pub fn violations(&self) -> Vec<Sentence> {
-        let told = |mark: Mark| {
-            Some(Sentence { step: mark.step?, time_us: mark.at_us, text: mark.text, weight: Weight::Milestone })
-        };
-        self.core.spans().violations().into_iter().filter_map(told).collect()
+        self.core.spans().violations().iter().map(Violation::sentence).collect()
     }
 
-    /// The first promise that the branch is known to break, as far as it has been simulated.
+    /// The first violation of this branch, as far as it has been simulated.
     #[must_use]
     pub fn violation(&self) -> Option<Violation> {
-        let first = self.core.spans().violations().into_iter().min_by_key(|mark| mark.step)?;
-        let reason = first.text.split_once(" violated: ").map_or("", |(_, reason)| reason).to_owned();
-        Some(Violation { name: first.short, reason, step: first.step?, time_us: first.at_us })
+        self.core.spans().violations().into_iter().min_by_key(|violation| violation.step)
     }
 
     /// A step as data, as [`lab::trace`] documents it; none when this branch has not been there.
@@ -326,7 +319,7 @@ impl Session {
         if steps > SUMMARY_STEPS_MAX {
             return format!("{steps} steps");
         }
-        inspector::tally((from..=to).filter_map(|step| self.look(step)).map(|record| record.telling.topic))
+        inspector::tally((from..=to).filter_map(|step| self.look(step)).map(|record| record.narration.topic))
     }
 
     /// What stands in a pane; none when the lab offers no such pane, or on a page that has not fetched what stands there.

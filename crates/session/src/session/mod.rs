@@ -22,7 +22,6 @@ pub use edits::{Edit, ListedCommand};
 pub use sim::timeline::Facts;
 
 use crate::run::{End, Run};
-use lab::bands;
 use lab::command::{self, ADDED_MAX, NamedCommand, Roster, TIME_US_MAX};
 use lab::erased::{Core, Opened};
 use lab::error::InputError;
@@ -379,8 +378,12 @@ impl Session {
     fn arrive(&self) {
         if !self.core.position().would_fork {
             let violated = |verdict: check::Verdict| {
-                let evidence = verdict.evidence.filter(|_| verdict.status == check::Status::Violated)?;
-                Some(bands::violation(verdict.property.name, &evidence))
+                if verdict.status != check::Status::Violated {
+                    return None;
+                }
+                let check::Evidence { step, time_us, reason } = verdict.evidence?;
+                let citations = self.core.citations(&verdict.property).unwrap_or_default();
+                Some(lab::Violation { property: verdict.property, reason, citations, step, time_us })
             };
             self.core.spans().arrive(self.core.verdicts().into_iter().filter_map(violated).collect());
         }

@@ -142,8 +142,8 @@ impl Lab for CounterLab {
 
     fn decorate_stage(_: &World<Counter>, _: &Names, _: &mut Stage) {}
 
-    fn tell(_: &Record<Counter>, _: &Names) -> Telling {
-        Telling::new(("A node acts".to_owned(), Weight::Routine))
+    fn narrate(_: &Record<Counter>, _: &Names) -> Narration {
+        routine("acts")
     }
 
     fn metrics(oracle: &CounterOracle) -> Vec<u64> {

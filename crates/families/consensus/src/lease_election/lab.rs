@@ -223,7 +223,7 @@ impl Lab for ElectionLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
@@ -235,7 +235,8 @@ impl Lab for ElectionLab {
             _ => format!("{me} ignores the request: only a candidate can resign, and only an idle one can campaign"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(*note, me, names));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {

@@ -228,10 +228,10 @@ impl Lab for PaxosLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let note = |note: &Note, me: &str| Some(words::of_note(note, me));
         let otherwise = |me: &str| (words::of_step(record, me, names), Weight::Routine);
-        Telling::new(told(record, names, note, otherwise)).counted(("message", "messages"))
+        Narration::new(told(record, names, note, otherwise)).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &PaxosOracle) -> Vec<u64> {

@@ -184,7 +184,7 @@ impl Lab for MachineLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => match msg {
@@ -197,7 +197,8 @@ impl Lab for MachineLab {
             _ => format!("{me} refuses the command: only a replica with room in its queue takes one"),
         };
         let note = |note: &Note, me: &str| tell_note(*note, me, names);
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &MachineOracle) -> Vec<u64> {

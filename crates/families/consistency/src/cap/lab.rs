@@ -156,7 +156,7 @@ impl Lab for ShopLab {
         })
     }
 
-    fn tell(record: &Record<Site>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Site>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} opens"),
             Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
@@ -166,7 +166,8 @@ impl Lab for ShopLab {
             _ => format!("A customer comes to {me}"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &ShopOracle) -> Vec<u64> {

@@ -174,7 +174,7 @@ impl Lab for TalkLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let from = match &record.event {
             Event::Deliver { id, .. } => names.of(id.from),
             _ => "",
@@ -188,7 +188,8 @@ impl Lab for TalkLab {
             _ => format!("{me} waits for an answer"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &TalkOracle) -> Vec<u64> {

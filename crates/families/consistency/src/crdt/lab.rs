@@ -226,7 +226,7 @@ impl Lab for CrdtLab {
         })
     }
 
-    fn tell(record: &Record<Replica>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Replica>, names: &Names) -> Narration {
         let from = match &record.event {
             Event::Deliver { id, .. } => names.of(id.from),
             _ => "",
@@ -238,7 +238,7 @@ impl Lab for CrdtLab {
             Event::Timer { timer: Timer::Gossip, .. } => format!("{me} sends its state to another replica"),
             _ => format!("{me} changes nothing"),
         };
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
             .counted(("gossip message", "gossip messages"))
     }
 

@@ -268,7 +268,7 @@ impl Lab for MvccLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { msg: Msg::Answer { tx, ret: Ret::Committed, .. }, .. } => {
@@ -280,7 +280,8 @@ impl Lab for MvccLab {
             _ => format!("{me} is asked for something"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &MvccOracle) -> Vec<u64> {

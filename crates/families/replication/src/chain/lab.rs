@@ -227,10 +227,10 @@ impl Lab for ChainLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
         let otherwise = |me: &str| (tell_other(record, me, names), Weight::Routine);
-        Telling::new(told(record, names, note, otherwise)).counted(("message", "messages"))
+        Narration::new(told(record, names, note, otherwise)).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &ChainOracle) -> Vec<u64> {

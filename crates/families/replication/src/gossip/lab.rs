@@ -243,7 +243,7 @@ impl Lab for GossipLab {
         })
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Deliver { id, msg: Msg::Gossip { .. } | Msg::News(_) } => {
                 format!("{me} hears nothing new from {}", names.of(id.from))
@@ -258,7 +258,8 @@ impl Lab for GossipLab {
             _ => "",
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me, from, names));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &GossipOracle) -> Vec<u64> {

@@ -179,7 +179,7 @@ impl Lab for LeadersLab {
         })
     }
 
-    fn tell(record: &Record<Leader>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Leader>, names: &Names) -> Narration {
         let from = match &record.event {
             Event::Deliver { id, .. } => names.of(id.from),
             _ => "",
@@ -193,7 +193,8 @@ impl Lab for LeadersLab {
             Event::Timer { timer: Timer::Check, .. } => format!("{me} checks whether a neighbour is behind"),
             _ => format!("{me} changes nothing"),
         };
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &LeadersOracle) -> Vec<u64> {

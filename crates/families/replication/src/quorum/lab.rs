@@ -225,8 +225,8 @@ impl Lab for QuorumLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
-        Telling::new(words::tell(record, names)).counted(("message", "messages"))
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
+        Narration::new(words::tell(record, names)).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &QuorumOracle) -> Vec<u64> {

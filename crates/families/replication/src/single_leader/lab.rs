@@ -267,7 +267,7 @@ impl Lab for ReplicationLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => words::heard(msg, me, names.of(id.from), names),
@@ -286,7 +286,8 @@ impl Lab for ReplicationLab {
             _ => format!("{me} reads the feed"),
         };
         let note = |note: &Note, me: &str| Some(words::note(note, me, names));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {

@@ -194,7 +194,7 @@ impl Lab for BreakerLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
@@ -204,7 +204,7 @@ impl Lab for BreakerLab {
         };
         let text =
             told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Telling::new(text).counted(("message", "messages"))
+        Narration::new(text).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &BreakerOracle) -> Vec<u64> {

@@ -212,7 +212,7 @@ impl Lab for RetryLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
@@ -222,7 +222,7 @@ impl Lab for RetryLab {
             _ => format!("{me} cannot do that"),
         };
         let text = told(record, names, |note, me| Some(tell_note(note, me)), |me| (otherwise(me), Weight::Routine));
-        Telling::new(text).counted(("message", "messages"))
+        Narration::new(text).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &RetryOracle) -> Vec<u64> {

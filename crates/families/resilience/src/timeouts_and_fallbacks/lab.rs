@@ -230,7 +230,7 @@ impl Lab for PagesLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
@@ -239,7 +239,7 @@ impl Lab for PagesLab {
             _ => format!("{me} cannot do that"),
         };
         let text = told(record, names, |note, me| tell_note(note, me, names), |me| (otherwise(me), Weight::Routine));
-        Telling::new(text).counted(("message", "messages"))
+        Narration::new(text).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &PagesOracle) -> Vec<u64> {

@@ -178,11 +178,8 @@ impl Lab for ClocksLab {
         })
     }
 
-    fn tell(record: &Record<Process>, names: &Names) -> Telling {
-        Telling::new(tell(record, names))
-            .counted(topic(record))
-            .labelled(label(record, names))
-            .stamped(stamp(record, names))
+    fn narrate(record: &Record<Process>, names: &Names) -> Narration {
+        describe(record, names).counted(topic(record)).labelled(label(record, names)).stamped(stamp(record, names))
     }
 
     fn metrics(oracle: &ClocksOracle) -> Vec<u64> {
@@ -254,10 +251,8 @@ fn vector_text(clock: &VectorClock, names: &Names) -> String {
     format!("{{{}}}", entries.join(", "))
 }
 
-/// A step that boots a process, delivers a message, runs a timer or handles a request: what happened, and what was
-/// said of it.
-fn tell(record: &Record<Process>, names: &Names) -> (String, Weight) {
-    let me = record.event.node().map_or("", |node| names.of(node));
+/// A step's event with its clocks, and the comparison that the process made, if any.
+fn describe(record: &Record<Process>, names: &Names) -> Narration {
     let mut happened = None;
     let mut verdict = None;
     for note in record.notes() {
@@ -268,35 +263,28 @@ fn tell(record: &Record<Process>, names: &Names) -> (String, Weight) {
         }
     }
     let Some((stamp, kind)) = happened else {
-        let text = match &record.event {
-            Event::Boot(_) => format!("{me} starts with all its clocks at zero"),
-            _ if record
-                .outcomes
-                .iter()
-                .any(|outcome| matches!(outcome, Outcome::Replied { ret: Ret::ToItself, .. })) =>
-            {
-                format!("{me} does not send messages to itself")
-            }
-            _ => format!("{me} is down and does nothing"),
+        let to_itself = |outcome: &_| matches!(outcome, Outcome::Replied { ret: Ret::ToItself, .. });
+        return match &record.event {
+            Event::Boot(_) => routine("starts with all its clocks at zero"),
+            _ if record.outcomes.iter().any(to_itself) => routine("does not send messages to itself"),
+            _ => routine("is down and does nothing"),
         };
-        return (text, Weight::Routine);
     };
     let clocks = clocks_text(stamp, names);
-    let what = match kind {
-        EventKind::Local => format!("{me} has a local event"),
-        EventKind::Sent(peer) => format!("{me} asks {}", names.of(peer)),
+    let action = match kind {
+        EventKind::Local => "has a local event".to_owned(),
+        EventKind::Sent(peer) => format!("asks {}", names.of(peer)),
         EventKind::Received(sent) => {
             let from = process_name(sent.process, names);
             if matches!(record.event, Event::Deliver { msg: Msg::Answer { .. }, .. }) {
-                format!("{me} receives {from}’s answer")
+                format!("receives {from}’s answer")
             } else {
-                format!("{me} receives {from}’s question and answers")
+                format!("receives {from}’s question and answers")
             }
         }
     };
-    let told = format!("{what}: {clocks}");
     match verdict {
-        None => (told, Weight::Event),
+        None => event(action).because(clocks),
         Some((first, second, said, answer, by)) => {
             let stands = match said {
                 Order::Before => "comes before",
@@ -324,7 +312,8 @@ fn tell(record: &Record<Process>, names: &Names) -> (String, Weight) {
                 }
                 By::Wall => format!("wall clocks {} and {}", wall_text(first), wall_text(second)),
             };
-            (format!("{told}. By {by}, {first_name} {stands} {second_name}{wall}"), weight)
+            Narration::of(weight, action)
+                .because(format!("{clocks}. By {by}, {first_name} {stands} {second_name}{wall}"))
         }
     }
 }
@@ -339,3 +328,6 @@ fn wall_text(stamp: &Stamp) -> String {
 fn clocks_text(stamp: &Stamp, names: &Names) -> String {
     format!("Lamport {}, vector {}", stamp.lamport.0, vector_text(&stamp.vector, names))
 }
+
+#[cfg(test)]
+mod reworded;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use check::{At, Board, Names, Oracle, Property, Verdict, span};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict, span};
 use sim::{Event, Map, NodeId, Observer, Record, Set, World};
 
 use super::{By, Config, EventId, EventKind, Msg, Note, Process, Stamp, WALL_AT_START_US};
@@ -73,6 +73,7 @@ const KEPT_MAX: usize = 256;
 struct Known {
     /// Counts events over all processes.
     serial: u64,
+    step: u64,
     stamp: Stamp,
     /// What really happened before it, in events of each process, itself counted.
     truth: VectorClock,
@@ -101,6 +102,14 @@ pub struct ClocksOracle {
 fn name(event: EventId) -> String {
     let (machine, again) = event.machine();
     format!("event {} of n{}{}", event.number, machine.0 + 1, if again { "′" } else { "" })
+}
+
+/// A reason that blames the machine of `event`, and cites the events that it is measured against.
+fn blame(event: EventId, others: &[&Known], text: String) -> Reason {
+    Reason::new(text)
+        .blames([event.machine().0])
+        .involves(others.iter().map(|other| other.stamp.event.machine().0))
+        .cites(others.iter().map(|other| other.step))
 }
 
 /// How the first stands to the second, in the middle of a sentence.
@@ -158,7 +167,7 @@ impl ClocksOracle {
         }
         truth.tick(me);
         for cause in [&previous, &source].into_iter().flatten() {
-            self.direct_cause(at, &cause.stamp, stamp);
+            self.direct_cause(at, cause, stamp);
         }
         if stamp.vector != truth && self.board.evidence(&VECTOR_CHARACTERIZES).is_none() {
             self.judge_vector(at, stamp, &truth);
@@ -171,26 +180,30 @@ impl ClocksOracle {
             wall_max_us = wall_max_us.max(stamp.hybrid.wall_us);
         }
         self.judge_hybrid(at, stamp, wall_max_us);
-        let known = Rc::new(Known { serial: self.events, stamp: stamp.clone(), truth, wall_max_us });
+        let known = Rc::new(Known { serial: self.events, step: at.step, stamp: stamp.clone(), truth, wall_max_us });
         self.newest.insert(me, Rc::clone(&known));
         self.known.insert(stamp.event, known);
     }
 
     /// The first directly precedes the second; the rest of the order follows from such steps.
-    fn direct_cause(&mut self, at: At, cause: &Stamp, effect: &Stamp) {
+    fn direct_cause(&mut self, at: At, known: &Known, effect: &Stamp) {
+        let cause = &known.stamp;
         let (first, second) = (cause.event, effect.event);
         if cause.lamport >= effect.lamport {
-            self.board.violate(&CLOCK_CONDITION, at, |_| {
+            self.board.violate_with(&CLOCK_CONDITION, at, |_| {
                 let (c, e) = (cause.lamport.0, effect.lamport.0);
-                format!(
+                let text = format!(
                     "{} happened before {}, but its Lamport clock is {c}, not less than {e}",
                     name(first),
                     name(second)
-                )
+                );
+                blame(second, &[known], text)
             });
         } else if cause.hybrid >= effect.hybrid {
-            self.board.violate(&CLOCK_CONDITION, at, |_| {
-                format!("{} happened before {}, but its hybrid clock is not less", name(first), name(second))
+            self.board.violate_with(&CLOCK_CONDITION, at, |_| {
+                let text =
+                    format!("{} happened before {}, but its hybrid clock is not less", name(first), name(second));
+                blame(second, &[known], text)
             });
         }
         if cause.wall_us > effect.wall_us {
@@ -208,9 +221,11 @@ impl ClocksOracle {
             let order = other.truth.compare(truth);
             let said = other.stamp.vector.compare(&stamp.vector);
             if said != order {
-                self.board.violate(&VECTOR_CHARACTERIZES, at, |_| {
+                self.board.violate_with(&VECTOR_CHARACTERIZES, at, |_| {
                     let (first, second) = (name(other.stamp.event), name(stamp.event));
-                    format!("{first} is {} {second}, and the vector clocks say {}", stands(order), said.name())
+                    let text =
+                        format!("{first} is {} {second}, and the vector clocks say {}", stands(order), said.name());
+                    blame(stamp.event, &[other], text)
                 });
                 return;
             }
@@ -224,21 +239,29 @@ impl ClocksOracle {
         let event = stamp.event;
         if l_us != wall_max_us {
             let shown = |us: u64| span(us.saturating_sub(WALL_AT_START_US));
-            self.board.violate(&HYBRID_BOUNDS, at, |_| {
-                format!(
+            self.board.violate_with(&HYBRID_BOUNDS, at, |_| {
+                let text = format!(
                     "the hybrid clock of {} shows {}, and the largest wall clock that it knows of is {}",
                     name(event),
                     shown(l_us),
                     shown(wall_max_us)
-                )
+                );
+                blame(event, &[], text)
             });
         } else if l_us - wall_us > self.offset_max_us {
             let ahead = span(l_us - wall_us);
-            let reason = |_: &Names| format!("the hybrid clock of {} is {ahead} ahead of its wall clock", name(event));
+            let reason = |_: &Names| {
+                blame(event, &[], format!("the hybrid clock of {} is {ahead} ahead of its wall clock", name(event)))
+            };
             if self.off {
-                self.board.concede(&HYBRID_BOUNDS, at, "wall clocks differed by more than the assumed maximum", reason);
+                self.board.concede_with(
+                    &HYBRID_BOUNDS,
+                    at,
+                    "wall clocks differed by more than the assumed maximum",
+                    reason,
+                );
             } else {
-                self.board.violate(&HYBRID_BOUNDS, at, reason);
+                self.board.violate_with(&HYBRID_BOUNDS, at, reason);
             }
         }
         if l_us > wall_us {
@@ -248,34 +271,45 @@ impl ClocksOracle {
         }
     }
 
-    fn compared(&mut self, at: At, first: EventId, second: EventId, said: Order, by: By) {
+    fn compared(&mut self, at: At, node: NodeId, first: EventId, second: EventId, said: Order, by: By) {
         self.compared += 1;
         let (Some(a), Some(b)) = (self.known.get(&first), self.known.get(&second)) else {
             self.unknown += 1;
             return;
         };
         let order = a.truth.compare(&b.truth);
+        let misjudged = |text: String| {
+            Reason::new(text).blames([node]).involves([first.machine().0, second.machine().0]).cites([a.step, b.step])
+        };
         if order == Order::Concurrent {
             self.concurrent += 1;
             self.board.see(&CONCURRENT_SEEN, at, |_| format!("{} and {}", name(first), name(second)));
         }
         if matches!((order, said), (Order::Before, Order::After) | (Order::After, Order::Before)) {
-            self.board.violate(&NO_REVERSAL, at, |_| {
-                format!(
+            self.board.violate_with(&NO_REVERSAL, at, |_| {
+                misjudged(format!(
                     "{} happened {} {}, but is said to come {} it",
                     name(first),
                     order.name(),
                     name(second),
                     said.name()
-                )
+                ))
             });
         } else if said != order {
             let reason = |_: &Names| {
-                format!("{} is {} {}, but said to be {}", name(first), stands(order), name(second), said.name())
+                misjudged(format!(
+                    "{} is {} {}, but said to be {}",
+                    name(first),
+                    stands(order),
+                    name(second),
+                    said.name()
+                ))
             };
             match by {
-                By::Vector => self.board.violate(&EXACT_VERDICTS, at, reason),
-                By::Wall => self.board.concede(&EXACT_VERDICTS, at, "wall clocks cannot detect concurrency", reason),
+                By::Vector => self.board.violate_with(&EXACT_VERDICTS, at, reason),
+                By::Wall => {
+                    self.board.concede_with(&EXACT_VERDICTS, at, "wall clocks cannot detect concurrency", reason)
+                }
             }
         }
     }
@@ -311,11 +345,11 @@ impl Observer<Process> for ClocksOracle {
             }
             _ => None,
         };
-        for note in record.notes() {
+        for (node, note) in record.noted() {
             match note {
                 Note::Happened { stamp, kind } => self.happened(at, stamp, receipt.take().unwrap_or(*kind)),
                 Note::Compared { first, second, said, by, answer: _ } => {
-                    self.compared(at, first.event, second.event, *said, *by);
+                    self.compared(at, node, first.event, second.event, *said, *by);
                 }
             }
         }
@@ -339,12 +373,8 @@ impl Oracle<Process> for ClocksOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

@@ -171,7 +171,7 @@ impl Lab for SequencerLab {
         json!({"balance": ledger.balance, "number": ledger.number, "waiting": queue.len(), "held": held})
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => match msg {
@@ -187,7 +187,7 @@ impl Lab for SequencerLab {
             _ => format!("{me} is not a replica: start transactions at n1"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(OTHER)
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(OTHER)
     }
 
     fn metrics(oracle: &OrderOracle) -> Vec<u64> {

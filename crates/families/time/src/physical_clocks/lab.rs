@@ -233,8 +233,8 @@ impl Lab for PhysicalClocksLab {
         })
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
-        Telling::new(tell(record, names)).counted(topic(record))
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
+        Narration::new(tell(record, names)).counted(topic(record))
     }
 
     fn metrics(oracle: &PhysicalOracle) -> Vec<u64> {

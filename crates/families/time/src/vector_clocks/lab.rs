@@ -265,8 +265,8 @@ impl Lab for VectorClocksLab {
         })
     }
 
-    fn tell(record: &Record<Process>, names: &Names) -> Telling {
-        Telling::new(tell(record, names))
+    fn narrate(record: &Record<Process>, names: &Names) -> Narration {
+        Narration::new(tell(record, names))
             .counted(topic(record))
             .labelled(label(record, names))
             .stamped(stamp(record, names))

@@ -231,7 +231,7 @@ impl Lab for CacheLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
@@ -244,7 +244,8 @@ impl Lab for CacheLab {
             _ => format!("{me} cannot do that"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &CacheOracle) -> Vec<u64> {

@@ -205,7 +205,7 @@ impl Lab for CanaryLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
@@ -216,7 +216,7 @@ impl Lab for CanaryLab {
         };
         let text =
             told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Telling::new(text).counted(("message", "messages"))
+        Narration::new(text).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &CanaryOracle) -> Vec<u64> {

@@ -165,7 +165,7 @@ impl Lab for CapacityLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
@@ -183,7 +183,8 @@ impl Lab for CapacityLab {
             };
             Some(text)
         };
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &CapacityOracle) -> Vec<u64> {

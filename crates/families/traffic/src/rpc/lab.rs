@@ -207,7 +207,7 @@ impl Lab for RpcLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg: Msg::Call { numbers, .. } } => {
@@ -222,7 +222,7 @@ impl Lab for RpcLab {
         };
         let text =
             told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Telling::new(text).counted(("message", "messages"))
+        Narration::new(text).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &RpcOracle) -> Vec<u64> {

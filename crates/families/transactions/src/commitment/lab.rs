@@ -141,7 +141,7 @@ impl<P: Staged> Lab for CommitLab<P> {
         detail
     }
 
-    fn tell(record: &Record<P>, names: &Names) -> Telling {
+    fn narrate(record: &Record<P>, names: &Names) -> Narration {
         words::tell(record, names)
     }
 

@@ -12,7 +12,7 @@ pub fn changes(parts: &Parts, names: &Names) -> String {
 }
 
 /// A step in which a node acts.
-pub fn tell<P: Commitment>(record: &Record<P>, names: &Names) -> Telling {
+pub fn tell<P: Commitment>(record: &Record<P>, names: &Names) -> Narration {
     let text = told(
         record,
         names,
@@ -28,7 +28,7 @@ pub fn tell<P: Commitment>(record: &Record<P>, names: &Names) -> Telling {
         },
     );
     let label = record.notes().last().map(|note| note.name().to_owned());
-    Telling::new(text).labelled(label).counted(topic(record))
+    Narration::new(text).labelled(label).counted(topic(record))
 }
 
 fn topic<P: Commitment>(record: &Record<P>) -> Topic {

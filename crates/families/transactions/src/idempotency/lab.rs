@@ -181,7 +181,7 @@ impl Lab for IdempotencyLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg: Msg::Charge(charge) } => {
@@ -195,7 +195,7 @@ impl Lab for IdempotencyLab {
         };
         let text =
             told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Telling::new(text).counted(OTHER)
+        Narration::new(text).counted(OTHER)
     }
 
     fn metrics(oracle: &ChargeOracle) -> Vec<u64> {

@@ -197,7 +197,7 @@ impl Lab for BankLab {
         }
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
@@ -209,7 +209,8 @@ impl Lab for BankLab {
             _ => format!("{me} refuses: a transfer needs existing accounts, and a client with room in its queue"),
         };
         let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        Telling::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(("message", "messages"))
+        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &BankOracle) -> Vec<u64> {

@@ -181,7 +181,7 @@ impl Lab for SagaLab {
         json!({"phase": phase, "net": db.net, "outbox": db.outbox.len()})
     }
 
-    fn tell(record: &Record<Node>, names: &Names) -> Telling {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         let otherwise = |me: &str| match &record.event {
             Event::Boot(_) => format!("{me} starts"),
             Event::Deliver { msg: Msg::Reply(report) | Msg::Event(report), .. } => {
@@ -198,7 +198,7 @@ impl Lab for SagaLab {
         let verbs = VERBS[step as usize - 1];
         let text =
             told(record, names, |note, me| Some(tell_note(note, me, verbs)), |me| (otherwise(me), Weight::Routine));
-        Telling::new(text).counted(OTHER)
+        Narration::new(text).counted(OTHER)
     }
 
     fn metrics(oracle: &SagaOracle) -> Vec<u64> {

@@ -343,8 +343,8 @@ impl Lab for RaftLab {
         detail(raft, names)
     }
 
-    fn tell(record: &Record<Raft>, names: &Names) -> Telling {
-        Telling::new(words::tell(record, names)).counted(words::topic(record))
+    fn narrate(record: &Record<Raft>, names: &Names) -> Narration {
+        Narration::new(words::tell(record, names)).counted(words::topic(record))
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {

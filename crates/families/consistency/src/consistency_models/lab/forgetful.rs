@@ -1,7 +1,7 @@
 //! A mutant lab whose store forgets old threads silently, and a sweep that finds it through long runs and client restarts.
 
 use check::{Oracle, Verdict};
-use lab::prelude::{Entry, Lab, MessageShape, RunConfig, Setup, Stage, Telling, Value};
+use lab::prelude::{Entry, Lab, MessageShape, Narration, RunConfig, Setup, Stage, Value};
 use search::sweep::{Sweep, sweep_seed};
 use session::Run;
 use sim::{Observer, Outcome, Record, World};
@@ -62,8 +62,8 @@ impl Lab for ForgetfulLab {
         TalkLab::detail(node, names)
     }
 
-    fn tell(record: &Record<Node>, names: &lab::prelude::Names) -> Telling {
-        TalkLab::tell(record, names)
+    fn narrate(record: &Record<Node>, names: &lab::prelude::Names) -> Narration {
+        TalkLab::narrate(record, names)
     }
 
     fn metrics(oracle: &Forgetful) -> Vec<u64> {

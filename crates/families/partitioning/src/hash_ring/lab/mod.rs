@@ -280,8 +280,8 @@ impl Lab for HashRingLab {
         }
     }
 
-    fn tell(record: &Record<HashRing>, names: &Names) -> Telling {
-        Telling::new(words::tell(record, names))
+    fn narrate(record: &Record<HashRing>, names: &Names) -> Narration {
+        Narration::new(words::tell(record, names))
     }
 
     fn metrics(oracle: &HashRingOracle) -> Vec<u64> {

@@ -149,14 +149,14 @@ fn a_hybrid_clock_further_ahead_than_wall_clocks_may_differ_is_rejected() {
 fn what_is_said_the_wrong_way_round_is_rejected_whatever_it_goes_by() {
     for by in [By::Wall, By::Vector] {
         let mut oracle = good();
-        oracle.compared(at(4), event(A, 1), event(B, 2), Order::After, by);
+        oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 2), Order::After, by);
         assert_eq!(
             oracle.board.evidence(&NO_REVERSAL).unwrap().reason,
             "event 1 of n1 happened before event 2 of n2, but is said to come after it"
         );
     }
     let mut oracle = good();
-    oracle.compared(at(4), event(A, 1), event(B, 1), Order::After, By::Wall);
+    oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 1), Order::After, By::Wall);
     assert!(!oracle.violated(), "of concurrent events a wall clock may say what it likes");
     assert!(oracle.board.evidence(&CONCURRENT_SEEN).is_some());
 }
@@ -179,13 +179,13 @@ fn a_verdict_that_is_not_exact_is_rejected() {
         ),
     ] {
         let mut oracle = good();
-        oracle.compared(at(4), first, second, said, By::Vector);
+        oracle.compared(at(4), NodeId(0), first, second, said, By::Vector);
         assert_eq!(oracle.board.evidence(&EXACT_VERDICTS).unwrap().reason, wanted);
     }
     let mut oracle = good();
-    oracle.compared(at(4), event(A, 1), event(B, 2), Order::Before, By::Vector);
-    oracle.compared(at(4), event(A, 1), event(B, 1), Order::Concurrent, By::Vector);
-    oracle.compared(at(4), event(B, 2), event(B, 2), Order::Equal, By::Vector);
+    oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 2), Order::Before, By::Vector);
+    oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 1), Order::Concurrent, By::Vector);
+    oracle.compared(at(4), NodeId(0), event(B, 2), event(B, 2), Order::Equal, By::Vector);
     assert!(!oracle.violated());
 }
 

@@ -1,0 +1,109 @@
+//! A wrapper lab that replaces every reason and sentence with a misleading one, to show that Explain reads only data.
+
+use check::{Board, Oracle, Verdict};
+use lab::prelude::*;
+use session::{Run, Session};
+use sim::Observer;
+use view::Sentence;
+
+use super::{ClocksLab, ClocksOracle, ENTRY, INFO, Msg, Process};
+
+/// It names nodes and steps, and has the punctuation of a real sentence.
+const MISLEADING: &str = "n3 violated: n1 and n2 disagree since step 2, see step 3";
+
+#[derive(Clone)]
+struct RewordedOracle(ClocksOracle);
+
+impl Observer<Process> for RewordedOracle {
+    fn observe(&mut self, record: &Record<Process>, world: &World<Process>) {
+        self.0.observe(record, world);
+    }
+}
+
+impl Oracle<Process> for RewordedOracle {
+    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+        let mut verdicts = self.0.verdicts(now_us);
+        for evidence in verdicts.iter_mut().filter_map(|verdict| verdict.evidence.as_mut()) {
+            evidence.reason = MISLEADING.to_owned();
+        }
+        verdicts
+    }
+
+    fn board(&self) -> Option<&Board> {
+        self.0.board()
+    }
+}
+
+struct RewordedLab;
+
+impl Lab for RewordedLab {
+    type Protocol = Process;
+    type Oracle = RewordedOracle;
+
+    const FORGETS: bool = ClocksLab::FORGETS;
+
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let Setup { config, cluster, oracle, names, layout, fault_model, planned_ops } = ClocksLab::setup(run);
+        Setup { config, cluster, oracle: RewordedOracle(oracle), names, layout, fault_model, planned_ops }
+    }
+
+    fn decorate_stage(world: &World<Process>, names: &Names, stage: &mut Stage) {
+        ClocksLab::decorate_stage(world, names, stage);
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        ClocksLab::message_look(msg)
+    }
+
+    fn detail(process: &Process, names: &Names) -> Value {
+        ClocksLab::detail(process, names)
+    }
+
+    fn narrate(record: &Record<Process>, names: &Names) -> Narration {
+        Narration::of(ClocksLab::narrate(record, names).weight, MISLEADING).no_subject()
+    }
+
+    fn metrics(oracle: &RewordedOracle) -> Vec<u64> {
+        ClocksLab::metrics(&oracle.0)
+    }
+
+    fn opening_us(world: &World<Process>) -> u64 {
+        ClocksLab::opening_us(world)
+    }
+}
+
+/// Plays ten seconds of a variant, with a crash early on.
+fn play(entry: &'static Entry, variant: &'static VariantInfo) -> Session {
+    let mut session = Run { variant, ..Run::of_entry(entry) }.open().unwrap();
+    session.apply(&json!({"do": "crash", "node": "n3"})).unwrap();
+    session.apply(&json!({"do": "restart", "node": "n3"})).unwrap();
+    session.seek(10_000_000);
+    session
+}
+
+fn steps(sentences: &[Sentence]) -> Vec<u64> {
+    sentences.iter().map(|sentence| sentence.step).collect()
+}
+
+#[test]
+fn rewording_has_no_effect_on_explain() {
+    static REWORDED: Entry = Entry::of::<RewordedLab>(&INFO);
+    for id in ["no-tick-on-receive", "merge-without-max", "wall-clock-order"] {
+        let variant = INFO.variant(id).unwrap();
+        let (original, reworded) = (play(&ENTRY, variant), play(&REWORDED, variant));
+        let (a, b) = (original.explain().expect(id), reworded.explain().expect(id));
+        assert_eq!(b.violation.reason, MISLEADING);
+        assert_ne!(a.violation.reason, MISLEADING);
+        assert!(b.story.iter().any(|sentence| sentence.text == MISLEADING), "{id}");
+
+        assert_eq!(a.cone, b.cone, "{id}");
+        assert_eq!(steps(&a.story), steps(&b.story), "{id}");
+        assert_eq!(steps(&original.causes(&a.violation)), steps(&reworded.causes(&b.violation)), "{id}");
+        assert_eq!(original.blamed(&a.violation), reworded.blamed(&b.violation), "{id}");
+
+        let citations = &b.violation.citations;
+        assert_eq!(citations.at_fault.len(), 1, "{id}");
+        assert!(citations.steps.iter().any(|&step| step < b.violation.step), "{id}");
+        assert!(citations.steps.iter().all(|step| steps(&b.story).contains(step) && b.cone.contains(step)), "{id}");
+    }
+}
