@@ -1,5 +1,5 @@
 // The code lens in the page. What its index says of each event is in code-index.spec.mjs.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 
 const RAFT = "?lab=raft-log&paused=1&t=300ms";
 const lens = (page) => page.getByRole("region", { name: "Code", exact: true });
@@ -48,6 +48,45 @@ test("it follows the picked node, through a crash and a restart", async ({ page 
   await expect(lens(page)).toContainText(/Following c1.*on_requestraft\/client\.rs/);
   await apply({ do: "restart", node: "c1" });
   await expect(lit(lens(page), "fn boot")).toBeVisible();
+});
+
+test("a bug branch is folded away, except under its own variant or on request", async ({ page }) => {
+  await open(page, "?lab=paxos&paused=1&lens=code");
+  await page.evaluate(() => window.netsplit.apply({ do: "request", node: "p1", op: { propose: 7 } }));
+  const source = lens(page).getByRole("group", { name: "Source" });
+  await expect(source).toContainText("fn prepare");
+  await expect(source).not.toContainText("bug!");
+  await lens(page).getByRole("checkbox", { name: "Show all bug branches" }).press("Space");
+  await expect(source).toContainText("Bug, not active: reuses a ballot");
+  await expect(source).toContainText("if bug!(fx, reuses_ballot)");
+  await expect(lit(source, "bug!")).toHaveCount(0);
+
+  await open(page, "?lab=paxos&variant=reuses-ballot&paused=1&t=1ms&lens=code");
+  await expect(lit(source, "if bug!(fx, reuses_ballot)")).toBeInViewport();
+  await expect(source).toContainText("Active bug: reuses a ballot");
+  for (const colorScheme of ["light", "dark"]) {
+    await page.emulateMedia({ colorScheme });
+    await expectAccessible(page, ".lens-code");
+  }
+  const lastStep = lens(page).getByRole("button", { name: "Last step" });
+  await lastStep.press("Enter");
+  await expect(lastStep).toHaveAttribute("aria-pressed", "true");
+  await expect(lastStep).toBeFocused();
+  await expect(lit(source, "fn boot")).toBeVisible();
+});
+
+test("the circuit breaker lab shows the breaker, passes over its workload, and has room for each line", async ({ page }) => {
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await open(page, "?lab=circuit-breaker&paused=1&t=1s&lens=code");
+  const source = lens(page).getByRole("group", { name: "Source" });
+  for (let step = 0; step < 12; step += 1) {
+    await page.evaluate(() => window.netsplit.step());
+    await settled(page);
+    await expect(source.getByText("algorithms/traffic/breaker.rs").first()).toBeInViewport();
+    await expect(source).not.toContainText("workload.rs");
+  }
+  const wrapped = await source.locator(".code-line").evaluateAll((rows) => rows.filter((row) => row.offsetHeight > 20).map((row) => row.textContent));
+  expect(wrapped.filter((text) => text.length <= 110)).toEqual([]);
 });
 
 test("every lab shows its last handler", async ({ page }) => {

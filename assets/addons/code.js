@@ -2,6 +2,7 @@
 // element, and says in its attributes which step that was.
 import { excerpts, shortPath, wholeFile } from "./code/listing.js";
 import { locate } from "./code/locate.js";
+import { bugSections, overviewSections, qualifiedName, stepSections } from "./code/sections.js";
 import { dialog, make } from "./kit/dom.js";
 
 /** The file of each lab; the build fills it in. */
@@ -23,7 +24,10 @@ const keepScrollKeys = (event) => /^(Arrow(Up|Down)|Page|Home|End)/.test(event.k
 
 /** Scrolls only the listing, not the panel or a page that embeds this one. `share` is how far down the line ends up. */
 function reveal(listing, index, { fn, from }, share) {
-  const row = listing.querySelector(`[data-file="${index.functions[fn].file}"][data-line="${from}"]`);
+  // The line itself may be folded, or joined to the one before it.
+  const rows = [...listing.querySelectorAll(`[data-file="${index.functions[fn].file}"]`)];
+  const distance = (row) => Math.abs(row.dataset.line - from);
+  const row = rows.reduce((nearest, other) => (distance(other) < distance(nearest) ? other : nearest));
   listing.scrollTop = row.offsetTop - (listing.clientHeight - row.offsetHeight) * share;
 }
 
@@ -34,30 +38,55 @@ function ruleButtons(index, found, go) {
   return (found?.rules ?? []).map((rule) => make("button", { class: "code-jump", title: title(rule), onclick: () => go(rule) }, label(rule)));
 }
 
+/** A button for each of several functions. */
+function functionButtons(index, sections, go) {
+  const button = (section) => make("button", { title: qualifiedName(index.functions[section.fn]), onclick: () => go(section) }, make("code", {}, index.functions[section.fn].name));
+  return sections.length > 1 ? sections.map(button) : [];
+}
+
+const FILE_GROUPS = { protocol: "Protocol", library: "Algorithms", support: "Supporting code", workload: "Workload" };
+
+const unfoldSwitch = (onchange) => make("label", { class: "code-unfold" }, make("input", { type: "checkbox", onchange }), "Show all bug branches");
+
 /** All files in full. It stays at its step while the run goes on. */
-function enlarge(index, found, sentence) {
+function enlarge(index, { sections, found, bug }, { ...view }, sentence) {
   const listing = scroller();
+  const render = () => listing.replaceChildren(...wholeFile(index, Number(files.value), found, view));
   const show = () => {
-    listing.replaceChildren(...wholeFile(index, files.selectedIndex, found));
+    render();
     listing.scrollTop = 0;
   };
-  const files = make("select", { "aria-label": "File", onchange: show }, ...index.files.map((file) => make("option", {}, shortPath(file))));
+  const groups = Object.entries(FILE_GROUPS).flatMap(([role, label]) => {
+    const options = index.files.flatMap((file, value) => (file.role === role ? make("option", { value }, shortPath(file)) : []));
+    return options.length > 0 ? make("optgroup", { label }, ...options) : [];
+  });
+  const files = make("select", { "aria-label": "File", onchange: show }, ...groups);
   const go = (span) => {
-    files.selectedIndex = index.functions[span.fn].file;
+    files.value = index.functions[span.fn].file;
     show();
     reveal(listing, index, span, span.note ? 0.6 : 0.2);
   };
-  const starts = found?.lit.filter(({ fn }, at, all) => all.findIndex((span) => span.fn === fn) === at) ?? [];
-  const functions = starts.map((span) => make("button", { onclick: () => go(span) }, make("code", {}, index.functions[span.fn].name)));
-  const bar = make("div", { class: "code-bar" }, files, ...functions, ...ruleButtons(index, found, go));
-  dialog("Code", make("p", { class: "code-step" }, sentence), bar, listing).classList.add("code-large");
-  if (found) go(starts[0]);
+  const startOf = ({ fn }) => (bug?.branches ?? found?.lit)?.find((span) => span.fn === fn) ?? { fn, from: index.functions[fn].from };
+  const unfold = unfoldSwitch(({ target }) => {
+    view.unfolded = target.checked;
+    render();
+  });
+  unfold.control.checked = view.unfolded;
+  const tools = make("div", { class: "code-bar" }, files, Object.keys(index.bugs).length > 0 && unfold);
+  const bar = make("div", { class: "code-bar" }, ...functionButtons(index, sections, (section) => go(startOf(section))), ...ruleButtons(index, found, go));
+  dialog("Code", make("p", { class: "code-step" }, sentence), tools, bar, listing).classList.add("code-large");
+  if (sections.length > 0) go(startOf(sections[0]));
   else show();
 }
 
 class CodeLens extends HTMLElement {
-  static observedAttributes = ["source", "picked", "actor", "handler", "event", "notes", "sentence"].map((name) => `data-${name}`);
+  static observedAttributes = ["source", "variant", "picked", "actor", "handler", "event", "notes", "sentence"].map((name) => `data-${name}`);
 
+  #bugButton = make("button", { onclick: () => this.#showBug(true) }, "The bug");
+  #stepButton = make("button", { onclick: () => this.#showBug(false) }, "Last step");
+  #views = make("div", { class: "code-views", role: "group", "aria-label": "Show" }, this.#bugButton, this.#stepButton);
+  #unfold = unfoldSwitch(() => this.#draw());
+  #tools = make("div", { class: "code-bar" }, this.#views, this.#unfold);
   #step = make("p", { class: "code-step" });
   #bar = make("div", { class: "code-bar" });
   #listing = scroller();
@@ -65,11 +94,16 @@ class CodeLens extends HTMLElement {
   #lab;
   /** What the listing shows, so that a step with the same lines leaves scrolling and focus alone. */
   #shown;
-  #found;
+  #content;
+  /** Under a variant with bug branches, whether the listing has those rather than the last step. */
+  #showsBug = true;
   #queued = false;
 
   /** The attributes of a step change one after the other. */
-  attributeChangedCallback() {
+  attributeChangedCallback(name, before, now) {
+    if (name === "data-variant" && now !== before) this.#showsBug = true;
+    // Picking a node asks for its steps.
+    if (name === "data-picked" && now && now !== before) this.#showsBug = false;
     if (this.#lab !== this.dataset.source) this.#load("default");
     if (this.#queued) return;
     this.#queued = true;
@@ -83,7 +117,7 @@ class CodeLens extends HTMLElement {
     const lab = (this.#lab = this.dataset.source);
     const hadFocus = this.contains(document.activeElement);
     this.replaceChildren(make("p", { class: "code-step" }, "Loading the source…"));
-    let content = [this.#enlarge, this.#step, this.#bar, this.#listing];
+    let content = [this.#enlarge, this.#tools, this.#step, this.#bar, this.#listing];
     try {
       if (!indexes.has(lab)) indexes.set(lab, await fetchIndex(lab, cache));
     } catch (error) {
@@ -92,28 +126,50 @@ class CodeLens extends HTMLElement {
     }
     if (lab !== this.dataset.source) return;
     this.replaceChildren(...content);
+    // The page passes over these events when it looks for the last step.
+    this.dataset.workload = indexes.get(lab)?.workload.join(" ") ?? "";
+    this.dispatchEvent(new Event("indexed"));
     this.#draw();
     if (hadFocus) content.at(-1).focus();
     // Other lenses may fill the panel above it.
     requestAnimationFrame(() => document.activeElement?.id === "lens-button-code" && this.parentElement?.scrollIntoView({ block: "nearest" }));
   }
 
+  #showBug(showsBug) {
+    this.#showsBug = showsBug;
+    this.#draw();
+  }
+
   #draw() {
-    const { source, picked, actor, handler, event, notes, sentence } = this.dataset;
+    const { source, variant, picked, actor, handler, event, notes, sentence } = this.dataset;
     const index = indexes.get(source);
     if (!index) return;
-    const shown = [source, actor, handler, event, notes].join();
-    if (shown !== this.#shown) {
-      const found = locate(index, { actor, handler, event, notes: notes ? notes.split(";") : [] });
-      [this.#shown, this.#found] = [shown, found];
+    const view = { variant, unfolded: this.#unfold.control.checked };
+    const bug = this.#showsBug ? index.bugs[variant] : undefined;
+    this.#tools.hidden = Object.keys(index.bugs).length === 0;
+    this.#views.hidden = !index.bugs[variant];
+    this.#bugButton.ariaPressed = Boolean(bug);
+    this.#stepButton.ariaPressed = !bug;
+
+    const subject = [source, variant, bug ? "bug" : [actor, handler, event, notes]].join();
+    if (subject !== this.#shown?.subject) {
+      const found = bug ? undefined : locate(index, { variant, actor, handler, event, notes: notes ? notes.split(";") : [] });
+      const sections = bug ? bugSections(index, bug) : found ? stepSections(index, found) : overviewSections(index);
+      this.#content = { sections, found, bug };
       const guards = found?.arms > 1 ? [make("small", {}, `One of ${found.arms} match arms ran.`)] : [];
-      this.#bar.replaceChildren(...ruleButtons(index, found, (rule) => reveal(this.#listing, index, rule, 0.75)), ...guards);
-      this.#listing.replaceChildren(...(found ? excerpts(index, found) : []));
+      const goToFunction = ({ fn }) => (this.#listing.scrollTop = this.#listing.querySelector(`[data-fn="${fn}"]`).offsetTop);
+      this.#bar.replaceChildren(...ruleButtons(index, found, (rule) => reveal(this.#listing, index, rule, 0.75)), ...functionButtons(index, sections, goToFunction), ...guards);
+      this.#listing.replaceChildren(...excerpts(index, sections, found, view));
       this.#listing.scrollTop = 0;
+      if (bug) reveal(this.#listing, index, bug.branches[0], 0.5);
+    } else if (view.unfolded !== this.#shown.unfolded) {
+      this.#listing.replaceChildren(...excerpts(index, this.#content.sections, this.#content.found, view));
     }
-    const words = sentence ?? (picked ? `${picked} has not run a handler recently.` : "No handler has run yet.");
-    this.#step.replaceChildren(picked && handler ? make("b", {}, `Following ${picked} · `) : "", words);
-    this.#enlarge.onclick = () => enlarge(index, this.#found, words);
+    this.#shown = { subject, unfolded: view.unfolded };
+
+    const words = bug?.summary ?? sentence ?? (picked ? `${picked} has not run a handler recently.` : "The algorithm has not run a handler recently.");
+    this.#step.replaceChildren(!bug && picked && handler ? make("b", {}, `Following ${picked} · `) : "", words);
+    this.#enlarge.onclick = () => enlarge(index, this.#content, view, words);
   }
 }
 

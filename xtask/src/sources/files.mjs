@@ -2,14 +2,34 @@
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { parser } from "@lezer/rust";
 
+/**
+ * @typedef {{ type: string, text: string, start: number, end: number, from: number, to: number, parent: SyntaxNode, children: SyntaxNode[] }} SyntaxNode
+ * @typedef {{ path: string, text: string, tree: SyntaxNode }} SourceFile
+ */
+
 const CRATES = new URL("../../../crates/", import.meta.url);
 /** What shows, checks or tests an algorithm. */
 const NOT_ALGORITHM = /^(lab|common|words|panes|oracles?|witness|tests|paper|scripts|scope)(\.rs)?$/;
+/** Only checks and panes see the whole world. */
+const OBSERVES = /\b(World|Record)</;
+/** Load generators, and clients and services that only make traffic. */
+const WORKLOAD = /\/(workload|arrivals)(\.rs$|\/)/;
+/** The data structures and instruments in `algorithms`, as opposed to the algorithms that labs teach. */
+const SUPPORT = /\/src\/(bounded|client|traffic\/(mod|histogram|pool|queue|service|usage))\.rs$/;
 
+/** `workload`, `support`, `library` for an algorithm in `crates/algorithms`, or `protocol`. */
+export function roleOf({ path }) {
+  if (WORKLOAD.test(path)) return "workload";
+  if (path.startsWith("families/")) return "protocol";
+  return path.startsWith("algorithms/") && !SUPPORT.test(path) ? "library" : "support";
+}
+
+export const kebab = (name) => name.replace(/\B[A-Z]/g, "-$&").replaceAll("_", "-").toLowerCase();
 export const captures = (text, pattern) => [...text.matchAll(pattern)].map((match) => match[1]);
 export const child = (node, type) => node.children.find((child) => child.type === type);
 
-/** All nodes of a type at or below a node, in source order, but none inside `skipped`. */
+/** All nodes of a type at or below a node, in source order, but none inside `skipped`.
+ * @returns {SyntaxNode[]} */
 export function below(node, type, skipped = [], found = []) {
   if (skipped.includes(node)) return found;
   if (node.type === type) found.push(node);
@@ -17,8 +37,8 @@ export function below(node, type, skipped = [], found = []) {
   return found;
 }
 
-/** A syntax tree without comments; `from` and `to` are lines, counted from 1. */
-function parse(text) {
+/** A syntax tree without comments; `from` and `to` are lines, counted from 1, and `start` and `end` are offsets. */
+export function parse(text) {
   let [offset, line] = [0, 1];
   const lineAt = (position) => {
     for (; offset < position; offset += 1) if (text[offset] === "\n") line += 1;
@@ -28,7 +48,7 @@ function parse(text) {
   parser.parse(text).iterate({
     enter({ name, from, to }) {
       if (name.endsWith("Comment")) return false;
-      const node = { type: name, text: text.slice(from, to), from: lineAt(from), to: 0, parent, children: [] };
+      const node = { type: name, text: text.slice(from, to), start: from, end: to, from: lineAt(from), to: 0, parent, children: [] };
       parent.children.push(node);
       parent = node;
     },
@@ -40,11 +60,13 @@ function parse(text) {
   return parent.children[0];
 }
 
+export const withoutTests = (text) => text.replaceAll("\r", "").split("#[cfg(test)]\nmod tests {")[0].trimEnd();
+
 const cache = new Map();
 function read(url) {
   const path = url.href.slice(CRATES.href.length);
   if (!cache.has(path)) {
-    const text = readFileSync(url, "utf8").replaceAll("\r", "").split("#[cfg(test)]\nmod tests {")[0].trimEnd();
+    const text = withoutTests(readFileSync(url, "utf8"));
     cache.set(path, { path, text, tree: parse(text) });
   }
   return cache.get(path);
@@ -52,7 +74,8 @@ function read(url) {
 
 function filesIn(folder) {
   const names = readdirSync(folder).sort().filter((name) => !NOT_ALGORITHM.test(name));
-  return names.flatMap((name) => (name.endsWith(".rs") ? read(new URL(name, folder)) : name.includes(".") ? [] : filesIn(new URL(`${name}/`, folder))));
+  const files = names.flatMap((name) => (name.endsWith(".rs") ? read(new URL(name, folder)) : name.includes(".") ? [] : filesIn(new URL(`${name}/`, folder))));
+  return files.filter(({ text }) => !OBSERVES.test(text) || /^impl.* (Protocol|Actor<.*>) for /m.test(text));
 }
 
 function moduleFiles(crate, name) {

@@ -1,29 +1,33 @@
 // Indexes a lab's source: which lines handle each event at each kind of node. It goes by syntax alone, so nothing is compiled.
 //
-//   files      [{ path, text }]
-//   functions  [{ name, file, from, body, to }]   lines: of its documentation, its opening brace and its closing brace
+//   files      [{ path, text, role, folds }]      `folds` has, by variant, the lines that change when other bugs are folded
+//   bugs       { VARIANT: { title, summary, branches: [{ fn, from, to }] } }
+//   functions  [{ name, owner, file, from, body, to }]   lines: of its documentation, its opening brace and its closing brace
 //   sites      [{ notes, fn, from, to }]          where notes with these names are made
-//   handlers   { ACTOR: { HANDLER: { EVENT: [{ lit: [{ fn, from, to }], reaches: [{ site, via }] }] } } }
+//   handlers   { ACTOR: { HANDLER: { EVENT: [{ lit: [{ fn, from, to }], reaches: [{ site, via }], library: [{ fn, via }] }] } } }
+//   workload   ["ACTOR/HANDLER/EVENT"]            the events that only make traffic
 //
-// `via` has the calls on the shortest way from the handler to a site.
+// `via` has the calls on the shortest way from the handler to a site, or to a function of `crates/algorithms`.
+// A branch, span or site with `variants` is inside a `bug!` branch, and runs only under those variants.
 // An event has several branches where guards choose between arms. Files, functions and sites are referred to by position.
+import { BugBranches } from "./bugs.mjs";
 import { dispatch } from "./dispatch.mjs";
-import { below, captures, child, filesOf } from "./files.mjs";
+import { below, captures, child, filesOf, kebab, roleOf } from "./files.mjs";
 
 /** The methods of a protocol, with the associated type of what each is given. */
 const HANDLERS = { boot: undefined, on_message: "Msg", on_timer: "Timer", on_request: "Op" };
-
-const kebab = (name) => name.replace(/\B[A-Z]/g, "-$&").toLowerCase();
+/** A call of one of these on a receiver of unknown type is taken for the standard library's. */
+const STD_METHODS = /^(add|clear|clone|cmp|contains|count|entries|eq|first|fmt|get|hash|insert|is_empty|iter|keys|last|len|max|min|next|pop|push|read|remove|retain|set|take|values?|write)$/;
 
 function functionsOf(files) {
-  return files.flatMap(({ text, tree }, file) => {
+  return files.flatMap(({ path, text, tree }, file) => {
     const lines = text.split("\n");
     return below(tree, "FunctionItem").filter((node) => child(node, "Block")).map((node) => {
       let [impl, from] = [node, node.from];
       while (impl && impl.type !== "ImplItem") impl = impl.parent;
       while (/^\s*(\/\/\/|#\[)/.test(lines[from - 2])) from -= 1;
       const [, trait, owner] = impl?.text.match(/^impl(?:<.*?>)? (?:(\S+) for )?(\w+)/) ?? [];
-      return { name: child(node, "BoundIdentifier").text, file, from, body: child(node, "Block").from, to: node.to, node, trait, owner };
+      return { name: child(node, "BoundIdentifier").text, file, from, body: child(node, "Block").from, to: node.to, node, trait, owner, inLibrary: roleOf({ path }) === "library" };
     });
   });
 }
@@ -45,21 +49,34 @@ function namesOf(type, findEnum) {
   });
 }
 
-/** The functions that a call may mean. A receiver's type is taken from a field or parameter with its name. */
+const arity = (fn) => child(fn.node, "ParamList").children.filter(({ type }) => type === "Parameter").length;
+const argumentCount = (call) => call.children.at(-1).children.filter(({ type }) => !/^[(),]$/.test(type)).length;
+
+/**
+ * The functions that a call may mean. A receiver's type is taken from a field, variable or function with its name. Failing that, a method
+ * may be any in `algorithms` with that name and as many parameters.
+ */
 function targetsOf(call, caller, functions, source) {
-  const [, receiver, link, name] = call.children[0].text.replace(/::<.*>|\s/g, "").match(/(?:(\w*)(\.|::))?(\w+)$/) ?? [];
+  const callee = call.type === "CallExpression" ? call.children[0] : call;
+  const [, receiver, link, name] = callee.text.replace(/::<.*>|\s|\[[^\]]*\]|\([^()]*\)/g, "").match(/(?:(\w*)(\.|::))?(\w+)$/) ?? [];
   const named = functions.filter((fn) => fn.name === name);
   if (named.length === 0 || receiver === "fx") return [];
   const preferring = (list, test) => (list.some(test) ? list.filter(test) : list);
   if (!link || (link === "::" && /^(?!self)[a-z]/.test(receiver))) return preferring(named.filter((fn) => !fn.owner), (fn) => fn.file === caller.file);
   if (/^self$/i.test(receiver)) return preferring(named.filter((fn) => fn.owner === caller.owner), (fn) => fn.file === caller.file);
   if (link === "::") return named.filter((fn) => fn.owner === receiver);
-  const types = receiver ? captures(source, new RegExp(`\\b${receiver}: (?:&mut |&|Box<|Option<)?(\\w+)`, "g")) : [];
+  const types = receiver ? captures(source, new RegExp(`\\b(?:${receiver}: (?:&mut |&|Box<|Option<|Vec<|\\[)?|let (?:mut )?${receiver} = |fn ${receiver}\\(.*\\) -> (?:&mut |&)?)(\\w+)`, "g")) : [];
   const typed = named.filter((fn) => types.includes(fn.owner) || fn.owner?.toLowerCase() === receiver);
+  if (typed.length > 0) return typed;
   // No method of the standard library takes `fx`.
-  if (typed.length > 0 || !call.children.at(-1).children.some(({ text }) => text === "fx")) return typed;
+  const passesFx = call.children.at(-1).children.some(({ text }) => text === "fx");
+  if (!passesFx) return STD_METHODS.test(name) ? [] : named.filter((fn) => fn.inLibrary && fn.owner && arity(fn) === argumentCount(call));
   return preferring(named.filter((fn) => fn.owner), (fn) => fn.owner === caller.owner);
 }
+
+const mutates = (fn) => child(fn.node, "ParamList").text.includes("&mut");
+/** Constructors and getters of one line would only be noise. */
+const isSubstantial = (fn) => fn.name !== "new" && (mutates(fn) || fn.to - fn.body > 2 || fn.calls.some(({ target }) => target.to - target.body > 2));
 
 /** A function's lines without those that only skipped nodes are on, as ranges. */
 function linesLeft(fn, skipped) {
@@ -82,6 +99,9 @@ export function indexOf(system) {
   const declared = (type) => enums.find((node) => child(node, "TypeIdentifier").text === type);
   const findEnum = (type) => declared(type) ?? declared(source.match(`(\\w+) as ${type}\\b`)?.[1]);
   const functions = functionsOf(files);
+  const bugs = new BugBranches(files);
+  const variantsOf = (fn, node) => bugs.variantsOf(files[fn.file], node);
+  const role = (fn) => roleOf(files[fn.file]);
 
   const noteNames = namesOf(typeOf("Note"), findEnum);
   const sites = functions.flatMap(({ node: within }, fn) =>
@@ -92,11 +112,23 @@ export function indexOf(system) {
     }),
   );
   for (const fn of functions) {
-    fn.calls = below(fn.node, "CallExpression").flatMap((node) => targetsOf(node, fn, functions, source).map((target) => ({ node, target })));
+    // A function that is passed by name, as in `map(Breaker::admit)`, counts as called.
+    const passed = below(fn.node, "ScopedIdentifier").filter(({ parent }) => parent.type === "ArgList");
+    const calls = [...below(fn.node, "CallExpression"), ...passed];
+    fn.calls = calls.flatMap((node) => targetsOf(node, fn, functions, source).map((target) => ({ node, target, variants: variantsOf(fn, node) })));
   }
   const inside = (node, nodes) => node !== undefined && (nodes.includes(node) || inside(node.parent, nodes));
   const callsOf = (fn, skipped) => fn.calls.filter(({ node }) => !inside(node, skipped));
   const span = (fn, { from, to } = fn) => ({ fn: functions.indexOf(fn), from, to });
+  const isAlgorithm = (fn) => /protocol|library/.test(role(fn)) && mutates(fn);
+
+  /** A span for each function that is called. It is limited to variants if all calls are. */
+  function calledSpans(calls) {
+    return [...new Set(calls.map(({ target }) => target))].map((fn) => {
+      const limits = calls.filter(({ target }) => target === fn).map(({ variants }) => variants);
+      return { ...span(fn), variants: limits.every(Boolean) ? limits.flat() : undefined };
+    });
+  }
 
   function branchesOf(handler, event) {
     let { arms, skipped, variable } = dispatch(handler.node, event);
@@ -111,15 +143,24 @@ export function indexOf(system) {
       const whole = !arm || matcher !== handler;
       const calls = [...matcher.calls.filter(({ node }) => inside(node, [arm])), ...(whole ? callsOf(handler, dead) : [])];
       // Those that change something: getters would only be noise.
-      const called = calls.map(({ target }) => target).filter((fn) => fn !== matcher && child(fn.node, "ParamList").text.includes("&mut"));
+      const mutating = calls.filter(({ target }) => target !== matcher && mutates(target));
+      const called = mutating.filter(({ target }) => role(target) === role(handler) || role(target) === "protocol");
       const own = whole ? linesLeft(handler, dead.filter((node) => inside(node, [handler.node]))) : [];
-      const lit = [...own.map((lines) => span(handler, lines)), ...(arm ? [span(matcher, arm)] : []), ...[...new Set(called)].map((fn) => span(fn))];
+      const lit = [...own.map((lines) => span(handler, lines)), ...(arm ? [span(matcher, arm)] : []), ...calledSpans(called)];
       const reached = new Map([[handler, []]]);
-      for (const [fn, via] of reached) {
-        for (const { node, target } of callsOf(fn, dead)) if (!reached.has(target)) reached.set(target, [...via, span(fn, node)]);
+      // Ways through the correct algorithm come first, so that a way has a bug's call only if there is no other.
+      for (const throughBugs of [false, true]) {
+        for (const [fn, via] of reached) {
+          for (const { node, target, variants } of callsOf(fn, dead)) {
+            if (!reached.has(target) && (throughBugs || !variants)) reached.set(target, [...via, { ...span(fn, node), variants }]);
+          }
+        }
       }
+      const library = [...reached].slice(1).filter(([fn]) => (fn.inLibrary ? isSubstantial(fn) : role(fn) === "support" && mutates(fn))).map(([fn, via]) => ({ fn: functions.indexOf(fn), via }));
+      const onlyCallsWorkload = mutating.some(({ target }) => role(target) === "workload") && ![...reached.keys()].some((fn) => fn !== handler && fn !== matcher && isAlgorithm(fn));
       const ways = sites.map(({ fn, node }, site) => ({ site, via: !inside(node, dead) && reached.get(functions[fn]) }));
-      return { lit, reaches: ways.filter(({ via }) => via) };
+      const workload = role(handler) === "workload" || onlyCallsWorkload || undefined;
+      return { lit, reaches: ways.filter(({ via }) => via), library, variants: arm && variantsOf(matcher, arm), workload };
     });
   }
 
@@ -136,10 +177,16 @@ export function indexOf(system) {
 
   const kinds = protocol.includes("actors!") && findEnum(protocolName);
   const actors = kinds ? below(kinds, "EnumVariant").map(({ text }) => text.match(/(\w+)\((?:Box<)?(?:\w+::)*(\w+)/).slice(1)) : [["", protocolName]];
+  const handlers = Object.fromEntries(actors.map(([actor, type]) => [actor, Object.fromEntries(handlersOf(type))]));
+  const events = Object.entries(handlers).flatMap(([actor, own]) =>
+    Object.entries(own).flatMap(([handler, all]) => Object.entries(all).map(([event, branches]) => ({ key: `${actor}/${handler}/${event}`, branches }))),
+  );
   return {
-    files: files.map(({ path, text }) => ({ path, text })),
-    functions: functions.map(({ name, file, from, body, to }) => ({ name, file, from, body, to })),
-    sites: sites.map(({ notes, fn, from, to }) => ({ notes, fn, from, to })),
-    handlers: Object.fromEntries(actors.map(([actor, type]) => [actor, Object.fromEntries(handlersOf(type))])),
+    files: files.map((file) => ({ path: file.path, text: file.text, role: roleOf(file), folds: bugs.foldsOf(file) })),
+    bugs: bugs.describe(functions),
+    functions: functions.map(({ name, owner, file, from, body, to }) => ({ name, owner, file, from, body, to })),
+    sites: sites.map(({ notes, fn, from, to, node }) => ({ notes, fn, from, to, variants: variantsOf(functions[fn], node) })),
+    handlers,
+    workload: events.filter(({ branches }) => branches.every(({ workload }) => workload)).map(({ key }) => key),
   };
 }
