@@ -1,6 +1,7 @@
 //! What needs no cluster: clocks, placements, estimates, traffic, replicated data types and collections as plain types with
 //! laws. Systems host them.
 
+pub mod actors;
 pub mod bounded;
 pub mod client;
 pub mod clocks;

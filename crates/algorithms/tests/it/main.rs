@@ -2,6 +2,7 @@
 
 extern crate netsplit_algorithms as algorithms;
 
+mod actors;
 mod clocks;
 mod crdt;
 mod hashing;

@@ -1,0 +1,83 @@
+//! Ready-made actors for the nodes around an algorithm: a [`LoadGenerator`], a [`WorkerServer`] and a [`FencedStore`].
+//!
+//! Each one brings its own messages, timers and notes. A protocol adds them as variants of its enums with [`embed!`](crate::embed),
+//! and passes the actor's settings by implementing [`Provides`] for its configuration.
+
+mod fenced_store;
+mod load_generator;
+mod request_stats;
+mod worker_server;
+
+use sim::{Named, NodeId};
+
+use crate::traffic::Outcome;
+
+pub use fenced_store::{FencedMsg, FencedNote, FencedStore};
+pub use load_generator::{HasLoad, LoadConfig, LoadGenerator, LoadNote, LoadTimer};
+pub use request_stats::RequestStats;
+pub use worker_server::{Job, ServerConfig, ServerTimer, WorkerServer};
+
+/// RNG stream ids of these actors. A protocol's own ids must stay below them.
+const DRAW_ARRIVAL: u32 = 1_000;
+const DRAW_SERVICE: u32 = 1_001;
+
+/// Identifies a request across clients and restarts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct RpcId {
+    /// The client that sent it.
+    pub client: NodeId,
+    /// How often the client had restarted.
+    pub incarnation: u32,
+    /// Counts the client's requests since it started, from 1.
+    pub number: u64,
+}
+
+/// The messages between a [`LoadGenerator`] and a [`WorkerServer`]. A proxy can forward them unchanged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
+pub enum Rpc {
+    /// A request.
+    Request(RpcId),
+    /// The response to a request.
+    Response(RpcId, Outcome),
+}
+
+/// A protocol's message, timer, note or cell type that can hold a `T`. Implement it with [`embed!`](crate::embed).
+pub trait Embeds<T>: From<T> {
+    /// Returns the `T`, if this value is one.
+    fn embedded(&self) -> Option<&T>;
+}
+
+/// A protocol with nothing of its own can use an actor's type directly.
+impl<T> Embeds<T> for T {
+    fn embedded(&self) -> Option<&T> {
+        Some(self)
+    }
+}
+
+/// Implements [`Embeds`] for a variant that holds an actor's type: `embed!(Timer::Load(LoadTimer));`.
+#[macro_export]
+macro_rules! embed {
+    ($outer:ident :: $variant:ident ($inner:ty)) => {
+        impl From<$inner> for $outer {
+            fn from(inner: $inner) -> Self {
+                Self::$variant(inner)
+            }
+        }
+
+        impl $crate::actors::Embeds<$inner> for $outer {
+            fn embedded(&self) -> Option<&$inner> {
+                match self {
+                    Self::$variant(inner) => Some(inner),
+                    #[allow(unreachable_patterns, reason = "the enum may have no other variant")]
+                    _ => None,
+                }
+            }
+        }
+    };
+}
+
+/// A protocol's configuration that supplies an actor's settings.
+pub trait Provides<Settings> {
+    /// Returns the settings for one node.
+    fn settings(&self, node: NodeId) -> Settings;
+}
