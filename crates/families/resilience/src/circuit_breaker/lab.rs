@@ -10,7 +10,7 @@ use view::pane::{Block, Edge, Graph, Item, Lane, Lanes, Layout, Node as Spot, Pa
 use view::stage::{Pool, Waiting};
 
 use super::oracle::{BreakerOracle, METRICS};
-use super::{Bugs, CALLER, CLIENTS, Call, Config, Guard, Msg, Node, Note, Op, SERVERS, SERVICES, Timer};
+use super::{Bugs, CALLER, CLIENTS, Call, Circuit, Config, Msg, Node, Note, Op, SERVERS, SERVICES, Timer};
 use crate::common::{self, CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
 
@@ -26,7 +26,7 @@ const BREAKERS: PaneInfo = PaneInfo { id: "breakers", title: "Breakers", heading
 const PATTERNS: [(&str, &str); 3] =
     [("steady", "Steady"), ("three-of-five", "20, in turn 3 fail, 2 succeed"), ("seventy-percent", "20, 70 % fail")];
 
-const RECOVER: Action = action("Let n2 recover", || vec![cmd::request("n2", Op::Be(Service::Works))]);
+const RECOVER: Action = action("Let n2 recover", || vec![cmd::request("n2", Op::SetMode(Service::Works))]);
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -41,8 +41,8 @@ static INFO: LabInfo = LabInfo {
         "n1 calls it for its clients. After three failures in a row it stops, and rejects their requests at once.",
     ),
     actions: &[
-        action("Make n2 fail", || vec![cmd::request("n2", Op::Be(Service::Fails))]),
-        action("Make n2 slow", || vec![cmd::request("n2", Op::Be(Service::Slow(2_000)))]),
+        action("Make n2 fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))]),
+        action("Make n2 slow", || vec![cmd::request("n2", Op::SetMode(Service::Slow(2_000)))]),
     ],
     hints: &[
         hint(Trigger::Note("open"), "The breaker is open.", "{who} rejects calls at once. n2 is left alone.")
@@ -80,7 +80,7 @@ static INFO: LabInfo = LabInfo {
     metrics: &METRICS,
     speed: 0.2,
     showcase: Showcase {
-        commands: || vec![cmd::request("n2", Op::Be(Service::Fails)).at_ms(400)],
+        commands: || vec![cmd::request("n2", Op::SetMode(Service::Fails)).at_ms(400)],
         from_us: 200_000,
         until_us: 2_600_000,
         still_us: 1_650_000,
@@ -104,7 +104,7 @@ const CHANGES: PlannedOps<Op> = PlannedOps {
     swarm: false,
     next: |stream, _| {
         let node = SERVICES[stream.range(0, 1) as usize];
-        Some(Command::Request { node, op: Op::Be(Service::any(stream)) })
+        Some(Command::Request { node, op: Op::SetMode(Service::any(stream)) })
     },
 };
 
@@ -136,15 +136,15 @@ impl Lab for BreakerLab {
                     node.role = "caller".into();
                     // Only a lock that is held makes anybody wait.
                     if config.bugs.lock_held_during_call {
-                        let since_us = |call: &Call| world.clock(CALLER).true_time_of(call.id.0, 0);
+                        let since_us = |call: &Call| world.clock(CALLER).true_time_of(call.id.arrived_us, 0);
                         let wait = |call: &Call| Waiting { hue: hue(call.service.0.into()), since_us: since_us(call) };
-                        let queue = |(service, guard): (_, &Guard)| Pool {
+                        let queue = |(service, circuit): (_, &Circuit)| Pool {
                             name: names.of(service).to_owned(),
-                            waiting: guard.waiting.iter().map(wait).collect(),
+                            waiting: circuit.waiting.iter().map(wait).collect(),
                             workers: Some(0),
                             ..Pool::default()
                         };
-                        node.work.pools = SERVICES.into_iter().zip(&caller.guards).map(queue).collect();
+                        node.work.pools = SERVICES.into_iter().zip(&caller.circuits).map(queue).collect();
                     }
                 }
                 Some(Node::Service(service)) => {
@@ -152,7 +152,7 @@ impl Lab for BreakerLab {
                     node.label = if *service == Service::Works { "" } else { service.name() }.into();
                     node.work.pools = common::at_work(world, id, |timer| matches!(timer, Timer::Serve { .. }));
                     let Some(caller) = caller.filter(|_| config.breaker) else { continue };
-                    let state = caller.guards[config.guard_of(id)].breaker.state();
+                    let state = caller.circuits[config.circuit_of(id)].breaker.state();
                     node.remark = Some(match state {
                         State::Closed { failures } if failures > 0 => format!("breaker closed, {failures} failed"),
                         State::HalfOpen { succeeded, .. } => format!("breaker half-open, {succeeded} succeeded"),
@@ -164,7 +164,8 @@ impl Lab for BreakerLab {
                     }
                 }
                 Some(Node::Client(client)) => {
-                    (node.role, node.label) = ("client".into(), client.0.map_or("", |last| last.name()).into());
+                    (node.role, node.label) =
+                        ("client".into(), client.last_outcome.map_or("", |last| last.name()).into());
                 }
                 None => {}
             }
@@ -186,11 +187,12 @@ impl Lab for BreakerLab {
     fn detail(node: &Node, names: &Names) -> Value {
         match node {
             Node::Caller(caller) => {
-                let state = |(&id, guard): (&_, &Guard)| (names.of(id).to_owned(), guard.breaker.state().name().into());
-                json!({"breaker": SERVICES.iter().zip(&caller.guards).map(state).collect::<Map<_, _>>()})
+                let state =
+                    |(&id, circuit): (&_, &Circuit)| (names.of(id).to_owned(), circuit.breaker.state().name().into());
+                json!({"breaker": SERVICES.iter().zip(&caller.circuits).map(state).collect::<Map<_, _>>()})
             }
             Node::Service(service) => json!({"is": service.name()}),
-            Node::Client(client) => json!({"last": client.0.map(|last| last.name())}),
+            Node::Client(client) => json!({"last": client.last_outcome.map(|last| last.name())}),
         }
     }
 
@@ -220,8 +222,9 @@ impl Lab for BreakerLab {
             return breakers(look);
         }
         let ended = look.oracle.ended.iter().rev();
-        let call =
-            |&(call, outcome, waited_us): &(Call, _, _)| (call.id.1, call.client, call.service, outcome, waited_us);
+        let call = |&(call, outcome, waited_us): &(Call, _, _)| {
+            (call.id.number, call.client, call.service, outcome, waited_us)
+        };
         let mut pane = common::calls(ended.map(call), look.names);
         pane.blocks.insert(0, Block::Histogram(latencies("How long clients waited", &look.oracle.waited)));
         pane
@@ -232,11 +235,11 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
     match note {
         Note::Ended { call, outcome } => {
             let [client, service] = [call.client, call.service].map(|node| names.of(node));
-            let text = format!("{me} answers {client}: call #{} to {service} {}", call.id.1, outcome.name());
+            let text = format!("{me} answers {client}: call #{} to {service} {}", call.id.number, outcome.name());
             let failed = matches!(outcome, Outcome::Failed | Outcome::TimedOut);
             (text, if failed { Weight::Event } else { Weight::Routine })
         }
-        Note::Turned { service, state } => {
+        Note::Transition { service, state } => {
             let what = match state {
                 State::Closed { .. } => "closes: calls pass again",
                 State::Open { .. } => "opens: calls are rejected at once",
@@ -244,7 +247,7 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
             };
             (format!("{me}’s breaker for {} {what}", names.of(*service)), Weight::Milestone)
         }
-        Note::Is(service) => common::tell_service(*service, me),
+        Note::ModeSet(service) => common::tell_service(*service, me),
     }
 }
 
@@ -253,7 +256,7 @@ fn states(look: LabContext<'_, BreakerLab>) -> Graph {
     let LabContext { world, oracle, names } = look;
     let (config, now_us) = (world.config(), world.time_us());
     let caller = world.node(CALLER).and_then(Node::caller);
-    let state_of = |service: &NodeId| Some(caller?.guards[config.guard_of(*service)].breaker.state());
+    let state_of = |service: &NodeId| Some(caller?.circuits[config.circuit_of(*service)].breaker.state());
     let left_us = |service: NodeId| match state_of(&service)? {
         State::Open { until_us } => Some(world.clock(CALLER).true_time_of(until_us, now_us) - now_us),
         _ => None,
@@ -301,7 +304,7 @@ fn breakers(look: LabContext<'_, BreakerLab>) -> Pane {
             Span { item: Item::new(state).pattern(pattern), from, until: None }
         };
         let mut spans = vec![span("closed", 0)];
-        for &(at_us, _, state) in oracle.turns.iter().filter(|turn| turn.1 == world.config().guard_of(service)) {
+        for &(at_us, _, state) in oracle.turns.iter().filter(|turn| turn.1 == world.config().circuit_of(service)) {
             spans.last_mut().into_iter().for_each(|last| last.until = Some(at_us));
             spans.push(span(state, at_us));
         }

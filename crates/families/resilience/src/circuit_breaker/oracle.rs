@@ -40,7 +40,7 @@ struct Since {
     clock_us: u64,
     /// How many calls have passed since, which of them have not ended, and how the others have.
     passed: u32,
-    under_way: Set<CallId>,
+    in_flight: Set<CallId>,
     succeeded: u32,
     failed_in_a_row: u32,
 }
@@ -50,7 +50,7 @@ impl Since {
     const START: [Self; SERVICES.len()] = [const { Self::new(State::Closed { failures: 0 }, 0) }; SERVICES.len()];
 
     const fn new(state: State, clock_us: u64) -> Self {
-        Self { state, clock_us, passed: 0, under_way: Set::new(), succeeded: 0, failed_in_a_row: 0 }
+        Self { state, clock_us, passed: 0, in_flight: Set::new(), succeeded: 0, failed_in_a_row: 0 }
     }
 }
 
@@ -89,23 +89,23 @@ impl BreakerOracle {
 
     /// n1 makes a call through a breaker.
     fn passes(&mut self, at: At, service: NodeId, id: CallId, config: &Config) {
-        let breaker = &mut self.breakers[config.guard_of(service)];
+        let breaker = &mut self.breakers[config.circuit_of(service)];
         breaker.passed += 1;
-        breaker.under_way.insert(id);
+        breaker.in_flight.insert(id);
         let (property, what) = match breaker.state {
             State::Open { .. } => (&FAIL_FAST, "is open"),
             State::HalfOpen { .. } if breaker.passed > config.probes => (&LIMITED_PROBES, "has no probe left"),
             _ => return,
         };
         self.board.violate(property, at, |names| {
-            format!("{} makes call #{}, but its breaker for {} {what}", names.of(CALLER), id.1, names.of(service))
+            format!("{} makes call #{}, but its breaker for {} {what}", names.of(CALLER), id.number, names.of(service))
         });
     }
 
     /// A call through a breaker has ended.
     fn ends(&mut self, clock_us: u64, call: Call, outcome: Outcome, config: &Config) {
-        let breaker = &mut self.breakers[config.guard_of(call.service)];
-        if breaker.under_way.remove(&call.id) {
+        let breaker = &mut self.breakers[config.circuit_of(call.service)];
+        if breaker.in_flight.remove(&call.id) {
             let succeeded = outcome == Outcome::Succeeded;
             breaker.succeeded += u32::from(succeeded);
             breaker.failed_in_a_row = if succeeded { 0 } else { breaker.failed_in_a_row + 1 };
@@ -115,7 +115,7 @@ impl BreakerOracle {
             Outcome::Failed | Outcome::TimedOut => 2,
             Outcome::Rejected | Outcome::Cancelled => 3,
         };
-        let waited_us = clock_us - call.id.0;
+        let waited_us = clock_us - call.id.arrived_us;
         self.counts[0] += 1;
         self.counts[metric] += 1;
         self.counts[5] = self.counts[5].max(waited_us / 1_000);
@@ -126,7 +126,7 @@ impl BreakerOracle {
 
     /// A breaker has another state.
     fn turns(&mut self, at: At, clock_us: u64, service: NodeId, state: State, config: &Config) {
-        let place = config.guard_of(service);
+        let place = config.circuit_of(service);
         let before = std::mem::replace(&mut self.breakers[place], Since::new(state, clock_us));
         let is_due = match (before.state, state) {
             (State::Closed { .. }, State::Open { .. }) => before.failed_in_a_row >= config.failures,
@@ -154,11 +154,11 @@ impl BreakerOracle {
 
     /// Checks, at the end of the step in which a call has ended, that its breaker has done what the results so far call for.
     fn judge(&mut self, at: At, clock_us: u64, call: Call, outcome: Outcome, config: &Config) {
-        let breaker = &self.breakers[config.guard_of(call.service)];
+        let breaker = &self.breakers[config.circuit_of(call.service)];
         let (failures_max, may_reject) = match breaker.state {
             State::Closed { .. } => (config.failures, false),
             State::Open { .. } => (u32::MAX, clock_us < breaker.clock_us + config.open_us),
-            State::HalfOpen { .. } => (1, breaker.passed >= config.probes && !breaker.under_way.is_empty()),
+            State::HalfOpen { .. } => (1, breaker.passed >= config.probes && !breaker.in_flight.is_empty()),
         };
         let (failures, state) = (breaker.failed_in_a_row, breaker.state.name());
         let whose = |names: &Names| format!("{}’s breaker for {}", names.of(CALLER), names.of(call.service));
@@ -170,7 +170,7 @@ impl BreakerOracle {
         if outcome == Outcome::Rejected && !may_reject {
             let for_ms = (clock_us - breaker.clock_us) / 1_000;
             self.board.violate(&ADMISSION, at, |names| {
-                format!("{} rejects call #{}, though it has been {state} for {for_ms} ms", whose(names), call.id.1)
+                format!("{} rejects call #{}, though it has been {state} for {for_ms} ms", whose(names), call.id.number)
             });
         }
     }
@@ -190,8 +190,8 @@ impl BreakerOracle {
                         self.ends(clock_us, call, outcome, config);
                     }
                 }
-                Note::Turned { service, state } => self.turns(at, clock_us, service, state, config),
-                Note::Is(_) => {}
+                Note::Transition { service, state } => self.turns(at, clock_us, service, state, config),
+                Note::ModeSet(_) => {}
             }
         }
         // Within a step a breaker changes before n1 goes by it.
@@ -228,9 +228,9 @@ impl Observer<Node> for BreakerOracle {
             self.observe_caller(record, world, clock_us);
         }
         // Calls that are still waiting count toward the longest wait.
-        for guard in world.node(CALLER).and_then(Node::caller).into_iter().flat_map(|caller| &caller.guards) {
-            if let Some((since_us, _)) = guard.under_way.keys().next() {
-                self.counts[5] = self.counts[5].max((clock_us - since_us) / 1_000);
+        for circuit in world.node(CALLER).and_then(Node::caller).into_iter().flat_map(|caller| &caller.circuits) {
+            if let Some(CallId { arrived_us, .. }) = circuit.in_flight.keys().next() {
+                self.counts[5] = self.counts[5].max((clock_us - arrived_us) / 1_000);
             }
         }
     }

@@ -22,13 +22,13 @@ impl Trace {
     }
 
     fn passes(&mut self, at_us: u64, number: u64) -> &mut Self {
-        self.0.passes(at(at_us), SERVICES[0], (0, number), &self.1);
+        self.0.passes(at(at_us), SERVICES[0], CallId { arrived_us: 0, number }, &self.1);
         self
     }
 
     fn ends(&mut self, number: u64, outcome: Outcome) -> &mut Self {
         let [service, client] = SERVICES;
-        let call = Call { id: (0, number), client, service, doomed: false };
+        let call = Call { id: CallId { arrived_us: 0, number }, client, service, doomed: false };
         self.0.ends(0, call, outcome, &self.1);
         self
     }
@@ -101,7 +101,7 @@ fn a_breaker_that_does_as_it_should_is_not() {
 /// n2 fails for ten seconds behind a breaker that was built with `built`, while the oracle expects `key` to be `expected`.
 fn outage(built: &str, key: &str, expected: u64) -> Rig<BreakerLab> {
     let mut rig = Rig::new(&ENTRY, "correct", built);
-    rig.set(key, expected).command(Command::Request { node: SERVICES[0], op: Op::Be(Service::Fails) });
+    rig.set(key, expected).command(Command::Request { node: SERVICES[0], op: Op::SetMode(Service::Fails) });
     rig.run_until_ms(10_000);
     rig
 }
@@ -125,11 +125,12 @@ fn violates_fail_fast_when_calls_pass_an_open_breaker() {
     let mut rig = Rig::<BreakerLab>::new(&ENTRY, "correct", "open-ms=1000");
     // The breaker seems to stay open while its probes pass.
     rig.tamper(|record| {
-        let probes =
-            |outcome: &_| matches!(outcome, sim::Outcome::Noted(Note::Turned { state: State::HalfOpen { .. }, .. }));
+        let probes = |outcome: &_| {
+            matches!(outcome, sim::Outcome::Noted(Note::Transition { state: State::HalfOpen { .. }, .. }))
+        };
         record.outcomes.retain(|outcome| !probes(outcome));
     });
-    rig.command(Command::Request { node: SERVICES[0], op: Op::Be(Service::Fails) }).run_until_ms(5_000);
+    rig.command(Command::Request { node: SERVICES[0], op: Op::SetMode(Service::Fails) }).run_until_ms(5_000);
     assert!(rig.violation(&FAIL_FAST).ends_with("but its breaker for n2 is open"));
 }
 
