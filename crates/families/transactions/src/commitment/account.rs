@@ -1,23 +1,22 @@
-//! A participant's part: an account that is locked from a yes to its outcome, and what its owner has promised and knows.
+//! A participant's durable state, and the steps that two-phase and three-phase commit share.
 
 use algorithms::bounded::keep_last;
-use sim::{Disk, Fx, Map, NodeId};
+use sim::{Disk, Fx, Map, NodeId, cell};
 
-use super::{BALANCE, COORDINATOR, Cell, Commitment, Msg, Note, Parts, Timer, Tx, Why};
+use super::{BALANCE, COORDINATOR, Cell, Commitment, Msg, Note, Parts, Reason, Timer, Tx};
 
-/// Of so many transactions a participant remembers the outcome.
+/// The number of decisions that a participant remembers.
 const OUTCOMES_MAX: usize = 64;
 
-/// What a participant keeps on its disk.
+/// A balance and the participant's transaction log. The account is locked from a yes vote until the decision.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Account {
-    /// What is in it.
     pub balance: i64,
-    /// What its owner has voted yes to and does not know the outcome of.
+    /// The transactions in doubt: it voted yes and does not know the decision.
     pub prepared: Map<Tx, Parts>,
-    /// Outcomes.
+    /// The latest decisions; true for commit.
     pub outcomes: Map<Tx, bool>,
-    /// The outcomes up to here are forgotten; whoever still needs them asks the coordinator.
+    /// Decisions up to this transaction are forgotten. A peer that needs one has to ask the coordinator.
     pub forgotten: Tx,
 }
 
@@ -28,95 +27,87 @@ impl Default for Account {
 }
 
 impl Account {
-    /// What the disk has of it.
-    pub fn boot<P: Commitment>(disk: &Disk<P>) -> Self {
-        match disk.cell("account") {
-            Some(Cell::Account(account)) => account.clone(),
-            _ => Self::default(),
-        }
+    /// Reads the account from disk.
+    pub fn recover<P: Commitment>(disk: &Disk<P>) -> Self {
+        cell!(disk, Cell::Account).cloned().unwrap_or_default()
     }
 
-    /// The transaction for which it is locked.
+    /// Returns the transaction that holds the lock.
     pub fn locked_by(&self) -> Option<Tx> {
         self.prepared.keys().next().copied()
     }
 
-    /// Whether its owner has voted yes and does not know the outcome.
-    pub fn doubts(&self, tx: Tx) -> bool {
+    pub fn is_in_doubt(&self, tx: Tx) -> bool {
         self.prepared.contains_key(&tx)
     }
 
-    /// The other participants of what its owner has voted yes to.
-    pub fn others(&self, tx: Tx, me: NodeId) -> Vec<NodeId> {
-        let parts = self.prepared.get(&tx).into_iter().flat_map(Map::keys);
-        parts.copied().filter(|&node| node != me).collect()
+    fn has_decided(&self, tx: Tx) -> bool {
+        !self.is_in_doubt(tx) && (self.outcomes.contains_key(&tx) || tx <= self.forgotten)
     }
 
-    /// Votes. A copy of the question gets the same answer; what is over has been answered.
-    pub fn vote<P: Commitment>(&mut self, tx: Tx, parts: Parts, fx: &mut Fx<'_, P>) {
-        let Some(&change) = parts.get(&fx.me()) else { return };
-        if !self.doubts(tx) && !self.is_over(tx) {
-            let locked = self.locked_by().filter(|_| P::minds_locks(fx.config()));
-            let why_not = match locked {
-                Some(other) => Some(Why::Locked(other)),
-                None if self.balance + change < 0 => Some(Why::Short(self.balance)),
-                None => None,
-            };
-            if let Some(why) = why_not {
-                self.decide(tx, false, why, fx);
-            } else {
-                self.prepared.insert(tx, parts);
-                fx.save(Cell::Account(self.clone()));
-                fx.set_timer(Timer::Patience(tx), fx.config().timeout_us);
-                fx.note(Note::Prepared { tx });
-            }
-        }
-        let yes = self.doubts(tx);
-        if yes || self.outcomes.get(&tx) == Some(&false) {
-            fx.send_durable(COORDINATOR, Msg::Vote { tx, yes });
+    /// Returns whether it has neither voted on a transaction nor decided it.
+    pub fn is_new(&self, tx: Tx) -> bool {
+        !self.is_in_doubt(tx) && !self.has_decided(tx)
+    }
+
+    /// Returns the other participants of a transaction in doubt.
+    pub fn peers(&self, tx: Tx, me: NodeId) -> Vec<NodeId> {
+        let participants = self.prepared.get(&tx).into_iter().flat_map(Map::keys);
+        participants.copied().filter(|&node| node != me).collect()
+    }
+
+    /// Takes the lock and logs the promise to commit. From here on the participant cannot abort on its own.
+    pub fn prepare<P: Commitment>(&mut self, tx: Tx, parts: Parts, fx: &mut Fx<'_, P>) {
+        self.prepared.insert(tx, parts);
+        fx.save(Cell::Account(self.clone()));
+        fx.set_timer(Timer::Timeout(tx), fx.config().timeout_us);
+        fx.note(Note::Prepared { tx });
+    }
+
+    /// Sends the vote once it is on disk: yes if prepared, no if aborted.
+    pub fn send_vote<P: Commitment>(&self, tx: Tx, fx: &mut Fx<'_, P>) {
+        if self.is_in_doubt(tx) {
+            fx.send_durable(COORDINATOR, Msg::Vote { tx, yes: true });
+        } else if self.outcomes.get(&tx) == Some(&false) {
+            fx.send_durable(COORDINATOR, Msg::Vote { tx, yes: false });
         }
     }
 
-    /// Hears an outcome, and acknowledges it where it is the coordinator who tells it.
-    pub fn learn<P: Commitment>(&mut self, from: NodeId, (tx, commit): (Tx, bool), fx: &mut Fx<'_, P>) {
-        if self.doubts(tx) || !(commit || self.is_over(tx)) {
-            self.decide(tx, commit, Why::Told(from), fx);
+    /// Applies a decision, and acknowledges it if it came from the coordinator.
+    pub fn on_decision<P: Commitment>(&mut self, from: NodeId, tx: Tx, commit: bool, fx: &mut Fx<'_, P>) {
+        // An abort can overtake its prepare.
+        if self.is_in_doubt(tx) || (self.is_new(tx) && !commit) {
+            self.decide(tx, commit, Reason::Told(from), fx);
         }
-        if from == COORDINATOR && self.is_over(tx) {
+        if from == COORDINATOR && self.has_decided(tx) {
             let commit = self.outcomes.get(&tx).copied().unwrap_or(commit);
             fx.send_durable(from, Msg::Ack { tx, commit });
         }
     }
 
-    /// Tells somebody in doubt the outcome, where its owner is not in doubt as well. Whoever has not voted is free to abort,
-    /// and by that frees the one that asks.
-    pub fn answer<P: Commitment>(&mut self, from: NodeId, tx: Tx, fx: &mut Fx<'_, P>) {
-        if !self.doubts(tx) && !self.is_over(tx) {
-            self.decide(tx, false, Why::NotVoted(from), fx);
+    /// Tells a node in doubt the decision. A participant that has not voted yet aborts, which unblocks that node.
+    pub fn on_decision_request<P: Commitment>(&mut self, from: NodeId, tx: Tx, fx: &mut Fx<'_, P>) {
+        if self.is_new(tx) {
+            self.decide(tx, false, Reason::NotVoted(from), fx);
         }
         if let Some(&commit) = self.outcomes.get(&tx) {
-            fx.send_durable(from, Msg::Outcome { tx, commit });
+            fx.send_durable(from, Msg::Decision { tx, commit });
         }
     }
 
-    /// Decides, for good: changes the account or leaves it, and releases the lock.
-    pub fn decide<P: Commitment>(&mut self, tx: Tx, commit: bool, why: Why, fx: &mut Fx<'_, P>) {
+    /// Commits or aborts, logs the decision, and releases the lock.
+    pub fn decide<P: Commitment>(&mut self, tx: Tx, commit: bool, why: Reason, fx: &mut Fx<'_, P>) {
         if let Some(parts) = self.prepared.remove(&tx)
             && commit
         {
             self.balance += parts.get(&fx.me()).copied().unwrap_or(0);
         }
         self.outcomes.insert(tx, commit);
-        if let Some(gone) = keep_last(&mut self.outcomes, OUTCOMES_MAX) {
-            self.forgotten = self.forgotten.max(gone);
+        if let Some(dropped) = keep_last(&mut self.outcomes, OUTCOMES_MAX) {
+            self.forgotten = self.forgotten.max(dropped);
         }
         fx.save(Cell::Account(self.clone()));
-        fx.cancel_timer(Timer::Patience(tx));
+        fx.cancel_timer(Timer::Timeout(tx));
         fx.note(Note::Decided { tx, commit, why });
-    }
-
-    /// Whether its owner knows the outcome, or has known it.
-    fn is_over(&self, tx: Tx) -> bool {
-        !self.doubts(tx) && (self.outcomes.contains_key(&tx) || tx <= self.forgotten)
     }
 }

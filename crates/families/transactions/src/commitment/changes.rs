@@ -27,11 +27,11 @@ impl Changes {
             }
         }
         // The outcome of a very old transaction is forgotten as it is written. Only the balance shows which it was.
-        let is_forgotten = |tx: &&Tx| !after.doubts(**tx) && !after.outcomes.contains_key(*tx);
+        let is_forgotten = |tx: &&Tx| !after.is_in_doubt(**tx) && !after.outcomes.contains_key(*tx);
         decided.extend(before.prepared.keys().filter(is_forgotten).map(|&tx| (tx, after.balance != before.balance)));
         let committed = decided.iter().filter(|(_, commit)| *commit);
         let moved: i64 = committed.filter_map(|(tx, _)| before.prepared.get(tx)?.get(&owner)).sum();
-        let prepared = after.prepared.keys().copied().filter(|&tx| !before.doubts(tx)).collect();
+        let prepared = after.prepared.keys().copied().filter(|&tx| !before.is_in_doubt(tx)).collect();
         Self { prepared, decided, balance_due: before.balance + moved }
     }
 }

@@ -10,7 +10,7 @@ use check::Oracle;
 use lab::prelude::*;
 use sim::Set;
 
-use super::{COORDINATOR, Commitment, Ledger, Msg, Note, Timer, Tx, Witness, panes, words};
+use super::{COORDINATOR, Commitment, CoordinatorLog, Msg, Note, Timer, Tx, Witness, panes, words};
 
 /// What a lab about atomic commitment fills in as its protocol has something else to say.
 pub(crate) const BASE: LabInfo =
@@ -68,7 +68,7 @@ pub(crate) trait Staged: Commitment {
 
     /// Whether the node is in charge.
     fn leads(&self) -> bool {
-        self.ledger().is_some()
+        self.log().is_some()
     }
 
     /// What else there is of a participant's state as data, in documented fields.
@@ -97,8 +97,8 @@ impl<P: Staged> Lab for CommitLab<P> {
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.in_charge = world.node(id).map_or(id == COORDINATOR, P::leads);
             let Some(state) = world.node(id) else { continue };
-            match state.ledger() {
-                Some(ledger) => dress_coordinator(ledger, |tx| state.state(tx), node),
+            match state.log() {
+                Some(log) => dress_coordinator(log, |tx| state.state(tx), node),
                 None => dress_participant(state, node),
             }
         }
@@ -106,12 +106,12 @@ impl<P: Staged> Lab for CommitLab<P> {
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         let shape = match msg {
-            Msg::Prepare { .. } | Msg::Ask { .. } | Msg::Elect { .. } | Msg::StateRequest { .. } => {
+            Msg::Prepare { .. } | Msg::DecisionRequest { .. } | Msg::Elect { .. } | Msg::StateRequest { .. } => {
                 MessageShape::Triangle
             }
             Msg::PreCommit { .. } => MessageShape::Circle,
-            Msg::Vote { yes: true, .. } | Msg::Outcome { commit: true, .. } => MessageShape::Diamond,
-            Msg::Vote { yes: false, .. } | Msg::Outcome { commit: false, .. } => MessageShape::Square,
+            Msg::Vote { yes: true, .. } | Msg::Decision { commit: true, .. } => MessageShape::Diamond,
+            Msg::Vote { yes: false, .. } | Msg::Decision { commit: false, .. } => MessageShape::Square,
             Msg::Ack { .. } | Msg::InDoubtToo { .. } | Msg::PreCommitted { .. } | Msg::Recovered { .. } => {
                 MessageShape::Ring
             }
@@ -122,7 +122,7 @@ impl<P: Staged> Lab for CommitLab<P> {
     /// For the coordinator: `newest`, and the `open` transactions with their `outcome` (none before there is one) and
     /// who is `missing`. For a participant: `balance`, what it has `prepared`, `outcomes`, and what its protocol adds.
     fn detail(node: &P, names: &Names) -> Value {
-        if let Some(Ledger { records, missing, .. }) = node.ledger() {
+        if let Some(CoordinatorLog { records, missing, .. }) = node.log() {
             let open = records.open.iter().map(|(tx, open)| {
                 let missing = missing.get(tx).into_iter().flatten().map(|&node| names.of(node));
                 let (does, outcome) = (words::changes(&open.parts, names), open.outcome.map(outcome));
@@ -183,12 +183,12 @@ const fn outcome(commit: bool) -> &'static str {
 }
 
 /// The newest transaction that has not ended gives the coordinator its hue; `state` is what it does about one.
-fn dress_coordinator(ledger: &Ledger, state: impl Fn(Tx) -> &'static str, node: &mut view::Node) {
+fn dress_coordinator(log: &CoordinatorLog, state: impl Fn(Tx) -> &'static str, node: &mut view::Node) {
     node.role = "coordinator".into();
-    let Some((tx, open)) = ledger.records.open.last_key_value() else { return };
+    let Some((tx, open)) = log.records.open.last_key_value() else { return };
     node.hue = hue(*tx);
     node.label = title(tx);
-    let missing = ledger.missing.get(tx).map_or(0, Set::len);
+    let missing = log.missing.get(tx).map_or(0, Set::len);
     match (open.outcome, state(*tx)) {
         (Some(commit), _) => node.remark = Some(format!("T{tx}: {}", outcome(commit))),
         (None, "") => node.badge = Some(format!("{} / {} yes", open.parts.len() - missing, open.parts.len())),

@@ -1,55 +1,45 @@
-//! Atomic commitment: several accounts change together, or none does. Here is what all protocols for it have in common.
+//! The types and steps that two-phase and three-phase commit share.
 //!
-//! n1 coordinates, n2 and so on keep an account each. A transaction takes money from one account and puts it into one or
-//! more others. Every protocol begins alike: the coordinator asks for votes, and whoever votes yes has promised to commit,
-//! holds the lock of its account, and is *in doubt* until it hears the outcome; one whose account is locked or short of money
-//! votes no. And every protocol ends alike: the outcome is on disk before anybody hears it, and the coordinator tells it until
-//! everybody has acknowledged it. They differ in what comes between, and in who decides once somebody is gone.
+//! The coordinator is n1, and every other node is a participant with one account. A transaction moves money from one account to
+//! one or more others. A participant votes no if its account is locked or has insufficient funds. If it votes yes, it holds the lock
+//! and is *in doubt* until it learns the decision. A decision is logged before it is sent, and resent until it is acknowledged.
 //!
-//! | file | what it has |
-//! | --- | --- |
-//! | `ledger.rs` | the coordinator's part: transactions, votes, outcomes |
-//! | `account.rs` | a participant's part: the account, its lock, what it has promised and knows |
-//! | `witness.rs` | what must hold whatever the protocol: rules AC1–AC5 |
-//! | `changes.rs` | the difference between two versions of an account, for the witness |
-//! | `lab.rs`, `words.rs`, `panes.rs` | what an audience sees of it |
-//!
-//! Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems", 1987, ch. 7 (BHG below), has
-//! the rules. Left out in all protocols: clients that retry, waiting for locks (a vote of no takes its place), a tree of coordinators, read-only
-//! participants, and presumed abort or commit.
+//! The correctness conditions AC1 to AC5 are from Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database
+//! Systems", 1987, ch. 7 (BHG). Left out: client retries, waiting for locks, trees of coordinators, read-only participants, presumed
+//! abort and presumed commit.
 
 mod account;
 mod changes;
 pub(crate) mod lab;
-mod ledger;
+mod log;
 mod panes;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod scope;
 mod witness;
 mod words;
+pub(crate) mod workload;
 
-use sim::{Flags, Map, Named, NodeId, Operation, Params, Protocol, Shared};
+use sim::{Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Shared};
 
 pub(crate) use account::Account;
-pub(crate) use ledger::{Ledger, Records};
+pub(crate) use log::{CoordinatorLog, Records};
 pub(crate) use witness::{
     ATOMIC_COMMITMENT, COMMIT_NEEDS_ALL, EXACT_BALANCES, LEARNED_FROM_PEER, Lock, Recovery, STRICTNESS, TERMINATION,
     Witness, linked, teller,
 };
 
-/// The coordinator.
 pub(crate) const COORDINATOR: NodeId = NodeId(0);
 
-/// What is in each account at first.
+/// The opening balance of each account.
 pub(crate) const BALANCE: i64 = 100;
 
-/// A transaction, by its number.
+/// A transaction number.
 pub(crate) type Tx = u64;
 
-/// Whose accounts a transaction changes, and by how much.
+/// The change to each participant's balance.
 pub(crate) type Parts = Map<NodeId, i64>;
 
-/// A protocol for atomic commitment. A known mistake of it may lie in what is common to all; that is what its methods are for.
+/// An atomic commitment protocol.
 pub(crate) trait Commitment:
     Protocol<
         Config = Config<<Self as Commitment>::Bugs>,
@@ -61,44 +51,36 @@ pub(crate) trait Commitment:
         Note = Note,
     >
 {
-    /// Its known mistakes.
+    /// Its bug flags.
     type Bugs: Flags;
 
-    /// The ledger of a coordinator.
-    fn ledger(&self) -> Option<&Ledger>;
+    /// Returns the log, if this node is the coordinator.
+    fn log(&self) -> Option<&CoordinatorLog>;
 
-    /// The account of a participant.
+    /// Returns the account, if this node is a participant.
     fn account(&self) -> Option<&Account>;
 
-    /// How long a coordinator waits for answers, in µs.
-    fn answer_us(config: &Self::Config) -> u64 {
+    /// Returns how long the coordinator waits for replies.
+    fn reply_timeout_us(config: &Self::Config) -> u64 {
         config.timeout_us
     }
 
-    /// Whether a participant votes no while its account is locked.
-    fn minds_locks(_config: &Self::Config) -> bool {
-        true
-    }
-
-    /// What the coordinator writes to its disk; none for nothing.
-    fn kept(records: &Records, _config: &Self::Config) -> Option<Records> {
-        Some(records.clone())
+    /// Writes the coordinator's log to disk.
+    fn save_records(records: Records, fx: &mut Fx<'_, Self>) {
+        fx.save(Cell::Transactions(records));
     }
 }
 
-/// What all nodes know from the start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub(crate) struct Config<B: Flags> {
-    /// How many accounts there are.
     #[param]
     pub participants: u32,
-    /// How long a participant in doubt waits before it does something about it, in µs.
+    /// How long a participant in doubt waits before it asks for the decision.
     #[param("timeout-ms")]
     pub timeout_us: u64,
-    /// About how often the coordinator begins a transaction of its own accord, in µs; 0 for never.
+    /// The mean time between random transfers; 0 for none.
     #[param("transfer-every-ms")]
     pub workload_us: u64,
-    /// The mistakes to make.
     pub bugs: B,
 }
 
@@ -109,70 +91,80 @@ impl<B: Flags> Config<B> {
     }
 }
 
-/// What nodes send to each other.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Shared)]
 #[shared(tx: Tx)]
 pub(crate) enum Msg {
-    /// The coordinator wants a vote.
+    /// The coordinator asks for a vote.
     Prepare { tx: Tx, parts: Parts },
-    /// A participant votes; a no is its decision as well.
+    /// A vote. A participant that votes no has already aborted.
     #[named(if *yes { "vote-yes" } else { "vote-no" })]
     Vote { tx: Tx, yes: bool },
-    /// Somebody who knows the outcome tells it.
+    /// The decision, from the coordinator or from a peer that knows it.
     #[named(if *commit { "commit" } else { "abort" })]
-    Outcome { tx: Tx, commit: bool },
-    /// A participant has the outcome on its disk.
+    Decision { tx: Tx, commit: bool },
+    /// The participant has logged the decision.
     Ack { tx: Tx, commit: bool },
-    /// Somebody in doubt asks for the outcome.
-    Ask { tx: Tx },
+    /// A node in doubt asks for the decision.
+    #[named("ask")]
+    DecisionRequest { tx: Tx },
     /// A participant that was asked is in doubt as well.
     InDoubtToo { tx: Tx },
-    /// Third phase: everybody has voted yes, and who hears this may be sure of it.
+    /// 3PC: all participants have voted yes.
     PreCommit { tx: Tx },
-    /// A participant is pre-committed: it has heard that everybody has voted yes.
+    /// 3PC: acknowledges a pre-commit.
     PreCommitted { tx: Tx },
-    /// A participant that has lost its coordinator wants this one in its place.
+    /// 3PC: asks the receiver to replace the failed coordinator.
     Elect { tx: Tx },
-    /// A participant in the coordinator's place wants to know how the others stand.
+    /// 3PC: the new coordinator asks for a participant's state.
     StateRequest { tx: Tx },
-    /// A participant in doubt that has crashed since its yes says what its disk has.
+    /// 3PC: a participant that crashed while in doubt reports its logged state.
     Recovered { tx: Tx, pre_committed: bool },
 }
 
-/// What a node waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 pub(crate) enum Timer {
-    /// Votes, acknowledgements or an outcome.
-    Patience(Tx),
-    /// The next transaction.
+    /// Votes, acknowledgements or a decision are overdue.
+    #[named("patience")]
+    Timeout(Tx),
+    /// The next random transfer is due.
     Workload,
 }
 
-/// A transfer: so much from one account to each of the others.
+/// Moves `amount` from one account to each of the others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Operation)]
 pub(crate) struct Transfer {
-    /// Who gives.
     pub from: NodeId,
-    /// Who gets.
     pub to: Vec<NodeId>,
-    /// How much each of them gets.
     pub amount: i64,
+}
+
+impl Transfer {
+    /// Returns the change to each account, or `None` if an account is unknown or named twice.
+    fn parts(&self, participants: u32) -> Option<Parts> {
+        let mut parts: Parts = self.to.iter().map(|&node| (node, self.amount)).collect();
+        parts.insert(self.from, -self.amount * self.to.len() as i64);
+        let distinct = parts.len() == self.to.len() + 1;
+        let known = parts.keys().all(|node| (1..=participants).contains(&node.0));
+        (distinct && known).then_some(parts)
+    }
 }
 
 /// The answer to a [`Transfer`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Ret {
-    /// It has been decided.
-    Decided { tx: Tx, commit: bool },
+    Decided {
+        tx: Tx,
+        commit: bool,
+    },
     /// Only the coordinator begins transactions.
     NotTheCoordinator,
-    /// The accounts of a transfer differ, and are there.
+    /// An account is unknown or named twice.
     NoSuchAccounts,
     /// Too many transactions are open.
     Busy,
 }
 
-/// What is on a node's disk, each time as a whole.
+/// The disk cells, each written atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 pub(crate) enum Cell {
     /// The coordinator's transactions.
@@ -183,36 +175,35 @@ pub(crate) enum Cell {
     PreCommitted(Tx),
 }
 
-/// Why somebody decides.
+/// The reason for a decision.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Why {
-    /// Everybody has voted yes.
+pub(crate) enum Reason {
+    /// All participants voted yes.
     AllYes,
-    /// This one has voted no.
+    /// This participant voted no.
     No(NodeId),
-    /// These have not voted in time.
+    /// These participants did not vote in time.
     Silent(Vec<NodeId>),
-    /// The coordinator comes back, and has no outcome on its disk.
+    /// The coordinator restarted and found no decision in its log.
     Restarted,
-    /// This one has told it.
+    /// This node sent the decision.
     Told(NodeId),
     /// The account is locked by this transaction.
     Locked(Tx),
-    /// There is only so much in the account.
+    /// Insufficient funds: this is the balance.
     Short(i64),
-    /// It had not voted when this one asked.
+    /// It had not voted when this peer asked for the decision.
     NotVoted(NodeId),
-    /// A mistake: it has waited for long enough.
+    /// A bug: it timed out while in doubt.
     Impatience,
-    /// Everybody is pre-committed but for these, who are silent and so have crashed.
+    /// 3PC: all are pre-committed, except these silent participants, which are presumed to have crashed.
     PreCommitted(Vec<NodeId>),
-    /// Nobody is pre-committed, unless it is these, who are silent and so have crashed.
+    /// 3PC: none of those that answered is pre-committed; these silent ones are presumed to have crashed.
     Uncertain(Vec<NodeId>),
-    /// All had crashed, all are back, and none of them knows an outcome.
+    /// 3PC: all nodes crashed and recovered, and none knows a decision.
     TotalFailure,
 }
 
-/// What a node says about itself.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 pub(crate) enum Note {
     /// The coordinator asks for votes.
@@ -221,7 +212,7 @@ pub(crate) enum Note {
     Counted { tx: Tx, missing: Vec<NodeId> },
     /// A node decides.
     #[named(if *commit { "committed" } else { "aborted" })]
-    Decided { tx: Tx, commit: bool, why: Why },
+    Decided { tx: Tx, commit: bool, why: Reason },
     /// Everybody has acknowledged, and the coordinator forgets.
     Ended { tx: Tx },
     /// A participant votes yes and locks its account.

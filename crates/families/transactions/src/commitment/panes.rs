@@ -31,7 +31,7 @@ pub(crate) fn transactions<P: Staged>(look: LabContext<'_, CommitLab<P>>) -> Pan
     let said = &oracle.said;
     let nodes = world.config().nodes();
     let newest: Vec<Tx> = said.keys().rev().take(SHOWN / 2).copied().collect();
-    let open = |(tx, said): &(&Tx, &Said)| nodes.iter().any(|node| said.doubts(*node)) || newest.contains(tx);
+    let open = |(tx, said): &(&Tx, &Said)| nodes.iter().any(|node| said.is_in_doubt(*node)) || newest.contains(tx);
     let mut shown: Vec<(&Tx, &Said)> = said.iter().rev().filter(open).take(SHOWN).collect();
     shown.reverse();
     let row =
@@ -61,7 +61,7 @@ fn cell(said: &Said, node: NodeId) -> Vec<Item> {
         Some(false) if said.votes.get(&node) == Some(&false) => Item::new("no").mark(Some(Mark::No)),
         Some(false) => Item::new("abort").pattern(Pattern::Strong),
         None if said.pre_committed.contains(&node) => Item::new("pre-commit").pattern(Pattern::Tentative),
-        None if said.doubts(node) => Item::new("yes").mark(Some(Mark::Waits)).pattern(Pattern::Tentative),
+        None if said.is_in_doubt(node) => Item::new("yes").mark(Some(Mark::Waits)).pattern(Pattern::Tentative),
         None if node == COORDINATOR => Item::new("asks"),
         None => Item::new("silent").pattern(Pattern::Faint),
     }]

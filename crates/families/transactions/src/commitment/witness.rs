@@ -76,7 +76,7 @@ pub(crate) struct Said {
 
 impl Said {
     /// Whether a participant has voted yes and has not decided.
-    pub fn doubts(&self, node: NodeId) -> bool {
+    pub fn is_in_doubt(&self, node: NodeId) -> bool {
         self.has_voted_yes(node) && !self.decided.contains_key(&node)
     }
 
@@ -237,7 +237,7 @@ impl Witness {
             Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => {
                 // A crash may keep some of the unsynced writes.
                 self.read_disk(at, node, world);
-                self.written.insert(node, Account::boot(world.disk(node)));
+                self.written.insert(node, Account::recover(world.disk(node)));
                 self.release(at, |(_, holder)| holder == node);
             }
             Event::Command(Command::Restart(node)) => self.recover(at, node),
@@ -358,9 +358,9 @@ impl Witness {
                     self.decides(at, from, *tx, false);
                 }
             }
-            Msg::Outcome { tx, commit } | Msg::Ack { tx, commit } => self.decides(at, from, *tx, *commit),
+            Msg::Decision { tx, commit } | Msg::Ack { tx, commit } => self.decides(at, from, *tx, *commit),
             Msg::PreCommit { .. } | Msg::PreCommitted { .. } => drop(said.pre_committed.insert(from)),
-            Msg::Ask { .. }
+            Msg::DecisionRequest { .. }
             | Msg::InDoubtToo { .. }
             | Msg::Elect { .. }
             | Msg::StateRequest { .. }
@@ -488,7 +488,7 @@ impl Witness {
 /// Who has told a node this outcome, if the step is that somebody has.
 pub(crate) fn teller<P: Protocol<Msg = Msg>>(record: &Record<P>, (tx, commit): (Tx, bool)) -> Option<NodeId> {
     match &record.event {
-        Event::Deliver { id, msg } if *msg == (Msg::Outcome { tx, commit }) => Some(id.from),
+        Event::Deliver { id, msg } if *msg == (Msg::Decision { tx, commit }) => Some(id.from),
         _ => None,
     }
 }

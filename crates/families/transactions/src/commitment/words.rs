@@ -1,6 +1,6 @@
 //! What happens in atomic commitment, in words.
 
-use super::{COORDINATOR, Commitment, Msg, Note, Parts, Ret, Why};
+use super::{COORDINATOR, Commitment, Msg, Note, Parts, Reason, Ret};
 use lab::prelude::*;
 
 /// What a transaction does: "n2 −10, n3 +10".
@@ -35,7 +35,7 @@ fn topic<P: Commitment>(record: &Record<P>) -> Topic {
     match record.event {
         Event::Deliver { msg: Msg::Ack { .. }, .. } => ("acknowledgement", "acknowledgements"),
         Event::Deliver {
-            msg: Msg::Ask { .. } | Msg::InDoubtToo { .. } | Msg::StateRequest { .. } | Msg::Recovered { .. },
+            msg: Msg::DecisionRequest { .. } | Msg::InDoubtToo { .. } | Msg::StateRequest { .. } | Msg::Recovered { .. },
             ..
         } => ("question", "questions"),
         _ => OTHER,
@@ -89,24 +89,26 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
     }
 }
 
-fn tell_why(why: &Why, names: &Names) -> String {
+fn tell_why(why: &Reason, names: &Names) -> String {
     match why {
-        Why::AllYes => "every participant has voted yes".into(),
-        Why::No(node) => format!("{} has voted no", names.of(*node)),
-        Why::Silent(nodes) => format!("no vote has come from {}", names.list(nodes)),
-        Why::Restarted => "it was down, and has no outcome on its disk".into(),
-        Why::Told(node) => format!("{} says so", names.of(*node)),
-        Why::Locked(tx) => format!("its account is locked by T{tx}, so it votes no"),
-        Why::Short(balance) => format!("there is only {balance} in its account, so it votes no"),
-        Why::NotVoted(node) => format!("{} asks, and it has not voted yet", names.of(*node)),
-        Why::Impatience => "it has timed out".into(),
-        Why::PreCommitted(silent) if silent.is_empty() => "everybody is pre-committed".into(),
-        Why::PreCommitted(silent) => {
+        Reason::AllYes => "every participant has voted yes".into(),
+        Reason::No(node) => format!("{} has voted no", names.of(*node)),
+        Reason::Silent(nodes) => format!("no vote has come from {}", names.list(nodes)),
+        Reason::Restarted => "it was down, and has no outcome on its disk".into(),
+        Reason::Told(node) => format!("{} says so", names.of(*node)),
+        Reason::Locked(tx) => format!("its account is locked by T{tx}, so it votes no"),
+        Reason::Short(balance) => format!("there is only {balance} in its account, so it votes no"),
+        Reason::NotVoted(node) => format!("{} asks, and it has not voted yet", names.of(*node)),
+        Reason::Impatience => "it has timed out".into(),
+        Reason::PreCommitted(silent) if silent.is_empty() => "everybody is pre-committed".into(),
+        Reason::PreCommitted(silent) => {
             format!("it takes {} for dead, and everybody else is pre-committed", names.list(silent))
         }
-        Why::Uncertain(silent) if silent.is_empty() => "nobody is pre-committed, so nobody has committed".into(),
-        Why::Uncertain(silent) => format!("it takes {} for dead, and nobody else is pre-committed", names.list(silent)),
-        Why::TotalFailure => "everybody has crashed and is back, and nobody knows an outcome".into(),
+        Reason::Uncertain(silent) if silent.is_empty() => "nobody is pre-committed, so nobody has committed".into(),
+        Reason::Uncertain(silent) => {
+            format!("it takes {} for dead, and nobody else is pre-committed", names.list(silent))
+        }
+        Reason::TotalFailure => "everybody has crashed and is back, and nobody knows an outcome".into(),
     }
 }
 
@@ -116,11 +118,11 @@ fn tell_delivery(from: &str, me: &str, msg: &Msg) -> String {
         Msg::Vote { tx, yes } => {
             format!("{me} hears {from}’s {} to T{tx}, too late to matter", if *yes { "yes" } else { "no" })
         }
-        Msg::Outcome { tx, commit } => {
+        Msg::Decision { tx, commit } => {
             format!("{from} tells {me} to {} T{tx}, which it knows", if *commit { "commit" } else { "abort" })
         }
         Msg::Ack { tx, .. } => format!("{me} hears that {from} has the outcome of T{tx} on disk"),
-        Msg::Ask { tx } => format!("{from} asks {me} for the outcome of T{tx}"),
+        Msg::DecisionRequest { tx } => format!("{from} asks {me} for the outcome of T{tx}"),
         Msg::InDoubtToo { tx } => format!("{from} tells {me} that it is in doubt about T{tx} too"),
         Msg::PreCommit { tx } => format!("{from} tells {me} once more that everybody has voted yes to T{tx}"),
         Msg::PreCommitted { tx } => format!("{from} tells {me} that it is pre-committed for T{tx}"),

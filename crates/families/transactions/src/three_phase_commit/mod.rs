@@ -62,7 +62,9 @@ mod tests;
 
 use sim::{Actor, Disk, Flags, Fx, Protocol, Variants};
 
-use crate::commitment::{self, Account, COORDINATOR, Cell, Commitment, Ledger, Msg, Note, Ret, Timer, Transfer};
+use crate::commitment::{
+    self, Account, COORDINATOR, Cell, Commitment, CoordinatorLog, Msg, Note, Ret, Timer, Transfer,
+};
 pub(crate) use coordinator::Coordinator;
 pub use lab::{ENTRY, PANES};
 pub(crate) use oracle::ThreePhaseOracle;
@@ -121,8 +123,8 @@ impl Protocol for Node {
 impl Commitment for Node {
     type Bugs = Bugs;
 
-    fn ledger(&self) -> Option<&Ledger> {
-        self.coordinator().map(|coordinator| &coordinator.ledger)
+    fn log(&self) -> Option<&CoordinatorLog> {
+        self.coordinator().map(|coordinator| &coordinator.log)
     }
 
     fn account(&self) -> Option<&Account> {
@@ -130,7 +132,7 @@ impl Commitment for Node {
     }
 
     /// So that participants, who wait for twice as long, hear from a coordinator that runs.
-    fn answer_us(config: &Config) -> u64 {
+    fn reply_timeout_us(config: &Config) -> u64 {
         config.timeout_us / 2
     }
 }

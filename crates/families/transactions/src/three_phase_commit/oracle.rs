@@ -9,8 +9,8 @@ use sim::{Command, Event, MessageAct, NodeId, Observer, Outcome, Record, World};
 
 use super::{Config, Node, way_max_us};
 use crate::commitment::{
-    ATOMIC_COMMITMENT, COMMIT_NEEDS_ALL, COORDINATOR, EXACT_BALANCES, LEARNED_FROM_PEER, Lock, Note, Recovery,
-    STRICTNESS, TERMINATION, Tx, Why, Witness,
+    ATOMIC_COMMITMENT, COMMIT_NEEDS_ALL, COORDINATOR, EXACT_BALANCES, LEARNED_FROM_PEER, Lock, Note, Reason, Recovery,
+    STRICTNESS, TERMINATION, Tx, Witness,
 };
 use crate::deadlines::{Allowance, Deadlines};
 
@@ -119,12 +119,12 @@ impl ThreePhaseOracle {
     /// A node says something about itself.
     fn hear(&mut self, at: At, node: NodeId, note: &Note) {
         let (Note::Decided { tx, why, .. }, board) = (note, &mut self.witness.board) else { return };
-        if node != COORDINATOR && matches!(why, Why::PreCommitted(_) | Why::Uncertain(_)) {
+        if node != COORDINATOR && matches!(why, Reason::PreCommitted(_) | Reason::Uncertain(_)) {
             board.see(&TERMINATED, at, |names| {
                 format!("{} decides on T{tx} without {}", names.of(node), names.of(COORDINATOR))
             });
         }
-        if *why == Why::TotalFailure {
+        if *why == Reason::TotalFailure {
             board.see(&TOTAL_FAILURE, at, |names| format!("{} decides on T{tx} by their disks", names.of(node)));
         }
     }
@@ -203,18 +203,18 @@ mod traces {
         ThreePhaseOracle::new(Names::servers(3), false)
     }
 
-    fn decided(why: Why) -> Note {
+    fn decided(why: Reason) -> Note {
         Note::Decided { tx: 1, commit: false, why }
     }
 
     #[test]
     fn who_decides_without_whom_is_seen() {
-        let uncertain = || decided(Why::Uncertain(vec![N3]));
+        let uncertain = || decided(Reason::Uncertain(vec![N3]));
         for (node, note, seen) in [
             (N2, uncertain(), [Status::Met, Status::Unseen]),
-            (N2, decided(Why::Told(N3)), [Status::Unseen; 2]),
-            (COORDINATOR, decided(Why::PreCommitted(vec![])), [Status::Unseen; 2]),
-            (COORDINATOR, decided(Why::TotalFailure), [Status::Unseen, Status::Met]),
+            (N2, decided(Reason::Told(N3)), [Status::Unseen; 2]),
+            (COORDINATOR, decided(Reason::PreCommitted(vec![])), [Status::Unseen; 2]),
+            (COORDINATOR, decided(Reason::TotalFailure), [Status::Unseen, Status::Met]),
         ] {
             let mut oracle = oracle();
             oracle.hear(at(1_000), node, &note);

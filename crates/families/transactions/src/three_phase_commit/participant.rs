@@ -3,7 +3,7 @@
 use sim::{Actor, Disk, Fx, NodeId, RequestId, Set};
 
 use super::Node;
-use crate::commitment::{Account, COORDINATOR, Cell, Commitment, Msg, Note, Ret, Timer, Transfer, Tx, Why};
+use crate::commitment::{Account, COORDINATOR, Cell, Commitment, Msg, Note, Parts, Reason, Ret, Timer, Transfer, Tx};
 
 /// A participant.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -56,7 +56,7 @@ impl Doubt {
     /// Waits for this one to end the transaction.
     fn follow(&mut self, leader: NodeId, fx: &mut Fx<'_, Node>) {
         (self.leader, self.poll) = (leader, None);
-        fx.set_timer(Timer::Patience(self.tx), fx.config().timeout_us);
+        fx.set_timer(Timer::Timeout(self.tx), fx.config().timeout_us);
     }
 
     fn pre_commit(&mut self, fx: &mut Fx<'_, Node>) {
@@ -83,7 +83,7 @@ impl Poll {
 
 impl Actor<Node> for Participant {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let account = Account::boot(disk);
+        let account = Account::recover(disk);
         let doubt = account.locked_by().map(|tx| {
             let pre_committed = disk.cell("pre-committed") == Some(&Cell::PreCommitted(tx));
             Doubt { pre_committed, recovered: true, ..Doubt::new(tx) }
@@ -100,16 +100,20 @@ impl Actor<Node> for Participant {
         let tx = msg.tx();
         let doubt = self.doubt.as_mut().filter(|doubt| doubt.tx == tx);
         match (msg, doubt) {
-            (Msg::Prepare { parts, .. }, _) => self.account.vote(tx, parts, fx),
-            (Msg::Outcome { commit, .. }, doubt) => {
+            (Msg::Prepare { parts, .. }, _) => self.on_prepare(tx, parts, fx),
+            (Msg::Decision { commit, .. }, doubt) => {
                 if doubt.is_some_and(|doubt| doubt.poll.is_some()) {
-                    self.conclude(tx, commit, Why::Told(from), fx);
+                    self.conclude(tx, commit, Reason::Told(from), fx);
                 }
-                self.account.learn(from, (tx, commit), fx);
+                self.account.on_decision(from, tx, commit, fx);
             }
-            (Msg::Ask { .. } | Msg::Elect { .. } | Msg::StateRequest { .. }, None) => self.account.answer(from, tx, fx),
+            (Msg::DecisionRequest { .. } | Msg::Elect { .. } | Msg::StateRequest { .. }, None) => {
+                self.account.on_decision_request(from, tx, fx)
+            }
             // The coordinator asks only after it has crashed itself.
-            (Msg::Ask { .. }, Some(Doubt { recovered: true, pre_committed, .. })) if from == COORDINATOR => {
+            (Msg::DecisionRequest { .. }, Some(Doubt { recovered: true, pre_committed, .. }))
+                if from == COORDINATOR =>
+            {
                 fx.send(from, Msg::Recovered { tx, pre_committed: *pre_committed });
             }
             (_, Some(doubt)) if doubt.recovered => {}
@@ -131,7 +135,7 @@ impl Actor<Node> for Participant {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        let Timer::Patience(tx) = timer else { return };
+        let Timer::Timeout(tx) = timer else { return };
         match self.doubt.as_mut().filter(|doubt| doubt.tx == tx) {
             None => {}
             Some(doubt) if doubt.recovered => {
@@ -160,22 +164,37 @@ impl Actor<Node> for Participant {
 }
 
 impl Participant {
+    /// Votes on a transaction. A duplicate prepare gets the same vote again.
+    fn on_prepare(&mut self, tx: Tx, parts: Parts, fx: &mut Fx<'_, Node>) {
+        let Some(&change) = parts.get(&fx.me()) else { return };
+        if self.account.is_new(tx) {
+            match self.account.locked_by() {
+                Some(holder) => self.account.decide(tx, false, Reason::Locked(holder), fx),
+                _ if self.account.balance + change < 0 => {
+                    self.account.decide(tx, false, Reason::Short(self.account.balance), fx);
+                }
+                _ => self.account.prepare(tx, parts, fx),
+            }
+        }
+        self.account.send_vote(tx, fx);
+    }
+
     /// Asks whoever may know an outcome.
     fn ask(&self, tx: Tx, fx: &mut Fx<'_, Node>) {
-        fx.send(COORDINATOR, Msg::Ask { tx });
-        self.account.others(tx, fx.me()).into_iter().for_each(|node| fx.send(node, Msg::Ask { tx }));
-        fx.set_timer(Timer::Patience(tx), fx.config().timeout_us);
+        fx.send(COORDINATOR, Msg::DecisionRequest { tx });
+        self.account.peers(tx, fx.me()).into_iter().for_each(|node| fx.send(node, Msg::DecisionRequest { tx }));
+        fx.set_timer(Timer::Timeout(tx), fx.config().timeout_us);
     }
 
     /// Takes the coordinator's place, and asks the others how they stand.
     fn take_over(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
         let Some(doubt) = &mut self.doubt else { return };
-        let others = self.account.others(tx, fx.me());
+        let others = self.account.peers(tx, fx.me());
         others.iter().for_each(|&node| fx.send(node, Msg::StateRequest { tx }));
         let missing = others.into_iter().collect();
         doubt.leader = fx.me();
         doubt.poll = Some(Poll { missing, any_pre_committed: doubt.pre_committed, ..Poll::default() });
-        fx.set_timer(Timer::Patience(tx), Node::answer_us(fx.config()));
+        fx.set_timer(Timer::Timeout(tx), Node::reply_timeout_us(fx.config()));
         fx.note(Note::TookOver { tx });
     }
 
@@ -193,24 +212,24 @@ impl Participant {
         let Some(Doubt { poll: Some(poll), .. }) = &mut self.doubt else { return };
         let silent = poll.missing.iter().copied().collect();
         if !poll.any_pre_committed {
-            self.conclude(tx, false, Why::Uncertain(silent), fx);
+            self.conclude(tx, false, Reason::Uncertain(silent), fx);
         } else if !poll.any_uncertain {
-            self.conclude(tx, true, Why::PreCommitted(silent), fx);
+            self.conclude(tx, true, Reason::PreCommitted(silent), fx);
         } else {
             poll.any_uncertain = false;
             poll.missing = std::mem::take(&mut poll.heard);
             poll.missing.iter().for_each(|&node| fx.send(node, Msg::PreCommit { tx }));
-            fx.set_timer(Timer::Patience(tx), Node::answer_us(fx.config()));
+            fx.set_timer(Timer::Timeout(tx), Node::reply_timeout_us(fx.config()));
             fx.note(Note::PreCommits { tx });
         }
     }
 
     /// Decides in the coordinator's place, and tells everybody; the coordinator may be back.
-    fn conclude(&mut self, tx: Tx, commit: bool, why: Why, fx: &mut Fx<'_, Node>) {
-        let others = self.account.others(tx, fx.me());
+    fn conclude(&mut self, tx: Tx, commit: bool, why: Reason, fx: &mut Fx<'_, Node>) {
+        let others = self.account.peers(tx, fx.me());
         self.account.decide(tx, commit, why, fx);
         for node in [COORDINATOR].into_iter().chain(others) {
-            fx.send_durable(node, Msg::Outcome { tx, commit });
+            fx.send_durable(node, Msg::Decision { tx, commit });
         }
     }
 

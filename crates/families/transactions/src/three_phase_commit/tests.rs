@@ -6,7 +6,7 @@ use sim::testing::{Bench, Sent, Unsynced};
 
 use super::*;
 use crate::commitment::lab::CommitLab;
-use crate::commitment::{BALANCE, Parts, Why};
+use crate::commitment::{BALANCE, Parts, Reason};
 
 const N2: NodeId = NodeId(1);
 const N3: NodeId = NodeId(2);
@@ -16,7 +16,7 @@ const PRE_COMMIT: Msg = Msg::PreCommit { tx: 1 };
 const PRE_COMMITTED: Msg = Msg::PreCommitted { tx: 1 };
 const UNCERTAIN: Msg = Msg::InDoubtToo { tx: 1 };
 const STATE_REQUEST: Msg = Msg::StateRequest { tx: 1 };
-const PATIENCE: Timer = Timer::Patience(1);
+const PATIENCE: Timer = Timer::Timeout(1);
 
 /// A node of four on the bench; nobody begins anything of his own accord.
 fn bench(node: NodeId) -> Bench<Node> {
@@ -42,14 +42,14 @@ fn asked() -> Bench<Node> {
 }
 
 fn outcome(commit: bool) -> Msg {
-    Msg::Outcome { tx: 1, commit }
+    Msg::Decision { tx: 1, commit }
 }
 
 const fn recovered(pre_committed: bool) -> Msg {
     Msg::Recovered { tx: 1, pre_committed }
 }
 
-fn decided(commit: bool, why: Why) -> Note {
+fn decided(commit: bool, why: Reason) -> Note {
     Note::Decided { tx: 1, commit, why }
 }
 
@@ -64,7 +64,7 @@ fn the_coordinator_commits_only_once_whoever_runs_is_pre_committed() {
     for node in [N2, N3, N2] {
         assert!(bench.message(node, PRE_COMMITTED).sent().is_empty());
     }
-    let commit = decided(true, Why::PreCommitted(vec![N4]));
+    let commit = decided(true, Reason::PreCommitted(vec![N4]));
     assert_eq!(bench.fire(PATIENCE).notes(), [&commit], "n4 is silent, so it has crashed");
 }
 
@@ -88,7 +88,7 @@ fn nobody_pre_committed_means_abort() {
     bench.fire(PATIENCE);
     assert!(bench.message(N3, UNCERTAIN).notes().is_empty());
     let aborted = bench.message(N4, UNCERTAIN);
-    assert_eq!(aborted.notes(), [&decided(false, Why::Uncertain(vec![]))]);
+    assert_eq!(aborted.notes(), [&decided(false, Reason::Uncertain(vec![]))]);
     assert_eq!(aborted.sent(), [COORDINATOR, N3, N4].map(|node| Sent::durable(node, outcome(false))));
 }
 
@@ -100,7 +100,7 @@ fn with_one_pre_committed_all_pre_commit_before_anybody_commits() {
     assert_eq!(bench.message(N4, UNCERTAIN).sent(), [N3, N4].map(|node| Sent::now(node, PRE_COMMIT)));
     assert!(bench.message(N3, PRE_COMMITTED).notes().is_empty());
     let committed = bench.fire(PATIENCE);
-    assert_eq!(committed.notes(), [&decided(true, Why::PreCommitted(vec![N4]))], "n4 has crashed meanwhile");
+    assert_eq!(committed.notes(), [&decided(true, Reason::PreCommitted(vec![N4]))], "n4 has crashed meanwhile");
     assert_eq!(bench.node().account().unwrap().balance, BALANCE - 20);
 }
 
@@ -110,7 +110,7 @@ fn an_outcome_that_somebody_knows_is_the_outcome_of_all() {
         let mut bench = voted(N2);
         bench.fire(PATIENCE);
         let told = bench.message(N4, outcome(commit));
-        assert_eq!(told.notes(), [&decided(commit, Why::Told(N4))]);
+        assert_eq!(told.notes(), [&decided(commit, Reason::Told(N4))]);
         assert_eq!(told.to(), [COORDINATOR, N3, N4]);
     }
     let mut free = bench(N4);
@@ -126,14 +126,20 @@ fn who_has_crashed_takes_no_part_and_keeps_its_lock() {
     for msg in [STATE_REQUEST, PRE_COMMIT, Msg::Elect { tx: 1 }] {
         assert!(bench.message(N2, msg).sent().is_empty());
     }
-    assert_eq!(bench.message(COORDINATOR, Msg::Ask { tx: 1 }).sent(), [Sent::now(COORDINATOR, recovered(false))]);
+    assert_eq!(
+        bench.message(COORDINATOR, Msg::DecisionRequest { tx: 1 }).sent(),
+        [Sent::now(COORDINATOR, recovered(false))]
+    );
     uncertain = bench.fire(PATIENCE);
     assert_eq!(uncertain.notes(), [&Note::Asked { tx: 1 }]);
     assert_eq!(bench.node().account().unwrap().locked_by(), Some(1));
     let mut sure = voted(N3);
     sure.message(COORDINATOR, PRE_COMMIT);
     sure.reboot(Unsynced::Kept);
-    assert_eq!(sure.message(COORDINATOR, Msg::Ask { tx: 1 }).sent(), [Sent::now(COORDINATOR, recovered(true))]);
+    assert_eq!(
+        sure.message(COORDINATOR, Msg::DecisionRequest { tx: 1 }).sent(),
+        [Sent::now(COORDINATOR, recovered(true))]
+    );
 }
 
 #[test]
@@ -141,7 +147,7 @@ fn a_coordinator_that_comes_back_asks_and_decides_only_if_all_have_crashed() {
     for commit in [false, true] {
         let mut bench = asked();
         let booted = bench.reboot(Unsynced::Lost);
-        assert_eq!(booted.sent(), [N2, N3, N4].map(|node| Sent::now(node, Msg::Ask { tx: 1 })));
+        assert_eq!(booted.sent(), [N2, N3, N4].map(|node| Sent::now(node, Msg::DecisionRequest { tx: 1 })));
         for node in [N2, N3, N4] {
             assert!(bench.message(node, Msg::Vote { tx: 1, yes: true }).notes().is_empty(), "these come too late");
         }
@@ -149,11 +155,11 @@ fn a_coordinator_that_comes_back_asks_and_decides_only_if_all_have_crashed() {
         bench.message(N3, recovered(commit));
         assert_eq!(bench.fire(PATIENCE).to(), [N2, N3, N4], "as long as one is missing, that one may know");
         let all = bench.message(N4, recovered(false));
-        assert_eq!(all.notes(), [&decided(commit, Why::TotalFailure)]);
+        assert_eq!(all.notes(), [&decided(commit, Reason::TotalFailure)]);
     }
     let mut bench = asked();
     bench.reboot(Unsynced::Lost);
-    assert_eq!(bench.message(N3, outcome(true)).notes(), [&decided(true, Why::Told(N3))]);
+    assert_eq!(bench.message(N3, outcome(true)).notes(), [&decided(true, Reason::Told(N3))]);
 }
 
 #[test]

@@ -1,42 +1,53 @@
-//! The coordinator: what everybody has voted yes to is committed, and everything else is aborted.
+//! The coordinator commits a transaction if every participant votes yes, and aborts it otherwise.
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId};
 
 use super::Node;
-use crate::commitment::{Ledger, Msg, Timer, Transfer, Why};
+use crate::commitment::{CoordinatorLog, Msg, Reason, Timer, Transfer, workload};
 
-/// The coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Coordinator {
-    /// Its transactions.
-    pub ledger: Ledger,
+    pub log: CoordinatorLog,
 }
 
 impl Actor<Node> for Coordinator {
-    /// What has an outcome is told again. What has none may not have heard all votes: it aborts, which nobody has been
-    /// told otherwise, since the outcome would have been on disk before (BHG 7.4, recovery).
+    /// Recovery (BHG 7.4). Aborting is safe without a logged decision, because a decision is logged before it is sent.
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut ledger = Ledger::boot(disk);
-        for (tx, outcome) in ledger.open() {
-            if outcome.is_some() { ledger.tell(tx, fx) } else { ledger.decide(tx, false, Why::Restarted, fx) }
+        let mut log = CoordinatorLog::recover(disk);
+        for (tx, decision) in log.open_transactions() {
+            match decision {
+                Some(_) => log.send_decision(tx, fx),
+                None => log.decide(tx, false, Reason::Restarted, fx),
+            }
         }
-        ledger.rest(fx);
-        Self { ledger }
+        workload::schedule_transfer(fx);
+        Self { log }
+    }
+
+    fn on_request(&mut self, id: RequestId, transfer: Transfer, fx: &mut Fx<'_, Node>) {
+        self.log.on_transfer(id, &transfer, fx);
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        if self.ledger.hear(from, &msg, fx) {
-            self.ledger.decide(msg.tx(), true, Why::AllYes, fx);
+        match msg {
+            Msg::Vote { tx, yes: true } => {
+                let all_voted_yes = self.log.count_yes(from, tx, fx);
+                if all_voted_yes {
+                    self.log.decide(tx, true, Reason::AllYes, fx);
+                }
+            }
+            Msg::Vote { tx, yes: false } => self.log.decide(tx, false, Reason::No(from), fx),
+            Msg::Ack { tx, .. } => self.log.on_ack(from, tx, fx),
+            Msg::DecisionRequest { tx } => self.log.on_decision_request(from, tx, fx),
+            _ => {}
         }
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if let Some(tx) = self.ledger.wake(timer, fx) {
-            self.ledger.give_up(tx, fx);
+        match timer {
+            Timer::Timeout(tx) if self.log.is_undecided(tx) => self.log.abort_for_missing_votes(tx, fx),
+            Timer::Timeout(tx) => self.log.send_decision(tx, fx),
+            Timer::Workload => workload::begin_transfer(&mut self.log, fx),
         }
-    }
-
-    fn on_request(&mut self, id: RequestId, transfer: Transfer, fx: &mut Fx<'_, Node>) {
-        self.ledger.request(id, &transfer, fx);
     }
 }

@@ -1,18 +1,15 @@
-//! Two-phase commit: a coordinator asks all participants of a transaction whether they can commit, and tells them what
-//! follows from their votes.
+//! Two-phase commit (2PC). In phase one the coordinator asks every participant to prepare and vote. In phase two it logs the
+//! decision and sends it: commit if all voted yes, otherwise abort.
 //!
-//! Gray, "Notes on Data Base Operating Systems", 1978; Bernstein, Hadzilacos and Goodman, "Concurrency Control and
-//! Recovery in Database Systems", 1987, ch. 7 (BHG below); Skeen, "Nonblocking Commit Protocols", 1981, for why somebody can
-//! always be blocked.
+//! A participant that has voted yes may not decide on its own. After a timeout it asks the coordinator and its peers (cooperative
+//! termination), and blocks if none of them knows the decision. This is the "presumed nothing" variant: the coordinator logs a
+//! transaction before each phase, and keeps the record until every participant has acknowledged.
 //!
-//! Accounts, votes and how an outcome is told are those of every protocol for [atomic commitment](crate::commitment). What
-//! makes it this one: with the last yes the coordinator decides, and nobody else ever does who has voted yes. Nothing is
-//! presumed: the coordinator has a record on disk before it asks, and one of the outcome before it tells, and keeps both until
-//! everybody has acknowledged. Who is in doubt for too long asks the coordinator and the other participants (cooperative
-//! termination, BHG 7.4).
+//! Sources: Gray, "Notes on Data Base Operating Systems", 1978; Bernstein, Hadzilacos and Goodman, "Concurrency Control and
+//! Recovery in Database Systems", 1987, ch. 7 (BHG); Skeen, "Nonblocking Commit Protocols", 1981, for why blocking is unavoidable.
 //!
-//! What it survives: crashes with any loss of unsynced writes, pauses, cuts, partitions, loss, duplicates, any delay, slow
-//! and full disks, clocks that drift: nobody ever goes by time alone once he has voted yes.
+//! Tolerates: crashes that lose unsynced writes, pauses, partitions, message loss, duplicates and delay, slow and full disks, and
+//! clock drift. The types and steps shared with three-phase commit are in [`crate::commitment`].
 
 mod coordinator;
 mod lab;
@@ -23,29 +20,27 @@ mod scope;
 #[cfg(test)]
 mod tests;
 
-use sim::{Actor, Disk, Flags, Fx, Protocol, Variants};
+use sim::{Actor, Disk, Flags, Fx, Protocol, Variants, bug};
 
 use crate::commitment::{
-    self, Account, COORDINATOR, Cell, Commitment, Ledger, Msg, Note, Records, Ret, Timer, Transfer,
+    self, Account, COORDINATOR, Cell, Commitment, CoordinatorLog, Msg, Note, Records, Ret, Timer, Transfer,
 };
 pub(crate) use coordinator::Coordinator;
 pub use lab::{ENTRY, PANES};
 pub(crate) use oracle::TwoPhaseOracle;
 pub(crate) use participant::Participant;
 
-/// What all nodes know from the start.
 pub(crate) type Config = commitment::Config<Bugs>;
 
-/// Known mistakes. All off is what the book says.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 pub(crate) struct Bugs {
-    /// The coordinator tells the outcome without having it on disk. Back from a crash it aborts what it had committed.
+    /// The coordinator sends its decision without logging it. After a crash it aborts a transaction that it had committed.
     #[title("keeps the outcome in memory")]
     pub forgets_decision: bool,
     /// A participant that has voted yes and hears nothing aborts. The others may have committed.
     #[title("aborts when nobody answers")]
     pub times_out_to_abort: bool,
-    /// A participant releases its lock once it has voted, and the next transaction relies on what may yet change.
+    /// A participant releases its lock once it has voted, so the next transaction relies on a balance that may still change.
     #[title("unlocks with its vote")]
     pub unlocks_early: bool,
     /// After a crash the coordinator knows nothing and counts from T1 again; old votes count for new transactions.
@@ -54,12 +49,9 @@ pub(crate) struct Bugs {
     pub restarts_anew: bool,
 }
 
-/// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]
 pub(crate) enum Node {
-    /// n1.
     Coordinator(Coordinator),
-    /// Any other.
     Participant(Participant),
 }
 
@@ -91,23 +83,25 @@ impl Protocol for Node {
 impl Commitment for Node {
     type Bugs = Bugs;
 
-    fn ledger(&self) -> Option<&Ledger> {
-        self.coordinator().map(|coordinator| &coordinator.ledger)
+    fn log(&self) -> Option<&CoordinatorLog> {
+        self.coordinator().map(|coordinator| &coordinator.log)
     }
 
     fn account(&self) -> Option<&Account> {
         self.participant().map(|participant| &participant.account)
     }
 
-    fn minds_locks(config: &Config) -> bool {
-        !config.bugs.unlocks_early
-    }
-
-    fn kept(records: &Records, config: &Config) -> Option<Records> {
-        let mut records = records.clone();
-        if config.bugs.forgets_decision {
-            records.open.values_mut().for_each(|open| open.outcome = None);
+    fn save_records(mut records: Records, fx: &mut Fx<'_, Self>) {
+        if bug!(fx, restarts_anew) {
+            // Nothing is logged, so a restart reuses transaction numbers.
+            return;
         }
-        (!config.bugs.restarts_anew).then_some(records)
+        if bug!(fx, forgets_decision) {
+            // After a crash the transaction looks undecided, and is aborted even if it was committed.
+            for open in records.open.values_mut() {
+                open.outcome = None;
+            }
+        }
+        fx.save(Cell::Transactions(records));
     }
 }

@@ -143,7 +143,7 @@ mod traces {
             assert_eq!(oracle.board.status(&BLOCKED, 4), seen);
         }
         let mut oracle = voted(&all);
-        oracle.0.hear(at(3), COORDINATOR, &Msg::Outcome { tx: 1, commit: true });
+        oracle.0.hear(at(3), COORDINATOR, &Msg::Decision { tx: 1, commit: true });
         oracle.blocked(at(4), 1, true);
         assert_eq!(oracle.board.status(&BLOCKED, 5), Status::Unseen, "somebody knows");
     }

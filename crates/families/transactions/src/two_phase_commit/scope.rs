@@ -45,11 +45,11 @@ impl Searchable<Node> for TwoPhaseOracle {
         match receiver {
             Node::Coordinator(_) if config.bugs.restarts_anew => false,
             Node::Coordinator(coordinator) => {
-                let open = coordinator.ledger.records.open.get(&msg.tx());
+                let open = coordinator.log.records.open.get(&msg.tx());
                 open.is_none_or(|open| open.outcome.is_some() && matches!(msg, Msg::Vote { .. }))
             }
             Node::Participant(participant) => {
-                let answer = from != COORDINATOR && matches!(msg, Msg::Outcome { .. } | Msg::InDoubtToo { .. });
+                let answer = from != COORDINATOR && matches!(msg, Msg::Decision { .. } | Msg::InDoubtToo { .. });
                 answer && participant.account.outcomes.contains_key(&msg.tx())
             }
         }

@@ -5,7 +5,7 @@ use sim::NodeId;
 use sim::testing::{Bench, Sent, Unsynced};
 
 use super::*;
-use crate::commitment::{BALANCE, Parts, Tx, Why, lab::CommitLab};
+use crate::commitment::{BALANCE, Parts, Reason, Tx, lab::CommitLab};
 
 const N2: NodeId = NodeId(1);
 const N3: NodeId = NodeId(2);
@@ -54,8 +54,8 @@ fn a_vote_waits_for_the_disk_and_survives_a_crash_with_its_lock() {
 #[test]
 fn who_has_not_voted_aborts_when_asked_and_then_votes_no() {
     let mut bench = bench(N2);
-    let abort = Msg::Outcome { tx: 1, commit: false };
-    assert_eq!(bench.message(N3, Msg::Ask { tx: 1 }).sent(), [Sent::durable(N3, abort)]);
+    let abort = Msg::Decision { tx: 1, commit: false };
+    assert_eq!(bench.message(N3, Msg::DecisionRequest { tx: 1 }).sent(), [Sent::durable(N3, abort)]);
     assert_eq!(bench.message(COORDINATOR, prepare(1)).sent(), [Sent::durable(COORDINATOR, no(1))]);
 }
 
@@ -64,14 +64,14 @@ fn who_has_voted_yes_asks_for_ever_and_is_blocked_once_all_others_are_in_doubt()
     let mut bench = bench(N2);
     bench.message(COORDINATOR, prepare(1));
     for _ in 0..50 {
-        assert_eq!(bench.fire(Timer::Patience(1)).sent().len(), 3);
+        assert_eq!(bench.fire(Timer::Timeout(1)).sent().len(), 3);
     }
     assert!(bench.message(N3, Msg::InDoubtToo { tx: 1 }).notes().is_empty());
     assert_eq!(bench.message(N4, Msg::InDoubtToo { tx: 1 }).notes(), [&Note::Blocked { tx: 1 }]);
-    let told = bench.message(N4, Msg::Outcome { tx: 1, commit: true });
-    assert_eq!(told.notes(), [&Note::Decided { tx: 1, commit: true, why: Why::Told(N4) }]);
+    let told = bench.message(N4, Msg::Decision { tx: 1, commit: true });
+    assert_eq!(told.notes(), [&Note::Decided { tx: 1, commit: true, why: Reason::Told(N4) }]);
     assert_eq!(balance(&bench), BALANCE - 20);
-    let copies = bench.message(COORDINATOR, Msg::Outcome { tx: 1, commit: true });
+    let copies = bench.message(COORDINATOR, Msg::Decision { tx: 1, commit: true });
     assert_eq!(copies.sent(), [Sent::durable(COORDINATOR, Msg::Ack { tx: 1, commit: true })]);
     assert!(bench.message(COORDINATOR, prepare(1)).sent().is_empty(), "a late copy of the question asks nothing");
     assert_eq!(balance(&bench), BALANCE - 20, "it counts once");
@@ -87,14 +87,14 @@ fn the_coordinator_commits_only_with_every_vote_and_tells_only_what_is_on_disk()
     }
     let decided = bench.message(N4, yes(1));
     assert_eq!(decided.replies(), [(id, &Ret::Decided { tx: 1, commit: true })]);
-    let told = [N2, N3, N4].map(|node| Sent::durable(node, Msg::Outcome { tx: 1, commit: true }));
+    let told = [N2, N3, N4].map(|node| Sent::durable(node, Msg::Decision { tx: 1, commit: true }));
     assert_eq!(decided.sent(), told);
     bench.sync();
     assert_eq!(bench.reboot(Unsynced::Lost).sent(), told, "and goes on until everybody has acknowledged");
     for node in [N2, N3, N4] {
         bench.message(node, Msg::Ack { tx: 1, commit: true });
     }
-    assert!(bench.node().coordinator().unwrap().ledger.records.open.is_empty());
+    assert!(bench.node().coordinator().unwrap().log.records.open.is_empty());
 }
 
 #[test]
@@ -107,9 +107,9 @@ fn a_coordinator_without_an_outcome_on_disk_aborts() {
             bench.message(node, yes(1));
         }
         let booted = bench.reboot(Unsynced::Lost);
-        assert_eq!(booted.notes(), [&Note::Decided { tx: 1, commit: false, why: Why::Restarted }]);
+        assert_eq!(booted.notes(), [&Note::Decided { tx: 1, commit: false, why: Reason::Restarted }]);
         assert_eq!(bench.request(transfer()).1.notes().len(), 1);
-        assert_eq!(bench.node().coordinator().unwrap().ledger.records.newest, 2, "numbers are not used twice");
+        assert_eq!(bench.node().coordinator().unwrap().log.records.newest, 2, "numbers are not used twice");
     }
 }
 
@@ -120,8 +120,8 @@ fn silence_and_a_no_are_aborts() {
     assert_eq!(bench.message(N3, no(1)).to(), [N2, N4], "n3 knows");
     bench.request(transfer());
     bench.message(N2, yes(2));
-    let silent = Why::Silent(vec![N3, N4]);
-    assert_eq!(bench.fire(Timer::Patience(2)).notes(), [&Note::Decided { tx: 2, commit: false, why: silent }]);
+    let silent = Reason::Silent(vec![N3, N4]);
+    assert_eq!(bench.fire(Timer::Timeout(2)).notes(), [&Note::Decided { tx: 2, commit: false, why: silent }]);
 }
 
 #[test]

@@ -26,14 +26,14 @@ fn voted(votes: &[(NodeId, bool)]) -> Witness {
 #[test]
 fn commit_at_one_and_abort_at_another_is_rejected() {
     let mut witness = voted(&[(N2, true), (N3, true)]);
-    witness.hear(at(3), N1, &Msg::Outcome { tx: 1, commit: true });
+    witness.hear(at(3), N1, &Msg::Decision { tx: 1, commit: true });
     witness.hear(at(4), N2, &Msg::Ack { tx: 1, commit: true });
     assert!(!witness.board.violated());
     assert_eq!(witness.metrics(), [1, 1, 0, 0, 0, 0], "begun, committed, aborted");
     let (mut reversed, mut excused) = (witness.clone(), witness.clone());
     witness.hear(at(5), N3, &Msg::Ack { tx: 1, commit: false });
     assert_eq!(witness.board.evidence(&ATOMIC_COMMITMENT).unwrap().reason, "n3 aborts T1, which n1 has committed");
-    reversed.hear(at(5), N1, &Msg::Outcome { tx: 1, commit: false });
+    reversed.hear(at(5), N1, &Msg::Decision { tx: 1, commit: false });
     assert_eq!(reversed.board.status(&ATOMIC_COMMITMENT, 6), Status::Violated, "nor may anybody change his mind");
     excused.excuse(1, "links were cut");
     excused.hear(at(5), N3, &Msg::Ack { tx: 1, commit: false });
@@ -43,11 +43,11 @@ fn commit_at_one_and_abort_at_another_is_rejected() {
 #[test]
 fn an_unsettled_transaction_is_remembered_however_many_follow_it() {
     let mut witness = voted(&[(N2, true), (N3, true)]);
-    witness.hear(at(3), N1, &Msg::Outcome { tx: 1, commit: true });
+    witness.hear(at(3), N1, &Msg::Decision { tx: 1, commit: true });
     for tx in 2..500 {
         witness.hear(at(4), N1, &Msg::Prepare { tx, parts: Parts::from([(N2, 0)]) });
         witness.hear(at(4), N2, &Msg::Vote { tx, yes: false });
-        witness.hear(at(4), N1, &Msg::Outcome { tx, commit: false });
+        witness.hear(at(4), N1, &Msg::Decision { tx, commit: false });
     }
     witness.hear(at(5), N2, &Msg::Ack { tx: 2, commit: false });
     assert_eq!(witness.metrics()[..3], [499, 1, 498], "a late message about a forgotten one is not counted again");
@@ -58,7 +58,7 @@ fn an_unsettled_transaction_is_remembered_however_many_follow_it() {
 #[test]
 fn a_commit_without_a_vote_is_rejected() {
     let mut witness = voted(&[(N2, true)]);
-    witness.hear(at(3), N1, &Msg::Outcome { tx: 1, commit: true });
+    witness.hear(at(3), N1, &Msg::Decision { tx: 1, commit: true });
     assert_eq!(witness.board.evidence(&COMMIT_NEEDS_ALL).unwrap().reason, "n1 commits T1, and n3 has not voted yes");
 }
 
@@ -140,7 +140,7 @@ fn alter_account<P: Commitment>(record: &mut Record<P>, alter: fn(&mut Account))
 
 /// n3 keeps its lock whatever it hears.
 fn never_unlocks<P: Commitment>(record: &mut Record<P>) {
-    if matches!(record.event, Event::Deliver { id, msg: Msg::Outcome { .. } } if id.to == N3) {
+    if matches!(record.event, Event::Deliver { id, msg: Msg::Decision { .. } } if id.to == N3) {
         record.outcomes.clear();
     }
 }
@@ -183,7 +183,7 @@ fn violates_atomic_commitment_with_a_wrong_answer_to_the_client() {
 fn violates_strictness_with_a_second_lock() {
     fn locks_twice<P: Commitment>(record: &mut Record<P>) {
         alter_account(record, |account| {
-            if account.doubts(1) {
+            if account.is_in_doubt(1) {
                 account.prepared.insert(2, Parts::new());
             }
         });
