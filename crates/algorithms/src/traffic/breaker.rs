@@ -1,20 +1,20 @@
-//! A circuit breaker: after some failures in a row calls are rejected at once, until a few probes have succeeded.
+//! A circuit breaker: after consecutive failures it rejects calls at once, until a few probes have succeeded.
 //!
-//! Michael Nygard, "Release It!", 2007. A result counts only if the breaker has not changed since its call began: an
-//! answer to a call from before says nothing of how the service is now.
+//! Michael Nygard, "Release It!", 2007. A result counts only if the breaker has not changed since its call began: the
+//! result of an older call says nothing about the service now.
 
 use sim::Named;
 
 use super::Outcome;
 
-/// When a breaker changes its state.
+/// A breaker's thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Rules {
-    /// So many failures in a row open it.
+    /// The number of consecutive failures that opens it.
     pub failures: u32,
-    /// How long it is open, in µs.
+    /// How long it stays open, in µs.
     pub open_us: u64,
-    /// So many calls, at least 1, are let through then. When all have succeeded it closes; when one fails it opens again.
+    /// The number of calls, at least 1, that pass while half-open. If all succeed it closes; if one fails it opens again.
     pub probes: u32,
 }
 
@@ -24,33 +24,33 @@ impl Default for Rules {
     }
 }
 
-/// What a breaker does with calls.
+/// A breaker's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 pub enum State {
     /// All calls pass.
     Closed {
-        /// How many have failed since the last that succeeded.
+        /// The number of failures since the last success.
         failures: u32,
     },
     /// No call passes.
     Open {
-        /// Until when, in µs. It stays open until the first call after that.
+        /// The first call at or after this time, in µs, makes it half-open.
         until_us: u64,
     },
-    /// Probes pass.
+    /// A limited number of calls pass as probes.
     HalfOpen {
-        /// How many have begun.
+        /// The number of probes that have begun.
         begun: u32,
-        /// How many of them have succeeded.
+        /// The number of probes that have succeeded.
         succeeded: u32,
     },
 }
 
-/// Lets one call pass; its result is recorded with it.
+/// Permission for one call. It goes back to the breaker with the call's outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[must_use]
 pub struct Permit {
-    /// How often the breaker had changed its state by then.
+    /// The breaker's generation: its number of transitions when the call began.
     transitions: u64,
 }
 
@@ -63,25 +63,25 @@ pub struct Breaker {
 }
 
 impl Breaker {
-    /// A breaker that is closed.
+    /// Creates a closed breaker.
     #[must_use]
     pub const fn new(rules: Rules) -> Self {
         Self { rules, state: State::Closed { failures: 0 }, transitions: 0 }
     }
 
-    /// What it does now.
+    /// Returns the current state.
     #[must_use]
     pub const fn state(&self) -> State {
         self.state
     }
 
-    /// How often it has changed from one state to another.
+    /// Returns the number of state changes so far.
     #[must_use]
     pub const fn transitions(&self) -> u64 {
         self.transitions
     }
 
-    /// Asks for a call to pass; none if it is rejected. Each call that passes has to be recorded, if only as cancelled.
+    /// Returns a permit for a call, or `None` to reject it. Every permit must be recorded, even for a cancelled call.
     pub fn admit(&mut self, now_us: u64) -> Option<Permit> {
         if matches!(self.state, State::Open { until_us } if until_us <= now_us) {
             self.enter(State::HalfOpen { begun: 0, succeeded: 0 });
@@ -94,7 +94,7 @@ impl Breaker {
         Some(Permit { transitions: self.transitions })
     }
 
-    /// Records how a call has ended.
+    /// Records a call's outcome, unless the state has changed since the call began.
     pub fn record(&mut self, permit: Permit, outcome: Outcome, now_us: u64) {
         if permit.transitions != self.transitions {
             return;
@@ -116,7 +116,7 @@ impl Breaker {
                 }
             }
             (State::HalfOpen { .. }, Outcome::Failed | Outcome::TimedOut) => self.enter(open),
-            // Another probe may take its place.
+            // This probe proved nothing, so another one may take its place.
             (State::HalfOpen { begun, .. }, Outcome::Cancelled | Outcome::Rejected) => *begun -= 1,
             (State::Closed { .. }, Outcome::Cancelled | Outcome::Rejected) | (State::Open { .. }, _) => {}
         }
