@@ -181,3 +181,17 @@ mod kubernetes {
         assert_eq!(run("", "create"), (Some(1), String::new(), "create".into()));
     }
 }
+
+#[test]
+fn the_lab_guide_quotes_the_template() {
+    let without_spaces = |text: &str| text.split_whitespace().collect::<String>();
+    let files = [entries("xtask/templates/lab"), entries("xtask/templates/lab/lab")].concat();
+    let template = without_spaces(&files.iter().filter(|path| path.is_file()).map(read).collect::<String>());
+    let guide = read("docs/WRITING-A-LAB.md");
+    let walkthrough = between(&guide, "## Start", "## Several roles");
+    let snippets: Vec<&str> = walkthrough.split("```rust").skip(1).map(|rest| between(rest, "\n", "```")).collect();
+    assert!(!snippets.is_empty());
+    for snippet in snippets {
+        assert!(template.contains(&without_spaces(snippet)), "not in the template:\n{snippet}");
+    }
+}

@@ -1,125 +1,95 @@
-//! What must hold of the system, and what has to be seen of it.
+//! The checks. They compare each replica's state with the messages it has sent, and ignore its notes.
 
-use std::collections::BTreeMap;
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Event, Map, Metrics, NodeId, Observer, Record, World};
 
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{NodeId, Observer, Record, World};
+use super::{Msg, Replica};
 
-use super::{Counter, Msg, Note};
+pub(super) const MONOTONIC: Property =
+    Property::always("monotonic", "Monotonic", "A replica's value is never below one that it has sent");
+const CATCH_UP: Property = Property::sometimes("catch-up", "Catch-up", "A replica adopts a peer's value");
 
-/// Said numbers are kept.
-pub const NEVER_BACK: Property = Property::always(
-    "never-back",
-    "No number is taken back",
-    "Once a node has told a number, its own is never smaller",
-);
+/// The properties, in the order in which the page lists them.
+const PROPERTIES: [Property; 2] = [MONOTONIC, CATCH_UP];
 
-/// Somebody learns from somebody else.
-pub const CAUGHT_UP: Property =
-    Property::sometimes("caught-up", "Somebody catches up", "A node takes over a number that it hears");
+#[derive(Clone, Copy, Debug, Default, Metrics)]
+pub(super) struct CounterMetrics {
+    pub delivered: u64,
+    pub catch_ups: u64,
+}
 
-/// All of them, in the order in which people read them.
-const PROPERTIES: [Property; 2] = [NEVER_BACK, CAUGHT_UP];
+/// A value that a replica sent, and the step that sent it.
+#[derive(Clone, Copy, Debug)]
+struct SentValue {
+    value: u64,
+    step: u64,
+}
 
-/// The oracle.
 #[derive(Clone, Debug)]
-pub struct CounterOracle {
+pub(super) struct CounterOracle {
     board: Board,
-    /// The largest number that each node has told.
-    told: BTreeMap<NodeId, u64>,
-    counted: u64,
-    caught_up: u64,
+    highest_sent: Map<NodeId, SentValue>,
+    /// Each replica's value after its latest step.
+    values: Map<NodeId, u64>,
+    pub metrics: CounterMetrics,
 }
 
 impl CounterOracle {
-    /// An oracle that calls nodes by these names.
-    #[must_use]
     pub fn new(names: Names) -> Self {
-        Self { board: Board::new(&PROPERTIES, names), told: BTreeMap::new(), counted: 0, caught_up: 0 }
+        let board = Board::new(&PROPERTIES, names);
+        Self { board, highest_sent: Map::new(), values: Map::new(), metrics: CounterMetrics::default() }
     }
 
-    /// The largest number that a node has told.
-    #[must_use]
-    pub fn told(&self, node: NodeId) -> Option<u64> {
-        self.told.get(&node).copied()
+    pub fn highest_sent(&self, node: NodeId) -> Option<u64> {
+        self.highest_sent.get(&node).map(|sent| sent.value)
     }
 
-    /// How often nodes have counted, and how often one has caught up.
-    #[must_use]
-    pub const fn counts(&self) -> (u64, u64) {
-        (self.counted, self.caught_up)
-    }
-
-    fn tells(&mut self, node: NodeId, number: u64) {
-        let told = self.told.entry(node).or_default();
-        *told = number.max(*told);
-    }
-
-    fn notes(&mut self, at: At, node: NodeId, note: Note) {
-        match note {
-            Note::Started(_) => {}
-            Note::Counted(_) => self.counted += 1,
-            Note::CaughtUp(number) => {
-                self.caught_up += 1;
-                self.board.see(&CAUGHT_UP, at, |names| format!("{} takes over {number}", names.of(node)));
-            }
-        }
-        let number = note.number();
-        if let Some(told) = self.told(node).filter(|&told| number < told) {
-            let reason = |names: &Names| format!("{} has told {told}, and has {number} now", names.of(node));
-            self.board.violate(&NEVER_BACK, at, reason);
+    fn check_monotonic(&mut self, at: At, node: NodeId, value: u64) {
+        if let Some(&sent) = self.highest_sent.get(&node)
+            && value < sent.value
+        {
+            self.board.violate_with(&MONOTONIC, at, |names| {
+                Reason::new(format!("{} has {value}, but sent {} earlier", names.of(node), sent.value))
+                    .blames([node])
+                    .cites([sent.step])
+            });
         }
     }
 }
 
-impl Observer<Counter> for CounterOracle {
-    fn observe(&mut self, record: &Record<Counter>, world: &World<Counter>) {
+impl Observer<Replica> for CounterOracle {
+    fn observe(&mut self, record: &Record<Replica>, world: &World<Replica>) {
         let at = At::of(record);
         self.board.observe(at);
-        for (id, Msg::Number(number)) in record.sent(world) {
-            self.tells(id.from, *number);
+        for (id, &Msg::Gossip(value)) in record.sent(world) {
+            if self.highest_sent(id.from).is_none_or(|highest| value > highest) {
+                self.highest_sent.insert(id.from, SentValue { value, step: at.step });
+            }
         }
-        for (node, note) in record.noted() {
-            self.notes(at, node, *note);
+
+        let Some(node) = record.event.node() else { return };
+        let Some(&Replica { value }) = world.node(node) else { return };
+        self.check_monotonic(at, node, value);
+        let before = self.values.insert(node, value).unwrap_or(0);
+        if matches!(record.event, Event::Deliver { .. }) {
+            self.metrics.delivered += 1;
+            if value > before {
+                self.metrics.catch_ups += 1;
+                self.board.see(&CATCH_UP, at, |names| format!("{} goes from {before} to {value}", names.of(node)));
+            }
         }
     }
 }
 
-impl Oracle<Counter> for CounterOracle {
+impl Oracle<Replica> for CounterOracle {
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
+    }
+
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            NEVER_BACK => format!("{} nodes have told a number", self.told.len()),
+            MONOTONIC => format!("{} replicas have sent a value", self.highest_sent.len()),
             _ => String::new(),
         })
-    }
-
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_number_that_is_taken_back_is_rejected() {
-        let mut oracle = CounterOracle::new(Names::servers(2));
-        let at = |step: u64| At { step, time_us: 1_000 * step };
-        oracle.notes(at(1), NodeId(0), Note::Counted(5));
-        oracle.tells(NodeId(0), 5);
-        // Nobody has heard of n2's, and n1 only goes on.
-        oracle.notes(at(2), NodeId(1), Note::Started(0));
-        oracle.notes(at(3), NodeId(0), Note::Started(5));
-        oracle.notes(at(4), NodeId(0), Note::Counted(6));
-        assert!(!oracle.violated() && oracle.board.evidence(&CAUGHT_UP).is_none());
-        oracle.notes(at(5), NodeId(0), Note::CaughtUp(4));
-        let evidence = oracle.board.evidence(&NEVER_BACK).expect("it is broken");
-        assert_eq!((evidence.step, evidence.reason.as_str()), (5, "n1 has told 5, and has 4 now"));
-        assert!(oracle.board.evidence(&CAUGHT_UP).is_some());
     }
 }

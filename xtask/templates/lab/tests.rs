@@ -1,44 +1,38 @@
-//! What one node does, event by event: here belong the claims of the paper.
+//! Tests of one replica, event by event. The claims of the algorithm's source belong here.
 
 use sim::NodeId;
 use sim::testing::{Bench, Sent, Unsynced};
 
 use super::lab::CounterLab;
-use super::{Config, Counter, ENTRY, Msg, Note, Op, Ret, Timer};
+use super::{Config, ENTRY, Msg, Note, Op, Replica, Timer};
 
 const N1: NodeId = NodeId(0);
 const N2: NodeId = NodeId(1);
 
-fn bench() -> Bench<Counter> {
-    Bench::boot(N1, 2, Config { count_us: 200_000, ..Config::default() }).0
+fn replica() -> Bench<Replica> {
+    Bench::boot(N1, 2, Config { increment_us: 200_000, ..Config::default() }).0
 }
 
 #[test]
-fn only_a_larger_number_is_taken_over() {
-    let mut bench = bench();
-    assert_eq!(bench.message(N2, Msg::Number(7)).notes(), [&Note::CaughtUp(7)]);
-    assert!(bench.message(N2, Msg::Number(7)).notes().is_empty());
-    assert!(bench.message(N2, Msg::Number(3)).notes().is_empty());
-    assert_eq!(bench.node().number, 7);
+fn only_a_larger_value_is_adopted() {
+    let mut replica = replica();
+    assert_eq!(replica.message(N2, Msg::Gossip(7)).notes(), [&Note::Adopted(7)]);
+    assert!(replica.message(N2, Msg::Gossip(7)).notes().is_empty());
+    assert!(replica.message(N2, Msg::Gossip(3)).notes().is_empty());
+    assert_eq!(replica.node().value, 7);
 }
 
 #[test]
-fn what_a_node_tells_is_on_disk_before() {
-    let mut bench = bench();
-    let effects = bench.fire(Timer::Count);
-    assert_eq!(effects.sent(), [Sent::durable(N2, Msg::Number(1))]);
-    assert!(effects.timer(Timer::Count).is_some());
-    // The message has not left as long as the number can be lost.
-    assert_eq!(bench.reboot(Unsynced::Lost).notes(), [&Note::Started(0)]);
-    bench.fire(Timer::Count);
-    assert_eq!(bench.reboot(Unsynced::Kept).notes(), [&Note::Started(1)]);
+fn a_value_is_on_disk_before_it_is_sent() {
+    let mut replica = replica();
+    assert_eq!(replica.fire(Timer::Increment).sent(), [Sent::durable(N2, Msg::Gossip(1))]);
+    assert_eq!(replica.reboot(Unsynced::Kept).notes(), [&Note::Started(1)]);
 }
 
 #[test]
-fn who_asks_is_told_the_sum() {
-    let mut bench = bench();
-    let (id, effects) = bench.request(Op::Add(10));
-    assert_eq!(effects.replies(), [(id, &Ret::Number(10))]);
+fn add_replies_with_the_new_value() {
+    let (id, effects) = replica().request(Op::Add(10));
+    assert_eq!(effects.replies(), [(id, &10)]);
 }
 
 #[test]

@@ -1,0 +1,27 @@
+//! Tests of whole runs.
+
+use lab::cmd;
+use testkit::Scenario;
+
+use super::super::Op;
+use super::super::oracle::MONOTONIC;
+use super::{CounterLab, ENTRY};
+
+fn n1_adds_1000() -> Scenario<CounterLab> {
+    Scenario::new(&ENTRY).at_ms(10, cmd::request("n1", Op::Add(1_000)))
+}
+
+#[test]
+fn an_addition_reaches_every_replica() {
+    let run = n1_adds_1000().run_until_ms(5_000);
+    run.assert_no_violation();
+    for name in ["n1", "n2", "n3"] {
+        assert!(run.node(name).value > 1_000, "{name}");
+    }
+}
+
+#[test]
+fn violates_monotonic_when_the_last_message_wins() {
+    let run = n1_adds_1000().variant("last-message-wins").run_until_ms(5_000);
+    assert_eq!(run.violated(), [MONOTONIC.name]);
+}
