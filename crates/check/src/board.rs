@@ -45,8 +45,8 @@ use std::rc::Rc;
 use sim::NodeId;
 
 use crate::names::Names;
+use crate::property::{At, Evidence, Kind, Property, Status, Verdict};
 use crate::reason::{Citations, NodeBits, Reason};
-use crate::verdict::{At, Evidence, Kind, Property, Status, Verdict};
 
 /// How a property that has to come true in time stands, apart from its evidence.
 #[derive(Clone, Debug)]

@@ -25,6 +25,7 @@ pub mod memory;
 pub mod models;
 pub mod names;
 pub mod operations;
+mod property;
 pub mod reason;
 pub mod sessions;
 pub mod shrink;

@@ -123,12 +123,14 @@ pub struct Spans {
     pub noted: Option<(u64, NodeId, &'static str)>,
 }
 
-impl Spans {
-    pub fn new() -> Self {
+impl Default for Spans {
+    fn default() -> Self {
         let log = BandLog { branches: vec![BranchBands::default()], current: 0 };
         Self { open: Vec::new(), log: Rc::new(RefCell::new(log)), noted: None }
     }
+}
 
+impl Spans {
     /// A new branch leaves the one that is shown at this moment.
     pub fn fork(&self, step: u64, time_us: u64) {
         let mut log = self.log.borrow_mut();

@@ -37,7 +37,7 @@ impl<L: Lab> Clone for Watch<L> {
 
 impl<L: Lab> Watch<L> {
     pub(super) fn new(progress: Progress) -> Self {
-        Self { spans: Spans::new(), progress, losses: Losses::default(), turning_points: Vec::new() }
+        Self { spans: Spans::default(), progress, losses: Losses::default(), turning_points: Vec::new() }
     }
 
     pub(super) const fn progress(&self) -> &Progress {
