@@ -5,9 +5,7 @@ use std::cell::Cell;
 
 use lab::{Entry, InputError, json};
 use serde_json::Value;
-use session::{LabListing, Run, Session, link};
-
-use crate::playground::Contrast;
+use session::{Contrast, LabListing, Run, Session, link};
 
 /// What can be done with runs as texts.
 #[derive(Clone, Copy)]
@@ -40,7 +38,7 @@ impl Codec {
         },
         data: Run::to_json,
         link: link::encode_at_length,
-        derive: Contrast::derive,
+        derive: |contrast, first| contrast.derive(catalog::catalog(), first),
         keep: Session::to_kept,
         reopen: |kept| Session::of_kept(catalog::catalog(), kept),
         parse: |text| json::parse(text.as_bytes(), "it is damaged"),

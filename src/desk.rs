@@ -20,7 +20,7 @@ use crate::components::parts;
 use crate::components::tour::guide::Guide;
 use crate::notices::Notices;
 use crate::platform::{api, page};
-use crate::playground::{Contrast, Playground};
+use crate::playground::{Playground, read_contrast};
 use crate::reactive::{RwSignal, StoredValue};
 use crate::signals::Signals;
 
@@ -367,7 +367,7 @@ impl Desk {
                 playground.open_lenses(lenses);
             }
             if let Some(compare) = opening.compare.as_ref().filter(|_| !opening.home) {
-                match Contrast::read(compare, &run) {
+                match read_contrast(compare, &run) {
                     Ok(contrast) => playground.contrast.set(Some(contrast)),
                     Err(error) => self.notices.report(error.to_string()),
                 }

@@ -6,12 +6,13 @@ use lab::InputError;
 use lab::command::TIME_US_MAX;
 use lab::json::{self, Fields};
 use serde_json::Value;
+use session::story_log::captions;
 use session::{LoadError, Run, Session, picture};
 use view::{PaneAsk, PaneInfo, Picture, Theme};
 
 use crate::components::parts;
 use crate::platform::page;
-use crate::playground::{Playground, captions};
+use crate::playground::Playground;
 
 /// Most bytes of one export.
 const BYTES_MAX: usize = 64 << 20;

@@ -170,12 +170,7 @@ fn Heard() -> impl IntoView {
 pub fn Catalog() -> impl IntoView {
     let wanted = RwSignal::new(String::new());
     let found = Memo::new(move |_| {
-        let wanted = wanted.with(|wanted| wanted.to_ascii_lowercase());
-        let fits = |lab: &&'static LabListing| {
-            let words = words_of(lab);
-            wanted.split_whitespace().all(|word| words.contains(word))
-        };
-        catalog::catalog().iter().filter(fits).map(|lab| lab.card.id).collect::<Vec<_>>()
+        wanted.with(|query| catalog::matching_labs(query)).iter().map(|lab| lab.card.id).collect::<Vec<_>>()
     });
     let said = move || match found.with(Vec::len) {
         0 => "No matching labs.".to_owned(),
@@ -218,23 +213,6 @@ pub fn Catalog() -> impl IntoView {
         </section>
     }
     .into_any()
-}
-
-/// All that a lab can be found by, as one text in small letters.
-fn words_of(lab: &LabListing) -> String {
-    let card = &lab.card;
-    let mut words = format!("{} {} {} {} {}", card.id, card.title, card.family, lab.family.question, card.summary);
-    for alias in card.aliases {
-        // As one word and as several.
-        words.push_str(&format!(" {alias} {}", alias.replace('-', " ")));
-    }
-    let summaries = lab.entry().ok().into_iter().flat_map(|entry| entry.info.variants).map(|variant| variant.summary);
-    let tours = catalog::catalog().tours_of(card.id).map(|tour| tour.title);
-    for text in card.mistakes.iter().chain(card.topics).copied().chain(summaries).chain(tours) {
-        words.push(' ');
-        words.push_str(text);
-    }
-    words.to_ascii_lowercase()
 }
 
 /// The first lab of each family.

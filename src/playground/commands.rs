@@ -5,12 +5,11 @@ use lab::command::NamedCommand;
 use lab::params::distance_on_us;
 use serde_json::Value;
 use session::retime::retime;
-use session::{Edit, Session};
-use session::{Run, picture};
+use session::{Contrast, Edit, Run, Session, picture};
 use view::layout::Point;
 
+use super::Playground;
 use super::publish::{notes_since, tell_notes};
-use super::{Contrast, Playground};
 use crate::platform::page;
 
 impl Playground {
@@ -181,7 +180,7 @@ impl Playground {
         self.with_session(|session| session.set_branch(id))?;
         self.glimpse(None);
         // The one that stood beside it has come over; the other way round they are still two.
-        if self.contrast.with_untracked(|now| now.as_ref().is_some_and(|now| now.is_branch(id))) {
+        if self.contrast.with_untracked(|now| now.as_ref().is_some_and(|now| now.branch() == Some(id))) {
             self.contrast.set(Some(Contrast::of_branch(&before)));
         }
         self.log.set(Vec::new());

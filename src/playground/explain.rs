@@ -2,10 +2,10 @@
 
 use lab::InputError;
 use serde_json::{Value, json};
-use session::Session;
+use session::{Contrast, Session};
 use view::Picture;
 
-use super::{Contrast, Playground};
+use super::Playground;
 
 /// [`Playground::explain`], whose code comes with a chunk.
 pub type Explain = fn(Playground) -> Result<Value, InputError>;

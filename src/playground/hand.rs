@@ -10,8 +10,6 @@ use crate::platform::page;
 
 /// How near a pointer has to come to a message, in units of the stage.
 pub const REACH: f64 = 16.0;
-/// While nothing moves, the middle of a link belongs to the link, whatever stands there: so near to it.
-const MIDDLE_REACH: f64 = 7.0;
 /// How near a finger that stays down has to be.
 pub const FINGER_REACH: f64 = 44.0;
 /// How near a pointer is when play begins to slow.
@@ -61,14 +59,6 @@ impl Hand {
         self.shown.retain(|(then_ms, _)| now_ms - then_ms <= LAG_MS);
         self.shown.push((now_ms, shown_us));
     }
-}
-
-/// Whether a spot is in the middle of a link.
-fn in_the_middle(stage: &Stage, (x, y): Spot) -> bool {
-    stage.links.iter().any(|link| {
-        let [from, to] = shapes::rim_to_rim(&stage.nodes[link.a], &stage.nodes[link.b]);
-        ((from.0 + to.0) / 2.0 - x).hypot((from.1 + to.1) / 2.0 - y) <= MIDDLE_REACH
-    })
 }
 
 impl Playground {
@@ -126,7 +116,7 @@ impl Playground {
             let (hand, _) = player.hand.at?;
             let now_us = player.shown_us;
             self.stage.with_untracked(|stage| {
-                if hand::on_node(stage, hand) || stands && in_the_middle(stage, hand) {
+                if hand::on_node(stage, hand) || stands && hand::on_link_midpoint(stage, hand) {
                     return None;
                 }
                 let message = hand::passing(stage, hand, [now_us; 2], REACH)?.message;
@@ -143,7 +133,7 @@ impl Playground {
     /// One that has arrived meanwhile is gone back to. Says whether there was one.
     pub fn catch(self, spot: Spot, reach: f64) -> bool {
         let stands = !self.playing.get_untracked();
-        if self.is_second() || stands && self.stage.with_untracked(|stage| in_the_middle(stage, spot)) {
+        if self.is_second() || stands && self.stage.with_untracked(|stage| hand::on_link_midpoint(stage, spot)) {
             return false;
         }
         self.settle();

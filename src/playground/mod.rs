@@ -23,7 +23,7 @@ use lab::state::VerdictState;
 use lab::{InputError, Map};
 use leptos::prelude::*;
 use session::explanation::Explanation;
-use session::{Run, Session, link};
+use session::{Contrast, Run, Session, link};
 use view::geometry::Spot;
 use view::layout::Point;
 use view::lens::LensKind;
@@ -45,9 +45,9 @@ pub use ghost::differs;
 use hand::Hand;
 pub use hand::{FINGER_REACH, Hovered, REACH};
 use kept::Kept;
-pub use pair::Contrast;
 use pair::Role;
-pub use publish::{Drawer, captions};
+pub use pair::read_contrast;
+pub use publish::Drawer;
 
 /// What somebody has picked on the stage, by name.
 #[derive(Clone, Debug, PartialEq, Eq)]

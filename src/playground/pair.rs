@@ -6,10 +6,9 @@
 //! first run, and comes back that way.
 
 use lab::InputError;
-use lab::params::ParamInfo;
 use leptos::prelude::*;
 use serde_json::Value;
-use session::Run;
+use session::{Contrast, Run};
 use view::Stage;
 
 use super::clock::STEPS_PER_FRAME;
@@ -19,119 +18,15 @@ use crate::platform::page;
 use crate::reactive::StoredValue;
 use crate::signals::Signals;
 
-/// In what the second of two runs differs from the first.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Contrast {
-    /// As it stands in an address; empty for a branch, which no link has.
-    pub text: String,
-    difference: Difference,
+/// Parses a `compare` parameter and checks that the second run can be derived from `run`. Needs the codec.
+pub fn read_contrast(text: &str, run: &Run) -> Result<Contrast, InputError> {
+    let contrast = Contrast::parse(text, run.entry.info)?;
+    derive(&contrast, &Run { end: None, ..run.clone() }).map_err(|error| error.within("compare"))?;
+    Ok(contrast)
 }
 
-#[derive(Clone, Debug, PartialEq)]
-enum Difference {
-    Variant(&'static str),
-    /// Keys and values.
-    Set(Vec<(String, String)>),
-    /// A branch of the same run, by its letter.
-    Branch(String),
-}
-
-impl Contrast {
-    /// Reads `VARIANT`, or `set.KEY:VALUE` and more of them after commas, for a run.
-    pub fn read(text: &str, run: &Run) -> Result<Self, InputError> {
-        let wrong = |error: InputError| error.within("compare");
-        let difference = if text.starts_with("set.") {
-            let set = text.split(',').map(|item| {
-                let pair = item.strip_prefix("set.").and_then(|item| item.split_once(':'));
-                let (key, value) = pair.ok_or_else(|| {
-                    InputError::new("compare", format!("is a variant or set.KEY:VALUE[,…], not \"{item}\""))
-                })?;
-                Ok((key.to_owned(), value.to_owned()))
-            });
-            Difference::Set(set.collect::<Result<_, InputError>>()?)
-        } else {
-            Difference::Variant(run.entry.info.variant(text).map_err(wrong)?.id)
-        };
-        let this = Self { text: text.to_owned(), difference };
-        this.of(&Run { end: None, ..run.clone() }).map_err(wrong)?;
-        Ok(this)
-    }
-
-    /// Another branch of the same run.
-    pub fn of_branch(id: &str) -> Self {
-        Self { text: String::new(), difference: Difference::Branch(id.to_owned()) }
-    }
-
-    /// Whether it is this branch.
-    pub fn is_branch(&self, id: &str) -> bool {
-        matches!(&self.difference, Difference::Branch(branch) if branch == id)
-    }
-
-    /// The run beside one that is open, which has this data.
-    fn beside(&self, first: Playground, now: &Run) -> Result<Run, InputError> {
-        let Difference::Branch(id) = &self.difference else { return self.of(now) };
-        let branch = first.read(|session| session.run_of_branch(id));
-        branch.ok_or_else(|| InputError::new("", format!("there is no branch \"{id}\"")))
-    }
-
-    /// The second run to a first one.
-    fn of(&self, first: &Run) -> Result<Run, InputError> {
-        (codec().ok_or_else(missing)?.derive)(self, first)
-    }
-
-    /// Derives it.
-    pub fn derive(&self, first: &Run) -> Result<Run, InputError> {
-        let mut data = first.to_json();
-        match &self.difference {
-            Difference::Branch(_) => {}
-            Difference::Variant(id) => data["variant"] = (*id).into(),
-            Difference::Set(set) => {
-                let (params, mut settings) = (first.entry.info.params, first.settings.clone());
-                for (key, value) in set {
-                    settings.set(params, key, value)?;
-                }
-                data["set"] = settings.to_json(params);
-            }
-        }
-        // What was done has to make sense there as well: there may be fewer nodes.
-        Run::from_json(catalog::catalog(), &data)
-    }
-
-    /// A short name for one of the two runs: its variant, its settings or `Branch b`.
-    pub fn title(&self, playground: Playground) -> String {
-        match self.branch(playground) {
-            Some(id) => format!("Branch {id}"),
-            None => playground.read(|session| self.words_of(session.run_as_opened())),
-        }
-    }
-
-    /// The title, and for a branch what was done in it.
-    pub fn words(&self, playground: Playground) -> String {
-        let title = self.title(playground);
-        let Some(id) = self.branch(playground) else { return title };
-        let branches = playground.acting().read(|session| session.strip().branches);
-        let name = branches.into_iter().find(|branch| branch.id == id).map(|branch| branch.name);
-        format!("{title}: {}", name.unwrap_or_default())
-    }
-
-    /// The branch that one of the two runs shows, if they differ by branch.
-    fn branch(&self, playground: Playground) -> Option<String> {
-        let Difference::Branch(other) = &self.difference else { return None };
-        Some(if playground.is_second() { other.clone() } else { playground.acting().read(|session| session.branch()) })
-    }
-
-    fn words_of(&self, run: &Run) -> String {
-        let Difference::Set(set) = &self.difference else { return run.variant.title.to_owned() };
-        let one = |param: &ParamInfo| {
-            let value = match param.to_json(run.settings.get(run.variant.overrides, param)) {
-                Value::String(text) => text,
-                other => other.to_string(),
-            };
-            format!("{} {value} {}", param.title, param.unit).trim_end().to_owned()
-        };
-        let params = run.entry.info.params.iter().filter(|param| set.iter().any(|(key, _)| key == param.key));
-        params.map(one).collect::<Vec<_>>().join(", ")
-    }
+fn derive(contrast: &Contrast, first: &Run) -> Result<Run, InputError> {
+    (codec().ok_or_else(missing)?.derive)(contrast, first)
 }
 
 /// A run as data. There is no second run without what writes it.
@@ -159,7 +54,7 @@ impl Playground {
     /// Opens the run beside this one; it lives as long as what is around the call.
     pub fn open_beside(self, contrast: Contrast) -> Result<Self, InputError> {
         let original = Run { end: None, ..self.read(|session| session.run()) };
-        let run = contrast.beside(self, &original)?;
+        let run = self.second_run(&contrast, &original)?;
         let role = Role::Second { first: self, contrast, original: data_of(&original) };
         let signals = Signals::new();
         let second = Self {
@@ -190,6 +85,36 @@ impl Playground {
         Ok(second)
     }
 
+    /// The run to show beside this one, whose current data is `run`.
+    fn second_run(self, contrast: &Contrast, run: &Run) -> Result<Run, InputError> {
+        let Some(id) = contrast.branch() else { return derive(contrast, run) };
+        let branch = self.read(|session| session.run_of_branch(id));
+        branch.ok_or_else(|| InputError::new("", format!("there is no branch \"{id}\"")))
+    }
+
+    /// A short name for this run of a pair: its variant, its settings or `Branch b`.
+    pub fn title_in_pair(self, contrast: &Contrast) -> String {
+        match self.branch_in_pair(contrast) {
+            Some(id) => format!("Branch {id}"),
+            None => self.read(|session| contrast.label(session.run_as_opened())),
+        }
+    }
+
+    /// The title, and for a branch what was done in it.
+    pub fn label_in_pair(self, contrast: &Contrast) -> String {
+        let title = self.title_in_pair(contrast);
+        let Some(id) = self.branch_in_pair(contrast) else { return title };
+        let branches = self.acting().read(|session| session.strip().branches);
+        let name = branches.into_iter().find(|branch| branch.id == id).map(|branch| branch.name);
+        format!("{title}: {}", name.unwrap_or_default())
+    }
+
+    /// The branch that this run shows, if the pair differs by branch.
+    fn branch_in_pair(self, contrast: &Contrast) -> Option<String> {
+        let other = contrast.branch()?;
+        Some(if self.is_second() { other.to_owned() } else { self.read(|session| session.branch()) })
+    }
+
     /// The run beside this one, if there is one.
     pub(super) fn second(self) -> Option<Self> {
         self.player.with_value(|player| if let Role::First(second) = player.role { Some(second) } else { None })
@@ -217,7 +142,7 @@ impl Playground {
         let now = Run { end: None, ..first.read(|session| session.run()) };
         let data = data_of(&now);
         if data != original {
-            let run = match contrast.beside(first, &now) {
+            let run = match first.second_run(&contrast, &now) {
                 Ok(run) => run,
                 Err(error) => {
                     first.contrast.set(None);

@@ -2,10 +2,10 @@
 
 use lab::state::{NoteState, VerdictState};
 use serde_json::json;
+use session::story_log::{LOOKBACK_STEPS, caption_at, milestones_before, trim};
 use session::{Session, picture};
 use view::narration::Weight;
 use view::stage::Change;
-use view::timeline::{Target, Turning};
 use view::zoom::Zoom;
 use view::{Sentence, Stage, Theme};
 
@@ -18,16 +18,11 @@ use crate::platform::page;
 const LABEL_MS: f64 = 100.0;
 /// Announcements for screen readers come at most this often, in ms.
 const ANNOUNCE_MS: f64 = 1_000.0;
-/// Sentences that the log keeps.
-const LOG_LINES: usize = 200;
-/// Steps that are looked through for the log after a jump: so many if they have enough sentences, and otherwise more.
-/// The first is within the timeline's `RECENT_STEPS`, which are cheap to read.
+/// How many steps are read first to rebuild the log after a jump. They are within the timeline's `RECENT_STEPS`, which are cheap
+/// to read. If they have too few sentences, [`LOOKBACK_STEPS`] are read.
 const LOG_STEPS_NEAR: u64 = 750;
-const LOG_STEPS: u64 = 3_000;
 /// So many sentences are enough to read after a jump.
 const LOG_ENOUGH: usize = 40;
-/// So many turning points are looked up that lie further back.
-const EARLIER_MAX: usize = 6;
 /// Most notes that listeners are told of for one frame or call: the newest ones.
 const NOTES_MAX: usize = 1_000;
 
@@ -82,7 +77,7 @@ impl Playground {
             let retold = !kept
                 && (step < player.logged_step
                     || branched
-                    || step > player.logged_step + LOG_STEPS
+                    || step > player.logged_step + LOOKBACK_STEPS
                     || (all && player.logged_step == 0));
             let tell = |from: u64, until: u64| -> Vec<Sentence> {
                 let told = (from..=until).filter_map(|step| player.session.sentence(step));
@@ -91,12 +86,12 @@ impl Playground {
             let near = step.saturating_sub(LOG_STEPS_NEAR) + 1;
             let mut told = tell(if retold { near } else { player.logged_step + 1 }, step);
             if retold && told.len() < LOG_ENOUGH {
-                told.splice(..0, tell(step.saturating_sub(LOG_STEPS) + 1, near - 1));
+                told.splice(..0, tell(step.saturating_sub(LOOKBACK_STEPS) + 1, near - 1));
             }
             if retold {
                 player.told_from = told.first().map_or(step, |first| first.step);
                 if !told.iter().any(|told| told.weight == Weight::Milestone) {
-                    told.splice(..0, turning_points_before(&player.session, player.told_from));
+                    told.splice(..0, milestones_before(&player.session, player.told_from));
                 }
             }
             if !kept {
@@ -191,14 +186,14 @@ impl Playground {
                 for broken in broken {
                     log.insert(log.partition_point(|told| told.step <= broken.step), broken);
                 }
-                told_from = shorten(log);
+                told_from = trim(log);
             });
             if let Some(step) = told_from {
                 self.player.update_value(|player| player.told_from = step);
             }
         }
         if grows || news.kept_to.is_some() {
-            let caption = self.log.with_untracked(|log| newest(log, news.kept_to.unwrap_or(u64::MAX)).cloned());
+            let caption = self.log.with_untracked(|log| caption_at(log, news.kept_to.unwrap_or(u64::MAX)).cloned());
             if self.caption.with_untracked(|shown| *shown != caption) {
                 self.caption.set(caption);
             }
@@ -325,65 +320,4 @@ pub(super) fn tell_notes(notes: Vec<NoteState>) {
     for note in notes {
         api::emit(Topic::Note, || json!(note));
     }
-}
-
-/// The newest turning point up to a step; before the first one, whatever was told last.
-fn newest(log: &[Sentence], step: u64) -> Option<&Sentence> {
-    let mut past = log.iter().rev().filter(|told| told.step <= step);
-    let last = past.clone().next();
-    past.find(|told| told.weight == Weight::Milestone).or(last)
-}
-
-/// The caption below the timeline at each of these times; empty before the first event.
-pub fn captions(session: &mut Session, times_us: &[u64]) -> Vec<String> {
-    let mut texts = Vec::new();
-    let mut caption: Option<Sentence> = None;
-    let mut read_step = 0;
-    for &at_us in times_us {
-        session.seek(at_us);
-        let step = session.step_count();
-        // A clip moves forward in small strides, so only the steps since the previous frame are read.
-        let mut log = Vec::from_iter(caption.take());
-        if step < read_step || step > read_step + LOG_STEPS {
-            read_step = step.saturating_sub(LOG_STEPS);
-            log = turning_points_before(session, read_step + 1);
-        }
-        let sentences = (read_step + 1..=step).filter_map(|step| session.sentence(step));
-        log.extend(sentences.filter(|sentence| sentence.weight > Weight::Routine));
-        for violation in session.violations() {
-            log.insert(log.partition_point(|sentence| sentence.step <= violation.step), violation);
-        }
-        read_step = step;
-        caption = newest(&log, step).cloned();
-        texts.push(caption.as_ref().map(|sentence| sentence.text.clone()).unwrap_or_default());
-    }
-    texts
-}
-
-/// The last turning points before a step, oldest first, as far as the timeline knows of them.
-fn turning_points_before(session: &Session, step: u64) -> Vec<Sentence> {
-    let strip = session.strip();
-    let mut now = (session.time_us(), step);
-    let mut found: Vec<Sentence> = Vec::new();
-    for _ in 0..EARLIER_MAX {
-        let Some(Target { at_us, step: Some(before) }) = strip.before(Turning::Any, now) else { break };
-        now = (at_us, before);
-        found.extend(session.sentence(before).filter(|told| told.weight == Weight::Milestone));
-    }
-    found.reverse();
-    found
-}
-
-/// Forgets what is too long ago; turning points are kept for longer. Returns the step from which all is told, if that has
-/// changed.
-fn shorten(log: &mut Vec<Sentence>) -> Option<u64> {
-    let excess = log.len().checked_sub(LOG_LINES + 1)? + 1;
-    let from = log[excess].step;
-    let mut place = 0;
-    log.retain(|told| {
-        place += 1;
-        place > excess || told.weight == Weight::Milestone
-    });
-    log.drain(..log.len().saturating_sub(2 * LOG_LINES));
-    Some(from)
 }

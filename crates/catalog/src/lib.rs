@@ -2,6 +2,7 @@
 
 pub mod address;
 mod discovery;
+mod filter;
 
 use lab::Card;
 #[cfg(split)]
@@ -12,6 +13,7 @@ use session::{Catalog, Code, Family, LabListing, TourEntry, TourText};
 use session::{Lazy, LoadError};
 
 pub use discovery::{Headline, PATHS, Path, products};
+pub use filter::matching_labs;
 
 /// Embeds a tour's text. A published page fetches the text instead.
 #[cfg(not(split))]

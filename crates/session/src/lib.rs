@@ -6,6 +6,7 @@
 pub mod catalog;
 pub mod causes;
 pub mod comparison;
+mod contrast;
 pub mod explanation;
 mod inspector;
 pub mod link;
@@ -15,8 +16,10 @@ pub mod retime;
 pub mod run;
 mod session;
 pub mod space_time;
+pub mod story_log;
 
 pub use catalog::{Catalog, Code, Family, LabListing, Lazy, LoadError, Loading, TourEntry, TourText};
+pub use contrast::Contrast;
 pub use run::{ENGINE_VERSION, End, FORMAT_VERSION, Run};
 #[cfg(not(target_family = "wasm"))]
 pub use session::diff;

@@ -4,13 +4,15 @@
 //! that it went meanwhile.
 
 use crate::geometry::Spot;
-use crate::shapes::{message_position, reach};
+use crate::shapes::{message_position, reach, rim_to_rim};
 use crate::stage::{Message, Stage};
 
 /// Play goes no faster than this while a hand is near a message, in simulated seconds per real second.
 pub const SLOWEST: f64 = 1.0 / 200.0;
 /// How long play takes to slow down, and to get back to its speed, in ms.
 pub const EASE_MS: f64 = 150.0;
+/// The radius around a link's midpoint that belongs to the link, in stage units.
+const MIDPOINT_REACH: f64 = 7.0;
 
 /// A message that passed a spot.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -57,6 +59,15 @@ pub fn on_node(stage: &Stage, (x, y): Spot) -> bool {
     stage.nodes.iter().any(|node| far(node) <= reach(node))
 }
 
+/// Whether a spot is at the midpoint of a link. While the run is paused, a click there means the link and not a message on it.
+#[must_use]
+pub fn on_link_midpoint(stage: &Stage, (x, y): Spot) -> bool {
+    stage.links.iter().any(|link| {
+        let [from, to] = rim_to_rim(&stage.nodes[link.a], &stage.nodes[link.b]);
+        ((from.0 + to.0) / 2.0 - x).hypot((from.1 + to.1) / 2.0 - y) <= MIDPOINT_REACH
+    })
+}
+
 /// How far play is slowed after `elapsed_ms` more, from 0 to 1.
 #[must_use]
 pub fn ease(slowed: f64, near: bool, elapsed_ms: f64) -> f64 {
@@ -88,12 +99,16 @@ pub fn words(stage: &Stage, message: &Message, time_us: f64) -> String {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
     use crate::layout::Point;
-    use crate::stage::{Condition, MessageShape, Node, Work};
+    use crate::stage::{Condition, Link, MessageShape, Node, Work};
 
-    fn node(id: &str, x: i32) -> Node {
+    pub(crate) fn link(a: usize, b: usize) -> Link {
+        Link { a, b, forward: true, backward: true, held: false, quiet: false }
+    }
+
+    pub(crate) fn node(id: &str, x: i32) -> Node {
         Node {
             id: id.into(),
             role: "follower".into(),
@@ -161,6 +176,13 @@ mod tests {
     fn what_has_arrived_was_nearest_before_that() {
         let stage = stage();
         assert_eq!(found(&stage, (342.0, 100.0), [5_000.0, 10_000.0]), Some(("0", 10_000.0)));
+    }
+
+    #[test]
+    fn only_the_middle_of_a_link_is_its_midpoint() {
+        let stage = Stage { links: vec![link(0, 1)], ..stage() };
+        assert!(on_link_midpoint(&stage, (192.0, 106.0)));
+        assert!(!on_link_midpoint(&stage, (200.0, 100.0)));
     }
 
     #[test]

@@ -6,6 +6,7 @@
 
 pub mod axis;
 pub mod callout;
+pub mod cut;
 pub mod geometry;
 pub mod hand;
 pub mod layout;

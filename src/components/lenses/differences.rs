@@ -120,7 +120,7 @@ pub fn Differences() -> impl IntoView {
     let titles = Memo::new(move |_| {
         playground.retellings.track();
         let pair = playground.contrast.get().zip(playground.beside.get());
-        pair.map(|(contrast, second)| [playground, second].map(|run| contrast.title(run))).unwrap_or_default()
+        pair.map(|(contrast, second)| [playground, second].map(|run| run.title_in_pair(&contrast))).unwrap_or_default()
     });
     let divergence = move || match result.get() {
         None => note("Looking for the first divergence…".into()),

@@ -24,7 +24,7 @@ pub fn Metrics() -> impl IntoView {
     let heads = Memo::new(move |_| {
         let (contrast, second) = (playground.contrast.get()?, playground.beside.get()?);
         playground.variant.track();
-        Some([contrast.words(playground), contrast.words(second)])
+        Some([playground.label_in_pair(&contrast), second.label_in_pair(&contrast)])
     });
     let head = move || {
         heads.get().map(|[first, second]| {

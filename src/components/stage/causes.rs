@@ -12,7 +12,7 @@ use crate::components::parts::{self, Part};
 use crate::desk::use_desk;
 use crate::mode::use_mode;
 use crate::platform::page;
-use crate::playground::{Contrast, Playground, use_playground};
+use crate::playground::{Playground, read_contrast, use_playground};
 use crate::reactive::{Effect, Memo};
 
 /// The first promise that a stage's run has been seen to break; it stays while somebody goes back to see why.
@@ -97,7 +97,7 @@ pub fn Causes() -> impl IntoView {
         let lab = playground.lab.get();
         let other = playground.variant.get().kind != VariantKind::Correct && !playground.is_second();
         (other && playground.contrast.with(Option::is_none)).then(|| {
-            let derive = move |_| match playground.read(|session| Contrast::read(lab.variants[0].id, &session.run())) {
+            let derive = move |_| match playground.read(|session| read_contrast(lab.variants[0].id, &session.run())) {
                 Ok(contrast) => {
                     // At home there is room for one stage.
                     mode.home.set(false);

@@ -5,9 +5,10 @@ use lab::command::{LinkRef, NamedCommand};
 use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
-use view::geometry::{self, Spot};
+use view::cut::CutPreview;
+use view::geometry::Spot;
 use view::layout::{HEIGHT, Point, WIDTH};
-use view::shapes::{reach, rim_to_rim};
+use view::shapes::reach;
 
 use crate::platform::page;
 use crate::playground::{FINGER_REACH, Playground, REACH, Selection};
@@ -24,42 +25,33 @@ const LONG_PRESS_MS: f64 = 400.0;
 /// Strokes have at most so many points; a longer one ends there.
 const SPOTS_MAX: usize = 512;
 
-/// What the pointer is doing.
+/// What the pointer has hold of. `moved` says whether the press has turned into a drag.
 #[derive(Clone, Debug, PartialEq)]
-enum Doing {
-    Nothing,
-    /// A node is held, this far from its centre.
+enum DragState {
+    Idle,
+    /// A node, gripped at `offset` from its center.
     Node {
         id: String,
         start: Spot,
         offset: Spot,
         moved: bool,
     },
-    /// A virtual node of the ring is held, by itself or by its server.
+    /// A virtual node of the ring, gripped directly or by its server.
     Token {
         server: Option<String>,
         start: Spot,
         moved: bool,
     },
-    /// A server that keeps its seat is touched.
-    Seat {
+    /// A server whose place on the ring is fixed. It can be selected but not dragged.
+    FixedServer {
         id: String,
         start: Spot,
         moved: bool,
     },
-    /// A stroke is drawn.
+    /// The background: the pointer draws a stroke.
     Stroke {
         moved: bool,
     },
-}
-
-/// What the stroke that is drawn would do.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Threat {
-    /// Links it would cut, by position in the stage.
-    pub links: Vec<(usize, usize)>,
-    /// Nodes it would part from the others.
-    pub nodes: Vec<usize>,
 }
 
 /// The gestures of one stage.
@@ -68,7 +60,7 @@ pub struct Gestures {
     playground: Playground,
     ring: RingState,
     layers: NodeRef<html::Div>,
-    doing: StoredValue<Doing>,
+    drag: StoredValue<DragState>,
     /// Whether the click that ends a gesture has to be swallowed.
     swallow: StoredValue<bool>,
     /// Counts presses, so that a long one knows whether it is still the same.
@@ -77,8 +69,8 @@ pub struct Gestures {
     pub pointed: RwSignal<Option<usize>>,
     /// The stroke so far.
     pub stroke: RwSignal<Vec<Spot>>,
-    /// What it would do.
-    pub threat: Memo<Threat>,
+    /// What the stroke would cut.
+    pub cut_preview: Memo<CutPreview>,
 }
 
 impl Gestures {
@@ -89,12 +81,20 @@ impl Gestures {
             playground,
             ring,
             layers,
-            doing: StoredValue::new(Doing::Nothing),
+            drag: StoredValue::new(DragState::Idle),
             swallow: StoredValue::new(false),
             presses: StoredValue::new(0),
             pointed: RwSignal::new(None),
             stroke,
-            threat: Memo::new(move |_| stroke.with(|stroke| threat(playground, stroke, ring.shown.get()))),
+            cut_preview: Memo::new(move |_| {
+                // Without a stroke there is no need to track the stage.
+                if stroke.with(Vec::is_empty) {
+                    return CutPreview::default();
+                }
+                playground
+                    .stage
+                    .with(|stage| stroke.with(|stroke| CutPreview::of_stroke(stage, stroke, !ring.shown.get())))
+            }),
         }
     }
 
@@ -125,31 +125,31 @@ impl Gestures {
                 (offset.0.hypot(offset.1) <= reach(node)).then(|| (node.id.clone(), offset))
             })?;
             if self.ring.hold_server(&held.0, spot) {
-                return Some(Doing::Token { server: Some(held.0), start: spot, moved: false });
+                return Some(DragState::Token { server: Some(held.0), start: spot, moved: false });
             }
             if self.ring.keeps_seat(&held.0) {
-                return Some(Doing::Seat { id: held.0, start: spot, moved: false });
+                return Some(DragState::FixedServer { id: held.0, start: spot, moved: false });
             }
-            Some(Doing::Node { id: held.0, start: spot, offset: held.1, moved: false })
+            Some(DragState::Node { id: held.0, start: spot, offset: held.1, moved: false })
         });
-        let doing = node.unwrap_or_else(|| {
+        let drag = node.unwrap_or_else(|| {
             if playground.catch(spot, REACH) {
                 self.swallow.set_value(true);
-                Doing::Nothing
+                DragState::Idle
             } else if self.ring.hold_token(spot) {
-                Doing::Token { server: None, start: spot, moved: false }
+                DragState::Token { server: None, start: spot, moved: false }
             } else {
                 self.stroke.set(vec![spot]);
                 if event.pointer_type() == "touch" {
                     self.press_long(spot);
                 }
-                Doing::Stroke { moved: false }
+                DragState::Stroke { moved: false }
             }
         });
-        if matches!(doing, Doing::Token { .. }) {
+        if matches!(drag, DragState::Token { .. }) {
             self.ring.grip(true);
         }
-        self.doing.set_value(doing);
+        self.drag.set_value(drag);
     }
 
     /// A finger is down: play slows where a message is near, and a finger that stays catches it.
@@ -158,7 +158,7 @@ impl Gestures {
         let press = self.presses.get_value();
         page::after_ms(LONG_PRESS_MS, move || {
             let same = self.presses.try_with_value(|now| *now == press) == Some(true);
-            let still = same && self.doing.get_value() == Doing::Stroke { moved: false };
+            let still = same && self.drag.get_value() == DragState::Stroke { moved: false };
             if still && self.playground.catch(spot, FINGER_REACH) {
                 self.swallow.set_value(true);
                 self.stop();
@@ -178,10 +178,10 @@ impl Gestures {
         }
         let Some(spot) = self.spot(event) else { return };
         let far = |start: Spot| (spot.0 - start.0).hypot(spot.1 - start.1) >= CLICK_SLACK;
-        match self.doing.get_value() {
-            Doing::Nothing if event.pointer_type() != "touch" => self.playground.reach(Some(spot)),
-            Doing::Nothing => {}
-            Doing::Node { id, start, offset, moved } => {
+        match self.drag.get_value() {
+            DragState::Idle if event.pointer_type() != "touch" => self.playground.reach(Some(spot)),
+            DragState::Idle => {}
+            DragState::Node { id, start, offset, moved } => {
                 if !moved && !far(start) {
                     return;
                 }
@@ -189,9 +189,9 @@ impl Gestures {
                     self.begin_drag(event);
                 }
                 self.playground.hold_at(&id, on_stage(spot.0 - offset.0, spot.1 - offset.1));
-                self.doing.set_value(Doing::Node { id, start, offset, moved: true });
+                self.drag.set_value(DragState::Node { id, start, offset, moved: true });
             }
-            Doing::Token { server, start, moved } => {
+            DragState::Token { server, start, moved } => {
                 if !moved && !far(start) {
                     return;
                 }
@@ -199,22 +199,22 @@ impl Gestures {
                     self.begin_drag(event);
                 }
                 self.ring.drag(spot);
-                self.doing.set_value(Doing::Token { server, start, moved: true });
+                self.drag.set_value(DragState::Token { server, start, moved: true });
             }
-            Doing::Seat { id, start, moved } => {
+            DragState::FixedServer { id, start, moved } => {
                 if !moved && far(start) {
                     self.swallow.set_value(true);
-                    self.doing.set_value(Doing::Seat { id, start, moved: true });
+                    self.drag.set_value(DragState::FixedServer { id, start, moved: true });
                 }
             }
-            Doing::Stroke { moved } => {
+            DragState::Stroke { moved } => {
                 let Some(last) = self.stroke.with_untracked(|stroke| stroke.last().copied()) else { return };
                 if !far(last) || self.stroke.with_untracked(Vec::len) >= SPOTS_MAX {
                     return;
                 }
                 if !moved {
                     self.begin_drag(event);
-                    self.doing.set_value(Doing::Stroke { moved: true });
+                    self.drag.set_value(DragState::Stroke { moved: true });
                 }
                 self.stroke.update(|stroke| stroke.push(spot));
             }
@@ -236,15 +236,15 @@ impl Gestures {
         if !event.is_primary() {
             return;
         }
-        let threat = self.threat.get_untracked();
-        match self.doing.get_value() {
-            Doing::Node { moved: true, .. } => self.playground.put_down(),
+        let preview = self.cut_preview.get_untracked();
+        match self.drag.get_value() {
+            DragState::Node { moved: true, .. } => self.playground.put_down(),
             // Not left to the click that follows: after a drag by finger a browser may leave that one out.
-            Doing::Node { id, moved: false, .. } | Doing::Seat { id, moved: false, .. } => {
+            DragState::Node { id, moved: false, .. } | DragState::FixedServer { id, moved: false, .. } => {
                 self.playground.select(Some(Selection::Node(id)))
             }
-            Doing::Token { moved: true, .. } => self.ring.let_go(),
-            Doing::Token { server, moved: false, .. } => match server {
+            DragState::Token { moved: true, .. } => self.ring.let_go(),
+            DragState::Token { server, moved: false, .. } => match server {
                 Some(id) => {
                     self.ring.cancel();
                     self.playground.select(Some(Selection::Node(id)));
@@ -255,8 +255,8 @@ impl Gestures {
                     self.swallow.set_value(true);
                 }
             },
-            Doing::Stroke { moved: true } => self.strike(&threat),
-            Doing::Stroke { moved: false } if !self.takes_click() && on_ground(event) => {
+            DragState::Stroke { moved: true } => self.apply_cut(&preview),
+            DragState::Stroke { moved: false } if !self.takes_click() && on_ground(event) => {
                 self.ring.cancel();
                 self.playground.select(None);
             }
@@ -273,9 +273,9 @@ impl Gestures {
 
     /// The browser takes the pointer away; nothing happens.
     pub fn cancelled(self) {
-        match self.doing.get_value() {
-            Doing::Node { moved: true, .. } => self.playground.put_down(),
-            Doing::Token { .. } => self.ring.cancel(),
+        match self.drag.get_value() {
+            DragState::Node { moved: true, .. } => self.playground.put_down(),
+            DragState::Token { .. } => self.ring.cancel(),
             _ => {}
         }
         self.stop();
@@ -284,22 +284,22 @@ impl Gestures {
     fn stop(self) {
         // Whoever has done something watches what comes of it, until the pointer moves again.
         self.playground.reach(None);
-        self.doing.set_value(Doing::Nothing);
+        self.drag.set_value(DragState::Idle);
         if !self.stroke.with_untracked(Vec::is_empty) {
             self.stroke.set(Vec::new());
         }
     }
 
-    /// What a finished stroke does.
-    fn strike(self, threat: &Threat) {
+    /// Executes the cuts or the partition of a finished stroke.
+    fn apply_cut(self, preview: &CutPreview) {
         let commands: Vec<NamedCommand> = self.playground.stage.with_untracked(|stage| {
             let name = |index: &usize| stage.nodes[*index].id.clone();
-            if threat.nodes.is_empty() {
+            if preview.nodes.is_empty() {
                 let cut = |(a, b): &(usize, usize)| NamedCommand::Cut(LinkRef::between(&name(a), &name(b)));
-                return threat.links.iter().map(cut).collect();
+                return preview.links.iter().map(cut).collect();
             }
-            let inside: Vec<String> = threat.nodes.iter().map(name).collect();
-            let outside = (0..stage.nodes.len()).filter(|index| !threat.nodes.contains(index));
+            let inside: Vec<String> = preview.nodes.iter().map(name).collect();
+            let outside = (0..stage.nodes.len()).filter(|index| !preview.nodes.contains(index));
             let outside: Vec<String> = outside.map(|index| name(&index)).collect();
             vec![NamedCommand::Partition(vec![inside, outside])]
         });
@@ -316,31 +316,4 @@ fn on_ground(event: &PointerEvent) -> bool {
 pub fn on_stage(x: f64, y: f64) -> Point {
     let fit = |value: f64, size: i32| (value.round() as i32).clamp(MARGIN, size - MARGIN);
     Point { x: fit(x, WIDTH), y: fit(y, HEIGHT) }
-}
-
-/// What a stroke would cut. Beside a ring no links are drawn, so only a lasso does anything there.
-fn threat(playground: Playground, stroke: &[Spot], on_ring: bool) -> Threat {
-    if geometry::is_slip(stroke) {
-        return Threat::default();
-    }
-    playground.stage.with(|stage| {
-        if let Some(lasso) = geometry::lasso(stroke) {
-            let inside =
-                |node: &view::Node| geometry::encloses(lasso, (f64::from(node.position.x), f64::from(node.position.y)));
-            let nodes: Vec<usize> = (0..stage.nodes.len()).filter(|&index| inside(&stage.nodes[index])).collect();
-            if !nodes.is_empty() && nodes.len() < stage.nodes.len() {
-                let parted = |link: &&view::Link| nodes.contains(&link.a) != nodes.contains(&link.b);
-                let links = stage.links.iter().filter(parted).map(|link| (link.a, link.b)).collect();
-                return Threat { links, nodes };
-            }
-        }
-        if on_ring {
-            return Threat::default();
-        }
-        let crossed = |link: &&view::Link| {
-            geometry::stroke_crosses(stroke, rim_to_rim(&stage.nodes[link.a], &stage.nodes[link.b]))
-        };
-        let links = stage.links.iter().filter(crossed).filter(|link| link.up()).map(|link| (link.a, link.b)).collect();
-        Threat { links, nodes: Vec::new() }
-    })
 }

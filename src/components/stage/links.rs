@@ -96,7 +96,7 @@ fn LinkView(a: usize, b: usize) -> impl IntoView {
             _ => false,
         })
     });
-    let threatened = Memo::new(move |_| gestures.threat.with(|threat| threat.links.contains(&(a, b))));
+    let threatened = Memo::new(move |_| gestures.cut_preview.with(|preview| preview.links.contains(&(a, b))));
     let lit = Memo::new(move |_| {
         let names = look.with(|look| look.as_ref().map(|look| look.names.clone()));
         playground.highlight.with(|lit| {

@@ -196,20 +196,20 @@ fn Stroke() -> impl IntoView {
         })
     };
     let word = move || {
-        let threat = gestures.threat.get();
-        match (threat.nodes.len(), threat.links.len()) {
+        let preview = gestures.cut_preview.get();
+        match (preview.nodes.len(), preview.links.len()) {
             (0, 0) => String::new(),
             (0, 1) => "cut 1 link".to_owned(),
             (0, links) => format!("cut {links} links"),
             (..) => playground.stage.with_untracked(|stage| {
-                let names: Vec<_> = threat.nodes.iter().map(|&index| stage.nodes[index].id.as_str()).collect();
+                let names: Vec<_> = preview.nodes.iter().map(|&index| stage.nodes[index].id.as_str()).collect();
                 format!("split off {}", names.join(", "))
             }),
         }
     };
     let end = move || gestures.stroke.with(|stroke| stroke.last().copied().unwrap_or_default());
     view! {
-        <path class="stroke" class:loop=move || gestures.threat.with(|threat| !threat.nodes.is_empty()) d=path></path>
+        <path class="stroke" class:loop=move || gestures.cut_preview.with(|preview| !preview.nodes.is_empty()) d=path></path>
         <text class="text-remark stroke-word" x=move || end().0 + 14.0 y=move || end().1 - 12.0>{word}</text>
     }
     .into_any()

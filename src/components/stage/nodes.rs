@@ -110,7 +110,7 @@ fn NodeView(index: usize) -> impl IntoView {
         playground.selected.with(|picked| matches!(picked, Some(Selection::Node(id)) if *id == node.id))
     };
     let picked = Memo::new(move |_| node.with(|node| node.as_ref().is_some_and(is_picked)));
-    let threatened = Memo::new(move |_| gestures.threat.with(|threat| threat.nodes.contains(&index)));
+    let threatened = Memo::new(move |_| gestures.cut_preview.with(|preview| preview.nodes.contains(&index)));
     let lit = Memo::new(move |_| {
         let id = node.with(|node| node.as_ref().map(|node| node.id.clone()));
         let Some(id) = id else { return false };

@@ -13,7 +13,7 @@ pub fn Side() -> impl IntoView {
     let contrast = Memo::new(move |_| playground.contrast.get());
     let words = move || {
         playground.variant.track();
-        contrast.get().map(|contrast| contrast.words(playground))
+        contrast.get().map(|contrast| playground.label_in_pair(&contrast))
     };
     let checks = Memo::new(move |_| {
         playground.verdicts.with(|verdicts| {

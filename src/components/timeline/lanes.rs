@@ -2,12 +2,13 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use session::Contrast;
 use view::axis::tenth;
 use view::seconds;
 use view::timeline::Branch;
 
 use crate::components::list::For;
-use crate::playground::{Contrast, use_playground};
+use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
 use super::Axis;
@@ -140,7 +141,7 @@ fn Compare(id: String) -> impl IntoView {
     let label = format!("Compare with branch {id}");
     let on = Memo::new({
         let id = id.clone();
-        move |_| playground.contrast.with(|now| now.as_ref().is_some_and(|now| now.is_branch(&id)))
+        move |_| playground.contrast.with(|now| now.as_ref().is_some_and(|now| now.branch() == Some(&id)))
     });
     let click = move |_| {
         playground.glimpse(None);

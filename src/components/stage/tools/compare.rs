@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::desk::use_desk;
 use crate::mode::use_mode;
-use crate::playground::{Contrast, Playground, use_playground};
+use crate::playground::{Playground, read_contrast, use_playground};
 
 use super::super::super::icons::Icon;
 use super::super::super::parts::Part;
@@ -63,7 +63,7 @@ pub fn CompareForm() -> impl IntoView {
             Some(_) => format!("{}:{}", what.get_untracked(), value.get_untracked().trim()),
             None => what.get_untracked(),
         };
-        match playground.read(|session| Contrast::read(&text, &session.run())) {
+        match playground.read(|session| read_contrast(&text, &session.run())) {
             Ok(contrast) => {
                 // At home there is room for one stage.
                 mode.home.set(false);

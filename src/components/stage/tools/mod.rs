@@ -14,7 +14,7 @@ pub mod split;
 use lab::command::NamedCommand;
 use lab::params::DISTANCE;
 use leptos::prelude::*;
-use view::Condition;
+use view::cut::connected_leader;
 
 use crate::platform::page;
 use crate::playground::{Playground, Selection, use_playground};
@@ -146,18 +146,7 @@ fn Act(
 #[component]
 fn Everywhere() -> impl IntoView {
     let playground = use_playground();
-    // Of several the one that reaches most: whoever is cut off already still thinks it is in charge.
-    let leader = Memo::new(move |_| {
-        playground.stage.with(|stage| {
-            let reach = |index: usize| {
-                stage.links.iter().filter(|link| (link.a == index || link.b == index) && link.up()).count()
-            };
-            let in_charge = |node: &view::Node| node.in_charge && node.condition == Condition::Up;
-            let leaders = stage.nodes.iter().enumerate().filter(|(_, node)| in_charge(node));
-            let leader = leaders.map(|(index, node)| (reach(index), node)).max_by_key(|(reach, _)| *reach);
-            leader.filter(|(reach, _)| *reach > 0).map(|(_, node)| node.id.clone())
-        })
-    });
+    let leader = Memo::new(move |_| playground.stage.with(|stage| connected_leader(stage).map(|node| node.id.clone())));
     let healthy = Memo::new(move |_| playground.stage.with(|stage| stage.links.iter().all(view::Link::up)));
     let cut_off = move |_| {
         if let Some(leader) = leader.get_untracked() {

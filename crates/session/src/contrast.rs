@@ -1,0 +1,92 @@
+//! The difference between two runs that are shown side by side.
+
+use lab::params::ParamInfo;
+use lab::{InputError, LabInfo};
+use serde_json::Value;
+
+use crate::catalog::Catalog;
+use crate::run::Run;
+
+/// How the second of two runs differs from the first: by its variant, by settings, or as another branch.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Contrast {
+    /// The value of the address's `compare` parameter. Empty for a branch, which links cannot express.
+    pub text: String,
+    difference: Difference,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Difference {
+    Variant(&'static str),
+    /// Keys and values.
+    Settings(Vec<(String, String)>),
+    /// The letter of a branch of the same run.
+    Branch(String),
+}
+
+impl Contrast {
+    /// Parses `VARIANT`, or a comma-separated list of `set.KEY:VALUE`. [`Contrast::derive`] validates the settings.
+    pub fn parse(text: &str, info: &'static LabInfo) -> Result<Self, InputError> {
+        let difference = if text.starts_with("set.") {
+            Difference::Settings(text.split(',').map(parse_setting).collect::<Result<_, _>>()?)
+        } else {
+            Difference::Variant(info.variant(text).map_err(|error| error.within("compare"))?.id)
+        };
+        Ok(Self { text: text.to_owned(), difference })
+    }
+
+    /// Compares with another branch of the same run.
+    #[must_use]
+    pub fn of_branch(id: &str) -> Self {
+        Self { text: String::new(), difference: Difference::Branch(id.to_owned()) }
+    }
+
+    /// The other branch, if the second run is one.
+    #[must_use]
+    pub fn branch(&self) -> Option<&str> {
+        match &self.difference {
+            Difference::Branch(id) => Some(id),
+            Difference::Variant(_) | Difference::Settings(_) => None,
+        }
+    }
+
+    /// Derives the second run from the first. For a branch, use [`Session::run_of_branch`](crate::Session::run_of_branch).
+    pub fn derive(&self, catalog: &Catalog, first: &Run) -> Result<Run, InputError> {
+        let mut data = first.to_json();
+        match &self.difference {
+            Difference::Branch(_) => {}
+            Difference::Variant(id) => data["variant"] = (*id).into(),
+            Difference::Settings(changes) => {
+                let (params, mut settings) = (first.entry.info.params, first.settings.clone());
+                for (key, value) in changes {
+                    settings.set(params, key, value)?;
+                }
+                data["set"] = settings.to_json(params);
+            }
+        }
+        // Reading the run again validates its commands: the second run may have fewer nodes.
+        Run::from_json(catalog, &data)
+    }
+
+    /// Names one of the two runs by what differs: the values of the compared settings, or else its variant.
+    #[must_use]
+    pub fn label(&self, run: &Run) -> String {
+        let Difference::Settings(changes) = &self.difference else { return run.variant.title.to_owned() };
+        let describe = |param: &ParamInfo| {
+            let value = match param.to_json(run.settings.get(run.variant.overrides, param)) {
+                Value::String(text) => text,
+                other => other.to_string(),
+            };
+            format!("{} {value} {}", param.title, param.unit).trim_end().to_owned()
+        };
+        let params = run.entry.info.params.iter().filter(|param| changes.iter().any(|(key, _)| key == param.key));
+        params.map(describe).collect::<Vec<_>>().join(", ")
+    }
+}
+
+fn parse_setting(item: &str) -> Result<(String, String), InputError> {
+    match item.strip_prefix("set.").and_then(|item| item.split_once(':')) {
+        Some((key, value)) => Ok((key.to_owned(), value.to_owned())),
+        None => Err(InputError::new("compare", format!("is a variant or set.KEY:VALUE[,…], not \"{item}\""))),
+    }
+}
