@@ -52,7 +52,7 @@
     const file = `./${name}-${PICTURES[name]}.svg`;
     return PICTURES[name] && (window.netsplitFile?.(file) ?? file);
   };
-  // The cards of the page itself show the same files; see `card_picture` in `src/platform/page.rs`.
+  // The cards of the page itself show the same files; see `card_picture` in `src/platform/hooks.rs`.
   window.netsplitCard = (id, isDark) => picture(id, "card", isDark);
 
   const make = (tag, attributes, ...inside) => {

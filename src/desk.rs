@@ -19,7 +19,7 @@ use crate::codec::{Codec, codec, missing};
 use crate::components::parts;
 use crate::components::tour::guide::Guide;
 use crate::notices::Notices;
-use crate::platform::{api, page};
+use crate::platform::{api, chunks, dom, hooks, location, media, net, timers};
 use crate::playground::{Playground, read_contrast};
 use crate::reactive::{RwSignal, StoredValue};
 use crate::signals::Signals;
@@ -215,7 +215,7 @@ impl Desk {
             let found = self.find(wanted).await;
             self.arrived(attempt, found);
         });
-        page::after_ms(SLOW_MS, move || {
+        timers::after_ms(SLOW_MS, move || {
             if self.is_on(attempt) && self.waiting.with_untracked(Option::is_none) {
                 self.wait(Some(Waiting { title: wanted.title(), problem: None }));
             }
@@ -224,7 +224,7 @@ impl Desk {
 
     async fn find(self, wanted: Wanted) -> Result<Option<Guide>, LoadError> {
         if let Wanted::Tour(tour, _) = wanted {
-            page::fetch_tour(tour).await.map_err(LoadError)?;
+            chunks::fetch_tour(tour).await.map_err(LoadError)?;
         }
         let guide = match wanted {
             Wanted::Lab(_) => None,
@@ -266,14 +266,14 @@ impl Desk {
     /// The code of a lab, as far as the page is concerned: all that opens runs comes through here.
     pub async fn load(self, lab: &'static LabListing) -> Result<(), LoadError> {
         if self.debug {
-            page::rehearse_load(lab.card.id).await.map_err(LoadError)?;
+            hooks::before_load(lab.card.id).await.map_err(LoadError)?;
         }
         lab.load().await.map_err(|error| Self::why(lab, "", error))
     }
 
     /// Why a chunk of a lab has not come, in the words of who fetched it.
     fn why(lab: &LabListing, part: &str, error: LoadError) -> LoadError {
-        page::why_missing(&(lab.card.id.replace('-', "_") + part)).map_or(error, LoadError)
+        chunks::load_problem(&(lab.card.id.replace('-', "_") + part)).map_or(error, LoadError)
     }
 
     fn is_on(self, attempt: u32) -> bool {
@@ -317,7 +317,7 @@ impl Desk {
 
     /// Shows a run whose code is there, at a time or where it is best seen first.
     pub fn show(self, run: &Run, time_us: Option<u64>) -> Playground {
-        page::mark_preset_settings(false);
+        dom::mark_preset_settings(false);
         if let Some(playground) = self.open_run() {
             playground.contrast.set(None);
             playground.replace(run, time_us);
@@ -374,7 +374,7 @@ impl Desk {
             }
             self.sent.set(opening.linked && opening.chrome == Chrome::Full);
             // Nothing moves by itself where somebody would rather not see that.
-            let calm = page::prefers_reduced_motion();
+            let calm = media::prefers_reduced_motion();
             if !(opening.paused || opening.linked || opening.time_us.is_some() || calm) {
                 playground.play();
             }
@@ -490,7 +490,7 @@ impl Desk {
     pub fn show_mistake(self, lab: &str, variant: &str, shown: impl FnOnce() + 'static) {
         let path = format!("bugs/{lab}/{variant}.json");
         let named = path.clone();
-        page::fetch_text(&path, move |text| match text {
+        net::fetch_text(&path, move |text| match text {
             Ok(text) => self.demonstrate(&text, shown),
             Err(problem) => self.notices.report(InputError::new(named, problem).to_string()),
         });
@@ -503,7 +503,7 @@ impl Desk {
             let speed = run.entry.info.speed;
             let lead_us = (DEMONSTRATION_S * speed * 1e6) as u64;
             let playground = self.bring(run, Some(end_us.saturating_sub(lead_us)));
-            page::mark_preset_settings(true);
+            dom::mark_preset_settings(true);
             playground.speed.set(speed);
             playground.stop_at(Some(end_us));
             playground.play();
@@ -573,7 +573,7 @@ impl Desk {
             // Where the link cannot be written, the address is what there is.
             let _ = parts::load_codec().await;
             let run = self.open_run().and_then(Playground::long_url);
-            page::reload(run.as_deref());
+            location::reload(run.as_deref());
         });
     }
 

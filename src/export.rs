@@ -11,7 +11,7 @@ use session::{LoadError, Run, Session, picture};
 use view::{PaneAsk, PaneInfo, Picture, Theme};
 
 use crate::components::parts;
-use crate::platform::page;
+use crate::platform::theme;
 use crate::playground::Playground;
 
 /// Most bytes of one export.
@@ -90,7 +90,7 @@ impl Order {
         let lens = text("lens", "stage")?;
         let subject = Subject::find(run.entry.info, lens).map_err(|error| error.within("lens"))?;
         let ask = playground.asks.with_untracked(|asks| asks.get(lens).cloned()).unwrap_or_default();
-        let theme = theme(text("theme", "auto")?)?.unwrap_or(if page::is_dark() { Theme::Dark } else { Theme::Light });
+        let theme = theme(text("theme", "auto")?)?.unwrap_or(if theme::is_dark() { Theme::Dark } else { Theme::Light });
         let time = |value: &Value| json::whole(value, TIME_US_MAX).map_err(|error| error.within("at_us"));
         let (times_us, listed) = match fields.get("at_us") {
             None | Some(Value::Null) => (vec![now_us], false),

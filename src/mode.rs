@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::components::tour::Tours;
 use crate::desk::Desk;
-use crate::platform::page;
+use crate::platform::{dom, location, storage};
 use crate::reactive::{Effect, RwSignal};
 
 /// How the page is shown; copies share it.
@@ -38,12 +38,12 @@ impl Mode {
             embedded: opening.embedded,
             debug: opening.debug,
         };
-        page::on_history(move || {
-            if page::fragment().is_empty() {
+        location::on_history_change(move || {
+            if location::fragment().is_empty() {
                 this.arrive();
             }
         });
-        page::set_mark(
+        dom::set_root_attribute(
             "data-chrome",
             match this.chrome {
                 Chrome::Full => None,
@@ -60,26 +60,26 @@ impl Mode {
             loads
         });
         // Marks of the document, for styles to follow.
-        Effect::new(move |_| page::set_mark("data-home", this.home.get().then_some("")));
-        Effect::new(move |_| page::set_mark("data-present", this.present.get().then_some("")));
+        Effect::new(move |_| dom::set_root_attribute("data-home", this.home.get().then_some("")));
+        Effect::new(move |_| dom::set_root_attribute("data-present", this.present.get().then_some("")));
         Effect::new(move |_| {
             let lab = desk.playground.get().filter(|_| !this.home.get()).map(|playground| playground.lab.get().title);
-            page::set_title(&lab.map_or_else(|| "netsplit".to_owned(), |lab| format!("{lab} · netsplit")));
+            dom::set_title(&lab.map_or_else(|| "netsplit".to_owned(), |lab| format!("{lab} · netsplit")));
         });
         this
     }
 
     /// The address of a lab, or of the home page.
     pub fn address_of(self, lab: Option<&str>) -> String {
-        let query = address::leading_to(lab, &page::query());
-        if query.is_empty() { page::base_address() } else { query }
+        let query = address::leading_to(lab, &location::query());
+        if query.is_empty() { location::base_url() } else { query }
     }
 
     /// Goes to a lab, or home.
     pub fn go(self, lab: Option<&str>) {
-        let query = address::leading_to(lab, &page::query());
+        let query = address::leading_to(lab, &location::query());
         if !self.embedded {
-            page::push_query(&query);
+            location::push_query(&query);
             self.arrive();
         } else if let Some(lab) = lab {
             // The address of a page inside another one is its host's business.
@@ -89,9 +89,9 @@ impl Mode {
 
     /// Goes from the home page to the lab that is open there, and keeps the run as it is.
     pub fn enter_lab(self, lab: &str) {
-        page::push_query(&address::leading_to(Some(lab), &page::query()));
+        location::push_query(&address::leading_to(Some(lab), &location::query()));
         self.home.set(false);
-        page::scroll_up();
+        dom::scroll_to_top();
     }
 
     /// The tour that is on.
@@ -102,7 +102,8 @@ impl Mode {
     /// Shows what the address names when the page is opened.
     pub fn begin(self, opening: Opening) {
         // Where the page stands inside another one, that one says what is open.
-        let kept = if self.embedded || opening.home || opening.tour.is_some() { None } else { page::kept_in_tab() };
+        let kept =
+            if self.embedded || opening.home || opening.tour.is_some() { None } else { storage::saved_before_reload() };
         self.desk.visit(opening, move |opening| {
             // A link that cannot be read may leave an address that leads home.
             if self.home.get_untracked() != opening.home {
@@ -114,24 +115,24 @@ impl Mode {
             }
         });
         if !self.embedded {
-            page::keep_in_tab(move || (!self.home.get_untracked()).then(|| self.desk.work()).flatten());
+            storage::save_on_unload(move || (!self.home.get_untracked()).then(|| self.desk.work()).flatten());
         }
     }
 
     /// Shows what the address names now.
     fn arrive(self) {
-        let opening = address::read(&page::query(), &page::fragment());
+        let opening = address::read(&location::query(), &location::fragment());
         self.desk.visit(opening, move |opening| {
             self.home.set(opening.home);
             self.tours.end();
             self.start_tour(opening);
-            page::scroll_up();
+            dom::scroll_to_top();
         });
     }
 
     /// Starts the tour that the address names, if it names one.
     fn start_tour(self, opening: &Opening) {
-        self.tours.open_address(opening.tour.as_deref(), &page::fragment());
+        self.tours.open_address(opening.tour.as_deref(), &location::fragment());
     }
 }
 

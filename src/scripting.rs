@@ -10,7 +10,7 @@ use crate::components::parts;
 use crate::desk::Desk;
 use crate::export::{self, Order};
 use crate::platform::api::{Api, Settle, placed};
-use crate::platform::page;
+use crate::platform::theme;
 use crate::playground::Playground;
 
 impl Desk {
@@ -113,7 +113,7 @@ impl Api for Desk {
     }
 
     fn set_theme(&self, theme: &str) -> Result<(), InputError> {
-        page::set_theme(export::theme(theme)?.map(view::Theme::name));
+        theme::set(export::theme(theme)?.map(view::Theme::name));
         self.read_theme();
         Ok(())
     }

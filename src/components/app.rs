@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::desk::{Desk, use_desk};
 use crate::mode::{Mode, use_mode};
-use crate::platform::{api, page};
+use crate::platform::{api, dom, keyboard, location, theme};
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
@@ -23,8 +23,8 @@ use super::stage::StageView;
 /// Reads the address, opens its run, and shows it.
 #[component]
 pub fn App() -> impl IntoView {
-    let opening = address::read(&page::query(), &page::fragment());
-    page::set_theme(opening.theme);
+    let opening = address::read(&location::query(), &location::fragment());
+    theme::set(opening.theme);
     let desk = Desk::new(opening.debug);
     provide_context(desk);
     #[cfg(split)]
@@ -38,10 +38,10 @@ pub fn App() -> impl IntoView {
     let has_asked = Memo::new(move |_| asked.get());
     let tours = mode.tours();
     provide_context(tours);
-    page::on_system_theme_change(move || desk.read_theme());
+    theme::on_system_change(move || desk.read_theme());
     mode.begin(opening);
-    page::on_fragment_change(move || {
-        let fragment = page::fragment();
+    location::on_fragment_change(move || {
+        let fragment = location::fragment();
         if !fragment.is_empty() && !tours.open_fragment(&fragment) {
             desk.open_link(&fragment, move || mode.home.set(false));
         }
@@ -55,7 +55,7 @@ pub fn App() -> impl IntoView {
     let missing = ();
     let help_wanted = Memo::new(move |before| before.is_some_and(|before: &bool| *before) || help.get());
     let black = RwSignal::new(false);
-    page::on_key(move |press| key(mode, desk, help, black, &press.key)).keep();
+    keyboard::on_shortcut(move |pressed| key(mode, desk, help, black, pressed)).keep();
     // What needs a run is there once there is one.
     let open = Memo::new(move |_| desk.playground.with(Option::is_some));
     let announcement = move || desk.playground.get().map(|playground| playground.announcement.get());
@@ -87,7 +87,7 @@ fn key(mode: Mode, desk: Desk, help: RwSignal<bool>, black: RwSignal<bool>, key:
     let presenting = mode.present.get_untracked();
     match key {
         "?" => help.update(|open| *open = !*open),
-        "f" | "F" => page::toggle_full_screen(),
+        "f" | "F" => dom::toggle_full_screen(),
         "b" | "B" | "." if presenting => black.set(true),
         key if presenting && mode.tours().key(key, true) => {}
         // An embed has no Present button to undo this with.

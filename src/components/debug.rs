@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::platform::page;
+use crate::platform::runtime;
 use crate::playground::use_playground;
 use crate::reactive::RwSignal;
 
@@ -29,7 +29,7 @@ pub fn Debug() -> impl IntoView {
             facts.queue,
             facts.keyframes,
             facts.keyframe_bytes as f64 / 1e6,
-            page::memory_bytes() / 1e6,
+            runtime::memory_bytes() / 1e6,
         ));
     };
     if let Ok(interval) = set_interval_with_handle(look, REFRESH) {

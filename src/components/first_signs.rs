@@ -7,8 +7,8 @@ use view::geometry::Spot;
 use view::shapes::{self, MESSAGE_RADIUS, NODE_RADIUS, TIMER_RADIUS};
 use view::{Condition, Picture, Stage, work};
 
+use crate::platform::events;
 use crate::platform::frame::FrameLoop;
-use crate::platform::page;
 use crate::playground::use_playground;
 use crate::reactive::{RwSignal, StoredValue};
 
@@ -224,13 +224,13 @@ pub fn FirstSigns() -> impl IntoView {
     let begun = FrameLoop::new(look);
     begun.start();
     frames.set_value(Some(begun.clone()));
-    page::Guard::new(move || begun.end()).keep();
+    events::Guard::new(move || begun.end()).keep();
     let act = move || {
         since.update_value(|(up_ms, _)| *up_ms = up_ms.max(STAY_MS + 1.0));
         visit.explained();
     };
-    page::on_pointer_down(move |_| act()).keep();
-    page::on_key_down(move |_| act()).keep();
+    events::on_pointer_down(move |_| act()).keep();
+    events::on_key_down(move |_| act()).keep();
     let one = move |place: usize| {
         let line = move || {
             let path = |[from, to]: [Spot; 2]| format!("M{:.1} {:.1}L{:.1} {:.1}", from.0, from.1, to.0, to.1);

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use crate::components::tour::Tours;
 use crate::mode::Mode;
-use crate::platform::page;
+use crate::platform::{dom, location, storage};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal};
 
@@ -20,14 +20,14 @@ const OPENED: &str = "netsplit-opened";
 
 /// Whether somebody has opened a lab in this browser.
 pub fn was_opened(lab: &str) -> bool {
-    page::kept(OPENED).is_some_and(|opened| opened.split(' ').any(|opened| opened == lab))
+    storage::get(OPENED).is_some_and(|opened| opened.split(' ').any(|opened| opened == lab))
 }
 
 /// Remembers that somebody has opened a lab.
 pub fn remember(lab: &str) {
     if !was_opened(lab) {
-        let before = page::kept(OPENED).map_or_else(String::new, |opened| opened + " ");
-        page::keep(OPENED, &(before + lab));
+        let before = storage::get(OPENED).map_or_else(String::new, |opened| opened + " ");
+        storage::set(OPENED, &(before + lab));
     }
 }
 
@@ -52,9 +52,9 @@ pub struct FirstVisit {
 impl FirstVisit {
     /// Whoever asks for more than a lab knows the page. `idle` says that the page has nothing better to do than to fetch more.
     pub fn new(mode: Mode, idle: Memo<bool>) -> Self {
-        let plain =
-            page::fragment().is_empty() && page::query().iter().all(|(key, _)| matches!(&**key, "lab" | "theme"));
-        let kept = page::kept(KEPT);
+        let plain = location::fragment().is_empty()
+            && location::query().iter().all(|(key, _)| matches!(&**key, "lab" | "theme"));
+        let kept = storage::get(KEPT);
         let first = plain && !mode.embedded && kept.as_deref().is_none_or(|kept| kept == SIGNS);
         let shown = RwSignal::new(if first { Shown::Stage } else { Shown::All });
         let surrounded = Memo::new(move |before| before == Some(&true) || idle.get() || shown.get() != Shown::Stage);
@@ -62,9 +62,9 @@ impl FirstVisit {
         Effect::new(move |_| {
             let shown = this.shown.get();
             if shown == Shown::All {
-                page::keep(KEPT, "1");
+                storage::set(KEPT, "1");
             }
-            page::set_mark(
+            dom::set_root_attribute(
                 "data-first-visit",
                 match shown {
                     Shown::Stage => Some("stage"),
@@ -73,14 +73,14 @@ impl FirstVisit {
                 },
             );
         });
-        on_cleanup(|| page::set_mark("data-first-visit", None));
+        on_cleanup(|| dom::set_root_attribute("data-first-visit", None));
         this
     }
 
     /// The stage's signs are explained once.
     pub fn explained(self) {
         if self.shown.get_untracked() < Shown::All {
-            page::keep(KEPT, SIGNS);
+            storage::set(KEPT, SIGNS);
         }
     }
 

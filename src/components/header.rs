@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::desk::use_desk;
 use crate::mode::use_mode;
-use crate::platform::page;
+use crate::platform::{events, theme};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, RwSignal};
 
@@ -58,7 +58,7 @@ pub fn Header(help: RwSignal<bool>) -> impl IntoView {
                 }
                 aria-label="net/split, home"
                 on:click=move |event| {
-                    if page::is_plain_click(&event) {
+                    if events::is_plain_click(&event) {
                         event.prevent_default();
                         mode.go(None);
                     }
@@ -98,11 +98,11 @@ fn ThemeSwitch() -> impl IntoView {
     let desk = use_desk();
     let dark = move || {
         desk.theme.track();
-        page::is_dark()
+        theme::is_dark()
     };
     let switch = move |_| {
         let next = if dark() { "light" } else { "dark" };
-        page::set_theme(Some(next));
+        theme::set(Some(next));
         desk.read_theme();
     };
     view! {

@@ -7,7 +7,7 @@ use view::shapes::{self, Paint, Shape, TIMER_RADIUS};
 use view::{Condition, MessageShape, Node, Stage, Work, work};
 
 use crate::desk::use_desk;
-use crate::platform::page;
+use crate::platform::{events, focus};
 use crate::reactive::{Effect, RwSignal};
 
 use super::icons::{Glyph, Icon};
@@ -125,7 +125,7 @@ pub fn Help(open: RwSignal<bool>) -> impl IntoView {
     let sheet = NodeRef::<html::Div>::new();
     Effect::new(move |_| {
         if let Some(sheet) = sheet.get() {
-            page::focus_first(&sheet);
+            focus::first_control(&sheet);
         }
     });
     let list = |title: &'static str, rows: &'static [(&'static str, &'static str)]| {
@@ -138,7 +138,7 @@ pub fn Help(open: RwSignal<bool>) -> impl IntoView {
                 <div
                     class="veil"
                     on:click=move |event| {
-                        if page::came_to(&event, ".veil") && !page::came_to(&event, ".sheet") {
+                        if events::target_matches(&event, ".veil") && !events::target_matches(&event, ".sheet") {
                             open.set(false);
                         }
                     }
@@ -155,9 +155,9 @@ pub fn Help(open: RwSignal<bool>) -> impl IntoView {
                                 // There are two controls, and it goes from one to the other.
                                 "Tab" => {
                                     event.prevent_default();
-                                    let other = if page::came_to(&event, ".sound") { "button" } else { "input" };
+                                    let other = if events::target_matches(&event, ".sound") { "button" } else { "input" };
                                     if let Some(sheet) = sheet.get_untracked() {
-                                        page::focus_within(&sheet, other);
+                                        focus::within(&sheet, other);
                                     }
                                 }
                                 _ => {}

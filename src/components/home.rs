@@ -14,7 +14,7 @@ use crate::desk::{Desk, use_desk};
 use crate::mode::use_mode;
 use crate::platform::canvas::Painter;
 use crate::platform::frame::FrameLoop;
-use crate::platform::page;
+use crate::platform::{events, hooks, media};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
@@ -73,7 +73,7 @@ fn TourLink(tour: &'static TourEntry) -> impl IntoView {
         <a
             href=format!("?tour={}", tour.id)
             on:click=move |event| {
-                if page::is_plain_click(&event) {
+                if events::is_plain_click(&event) {
                     event.prevent_default();
                     mode.tours().choose(tour.id);
                 }
@@ -123,7 +123,7 @@ pub fn HeroBar() -> impl IntoView {
                 title="The same run, with its timeline, checks and story"
                 href=move || mode.address_of(Some(playground.lab.get().id))
                 on:click=move |event| {
-                    if page::is_plain_click(&event) {
+                    if events::is_plain_click(&event) {
                         event.prevent_default();
                         mode.enter_lab(playground.lab.get_untracked().id);
                     }
@@ -260,7 +260,7 @@ fn Card(lab: &'static LabListing) -> impl IntoView {
                 class="card"
                 href=mode.address_of(Some(card.id))
                 on:click=move |event| {
-                    if page::is_plain_click(&event) {
+                    if events::is_plain_click(&event) {
                         event.prevent_default();
                         mode.go(Some(card.id));
                     }
@@ -293,7 +293,7 @@ fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
         let is_open = desk.playground.with(Option::is_some);
         let begun = Cell::new(false);
         let shown = canvas.clone();
-        let watch = page::on_seen(&canvas, move |now| {
+        let watch = events::on_visibility_change(&canvas, move |now| {
             picture.update_value(|picture| picture.see(now));
             if now && !seen.get_untracked() {
                 seen.set(true);
@@ -305,7 +305,7 @@ fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
                     let there = desk.load(lab).await.is_ok() && parts::load_codec().await.is_ok();
                     // Only a network can be played here; a ring or a diagram says more as a still, where there is one.
                     let is_network = lab.entry().is_ok_and(|entry| entry.info.picture == view::Picture::Network);
-                    let plays = is_network || page::card_picture(lab.card.id).is_none();
+                    let plays = is_network || hooks::card_picture(lab.card.id).is_none();
                     if there && plays && !picture.is_disposed() {
                         let painter = Painter::new(canvas);
                         painted.set(painter.is_some());
@@ -315,14 +315,14 @@ fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
                 });
             }
         });
-        let end = page::Guard::new(move || {
+        let end = events::Guard::new(move || {
             picture.try_update_value(|picture| picture.play(None));
         });
         kept.set_value(vec![watch, end]);
     });
     let still = move || {
         desk.theme.track();
-        seen.get().then(|| page::card_picture(lab.card.id)).flatten()
+        seen.get().then(|| hooks::card_picture(lab.card.id)).flatten()
     };
     view! {
         <span class="thumbnail" class:painted=move || painted.get() aria-hidden="true">
@@ -365,7 +365,7 @@ fn perform(desk: Desk, lab: &'static LabListing, mut painter: Painter) -> Option
     let mut session = (codec()?.showcase)(entry).ok()?.open().ok()?;
     session.seek(showcase.still_us);
     painter.draw_all(&session.stage(), showcase.still_us as f64);
-    if page::prefers_reduced_motion() {
+    if media::prefers_reduced_motion() {
         return None;
     }
     let mut shown_us = showcase.still_us as f64;

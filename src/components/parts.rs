@@ -360,7 +360,7 @@ mod arriving {
     use crate::components::tour::guide::Guide;
     use crate::desk::{Desk, use_desk};
     use crate::export::{self, DrawPane, DrawStage, Trace};
-    use crate::platform::page;
+    use crate::platform::chunks;
     use crate::platform::worker::Job;
     use crate::playground::{Explain, Playground};
     use crate::reactive::{Memo, RwSignal};
@@ -505,7 +505,7 @@ mod arriving {
 
     /// Why a chunk has not come, in the words of who fetched it.
     fn why(chunk: &str, error: &SplitLoaderError) -> LoadError {
-        LoadError(page::why_missing(chunk).unwrap_or(error.to_string()))
+        LoadError(chunks::load_problem(chunk).unwrap_or(error.to_string()))
     }
 
     /// How a chunk stands that was asked for.
@@ -549,7 +549,7 @@ mod arriving {
         fn fetch(self, chunk: &'static str, load: Load) {
             self.0.update(|chunks| drop(chunks.insert(chunk, Standing::Coming)));
             spawn_local(async move {
-                let because = |error: SplitLoaderError| page::why_missing(chunk).unwrap_or(error.to_string());
+                let because = |error: SplitLoaderError| chunks::load_problem(chunk).unwrap_or(error.to_string());
                 let mut came = load().await.map_err(because);
                 if came.is_ok() && OF_PANES.contains(&chunk) {
                     came = self.1.show_panes().await.map_err(|LoadError(problem)| problem).and(came);

@@ -3,7 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 
-use crate::platform::page;
+use crate::platform::{events, focus};
 use crate::reactive::{Effect, RwSignal, StoredValue};
 
 use super::icons::{Glyph, Icon};
@@ -21,8 +21,8 @@ impl Closer {
 
 /// A press elsewhere closes what floats beside its button.
 pub fn close_elsewhere(open: RwSignal<bool>, anchor: NodeRef<html::Div>) {
-    page::on_pointer_down(move |event| {
-        if open.get_untracked() && anchor.get_untracked().is_some_and(|anchor| !page::is_within(event, &anchor)) {
+    events::on_pointer_down(move |event| {
+        if open.get_untracked() && anchor.get_untracked().is_some_and(|anchor| !events::is_within(event, &anchor)) {
             open.set(false);
         }
     })
@@ -55,7 +55,7 @@ pub fn Popover(
     let dialog = NodeRef::<html::Div>::new();
     Effect::new(move |_| {
         if let Some(dialog) = dialog.get() {
-            page::focus_first(&dialog);
+            focus::first_control(&dialog);
         }
     });
     Effect::new(move |_| {
@@ -79,7 +79,7 @@ pub fn Popover(
             node_ref=anchor
             on:keydown=key
             on:focusout=move |event| {
-                if page::focus_leaves(&event) {
+                if focus::is_leaving(&event) {
                     open.set(false);
                 }
             }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::desk::use_desk;
-use crate::platform::page;
+use crate::platform::{clipboard, events, files};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, RwSignal};
 
@@ -37,7 +37,7 @@ pub fn Links() -> impl IntoView {
         Err(problem) => return view! { <p>{problem.to_string()}</p> }.into_any(),
     };
     let copied = RwSignal::new(false);
-    page::copy(&url, move |worked| {
+    clipboard::copy(&url, move |worked| {
         copied.set(worked);
     });
     // A link that no longer shows what is on the stage would mislead.
@@ -59,14 +59,14 @@ pub fn Links() -> impl IntoView {
     let file = run.to_json().to_string();
     let said = RwSignal::new(String::new());
     let copy_line = move |_| match run.command_line() {
-        Ok(line) => page::copy(&line.clone(), move |worked| {
+        Ok(line) => clipboard::copy(&line.clone(), move |worked| {
             said.set(if worked { "The command line is copied.".to_owned() } else { line });
         }),
         Err(error) => said.set(error.to_string()),
     };
     let desk = use_desk();
     let choose = move |event: leptos::ev::Event| {
-        page::chosen_files(&event, FILE_BYTES_MAX, move |files| match files {
+        files::read_selected(&event, FILE_BYTES_MAX, move |files| match files {
             Ok(mut files) => {
                 closer.close();
                 if let Some((name, decoded)) = files.pop() {
@@ -88,7 +88,7 @@ pub fn Links() -> impl IntoView {
                 readonly=true
                 aria-label="Link to this run"
                 prop:value=url
-                on:focus=move |event| page::select_all(&event)
+                on:focus=move |event| events::select_input_text(&event)
             />
         </label>
         <label class="entry">
@@ -98,11 +98,11 @@ pub fn Links() -> impl IntoView {
                 readonly=true
                 aria-label="HTML to embed this run"
                 prop:value=frame
-                on:focus=move |event| page::select_all(&event)
+                on:focus=move |event| events::select_input_text(&event)
             />
         </label>
         <div class="row even">
-            <button on:click=move |_| page::save_file(&name, &file)>"Save run…"</button>
+            <button on:click=move |_| files::download(&name, &file)>"Save run…"</button>
             <button on:click=copy_line>"Copy as command line"</button>
             <button data-addon="export">"Export…"</button>
             <button data-addon="editor">"Write a tour…"</button>

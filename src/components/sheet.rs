@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use view::lens::LensKind;
 
-use crate::platform::page;
+use crate::platform::{focus, media};
 use crate::reactive::RwSignal;
 
 /// Which lens is up as a sheet; copies share it.
@@ -17,8 +17,8 @@ pub struct Sheet {
 impl Sheet {
     /// No sheet; follows the width of the window for as long as what is around the call lives.
     pub fn new() -> Self {
-        let narrow = RwSignal::new(page::is_narrow());
-        if let Some(guard) = page::on_narrow_change(move |now| narrow.set(now)) {
+        let narrow = RwSignal::new(media::is_narrow());
+        if let Some(guard) = media::on_narrow_change(move |now| narrow.set(now)) {
             guard.keep();
         }
         Self { narrow, up: RwSignal::new(None) }
@@ -43,7 +43,7 @@ impl Sheet {
     pub fn close(self) {
         if let Some(kind) = self.up.get_untracked() {
             self.up.set(None);
-            page::focus(&button_id(kind));
+            focus::by_id(&button_id(kind));
         }
     }
 }

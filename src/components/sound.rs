@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use crate::desk::use_desk;
-use crate::platform::page;
 use crate::platform::sound::Player;
+use crate::platform::{events, storage};
 use crate::reactive::{Effect, RwSignal, StoredValue};
 
 /// This browser keeps under this name that somebody wants to hear runs.
@@ -24,7 +24,7 @@ pub struct Sound {
 impl Sound {
     /// As it was left.
     pub fn kept() -> Self {
-        let on = RwSignal::new(page::kept(KEPT).is_some_and(|kept| kept == "on"));
+        let on = RwSignal::new(storage::get(KEPT).is_some_and(|kept| kept == "on"));
         Self { on, pressed: StoredValue::new(false) }
     }
 }
@@ -36,7 +36,7 @@ pub fn SoundSwitch() -> impl IntoView {
     let switch = move |_| {
         let now = !on.get_untracked();
         pressed.set_value(true);
-        page::keep(KEPT, if now { "on" } else { "off" });
+        storage::set(KEPT, if now { "on" } else { "off" });
         on.set(now);
     };
     view! {
@@ -54,8 +54,8 @@ pub fn SoundSwitch() -> impl IntoView {
 pub fn Tones() -> impl IntoView {
     let desk = use_desk();
     let Sound { pressed, .. } = expect_context();
-    page::on_pointer_down(move |_| pressed.set_value(true)).keep();
-    page::on_key_down(move |_| pressed.set_value(true)).keep();
+    events::on_pointer_down(move |_| pressed.set_value(true)).keep();
+    events::on_key_down(move |_| pressed.set_value(true)).keep();
     let player = StoredValue::new(Player::default());
     let play = move |tones: &[(f64, f64)], waits: bool| {
         if pressed.get_value() {

@@ -7,7 +7,7 @@ use session::LabListing;
 
 use crate::desk::use_desk;
 use crate::mode::use_mode;
-use crate::platform::page;
+use crate::platform::events;
 
 use super::icons::{Glyph, Icon};
 
@@ -16,7 +16,7 @@ use super::icons::{Glyph, Icon};
 fn LabLink(lab: &'static LabListing) -> impl IntoView {
     let (mode, id) = (use_mode(), lab.card.id);
     let go = move |event| {
-        if page::is_plain_click(&event) {
+        if events::is_plain_click(&event) {
             event.prevent_default();
             mode.go(Some(id));
         }
@@ -77,7 +77,7 @@ fn Shown(headline: &'static Headline) -> impl IntoView {
     let Headline { text, lab, variant } = *headline;
     let title = catalog::catalog().find(lab).map_or("", |lab| lab.card.title);
     let show = move |event| {
-        if page::is_plain_click(&event) {
+        if events::is_plain_click(&event) {
             event.prevent_default();
             desk.show_mistake(lab, variant, move || mode.enter_lab(lab));
         }

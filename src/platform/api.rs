@@ -21,7 +21,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use lab::InputError;
 use lab::json::DEPTH_MAX;
 
-use super::page;
+use super::timers;
 
 /// What the programming interface can do; the app implements it. As long as no run is open, whatever needs one says so.
 pub trait Api: Clone + 'static {
@@ -169,7 +169,7 @@ fn offer(methods: &Object) {
 
 /// Says that a run is open. What is shown of it is there when those who wait for it hear that.
 pub fn say_ready() {
-    page::after_ms(0.0, || OPENED.with(OneShot::has_come));
+    timers::after_ms(0.0, || OPENED.with(OneShot::has_come));
 }
 
 /// What can be listened to.
@@ -261,7 +261,7 @@ pub fn emit_step(payload: impl FnOnce() -> Value + 'static) {
     if STEP_WAITS.get() || !listens(Topic::Step) {
         return;
     }
-    let now_ms = page::now_ms();
+    let now_ms = timers::now_ms();
     let full = |told: &VecDeque<f64>| told.front().copied().filter(|_| told.len() >= STEP_EVENTS);
     let wait_ms = STEPS_TOLD_MS.with_borrow(full).map_or(0.0, |first_ms| first_ms + STEP_EVENTS_MS - now_ms);
     if wait_ms <= 0.0 {
@@ -269,7 +269,7 @@ pub fn emit_step(payload: impl FnOnce() -> Value + 'static) {
         return;
     }
     STEP_WAITS.set(true);
-    page::after_ms(wait_ms, move || {
+    timers::after_ms(wait_ms, move || {
         STEP_WAITS.set(false);
         tell_step(payload);
     });
@@ -280,7 +280,7 @@ fn tell_step(payload: impl FnOnce() -> Value) {
         if told.len() >= STEP_EVENTS {
             told.pop_front();
         }
-        told.push_back(page::now_ms());
+        told.push_back(timers::now_ms());
     });
     emit(Topic::Step, payload);
 }
@@ -398,7 +398,7 @@ fn promise(begin: Begin) -> Function {
                     Err(error) => (reject.clone(), thrown(error)),
                 };
                 // The page is drawn in microtasks, so a caller who goes on in the next task finds it up to date.
-                page::in_next_task(move || drop(then.call1(&JsValue::NULL, &value)));
+                timers::in_next_task(move || drop(then.call1(&JsValue::NULL, &value)));
             });
             if let Err(error) = begin(&first, &second, settle.clone()) {
                 settle(Err(error));

@@ -11,7 +11,7 @@ use view::{MessageShape, Stage, work};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
-use super::page;
+use super::media;
 
 /// Draws what moves every frame.
 pub struct Painter {
@@ -49,7 +49,7 @@ impl Painter {
             scale: 1.0,
             origin: (0.0, 0.0),
             zoom: Zoom::default(),
-            still: page::prefers_reduced_motion(),
+            still: media::prefers_reduced_motion(),
             sprites: RefCell::default(),
         };
         painter.read_theme();

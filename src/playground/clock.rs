@@ -2,7 +2,7 @@
 
 use super::Playground;
 use super::publish::{notes_since, tell_notes};
-use crate::platform::page;
+use crate::platform::timers;
 use session::Session;
 
 /// Most steps that are simulated within one frame; what is left waits for the next one.
@@ -147,7 +147,7 @@ impl Playground {
     pub(super) fn frame(self, now_ms: f64) {
         let near = self.is_near_message(now_ms);
         let speed = self.speed.get_untracked();
-        let began_ms = page::now_ms();
+        let began_ms = timers::now_ms();
         let before = self.read(|session| session.step_count());
         let second = self.second();
         let done = self.player.try_update_value(|player| {
@@ -187,7 +187,7 @@ impl Playground {
             let effort = &mut player.effort;
             effort.frames += 1;
             effort.steps += player.session.step_count().saturating_sub(before);
-            effort.script_ms += page::now_ms() - began_ms;
+            effort.script_ms += timers::now_ms() - began_ms;
         });
     }
 

@@ -10,7 +10,7 @@ use view::layout::Point;
 
 use super::Playground;
 use super::publish::{notes_since, tell_notes};
-use crate::platform::page;
+use crate::platform::runtime;
 
 impl Playground {
     /// Executes a command now. An error is shown as a notice.
@@ -203,7 +203,7 @@ impl Playground {
     pub fn reseed(self) {
         self.keep();
         let mut run = self.with_session(|session| session.run());
-        run.seed = page::fresh_seed().unwrap_or(run.seed + 1);
+        run.seed = runtime::fresh_seed().unwrap_or(run.seed + 1);
         run.commands.clear();
         run.end = None;
         self.restart(&run);

@@ -6,7 +6,7 @@ use view::{Stage, hand, shapes};
 
 use super::clock::STEPS_PER_FRAME;
 use super::{Player, Playground, Selection};
-use crate::platform::page;
+use crate::platform::{media, timers};
 
 /// How near a pointer has to come to a message, in units of the stage.
 pub const REACH: f64 = 16.0;
@@ -71,9 +71,9 @@ impl Playground {
         let before = self.player.try_update_value(|player| {
             let hand = &mut player.hand;
             if hand.at.is_none() && spot.is_some() {
-                hand.at_once = page::prefers_reduced_motion();
+                hand.at_once = media::prefers_reduced_motion();
             }
-            std::mem::replace(&mut hand.at, spot.map(|spot| (spot, page::now_ms())))
+            std::mem::replace(&mut hand.at, spot.map(|spot| (spot, timers::now_ms())))
         });
         // While it plays the next frame sees to it.
         if !self.playing.get_untracked() && before.flatten().map(|(spot, _)| spot) != spot {

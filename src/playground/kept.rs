@@ -7,7 +7,7 @@ use session::{Run, Session};
 
 use super::Playground;
 use crate::codec::Codec;
-use crate::platform::page;
+use crate::platform::dom;
 
 /// Most runs that are kept.
 const KEPT_MAX: usize = 4;
@@ -131,7 +131,7 @@ impl Playground {
 
     /// Shows a session that has taken the place of another one.
     fn show_session(self) {
-        page::mark_preset_settings(false);
+        dom::mark_preset_settings(false);
         self.contrast.set(None);
         self.notices.clear();
         self.make_room();

@@ -35,7 +35,7 @@ use crate::codec::codec;
 use crate::notices::Notices;
 use crate::platform::canvas::Painter;
 use crate::platform::frame::FrameLoop;
-use crate::platform::{crash, page};
+use crate::platform::{crash, location};
 use crate::reactive::{RwSignal, StoredValue};
 use crate::signals::Signals;
 
@@ -340,7 +340,7 @@ impl Playground {
     fn url(self, run: &Run, encode: fn(&Run) -> Result<String, InputError>) -> Result<String, InputError> {
         let contrast = self.contrast.get_untracked().filter(|contrast| !contrast.text.is_empty());
         let compare = contrast.map(|contrast| format!("?compare={}", contrast.text));
-        Ok(format!("{}{}{}", page::base_address(), compare.unwrap_or_default(), encode(run)?))
+        Ok(format!("{}{}{}", location::base_url(), compare.unwrap_or_default(), encode(run)?))
     }
 
     /// Shows a problem on the page.

@@ -14,7 +14,7 @@ use view::Stage;
 use super::clock::STEPS_PER_FRAME;
 use super::{Player, Playground, open_session};
 use crate::codec::{codec, missing};
-use crate::platform::page;
+use crate::platform::timers;
 use crate::reactive::StoredValue;
 use crate::signals::Signals;
 
@@ -161,7 +161,7 @@ impl Playground {
         let (time_us, shown_us) = (first.read(|session| session.time_us()), first.shown_us());
         self.with_session(|session| session.seek(time_us));
         self.player.update_value(|player| player.shown_us = shown_us);
-        self.show(page::now_ms(), true);
+        self.show(timers::now_ms(), true);
     }
 
     /// Simulates on towards a moment that the clock wants to show; returns the one that it got to.

@@ -12,7 +12,7 @@ use view::{Sentence, Stage, Theme};
 use super::{Playground, Selection};
 use crate::platform::api::{self, Topic};
 use crate::platform::canvas::Painter;
-use crate::platform::page;
+use crate::platform::{theme, timers};
 
 /// Labels change at most this often, in ms.
 const LABEL_MS: f64 = 100.0;
@@ -39,7 +39,7 @@ impl Playground {
                 player.shown_us = time_us as f64;
             }
         });
-        self.show(page::now_ms(), true);
+        self.show(timers::now_ms(), true);
         if let Some(second) = self.second() {
             second.follow();
         }
@@ -276,7 +276,7 @@ impl Playground {
 
     /// The stage as it is drawn now, as a text of SVG that stands alone.
     pub fn export_svg(self) -> String {
-        let theme = if page::is_dark() { Theme::Dark } else { Theme::Light };
+        let theme = if theme::is_dark() { Theme::Dark } else { Theme::Light };
         // It looks at the session as well, so it is taken out meanwhile.
         if let Some(drawer) = self.player.try_update_value(|player| player.drawer.take()).flatten() {
             let drawn = drawer(theme);

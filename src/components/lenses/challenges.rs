@@ -4,7 +4,7 @@
 use lab::Challenge;
 use leptos::prelude::*;
 
-use crate::platform::page;
+use crate::platform::storage;
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal};
 
@@ -17,7 +17,7 @@ const KEPT: &str = "netsplit.challenges";
 #[component]
 pub fn Challenges() -> impl IntoView {
     let playground = use_playground();
-    let done = RwSignal::new(page::kept(KEPT).unwrap_or_default());
+    let done = RwSignal::new(storage::get(KEPT).unwrap_or_default());
     let name = move |challenge: &Challenge| format!("{}/{}", playground.lab.get_untracked().id, challenge.id);
     let is_done = move |name: &str| done.with(|done| done.split(' ').any(|one| one == name));
     Effect::new(move |_| {
@@ -26,7 +26,7 @@ pub fn Challenges() -> impl IntoView {
             let name = name(challenge);
             if !is_done(&name) && playground.read(|session| session.has_met(challenge)) {
                 done.update(|done| *done = format!("{done} {name}").trim_start().to_owned());
-                page::keep(KEPT, &done.get_untracked());
+                storage::set(KEPT, &done.get_untracked());
             }
         }
     });

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use session::Handled;
 use view::lens::LensKind;
 
-use crate::platform::page;
+use crate::platform::hooks;
 use crate::playground::{Selection, use_playground};
 use crate::reactive::Memo;
 
@@ -19,7 +19,7 @@ const STEPS_PLAYING: usize = 300;
 #[component]
 pub fn CodeLens() -> impl IntoView {
     let playground = use_playground();
-    page::start_addon("code");
+    hooks::start_addon("code");
     let picked = move || match playground.selected.get() {
         Some(Selection::Node(node)) => Some(node),
         _ => None,

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use session::{Edit, ListedCommand};
 
 use crate::components::icons::{Glyph, Icon};
-use crate::platform::page;
+use crate::platform::events;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
@@ -24,7 +24,7 @@ pub fn CommandList() -> impl IntoView {
         let retime = move |event| match json::number(&event_target_value(&event)).filter(|seconds| *seconds >= 0.0) {
             Some(seconds) => playground.edit(Edit::Move(place, (seconds * 1e6).round() as u64)),
             // What is no time leaves it where it is.
-            None => page::write(&event, &before),
+            None => events::set_input_value(&event, &before),
         };
         view! {
             <li class:muted=muted>

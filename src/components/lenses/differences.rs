@@ -7,7 +7,7 @@ use session::compare::{Alignment, DivergenceSearch, FieldDiff, FirstDivergence, 
 use view::{Sentence, seconds};
 
 use super::checks::status_word;
-use crate::platform::page;
+use crate::platform::timers;
 use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
@@ -52,10 +52,10 @@ impl Aligner {
     }
 
     fn work(self) {
-        let (until_us, end_ms) = (self.playground.explored_us.get_untracked(), page::now_ms() + SLICE_MS.0);
+        let (until_us, end_ms) = (self.playground.explored_us.get_untracked(), timers::now_ms() + SLICE_MS.0);
         let slice = |search: &mut DivergenceSearch| loop {
             let result = (0..BATCH).find_map(|_| search.advance(until_us));
-            if result.is_some() || page::now_ms() >= end_ms {
+            if result.is_some() || timers::now_ms() >= end_ms {
                 return result;
             }
         };
@@ -65,7 +65,7 @@ impl Aligner {
         let is_news = result.is_some() || self.scheduled.get_value();
         self.scheduled.set_value(result.is_none());
         if result.is_none() {
-            page::after_ms(SLICE_MS.1, move || self.work());
+            timers::after_ms(SLICE_MS.1, move || self.work());
         }
         if is_news && result != self.result.get_untracked() {
             self.result.set(result);
@@ -88,7 +88,7 @@ pub fn Differences() -> impl IntoView {
         if contrast.is_branch(&playground.read(Session::branch)) {
             return playground.contrast.set(None);
         }
-        let began_ms = page::now_ms();
+        let began_ms = timers::now_ms();
         if playground.playing.get() && began_ms < due_ms.get_value() {
             return;
         }
@@ -104,7 +104,7 @@ pub fn Differences() -> impl IntoView {
             b: status_word(&b).into(),
         });
         checks.set(rows.collect());
-        due_ms.set_value(began_ms + REFRESH_MS.max((page::now_ms() - began_ms) / REFRESH_SHARE));
+        due_ms.set_value(began_ms + REFRESH_MS.max((timers::now_ms() - began_ms) / REFRESH_SHARE));
         aligner.follow(second);
     });
     Effect::new(move |_| {

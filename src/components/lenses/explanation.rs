@@ -9,7 +9,7 @@ use view::{Sentence, seconds};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::space_time::use_space_time;
 use crate::components::words::told;
-use crate::platform::page;
+use crate::platform::focus;
 use crate::playground::{Playground, use_playground};
 use crate::reactive::Effect;
 
@@ -23,7 +23,7 @@ pub const EXPLANATION_ID: &str = "explanation";
 /// Compares the run with one in which the message that a step received is dropped.
 fn what_if(playground: Playground, step: u64) {
     playground.compare_without(step);
-    page::focus_soon(DIFFERENCES_ID);
+    focus::when_rendered(DIFFERENCES_ID);
 }
 
 /// What led to the violation, step by step.
@@ -51,7 +51,7 @@ pub fn ExplanationLens() -> impl IntoView {
     });
     let close = move |_| {
         playground.close_explanation();
-        page::focus_soon(EXPLAIN_ID);
+        focus::when_rendered(EXPLAIN_ID);
     };
     let line = move |(place, Sentence { step, time_us, statement, .. }): (usize, Sentence)| {
         let current = move || {

@@ -10,7 +10,7 @@ use view::seconds;
 use crate::components::list::For;
 use crate::components::parts::Part;
 use crate::components::words::told;
-use crate::platform::page;
+use crate::platform::focus;
 use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal};
 
@@ -167,7 +167,7 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
                     role="log"
                     aria-live="off"
                     aria-label="What happened"
-                    on:keydown=move |event| page::rove(&event)
+                    on:keydown=move |event| focus::rove(&event)
                 >
                     {latest}
                     <ol>

@@ -5,7 +5,7 @@ use view::lens::LensKind;
 use view::{Stage, shapes};
 
 use crate::components::list::For;
-use crate::platform::page;
+use crate::platform::{events, focus};
 use crate::playground::{Selection, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
@@ -85,8 +85,8 @@ pub fn Wire(shown: Memo<bool>) -> impl IntoView {
                     on:click=move |event| {
                         playground.pause();
                         playground.select(Some(Selection::Message(id.get_value())));
-                        if page::is_by_keyboard(&event) {
-                            page::focus_soon(PICKED_ID);
+                        if events::is_keyboard_click(&event) {
+                            focus::when_rendered(PICKED_ID);
                         }
                     }
                 >
@@ -107,7 +107,7 @@ pub fn Wire(shown: Memo<bool>) -> impl IntoView {
     view! {
         <div class="wire" class:unseen=move || !shown.get()>
         <Frame kind=LensKind::Wire tools=tools>
-            <ul class="messages" aria-label="Messages in flight" on:keydown=move |event| page::rove(&event)>
+            <ul class="messages" aria-label="Messages in flight" on:keydown=move |event| focus::rove(&event)>
                 <For each=move || rows.get() key=|row| row.id.clone() children=row />
                 {more}
                 {move || (count.get() == 0).then(|| view! { <li class="nothing">"Nothing is under way."</li> })}

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use view::pane::{Act, Block, Drawing, Item, Part, Times, time};
 use view::shapes::Shape;
 
-use crate::platform::page;
+use crate::platform::{events, focus, measure};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal};
 
@@ -32,7 +32,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
                     room.set(width);
                 }
             };
-            page::on_resize(&element, measure).keep();
+            events::on_resize(&element, measure).keep();
         }
     });
     let playground = use_playground();
@@ -54,7 +54,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
     };
     let pull = move |event: &PointerEvent| {
         if let (Some(times), Some(frame)) = (times.get_untracked(), frame.get_untracked()) {
-            lead(times.at(page::spot_in(&frame, f64::from(event.client_x()), 0.0).0));
+            lead(times.at(measure::element_spot(&frame, f64::from(event.client_x()), 0.0).0));
         }
     };
     let steps = move |event: KeyboardEvent| {
@@ -91,7 +91,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
                     width=side(|times| times.area[2] - times.area[0])
                     height=side(|times| times.area[3] - times.area[1])
                     on:pointerdown=move |event| {
-                        page::capture(&event);
+                        events::capture_pointer(&event);
                         pull(&event);
                     }
                     on:pointermove=move |event| if event.buttons() != 0 { pull(&event) }
@@ -153,7 +153,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
             <svg
                 role="group"
                 aria-label=move || caption.with(|caption| if caption.is_empty() { "Drawing".to_owned() } else { caption.clone() })
-                on:keydown=move |event| page::rove(&event)
+                on:keydown=move |event| focus::rove(&event)
                 width=move || size.get().0
                 height=move || size.get().1
                 viewBox=move || format!("0 0 {} {}", size.get().0, size.get().1)

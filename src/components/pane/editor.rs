@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use view::pane::{Block, Edit, Editor, PaneAsk};
 use view::shapes::Paint;
 
-use crate::platform::page;
+use crate::platform::timers;
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, StoredValue};
 
@@ -71,7 +71,7 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
     let gather = move |_| {
         if !typing.get_value() {
             typing.set_value(true);
-            page::after_ms(GATHER_MS, give);
+            timers::after_ms(GATHER_MS, give);
         }
     };
     let name = move || editor.with(|editor| editor.node.clone());

@@ -13,7 +13,7 @@ use view::pane::{Block, Fact, Facts, Group, Item, PaneInfo, Row, Table, Tool};
 
 use crate::components::list::For;
 use crate::desk::use_desk;
-use crate::platform::page;
+use crate::platform::timers;
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
@@ -45,7 +45,7 @@ pub fn PaneLens(info: &'static PaneInfo) -> impl IntoView {
     Effect::new(move |_| {
         playground.revision.track();
         if playground.playing.get_untracked() {
-            page::after_ms(TURNS_MS[place % TURNS_MS.len()], move || again.notify());
+            timers::after_ms(TURNS_MS[place % TURNS_MS.len()], move || again.notify());
         }
     });
     // What takes longer than a frame goes on in the next one.

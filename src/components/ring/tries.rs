@@ -6,7 +6,7 @@ use view::lens::Ring;
 use view::lens::ring::Shift;
 
 use super::{Hand, Preview, RingState, token};
-use crate::platform::page;
+use crate::platform::timers;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 /// Beside a ring of more servers than this the pane follows what is tried at intervals, and otherwise at once.
@@ -42,7 +42,7 @@ impl RingState {
             });
             if is_long() {
                 waits.set_value(true);
-                page::after_ms(PANE_FOLLOWS_MS, move || {
+                timers::after_ms(PANE_FOLLOWS_MS, move || {
                     waits.set_value(false);
                     due.notify();
                 });

@@ -8,7 +8,7 @@ use formats::shiviz::{
 use lab::text::escape_controls;
 use leptos::prelude::*;
 
-use crate::platform::page;
+use crate::platform::{clipboard, files};
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::popover::Closer;
@@ -68,7 +68,7 @@ pub fn LogForm() -> impl IntoView {
         }
     };
     let choose = move |event: leptos::ev::Event| {
-        page::chosen_files(&event, FILE_BYTES_MAX, move |chosen| match chosen {
+        files::read_selected(&event, FILE_BYTES_MAX, move |chosen| match chosen {
             Ok(chosen) => {
                 problem.set(None);
                 name.set(Some(match chosen.as_slice() {
@@ -124,7 +124,7 @@ pub fn LogForm() -> impl IntoView {
         match log {
             Ok(log) => {
                 let events = log.lines().count() / 2;
-                page::copy(&log, move |worked| {
+                clipboard::copy(&log, move |worked| {
                     let said = if worked {
                         format!("{events} events copied.")
                     } else {

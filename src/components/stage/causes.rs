@@ -11,7 +11,7 @@ use crate::components::lenses::explanation::{EXPLAIN_ID, EXPLANATION_ID};
 use crate::components::parts::{self, Part};
 use crate::desk::use_desk;
 use crate::mode::use_mode;
-use crate::platform::page;
+use crate::platform::focus;
 use crate::playground::{Playground, read_contrast, use_playground};
 use crate::reactive::{Effect, Memo};
 
@@ -122,7 +122,7 @@ pub fn Causes() -> impl IntoView {
     let explain = move |_| {
         leptos::task::spawn_local(async move {
             match parts::explainer().await.and_then(|explain| explain(playground)) {
-                Ok(_) => page::focus_soon(EXPLANATION_ID),
+                Ok(_) => focus::when_rendered(EXPLANATION_ID),
                 Err(error) => playground.report(error.to_string()),
             }
         });

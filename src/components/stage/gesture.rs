@@ -10,7 +10,7 @@ use view::geometry::Spot;
 use view::layout::{HEIGHT, Point, WIDTH};
 use view::shapes::reach;
 
-use crate::platform::page;
+use crate::platform::{events, measure, timers};
 use crate::playground::{FINGER_REACH, Playground, REACH, Selection};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
@@ -106,7 +106,7 @@ impl Gestures {
     /// Where an event is, in units of the stage.
     fn spot(self, event: &PointerEvent) -> Option<Spot> {
         let layers = self.layers.get_untracked()?;
-        Some(page::stage_spot(&layers, f64::from(event.client_x()), f64::from(event.client_y())))
+        Some(measure::stage_spot(&layers, f64::from(event.client_x()), f64::from(event.client_y())))
     }
 
     /// A pointer comes down.
@@ -156,7 +156,7 @@ impl Gestures {
     fn press_long(self, spot: Spot) {
         self.playground.reach(Some(spot));
         let press = self.presses.get_value();
-        page::after_ms(LONG_PRESS_MS, move || {
+        timers::after_ms(LONG_PRESS_MS, move || {
             let same = self.presses.try_with_value(|now| *now == press) == Some(true);
             let still = same && self.drag.get_value() == DragState::Stroke { moved: false };
             if still && self.playground.catch(spot, FINGER_REACH) {
@@ -309,7 +309,7 @@ impl Gestures {
 
 /// Whether an event came to the ground of the stage, and not to a node or a link.
 fn on_ground(event: &PointerEvent) -> bool {
-    !page::came_to(event, "[role=button], [role=switch]")
+    !events::target_matches(event, "[role=button], [role=switch]")
 }
 
 /// The nearest place at which a node may stand.

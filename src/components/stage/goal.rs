@@ -11,7 +11,7 @@ use crate::components::icons::{Glyph, Icon};
 use crate::components::ring::use_ring;
 use crate::desk::use_desk;
 use crate::mode::use_mode;
-use crate::platform::page;
+use crate::platform::{focus, runtime};
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
@@ -78,7 +78,7 @@ pub fn Invitation() -> impl IntoView {
 
 /// The commands of a button.
 fn parse_commands(commands: &str) -> Vec<Value> {
-    match page::parse_json(commands) {
+    match runtime::parse_json(commands) {
         Some(Value::Array(commands)) => commands,
         _ => Vec::new(),
     }
@@ -95,7 +95,7 @@ fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
             && goal.with(|goal| goal.can_stall(is_enabled))
     });
     let restart = move |_| {
-        page::focus(HINT_ID);
+        focus::by_id(HINT_ID);
         // Without a command to take back, the run's settings are in the way.
         if playground.read(Session::applied) == 0 {
             desk.start(playground.lab.get_untracked().id);

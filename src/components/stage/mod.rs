@@ -21,7 +21,7 @@ use view::shapes::{Anchor, Paint, ROUND, Shape, TRANSLUCENT, TextStyle, dashes};
 
 use crate::mode::use_mode;
 use crate::platform::canvas::Painter;
-use crate::platform::page;
+use crate::platform::{events, measure, media};
 use crate::playground::{Hovered, Selection, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
@@ -64,8 +64,8 @@ pub fn StageView() -> impl IntoView {
     let opening = move || {
         if paired.get() { Part::Side.show() } else { view! { <goal::Invitation /> }.into_any() }
     };
-    let narrow = RwSignal::new(page::is_narrow());
-    if let Some(guard) = page::on_narrow_change(move |now| narrow.set(now)) {
+    let narrow = RwSignal::new(media::is_narrow());
+    if let Some(guard) = media::on_narrow_change(move |now| narrow.set(now)) {
         guard.keep();
     }
     provide_context(causes::Broken::new(playground));
@@ -85,7 +85,7 @@ pub fn StageView() -> impl IntoView {
     Effect::new(move |_| {
         if let Some(layers) = layers.get() {
             let measured = layers.clone();
-            page::on_resize(&layers, move || fit.set(page::fit_stage(&measured, playground.zoom.get_untracked())))
+            events::on_resize(&layers, move || fit.set(measure::fit_stage(&measured, playground.zoom.get_untracked())))
                 .keep();
         }
     });
@@ -94,19 +94,19 @@ pub fn StageView() -> impl IntoView {
     Effect::new(move |_| {
         let zoom = playground.zoom.get();
         if let Some(layers) = layers.get() {
-            fit.set(page::fit_stage(&layers, zoom));
+            fit.set(measure::fit_stage(&layers, zoom));
             playground.look_at(zoom);
         }
     });
     Effect::new(move |_| {
         if let Some(canvas) = canvas.get() {
-            page::on_resize(&canvas, move || playground.resize()).keep();
+            events::on_resize(&canvas, move || playground.resize()).keep();
             playground.paint_on(Painter::new(canvas));
         }
     });
     Effect::new(move |_| {
         if let Some(section) = section.get() {
-            page::on_seen(&section, move |seen| playground.set_seen(seen)).keep();
+            events::on_visibility_change(&section, move |seen| playground.set_seen(seen)).keep();
         }
     });
     on_cleanup(move || {

@@ -8,7 +8,7 @@ use view::shapes::{self, Shape};
 use view::{Condition, Node, Work};
 
 use crate::components::list::For;
-use crate::platform::page;
+use crate::platform::focus;
 use crate::playground::{Selection, use_playground};
 use crate::reactive::Memo;
 
@@ -174,7 +174,7 @@ fn NodeView(index: usize) -> impl IntoView {
             }
             (None, "Enter" | " ") => {
                 pick();
-                page::focus_soon(PICKED_ID);
+                focus::when_rendered(PICKED_ID);
             }
             (None, "x" | "X" | "Delete") => playground.execute(&toggle(&node)),
             _ => return,

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::platform::page;
+use crate::platform::{events, location};
 use crate::playground::use_playground;
 
 /// A small link, where the page stands inside another one.
@@ -12,13 +12,13 @@ pub fn WayOut() -> impl IntoView {
     // The run is written into the link at the moment at which somebody takes hold of it.
     let carry = move |event: &leptos::ev::Event| {
         if let Ok(url) = playground.share_url() {
-            page::lead(event, &url);
+            events::set_link_href(event, &url);
         }
     };
     view! {
         <a
             class="way-out"
-            href=page::base_address()
+            href=location::base_url()
             target="_blank"
             rel="noopener"
             title="Open this run on a page of its own"

@@ -8,7 +8,7 @@ use leptos::html;
 use leptos::prelude::*;
 use view::zoom::Zoom;
 
-use crate::platform::page;
+use crate::platform::{keyboard, measure, runtime};
 
 use crate::playground::{Playground, use_playground};
 use crate::reactive::StoredValue;
@@ -36,7 +36,7 @@ impl Zooming {
     /// Where a point of the window is, as shares of the layers.
     fn share(self, x: i32, y: i32) -> Option<(f64, f64)> {
         let layers = self.layers.get_untracked()?;
-        let (left, top) = page::spot_in(&layers, f64::from(x), f64::from(y));
+        let (left, top) = measure::element_spot(&layers, f64::from(x), f64::from(y));
         let (width, height) = (f64::from(layers.client_width()), f64::from(layers.client_height()));
         (width > 0.0 && height > 0.0).then(|| (left / width, top / height))
     }
@@ -49,7 +49,7 @@ impl Zooming {
             if let Some(spot) = self.share(event.client_x(), event.client_y()) {
                 // A pinch on a touchpad comes as many small turns.
                 let turns = (event.delta_y() / 100.0).clamp(-1.0, 1.0);
-                self.playground.zoom.set(zoom.nearer(page::power(WHEEL, -turns), spot));
+                self.playground.zoom.set(zoom.nearer(runtime::power(WHEEL, -turns), spot));
             }
         } else if let Some(layers) = self.layers.get_untracked().filter(|_| zoom.scale > 1.0) {
             event.prevent_default();
@@ -97,7 +97,9 @@ impl Zooming {
     /// What has the focus is brought into sight.
     pub fn follow(self, event: &leptos::ev::FocusEvent) {
         let zoom = self.playground.zoom.get_untracked();
-        if let Some((x, y)) = page::middle_of(event).and_then(|(x, y)| self.share(x, y)).filter(|_| zoom.scale > 1.0) {
+        if let Some((x, y)) =
+            measure::target_center(event).and_then(|(x, y)| self.share(x, y)).filter(|_| zoom.scale > 1.0)
+        {
             let by = |at: f64| if (0.05..=0.95).contains(&at) { 0.0 } else { 0.5 - at };
             self.playground.zoom.set(zoom.moved(by(x), by(y)));
         }
@@ -109,8 +111,8 @@ impl Zooming {
 pub fn ZoomButtons() -> impl IntoView {
     let zoom = use_playground().zoom;
     let step = move |factor: f64| zoom.set(zoom.get_untracked().nearer(factor, (0.5, 0.5)));
-    page::on_key(move |press| {
-        match press.key.as_str() {
+    keyboard::on_shortcut(move |key| {
+        match key {
             "+" | "=" => step(STEP),
             "-" => step(1.0 / STEP),
             "0" => zoom.set(Zoom::default()),

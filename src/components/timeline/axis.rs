@@ -10,7 +10,7 @@ use view::shapes::HUES;
 use view::timeline::MarkKind;
 
 use crate::components::parts::Part;
-use crate::platform::page;
+use crate::platform::{events, focus};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
@@ -25,7 +25,7 @@ pub fn AxisView(axis: Axis, jumper: Jumper) -> impl IntoView {
     Effect::new(move |_| {
         if let Some(plot) = plot.get() {
             let measured = plot.clone();
-            page::on_resize(&plot, move || axis.width.set(f64::from(measured.client_width()))).keep();
+            events::on_resize(&plot, move || axis.width.set(f64::from(measured.client_width()))).keep();
         }
     });
     // The ends before the value, which they would otherwise cut off.
@@ -203,7 +203,7 @@ fn Marks(axis: Axis, sizes: Memo<Sizes>, jumper: Jumper) -> impl IntoView {
         event.prevent_default();
         active.set(next);
         if let Some(group) = group.get_untracked() {
-            page::focus_within(&group, &format!("[data-place='{next}']"));
+            focus::within(&group, &format!("[data-place='{next}']"));
         }
     };
     // A command is dragged to another time by its mark; the click at the end means nothing then.
@@ -218,7 +218,7 @@ fn Marks(axis: Axis, sizes: Memo<Sizes>, jumper: Jumper) -> impl IntoView {
         swallow.set_value(false);
         if event.button() == 0 && flag_at(index).is_some_and(|flag| flag.kind != MarkKind::Violation) {
             // At once, for a quick hand has left the mark by its first move.
-            page::capture(event);
+            events::capture_pointer(event);
             drag.set(Some(Drag { index, from: f64::from(event.client_x()), by: 0.0 }));
         }
     };

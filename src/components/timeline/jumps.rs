@@ -6,8 +6,8 @@ use view::seconds;
 use view::timeline::{Strip, Target, Turning};
 
 use crate::components::icons::{Glyph, Icon};
+use crate::platform::events::Guard;
 use crate::platform::frame::FrameLoop;
-use crate::platform::page::Guard;
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 

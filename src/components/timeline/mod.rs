@@ -14,7 +14,7 @@ use view::axis::Window;
 use view::seconds;
 use view::timeline::Strip;
 
-use crate::platform::page;
+use crate::platform::keyboard;
 use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal};
 
@@ -66,7 +66,7 @@ pub fn Timeline() -> impl IntoView {
         notice: RwSignal::new(None),
     };
     let jumper = Jumper::new(playground, axis);
-    page::on_key(move |press| jumper.key(&press.key)).keep();
+    keyboard::on_shortcut(move |key| jumper.key(key)).keep();
     view! {
         <axis::AxisView axis jumper />
         <lanes::Lanes axis />

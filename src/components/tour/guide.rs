@@ -9,7 +9,7 @@ use tours::words::{Paragraph, Span};
 use tours::{Player, Prediction, Progress, Scene, Standing, Tour, TourError, link};
 
 use crate::platform::api::{Settle, TourCall};
-use crate::platform::page;
+use crate::platform::{dom, focus, media};
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::icons::{Glyph, Icon};
@@ -72,7 +72,7 @@ impl Tours {
     /// Starts a tour whose lab's code is there; `plays` says whether somebody has chosen it on the page.
     fn take(self, name: &str, text: &str, plays: bool) {
         match self.lead(text, 0, plays) {
-            Ok(()) if plays => page::focus_soon(NEXT),
+            Ok(()) if plays => focus::when_rendered(NEXT),
             Ok(()) => {}
             Err(error) => self.desk.notices.report(format!("{name}: {error}")),
         }
@@ -108,7 +108,7 @@ impl Tours {
         });
         let Some((scene, shown, highlight, lenses)) = found.flatten() else { return };
         let playground = self.desk.show(&scene.run, Some(scene.time_us));
-        page::mark_preset_settings(true);
+        dom::mark_preset_settings(true);
         playground.stop_at(scene.until_us);
         playground.speed.set(scene.speed);
         playground.highlight.set(highlight);
@@ -121,9 +121,9 @@ impl Tours {
             self.home.set(false);
         }
         self.shown.set(Some(shown));
-        page::scroll_within(CARD, false);
+        dom::scroll_within(CARD, false);
         self.look();
-        if scene.plays && plays && !page::prefers_reduced_motion() {
+        if scene.plays && plays && !media::prefers_reduced_motion() {
             playground.play();
         }
     }
@@ -141,7 +141,7 @@ impl Tours {
         if self.progress.with_untracked(|before| *before != progress) {
             self.progress.set(progress);
             if came_true {
-                page::scroll_within(CARD, true);
+                dom::scroll_within(CARD, true);
             }
         }
         if standing == self.standing.get_untracked() {
@@ -163,7 +163,7 @@ impl Tours {
         self.look();
         if self.standing.get_untracked() == Standing::Waiting
             && let Some(playground) = self.desk.open_run()
-            && !page::prefers_reduced_motion()
+            && !media::prefers_reduced_motion()
         {
             playground.play();
         }
@@ -219,7 +219,7 @@ impl Tours {
     /// Ends the tour; the run stays.
     fn leave(self) {
         self.end();
-        page::focus(OFFER);
+        focus::by_id(OFFER);
     }
 
     /// Ends the tour behind its last step: says what there was to see, and leaves the run to the reader.
@@ -235,15 +235,15 @@ impl Tours {
         }
         self.end();
         self.ending.set(ending);
-        page::focus_soon(PLAY_ON);
+        focus::when_rendered(PLAY_ON);
     }
 
     /// Takes the run over from a tour that has ended.
     fn play_on(self) {
         self.ending.set(None);
-        page::focus(OFFER);
+        focus::by_id(OFFER);
         if let Some(playground) = self.desk.open_run()
-            && !page::prefers_reduced_motion()
+            && !media::prefers_reduced_motion()
         {
             playground.play();
         }
@@ -273,7 +273,7 @@ impl Tours {
         if place < count {
             self.say(Some(place));
             let invites = self.standing.get_untracked() == Standing::Inviting;
-            page::focus_soon(if invites { OFFERED } else { NEXT });
+            focus::when_rendered(if invites { OFFERED } else { NEXT });
         }
     }
 
@@ -302,7 +302,7 @@ impl Tours {
             }
             Offer::Again | Offer::Return => self.enter(self.index()),
         }
-        page::focus(NEXT);
+        focus::by_id(NEXT);
     }
 }
 

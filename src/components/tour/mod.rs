@@ -9,7 +9,7 @@ use tours::words::Paragraph;
 use tours::{Player, Prediction, Progress, Standing, link};
 
 use crate::desk::Desk;
-use crate::platform::page;
+use crate::platform::{dom, focus, keyboard, net};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
@@ -87,10 +87,10 @@ impl Tours {
         });
         Effect::new(move |_| {
             if let Some(playground) = desk.playground.get() {
-                playground.highlight.with(|names| page::set_lit(&names.join(" ")));
+                playground.highlight.with(|names| dom::set_highlighted(&names.join(" ")));
             }
         });
-        page::on_key(move |press| this.key(&press.key, false)).keep();
+        keyboard::on_shortcut(move |key| this.key(key, false)).keep();
         this
     }
 
@@ -104,7 +104,7 @@ impl Tours {
             return self.start(name, false);
         }
         let path = name.to_owned();
-        page::fetch_text(name, move |text| match text {
+        net::fetch_text(name, move |text| match text {
             Ok(text) => self.lead_through(path, text),
             Err(problem) => self.desk.notices.report(format!("tour: {path} {problem}")),
         });
@@ -224,7 +224,7 @@ pub fn TourMenu() -> impl IntoView {
         if event.key() == "Escape" && open.get_untracked() {
             event.stop_propagation();
             open.set(false);
-            page::focus(OFFER);
+            focus::by_id(OFFER);
         }
     };
     view! {
@@ -234,7 +234,7 @@ pub fn TourMenu() -> impl IntoView {
             node_ref=anchor
             on:keydown=close
             on:focusout=move |event| {
-                if page::focus_leaves(&event) {
+                if focus::is_leaving(&event) {
                     open.set(false);
                 }
             }

@@ -7,7 +7,7 @@ use tours::{Player, Standing, Tour, link, words};
 
 use crate::desk::Refusal;
 use crate::platform::api::{self, Settle, Topic, TourCall};
-use crate::platform::page;
+use crate::platform::location;
 
 use super::Tours;
 use super::guide::Guide;
@@ -110,7 +110,7 @@ impl Tours {
             }
             TourCall::Link => {
                 let link = self.text.with_value(|text| link::encode(text)).map_err(|error| error.as_input())?;
-                return Ok((page::base_address() + &link).into());
+                return Ok((location::base_url() + &link).into());
             }
             TourCall::GoTo(step) if step < count => self.enter(step),
             TourCall::GoTo(_) => return Err(InputError::new("step", format!("is at most {}", count - 1))),

@@ -7,7 +7,7 @@ use view::shapes::{HUES, Paint};
 use view::{Condition, Node, Work};
 
 use crate::components::list::For;
-use crate::platform::page;
+use crate::platform::focus;
 use crate::playground::Selection;
 use crate::reactive::Memo;
 
@@ -226,7 +226,7 @@ pub(super) fn Badges(picture: DiagramView) -> impl IntoView {
                         event.prevent_default();
                         event.stop_propagation();
                         by_key();
-                        page::focus_soon(crate::components::stage::PICKED_ID);
+                        focus::when_rendered(crate::components::stage::PICKED_ID);
                     }
                 }
             >

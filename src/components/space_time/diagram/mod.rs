@@ -18,7 +18,7 @@ use view::lens::space_time::plan::{Axis, Class, Lit};
 use crate::components::parts::Part;
 use crate::mode::use_mode;
 use crate::platform::frame::FrameLoop;
-use crate::platform::page;
+use crate::platform::{events, measure};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::{SpaceTimeState, use_space_time};
@@ -82,7 +82,7 @@ pub fn Diagram(
     Effect::new(move |_| {
         if let Some(area) = area.get() {
             let measured = area.clone();
-            page::on_resize(&area, move || {
+            events::on_resize(&area, move || {
                 let scale = picture.scale.get_untracked();
                 let size = (f64::from(measured.client_width()) / scale, f64::from(measured.client_height()) / scale);
                 let first = picture.size.get_untracked() == (0.0, 0.0);
@@ -101,7 +101,7 @@ pub fn Diagram(
         let frames = frames.clone();
         move |_| if playing.get() { frames.start() } else { frames.stop() }
     });
-    page::Guard::new(move || frames.end()).keep();
+    events::Guard::new(move || frames.end()).keep();
     Effect::new(move |_| {
         state.version.track();
         state.now_us.track();
@@ -177,7 +177,8 @@ pub fn Diagram(
     let spot_of = move |event: &leptos::ev::PointerEvent| {
         let area = area.get_untracked();
         let scale = picture.scale.get_untracked();
-        let spot = area.map(|area| page::spot_in(&area, f64::from(event.client_x()), f64::from(event.client_y())));
+        let spot =
+            area.map(|area| measure::element_spot(&area, f64::from(event.client_x()), f64::from(event.client_y())));
         spot.map_or((0.0, 0.0), |(x, y)| (x / scale, y / scale))
     };
     let finger = |event: &leptos::ev::PointerEvent| event.pointer_type() == "touch";
@@ -190,7 +191,8 @@ pub fn Diagram(
         event.prevent_default();
         if zoom {
             let area = area.get_untracked();
-            let spot = area.map(|area| page::spot_in(&area, f64::from(event.client_x()), f64::from(event.client_y())));
+            let spot =
+                area.map(|area| measure::element_spot(&area, f64::from(event.client_x()), f64::from(event.client_y())));
             let place = spot.map(|spot| picture.viewport_now().along_across(spot).0);
             picture.zoom(if dy > 0.0 { ZOOM } else { 1.0 / ZOOM }, place);
         } else {
@@ -225,8 +227,8 @@ pub fn Diagram(
                 on:keydown=move |event| picture.key(&event)
                 on:wheel=wheel
                 on:pointerdown=move |event| {
-                    if event.button() == 0 && !page::came_to(&event, ".st-badge") {
-                        page::capture(&event);
+                    if event.button() == 0 && !events::target_matches(&event, ".st-badge") {
+                        events::capture_pointer(&event);
                         picture.down(event.pointer_id(), spot_of(&event), finger(&event));
                     }
                 }

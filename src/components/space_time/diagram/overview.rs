@@ -3,7 +3,7 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use crate::platform::page;
+use crate::platform::{events, measure};
 use crate::reactive::{Memo, RwSignal};
 
 use super::DiagramView;
@@ -39,7 +39,7 @@ pub(super) fn Overview(picture: DiagramView) -> impl IntoView {
     };
     let go = move |event: &leptos::ev::PointerEvent| {
         let Some(strip) = strip.get_untracked() else { return };
-        let x = page::spot_in(&strip, f64::from(event.client_x()), f64::from(event.client_y())).0 - MARGIN;
+        let x = measure::element_spot(&strip, f64::from(event.client_x()), f64::from(event.client_y())).0 - MARGIN;
         let ((from, until), span) = (extent.get_untracked(), picture.window.get_untracked().1);
         picture.look_at(from + x / width.get_untracked() * (until - from) - span / 2.0);
     };
@@ -49,7 +49,7 @@ pub(super) fn Overview(picture: DiagramView) -> impl IntoView {
             aria-hidden="true"
             node_ref=strip
             on:pointerdown=move |event| {
-                page::capture(&event);
+                events::capture_pointer(&event);
                 held.set(true);
                 go(&event);
             }

@@ -16,7 +16,7 @@ use lab::params::DISTANCE;
 use leptos::prelude::*;
 use view::cut::connected_leader;
 
-use crate::platform::page;
+use crate::platform::focus;
 use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
@@ -99,8 +99,8 @@ fn deselect(playground: Playground) {
     if let Some(picked) = playground.selected.get_untracked() {
         playground.select(None);
         match picked {
-            Selection::Node(id) => page::focus_named(&format!("{id},")),
-            Selection::Link(a, b) => page::focus_named(&format!("Link {a}–{b}")),
+            Selection::Node(id) => focus::by_label_prefix(&format!("{id},")),
+            Selection::Link(a, b) => focus::by_label_prefix(&format!("Link {a}–{b}")),
             Selection::Message(_) => {}
         }
     }

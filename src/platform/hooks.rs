@@ -1,0 +1,34 @@
+//! Calls to functions that the page's scripts put on `window`.
+
+use js_sys::Reflect;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
+
+use super::theme::is_dark;
+use super::window;
+
+/// Has `assets/boot.js` fetch and start an add-on, and report it if that fails.
+pub fn start_addon(name: &str) {
+    if let Ok(start) = Reflect::get(&window(), &"netsplitAddon".into()) {
+        let _ = start.unchecked_into::<js_sys::Function>().call1(&JsValue::NULL, &name.into());
+    }
+}
+
+/// The URL of a lab's card picture in the current theme, if the build has pictures.
+pub fn card_picture(lab: &str) -> Option<String> {
+    let file = Reflect::get(&window(), &"netsplitCard".into()).ok()?.dyn_into::<js_sys::Function>().ok()?;
+    file.call2(&JsValue::NULL, &lab.into(), &is_dark().into()).ok()?.as_string()
+}
+
+/// Awaits `window.netsplitBeforeLoad(lab)` if it is defined. With `debug=1`, tests use it to delay or fail a lab's load.
+pub async fn before_load(lab: &str) -> Result<(), String> {
+    let hook = Reflect::get(&window(), &"netsplitBeforeLoad".into()).unwrap_or_default();
+    let Ok(hook) = hook.dyn_into::<js_sys::Function>() else { return Ok(()) };
+    let said = |error: JsValue| match error.dyn_into::<js_sys::Error>() {
+        Ok(error) => String::from(error.message()),
+        Err(_) => "it failed".to_owned(),
+    };
+    let promise = hook.call1(&JsValue::NULL, &lab.into()).map_err(said)?;
+    JsFuture::from(js_sys::Promise::resolve(&promise)).await.map_err(said)?;
+    Ok(())
+}

@@ -1,0 +1,31 @@
+//! Page-wide keyboard shortcuts.
+
+use wasm_bindgen::JsCast;
+
+use super::events::{Guard, listen};
+use super::window;
+
+/// Elements that handle every key themselves: fields, scrolling lists and popups.
+const FIELDS: &str = "input, select, textarea, [role=dialog], [role=menu], [role=log], [contenteditable], ul[tabindex]";
+
+/// Elements that handle Space, Enter and the arrow keys, but no letters.
+const BUTTONS: &str = "button, a, summary, [role=button], [role=switch]";
+
+/// Calls `then` with the `KeyboardEvent.key` of each key press that no control handles. `then` returns whether it used the key.
+pub fn on_shortcut(then: impl Fn(&str) -> bool + 'static) -> Guard {
+    listen(&window(), "keydown", move |event| {
+        let Some(event) = event.dyn_ref::<web_sys::KeyboardEvent>() else { return };
+        if event.default_prevented() || event.ctrl_key() || event.alt_key() || event.meta_key() {
+            return;
+        }
+        let key = event.key();
+        let presses = matches!(key.as_str(), " " | "Enter") || key.starts_with("Arrow");
+        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let within =
+            |selector| target.as_ref().is_some_and(|element| element.closest(selector).ok().flatten().is_some());
+        let taken = within(FIELDS) || presses && within(BUTTONS);
+        if !taken && then(&key) {
+            event.prevent_default();
+        }
+    })
+}

@@ -1,0 +1,64 @@
+//! The page's URL and the browser history.
+
+use wasm_bindgen::JsValue;
+
+use super::events::listen;
+use super::window;
+
+/// The full URL.
+pub(super) fn href() -> String {
+    window().location().href().unwrap_or_default()
+}
+
+/// The URL without query and fragment.
+pub fn base_url() -> String {
+    // A `file:` URL has no origin to build this from.
+    href().split(['?', '#']).next().unwrap_or_default().to_owned()
+}
+
+/// The decoded query parameters, in order.
+pub fn query() -> Vec<(String, String)> {
+    let search = window().location().search().unwrap_or_default();
+    let Ok(params) = web_sys::UrlSearchParams::new_with_str(&search) else { return Vec::new() };
+    js_sys::try_iter(&params)
+        .ok()
+        .flatten()
+        .into_iter()
+        .flatten()
+        .filter_map(|pair| {
+            let pair = js_sys::Array::from(&pair.ok()?);
+            Some((pair.get(0).as_string()?, pair.get(1).as_string()?))
+        })
+        .collect()
+}
+
+/// The fragment with its `#`, or an empty string.
+pub fn fragment() -> String {
+    window().location().hash().unwrap_or_default()
+}
+
+/// Adds a history entry with another query, without reloading.
+pub fn push_query(query: &str) {
+    if let Ok(history) = window().history() {
+        let address = format!("{}{query}", base_url());
+        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&address));
+    }
+}
+
+/// Reloads the page, at `address` if one is given.
+pub fn reload(address: Option<&str>) {
+    if let (Some(address), Ok(history)) = (address, window().history()) {
+        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(address));
+    }
+    let _ = window().location().reload();
+}
+
+/// Calls `then` whenever the fragment changes.
+pub fn on_fragment_change(then: impl Fn() + 'static) {
+    listen(&window(), "hashchange", move |_| then()).forever();
+}
+
+/// Calls `then` when the user goes back or forward.
+pub fn on_history_change(then: impl Fn() + 'static) {
+    listen(&window(), "popstate", move |_| then()).forever();
+}

@@ -1,0 +1,45 @@
+//! Conversions between viewport pixels, element pixels and stage units.
+
+use view::zoom::Zoom;
+
+use super::events::target_element;
+
+/// Converts a viewport position to stage units, for a stage that is fitted into `element`.
+pub fn stage_spot(element: &web_sys::Element, client_x: f64, client_y: f64) -> (f64, f64) {
+    // Zooming scales the layers, not their container.
+    let layer = element.query_selector("svg.layer").ok().flatten();
+    let rect = layer.as_ref().unwrap_or(element).get_bounding_client_rect();
+    let (width, height) = (f64::from(view::layout::WIDTH), f64::from(view::layout::HEIGHT));
+    let fit = (rect.width() / width).min(rect.height() / height).max(f64::MIN_POSITIVE);
+    let (left, top) = ((rect.width() - width * fit) / 2.0, (rect.height() - height * fit) / 2.0);
+    ((client_x - rect.left() - left) / fit, (client_y - rect.top() - top) / fit)
+}
+
+/// Returns the pixels per stage unit at this zoom. It also sets them as `--fit`, with the zoom, so that style sheets can keep
+/// text on a small stage readable.
+pub fn fit_stage(element: &web_sys::HtmlElement, zoom: Zoom) -> f64 {
+    let (width, height) = (f64::from(element.client_width()), f64::from(element.client_height()));
+    let fit = (width / f64::from(view::layout::WIDTH)).min(height / f64::from(view::layout::HEIGHT)).max(0.1);
+    let fit = fit * zoom.scale;
+    let share = |share: f64| format!("{:.3}%", 100.0 * share);
+    let (left, top) = (share(zoom.corner.0), share(zoom.corner.1));
+    for (name, value) in
+        [("--fit", format!("{fit:.3}")), ("--zoom", zoom.scale.to_string()), ("--left", left), ("--top", top)]
+    {
+        let _ = element.style().set_property(name, &value);
+    }
+    fit
+}
+
+/// Converts a viewport position to pixels in an element's scrolled content.
+pub fn element_spot(element: &web_sys::Element, client_x: f64, client_y: f64) -> (f64, f64) {
+    let rect = element.get_bounding_client_rect();
+    let scrolled = (f64::from(element.scroll_left()), f64::from(element.scroll_top()));
+    (client_x - rect.left() + scrolled.0, client_y - rect.top() + scrolled.1)
+}
+
+/// The center of an event's target, in viewport pixels.
+pub fn target_center(event: &web_sys::Event) -> Option<(i32, i32)> {
+    let rect = target_element(event)?.get_bounding_client_rect();
+    Some(((rect.left() + rect.width() / 2.0) as i32, (rect.top() + rect.height() / 2.0) as i32))
+}
