@@ -1,18 +1,22 @@
-//! The page: reads its address, opens a run, and mounts the app.
+//! The netsplit page. Each module imports only from those below it in this list, and `xtask/tests/tidy/page.rs` enforces that:
+//!
+//! - [`components`]: the views.
+//! - [`app`]: page-wide state, routing, tours and `window.netsplit`.
+//! - [`jobs`]: long computations for add-ons.
+//! - [`playground`]: one open run, and the signals published from it.
+//! - [`loader`]: fetches code and tour texts on demand.
+//! - [`notices`]: the error banner's state.
+//! - [`reactive`]: signals, memos and effects that are compiled once.
+//! - [`platform`]: all calls to the browser.
 
-mod codec;
+mod app;
 mod components;
-mod desk;
-mod export;
-mod mode;
+mod jobs;
+mod loader;
 mod notices;
 mod platform;
 mod playground;
 mod reactive;
-mod scripting;
-mod search;
-mod signals;
-mod statistics;
 
 use leptos::prelude::*;
 
@@ -22,7 +26,8 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 
 fn main() {
     platform::crash::install();
-    if !platform::worker::is_one() {
+    platform::worker::set_handler(|request| Box::pin(jobs::run(request)));
+    if !platform::worker::is_worker() {
         mount_to_body(components::app::App);
     }
 }

@@ -1,31 +1,30 @@
-//! What the page says about somebody's input: one problem at a time.
+//! The error banner, which shows one problem at a time.
 
 use serde_json::json;
 
 use crate::platform::api::{self, Topic};
 use crate::reactive::RwSignal;
-use crate::signals::Signals;
 
-/// The page's problem, if it has one; copies share it.
+/// A handle to the banner's state.
 #[derive(Clone, Copy)]
 pub struct Notices {
-    /// What is shown.
+    /// The message in the banner, if there is one.
     pub problem: RwSignal<Option<String>>,
 }
 
 impl Notices {
-    /// No problem.
-    pub fn new(signals: Signals) -> Self {
-        Self { problem: signals.signal(None) }
+    /// Starts with an empty banner.
+    pub fn new() -> Self {
+        Self { problem: RwSignal::new(None) }
     }
 
-    /// Shows a problem, and tells whoever listens.
+    /// Shows a problem and emits it to scripts as an `error` event.
     pub fn report(self, problem: String) {
         api::emit(Topic::Error, || json!({"message": problem}));
         self.problem.set(Some(problem));
     }
 
-    /// Shows none any more.
+    /// Hides the banner.
     pub fn clear(self) {
         self.problem.set(None);
     }

@@ -189,11 +189,6 @@ impl<T: Send + Sync + 'static> RwSignal<T> {
     pub fn notify(self) {
         self.0.notify();
     }
-
-    /// Nobody reads it any more.
-    pub fn drop_readers(self) {
-        self.0.to_any_source().clear_subscribers();
-    }
 }
 
 fn edit(signal: leptos::prelude::RwSignal<Held>, change: &mut dyn FnMut(&mut Held)) {

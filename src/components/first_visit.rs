@@ -4,8 +4,8 @@
 
 use leptos::prelude::*;
 
-use crate::components::tour::Tours;
-use crate::mode::Mode;
+use crate::app::Router;
+use crate::app::tour::Tours;
 use crate::platform::{dom, location, storage};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal};
@@ -51,11 +51,11 @@ pub struct FirstVisit {
 
 impl FirstVisit {
     /// Whoever asks for more than a lab knows the page. `idle` says that the page has nothing better to do than to fetch more.
-    pub fn new(mode: Mode, idle: Memo<bool>) -> Self {
+    pub fn new(router: Router, idle: Memo<bool>) -> Self {
         let plain = location::fragment().is_empty()
             && location::query().iter().all(|(key, _)| matches!(&**key, "lab" | "theme"));
         let kept = storage::get(KEPT);
-        let first = plain && !mode.embedded && kept.as_deref().is_none_or(|kept| kept == SIGNS);
+        let first = plain && !router.embedded && kept.as_deref().is_none_or(|kept| kept == SIGNS);
         let shown = RwSignal::new(if first { Shown::Stage } else { Shown::All });
         let surrounded = Memo::new(move |before| before == Some(&true) || idle.get() || shown.get() != Shown::Stage);
         let this = Self { shown, explains: first && kept.is_none(), surrounded };
@@ -107,7 +107,7 @@ pub fn ShowAll(visit: FirstVisit) -> impl IntoView {
     Effect::new(move |before: Option<bool>| {
         let playing = playground.playing.get();
         // Whoever stops it wants to look closely; so does whoever has broken something, or is led through it.
-        if before == Some(true) && !playing || violated.get() || tours.is_on() {
+        if before == Some(true) && !playing || violated.get() || tours.is_running() {
             visit.need(Shown::All);
         } else if done.get() {
             visit.need(Shown::Time);

@@ -3,21 +3,20 @@
 use leptos::html;
 use leptos::prelude::*;
 
-use crate::desk::use_desk;
-use crate::mode::use_mode;
+use crate::app::{use_app, use_router};
 use crate::platform::{events, theme};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, RwSignal};
 
 use super::icons::{Glyph, Icon};
 use super::share::Share;
-use super::tour::TourMenu;
+use super::tour::menu::TourMenu;
 
 /// The bar at the top.
 #[component]
 pub fn Header(help: RwSignal<bool>) -> impl IntoView {
     let playground = use_playground();
-    let mode = use_mode();
+    let router = use_router();
     let variants = move || {
         let chosen = playground.variant.get().id;
         let options = playground.lab.get().variants.iter().map(move |variant| {
@@ -38,7 +37,7 @@ pub fn Header(help: RwSignal<bool>) -> impl IntoView {
         show_open();
     });
     let choose = move |event| {
-        mode.go(Some(&event_target_value(&event)));
+        router.navigate(Some(&event_target_value(&event)));
         show_open();
     };
     let labs = {
@@ -53,14 +52,14 @@ pub fn Header(help: RwSignal<bool>) -> impl IntoView {
             <a
                 class="logo"
                 href=move || {
-                    mode.home.track();
-                    mode.address_of(None)
+                    router.home.track();
+                    router.href(None)
                 }
                 aria-label="net/split, home"
                 on:click=move |event| {
                     if events::is_plain_click(&event) {
                         event.prevent_default();
-                        mode.go(None);
+                        router.navigate(None);
                     }
                 }
             >
@@ -84,7 +83,7 @@ pub fn Header(help: RwSignal<bool>) -> impl IntoView {
             <button
                 class="primary present-button"
                 title="Presentation mode: large type, stage only (Esc to leave)"
-                on:click=move |_| mode.present.update(|present| *present = !*present)
+                on:click=move |_| router.present.update(|present| *present = !*present)
             >
                 "Present"
             </button>
@@ -95,15 +94,15 @@ pub fn Header(help: RwSignal<bool>) -> impl IntoView {
 /// Switches between light and dark. Without a choice the page follows the system.
 #[component]
 fn ThemeSwitch() -> impl IntoView {
-    let desk = use_desk();
+    let app = use_app();
     let dark = move || {
-        desk.theme.track();
+        app.theme_version.track();
         theme::is_dark()
     };
     let switch = move |_| {
         let next = if dark() { "light" } else { "dark" };
         theme::set(Some(next));
-        desk.read_theme();
+        app.theme_changed();
     };
     view! {
         <button class="square" aria-label=move || if dark() { "Light theme" } else { "Dark theme" } on:click=switch>

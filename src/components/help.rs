@@ -6,7 +6,7 @@ use view::layout::Point;
 use view::shapes::{self, Paint, Shape, TIMER_RADIUS};
 use view::{Condition, MessageShape, Node, Stage, Work, work};
 
-use crate::desk::use_desk;
+use crate::app::use_app;
 use crate::platform::{events, focus};
 use crate::reactive::{Effect, RwSignal};
 
@@ -76,7 +76,7 @@ fn timer(node: &Node) -> Option<Shape> {
 
 /// What the stage's signs mean in the lab that is open; none on the home page.
 fn key() -> Option<AnyView> {
-    let playground = use_desk().playground.get()?;
+    let playground = use_app().playground.get()?;
     let lab = playground.lab.get();
     let node = Node {
         id: String::new(),

@@ -8,10 +8,9 @@ use leptos::task::spawn_local;
 use session::{LabListing, TourEntry};
 use view::seconds;
 
-use crate::codec::codec;
+use crate::app::{AppState, use_app, use_router};
 use crate::components::list::For;
-use crate::desk::{Desk, use_desk};
-use crate::mode::use_mode;
+use crate::loader::codec::{self, codec};
 use crate::platform::canvas::Painter;
 use crate::platform::frame::FrameLoop;
 use crate::platform::{events, hooks, media};
@@ -20,7 +19,6 @@ use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::first_visit::was_opened;
 use super::icons::{Glyph, Icon};
-use super::parts;
 use super::play::PlayButtons;
 use super::ways::{Headlines, Paths, Products};
 
@@ -68,14 +66,14 @@ fn first_tours() -> impl Iterator<Item = &'static TourEntry> {
 /// A tour that begins with a click.
 #[component]
 fn TourLink(tour: &'static TourEntry) -> impl IntoView {
-    let mode = use_mode();
+    let router = use_router();
     view! {
         <a
             href=format!("?tour={}", tour.id)
             on:click=move |event| {
                 if events::is_plain_click(&event) {
                     event.prevent_default();
-                    mode.tours().choose(tour.id);
+                    router.tours().choose(tour.id);
                 }
             }
         >
@@ -89,7 +87,7 @@ fn TourLink(tour: &'static TourEntry) -> impl IntoView {
 /// Under the live lab: playing, any moment of it, what happened last, and the way to all the rest.
 #[component]
 pub fn HeroBar() -> impl IntoView {
-    let (playground, mode) = (use_playground(), use_mode());
+    let (playground, router) = (use_playground(), use_router());
     let slider = NodeRef::<Input>::new();
     // The end before the value, which it would otherwise cut off.
     Effect::new(move |_| {
@@ -121,11 +119,11 @@ pub fn HeroBar() -> impl IntoView {
             <a
                 class="open-lab"
                 title="The same run, with its timeline, checks and story"
-                href=move || mode.address_of(Some(playground.lab.get().id))
+                href=move || router.href(Some(playground.lab.get().id))
                 on:click=move |event| {
                     if events::is_plain_click(&event) {
                         event.prevent_default();
-                        mode.enter_lab(playground.lab.get_untracked().id);
+                        router.enter_lab(playground.lab.get_untracked().id);
                     }
                 }
             >
@@ -252,17 +250,17 @@ fn Answers(family: &'static LabListing, found: Memo<Vec<&'static str>>) -> impl 
 /// One lab.
 #[component]
 fn Card(lab: &'static LabListing) -> impl IntoView {
-    let mode = use_mode();
+    let router = use_router();
     let card = &lab.card;
     view! {
         <li>
             <a
                 class="card"
-                href=mode.address_of(Some(card.id))
+                href=router.href(Some(card.id))
                 on:click=move |event| {
                     if events::is_plain_click(&event) {
                         event.prevent_default();
-                        mode.go(Some(card.id));
+                        router.navigate(Some(card.id));
                     }
                 }
             >
@@ -282,7 +280,7 @@ fn Card(lab: &'static LabListing) -> impl IntoView {
 /// code is fetched when the card is first seen, and not before the page itself has what it needs.
 #[component]
 fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
-    let desk = use_desk();
+    let app = use_app();
     let canvas = NodeRef::<Canvas>::new();
     // What is kept for a card goes with it, also when the lab's code comes only then.
     let picture = StoredValue::new(CardPicture::default());
@@ -290,7 +288,7 @@ fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
     let (seen, painted) = (RwSignal::new(false), RwSignal::new(false));
     Effect::new(move |_| {
         let Some(canvas) = canvas.get() else { return };
-        let is_open = desk.playground.with(Option::is_some);
+        let is_open = app.playground.with(Option::is_some);
         let begun = Cell::new(false);
         let shown = canvas.clone();
         let watch = events::on_visibility_change(&canvas, move |now| {
@@ -302,14 +300,14 @@ fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
                 let canvas = shown.clone();
                 spawn_local(async move {
                     // Without its code a card stays as it is.
-                    let there = desk.load(lab).await.is_ok() && parts::load_codec().await.is_ok();
+                    let there = app.loader.load_lab(lab).await.is_ok() && codec::load().await.is_ok();
                     // Only a network can be played here; a ring or a diagram says more as a still, where there is one.
                     let is_network = lab.entry().is_ok_and(|entry| entry.info.picture == view::Picture::Network);
                     let plays = is_network || hooks::card_picture(lab.card.id).is_none();
                     if there && plays && !picture.is_disposed() {
                         let painter = Painter::new(canvas);
                         painted.set(painter.is_some());
-                        let frames = painter.and_then(|painter| perform(desk, lab, painter));
+                        let frames = painter.and_then(|painter| perform(app, lab, painter));
                         picture.update_value(|picture| picture.play(frames));
                     }
                 });
@@ -321,7 +319,7 @@ fn Thumbnail(lab: &'static LabListing) -> impl IntoView {
         kept.set_value(vec![watch, end]);
     });
     let still = move || {
-        desk.theme.track();
+        app.theme_version.track();
         seen.get().then(|| hooks::card_picture(lab.card.id)).flatten()
     };
     view! {
@@ -359,7 +357,7 @@ impl CardPicture {
 }
 
 /// Draws a still of a lab's showcase; returns what plays it, where motion is welcome.
-fn perform(desk: Desk, lab: &'static LabListing, mut painter: Painter) -> Option<FrameLoop> {
+fn perform(app: AppState, lab: &'static LabListing, mut painter: Painter) -> Option<FrameLoop> {
     let entry = lab.entry().ok()?;
     let showcase = &entry.info.showcase;
     let mut session = (codec()?.showcase)(entry).ok()?.open().ok()?;
@@ -370,7 +368,7 @@ fn perform(desk: Desk, lab: &'static LabListing, mut painter: Painter) -> Option
     }
     let mut shown_us = showcase.still_us as f64;
     let mut before_ms = None;
-    let mut theme = desk.theme.get_untracked();
+    let mut theme = app.theme_version.get_untracked();
     Some(FrameLoop::new(move |now_ms: f64| {
         let elapsed_ms = before_ms.map_or(0.0, |before: f64| (now_ms - before).clamp(0.0, 100.0));
         before_ms = Some(now_ms);
@@ -380,8 +378,8 @@ fn perform(desk: Desk, lab: &'static LabListing, mut painter: Painter) -> Option
             session.seek(showcase.from_us);
         }
         session.advance(shown_us as u64, 1_000);
-        if theme != desk.theme.get_untracked() {
-            theme = desk.theme.get_untracked();
+        if theme != app.theme_version.get_untracked() {
+            theme = app.theme_version.get_untracked();
             painter.read_theme();
         }
         painter.draw_all(&session.stage(), shown_us);

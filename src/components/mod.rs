@@ -1,7 +1,7 @@
-//! What the page is made of. Components are thin: they show signals of the playground and hand
-//! back what somebody did.
+//! The page's views. Components are thin: they render signals and pass user input on to the playground or the app.
 
 pub mod app;
+mod chunks;
 mod debug;
 mod first_signs;
 mod first_visit;
@@ -13,7 +13,7 @@ mod lenses;
 mod list;
 mod pane;
 mod panel;
-pub mod parts;
+mod parts;
 mod play;
 mod popover;
 mod ring;
@@ -25,6 +25,6 @@ mod sound;
 mod space_time;
 mod stage;
 mod timeline;
-pub mod tour;
+mod tour;
 mod ways;
 mod words;

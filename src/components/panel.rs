@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 use view::lens::LensKind;
 
+use crate::app::tour::Tours;
 use crate::components::list::For;
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Effect, Memo};
@@ -13,7 +14,6 @@ use super::lenses::wire::Wire;
 use super::parts::Part;
 use super::sheet::{Sheet, button_id};
 use super::space_time::Place;
-use super::tour::Tours;
 
 /// Lenses that explain what happened, in the order of their buttons.
 const EXPLAIN: [LensKind; 4] = [LensKind::Story, LensKind::Checks, LensKind::SpaceTime, LensKind::Comparison];
@@ -92,7 +92,7 @@ pub fn Panel() -> impl IntoView {
     // A tour needs the room of a sheet.
     let tours = expect_context::<Tours>();
     Effect::new(move |_| {
-        if tours.is_on() {
+        if tours.is_running() {
             sheet.put_away();
         }
     });

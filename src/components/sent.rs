@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::desk::use_desk;
+use crate::app::use_app;
 use crate::playground::use_playground;
 use crate::reactive::Effect;
 
@@ -19,7 +19,7 @@ fn moment(time_us: u64) -> String {
 /// The line; it goes as soon as the run plays.
 #[component]
 pub fn Sent() -> impl IntoView {
-    let (desk, playground) = (use_desk(), use_playground());
+    let (app, playground) = (use_app(), use_playground());
     let done = playground.read(|session| session.first_fault());
     let words = match &done {
         Some((at_us, text)) => format!("Somebody sent you this run: {text} at {}.", moment(*at_us)),
@@ -27,7 +27,7 @@ pub fn Sent() -> impl IntoView {
     };
     Effect::new(move |_| {
         if playground.playing.get() {
-            desk.sent.set(false);
+            app.from_link.set(false);
         }
     });
     let watch = move |_| {
@@ -42,7 +42,7 @@ pub fn Sent() -> impl IntoView {
                 <Glyph icon=Icon::Play />
                 <span>"Watch"</span>
             </button>
-            <button class="quiet" on:click=move |_| desk.sent.set(false)>"Dismiss"</button>
+            <button class="quiet" on:click=move |_| app.from_link.set(false)>"Dismiss"</button>
         </div>
     }
     .into_any()

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::desk::use_desk;
+use crate::app::use_app;
 use crate::platform::{clipboard, events, files};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, RwSignal};
@@ -64,13 +64,13 @@ pub fn Links() -> impl IntoView {
         }),
         Err(error) => said.set(error.to_string()),
     };
-    let desk = use_desk();
+    let app = use_app();
     let choose = move |event: leptos::ev::Event| {
         files::read_selected(&event, FILE_BYTES_MAX, move |files| match files {
             Ok(mut files) => {
                 closer.close();
                 if let Some((name, decoded)) = files.pop() {
-                    desk.open_file(name, decoded.text);
+                    app.open_file(name, decoded.text);
                 }
             }
             Err(problem) => said.set(problem),

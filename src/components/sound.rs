@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::desk::use_desk;
+use crate::app::use_app;
 use crate::platform::sound::Player;
 use crate::platform::{events, storage};
 use crate::reactive::{Effect, RwSignal, StoredValue};
@@ -52,7 +52,7 @@ pub fn SoundSwitch() -> impl IntoView {
 /// Plays what happens in the run that is open. It shows nothing.
 #[component]
 pub fn Tones() -> impl IntoView {
-    let desk = use_desk();
+    let app = use_app();
     let Sound { pressed, .. } = expect_context();
     events::on_pointer_down(move |_| pressed.set_value(true)).keep();
     events::on_key_down(move |_| pressed.set_value(true)).keep();
@@ -65,7 +65,7 @@ pub fn Tones() -> impl IntoView {
     // Whoever has just switched it on hears that it is.
     play(&TURNING, false);
     Effect::new(move |before: Option<Option<(u32, u64, bool)>>| {
-        let playground = desk.playground.get()?;
+        let playground = app.playground.get()?;
         let loads = playground.loads.get();
         let step = playground.caption.with(|told| told.as_ref().map_or(0, |told| told.step));
         let broken = playground.verdicts.with(|all| all.iter().any(|verdict| verdict.status == "violated"));

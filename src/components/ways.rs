@@ -5,8 +5,7 @@ use catalog::Headline;
 use leptos::prelude::*;
 use session::LabListing;
 
-use crate::desk::use_desk;
-use crate::mode::use_mode;
+use crate::app::{use_app, use_router};
 use crate::platform::events;
 
 use super::icons::{Glyph, Icon};
@@ -14,14 +13,14 @@ use super::icons::{Glyph, Icon};
 /// The name of a lab, which leads to it.
 #[component]
 fn LabLink(lab: &'static LabListing) -> impl IntoView {
-    let (mode, id) = (use_mode(), lab.card.id);
+    let (router, id) = (use_router(), lab.card.id);
     let go = move |event| {
         if events::is_plain_click(&event) {
             event.prevent_default();
-            mode.go(Some(id));
+            router.navigate(Some(id));
         }
     };
-    view! { <a href=mode.address_of(Some(id)) on:click=go>{lab.card.title}</a> }.into_any()
+    view! { <a href=router.href(Some(id)) on:click=go>{lab.card.title}</a> }.into_any()
 }
 
 /// Labs one after the other, for somebody who has something in mind.
@@ -73,13 +72,13 @@ pub fn Headlines() -> impl IntoView {
 /// One of them: a click plays it.
 #[component]
 fn Shown(headline: &'static Headline) -> impl IntoView {
-    let (desk, mode) = (use_desk(), use_mode());
+    let (app, router) = (use_app(), use_router());
     let Headline { text, lab, variant } = *headline;
     let title = catalog::catalog().find(lab).map_or("", |lab| lab.card.title);
     let show = move |event| {
         if events::is_plain_click(&event) {
             event.prevent_default();
-            desk.show_mistake(lab, variant, move || mode.enter_lab(lab));
+            app.show_bug(lab, variant, move || router.enter_lab(lab));
         }
     };
     view! {

@@ -1,32 +1,43 @@
-//! How add-ons call the wasm for long jobs, from a worker (`assets/addons/kit/worker.js`) or from the page.
+//! The entry point through which add-ons run long jobs, in a worker (`assets/addons/kit/worker.js`) or on the page.
+
+use std::cell::Cell;
+use std::pin::Pin;
 
 use js_sys::{Error, Promise};
-use lab::InputError;
-use session::LoadError;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen_futures::future_to_promise;
 
-use crate::components::parts;
+/// A request from an add-on.
+pub struct JobRequest {
+    /// The name of the job.
+    pub job: String,
+    /// The job's input, as JSON.
+    pub input: String,
+    /// The lab whose code the job needs.
+    pub lab: Option<String>,
+}
 
-/// Answers a request in JSON. Each job is a chunk of its own.
-pub type Job = fn(&str) -> Result<String, InputError>;
+/// Runs a job. It yields JSON or an error message.
+pub type Handler = fn(JobRequest) -> Pin<Box<dyn Future<Output = Result<String, String>>>>;
 
-/// Whether this is a worker.
-pub fn is_one() -> bool {
+thread_local! {
+    static HANDLER: Cell<Option<Handler>> = const { Cell::new(None) };
+}
+
+/// Sets the function that answers [`ask`].
+pub fn set_handler(handler: Handler) {
+    HANDLER.set(Some(handler));
+}
+
+/// Whether the wasm runs in a worker and not in a page.
+pub fn is_worker() -> bool {
     web_sys::window().is_none()
 }
 
-/// Promises the answer of a job, once its code has loaded, and that of the lab which it needs.
+/// Runs a job and promises its answer.
 #[wasm_bindgen]
 pub fn ask(job: String, request: String, lab: Option<String>) -> Promise {
-    future_to_promise(async move {
-        let missing = |LoadError(problem)| Error::new(&problem);
-        let wrong = |error: InputError| Error::new(&error.to_string());
-        if let Some(lab) = lab {
-            let lab = catalog::catalog().find(&lab).map_err(wrong)?;
-            lab.load().await.map_err(missing)?;
-            lab.load_panes().await.map_err(missing)?;
-        }
-        Ok(parts::job(&job).await.map_err(missing)?(&request).map_err(wrong)?.into())
-    })
+    let handler = HANDLER.get().expect("main sets the handler");
+    let answer = handler(JobRequest { job, input: request, lab });
+    future_to_promise(async move { Ok(answer.await.map_err(|problem| Error::new(&problem))?.into()) })
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use session::{Run, Session};
 
 use super::Playground;
-use crate::codec::Codec;
+use crate::loader::codec::Codec;
 use crate::platform::dom;
 
 /// Most runs that are kept.
@@ -105,19 +105,19 @@ impl Playground {
     pub fn work(self, codec: Codec) -> Value {
         self.player.with_value(|player| {
             let before = player.kept.runs.iter().map(|before| match &before.work {
-                Work::Here(session) => (codec.keep)(session),
+                Work::Here(session) => (codec.save)(session),
                 Work::Data { kept, .. } => kept.clone(),
             });
-            json!({"open": (codec.keep)(&player.session), "before": before.collect::<Vec<_>>()})
+            json!({"open": (codec.save)(&player.session), "before": before.collect::<Vec<_>>()})
         })
     }
 
     /// Opens what [`Playground::work`] has made. A run from before whose lab is not here is left.
     pub fn open_work(self, work: &Value, codec: Codec) -> Result<(), InputError> {
-        let session = (codec.reopen)(&work["open"])?;
+        let session = (codec.restore)(&work["open"])?;
         let before = work["before"].as_array().into_iter().flatten().filter_map(|kept| {
             let run = (codec.read)(&kept["run"]).ok()?;
-            Some(Before { run, work: Work::Data { kept: kept.clone(), reopen: codec.reopen } })
+            Some(Before { run, work: Work::Data { kept: kept.clone(), reopen: codec.restore } })
         });
         let before = before.take(KEPT_MAX).collect();
         self.pause();

@@ -1,8 +1,7 @@
 //! The open run and everything that is shown of it.
 //!
 //! [`Playground`] is a handle on one run: a session that only this module touches, and a few coarse signals that are
-//! published from it. The page never changes simulated state; it gives commands. What the page has once, however many
-//! runs are open on it, is in [`crate::desk`].
+//! published from it. The page never changes simulated state; it gives commands. Page-wide state is in `app`.
 //!
 //! `clock.rs` has time: frames, playing, stepping, seeking. `commands.rs` has what changes the run. `publish.rs` has the
 //! way from the session to the signals and the canvas. `hand.rs` has what a pointer near a message does. `pair.rs` has a
@@ -31,16 +30,15 @@ use view::pane::{Id, PaneAsk};
 use view::zoom::Zoom;
 use view::{Picture, Sentence, Stage, shapes};
 
-use crate::codec::codec;
+use crate::loader::codec::codec;
 use crate::notices::Notices;
 use crate::platform::canvas::Painter;
 use crate::platform::frame::FrameLoop;
 use crate::platform::{crash, location};
 use crate::reactive::{RwSignal, StoredValue};
-use crate::signals::Signals;
 
 pub use clock::Effort;
-pub use explain::Explain;
+pub use explain::load_explainer;
 pub use ghost::differs;
 use hand::Hand;
 pub use hand::{FINGER_REACH, Hovered, REACH};
@@ -102,7 +100,6 @@ struct Player {
 #[derive(Clone, Copy)]
 pub struct Playground {
     player: StoredValue<Player>,
-    signals: Signals,
     /// What the page says about somebody's input.
     pub notices: Notices,
     /// The cluster, anew after each step.
@@ -172,43 +169,41 @@ pub struct Playground {
 impl Playground {
     /// Opens a run, at time 0. Whoever opens it says where to go.
     pub fn open(run: &Run, notices: Notices) -> Self {
-        let signals = Signals::new();
         let info = run.entry.info;
         let this = Self {
             player: StoredValue::new(Player::new(run, Role::Alone)),
-            signals,
             notices,
-            stage: signals.signal(Stage::default()),
-            playing: signals.signal(false),
-            speed: signals.signal(info.speed),
-            slowed: signals.signal(false),
-            hovered: signals.signal(None),
-            time_us: signals.signal(0),
-            explored_us: signals.signal(0),
-            verdicts: signals.signal(Vec::new()),
-            caption: signals.signal(None),
-            log: signals.signal(Vec::new()),
-            causes: signals.signal(Vec::new()),
-            explanation: signals.signal(None),
-            announcement: signals.signal(String::new()),
-            lab: signals.signal(info),
-            variant: signals.signal(run.variant),
-            seed: signals.signal(run.seed),
-            retellings: signals.signal(0),
-            ghost: signals.signal(None),
-            loads: signals.signal(0),
-            lenses: signals.signal(info.opening_lenses.to_vec()),
-            picture: signals.signal(info.picture),
-            zoom: signals.signal(Zoom::default()),
-            selected: signals.signal(None),
-            pointed: signals.signal(None),
-            asks: signals.signal(Map::new()),
-            highlight: signals.signal(Vec::new()),
-            revision: signals.signal(0),
-            contrast: signals.signal(None),
-            beside: signals.signal(None),
-            differing: signals.signal(Vec::new()),
-            divergence_us: signals.signal(None),
+            stage: RwSignal::new(Stage::default()),
+            playing: RwSignal::new(false),
+            speed: RwSignal::new(info.speed),
+            slowed: RwSignal::new(false),
+            hovered: RwSignal::new(None),
+            time_us: RwSignal::new(0),
+            explored_us: RwSignal::new(0),
+            verdicts: RwSignal::new(Vec::new()),
+            caption: RwSignal::new(None),
+            log: RwSignal::new(Vec::new()),
+            causes: RwSignal::new(Vec::new()),
+            explanation: RwSignal::new(None),
+            announcement: RwSignal::new(String::new()),
+            lab: RwSignal::new(info),
+            variant: RwSignal::new(run.variant),
+            seed: RwSignal::new(run.seed),
+            retellings: RwSignal::new(0),
+            ghost: RwSignal::new(None),
+            loads: RwSignal::new(0),
+            lenses: RwSignal::new(info.opening_lenses.to_vec()),
+            picture: RwSignal::new(info.picture),
+            zoom: RwSignal::new(Zoom::default()),
+            selected: RwSignal::new(None),
+            pointed: RwSignal::new(None),
+            asks: RwSignal::new(Map::new()),
+            highlight: RwSignal::new(Vec::new()),
+            revision: RwSignal::new(0),
+            contrast: RwSignal::new(None),
+            beside: RwSignal::new(None),
+            differing: RwSignal::new(Vec::new()),
+            divergence_us: RwSignal::new(None),
         };
         let frames = FrameLoop::new(move |now_ms| this.frame(now_ms));
         this.player.update_value(|player| player.frames = Some(frames));
@@ -269,7 +264,6 @@ impl Playground {
         self.log.set(Vec::new());
         self.caption.set(None);
         self.select(None);
-        self.signals.drop_stale_subscribers();
         self.pointed.set(None);
         self.asks.set(Map::new());
         if run.entry.info.id != self.lab.get_untracked().id {
@@ -333,7 +327,7 @@ impl Playground {
 
     /// The same, longer, and without what compresses: for the page's own use. None before it can be written.
     pub fn long_url(self) -> Option<String> {
-        let link = codec()?.link;
+        let link = codec()?.to_link;
         self.url(&self.read(Session::run), link).ok()
     }
 

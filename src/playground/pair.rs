@@ -13,10 +13,9 @@ use view::Stage;
 
 use super::clock::STEPS_PER_FRAME;
 use super::{Player, Playground, open_session};
-use crate::codec::{codec, missing};
+use crate::loader::codec::{codec, missing};
 use crate::platform::timers;
-use crate::reactive::StoredValue;
-use crate::signals::Signals;
+use crate::reactive::{RwSignal, StoredValue};
 
 /// Parses a `compare` parameter and checks that the second run can be derived from `run`. Needs the codec.
 pub fn read_contrast(text: &str, run: &Run) -> Result<Contrast, InputError> {
@@ -31,7 +30,7 @@ fn derive(contrast: &Contrast, first: &Run) -> Result<Run, InputError> {
 
 /// A run as data. There is no second run without what writes it.
 fn data_of(run: &Run) -> Value {
-    codec().map_or(Value::Null, |codec| (codec.data)(run))
+    codec().map_or(Value::Null, |codec| (codec.to_json)(run))
 }
 
 /// What a run is in a pair.
@@ -56,22 +55,20 @@ impl Playground {
         let original = Run { end: None, ..self.read(|session| session.run()) };
         let run = self.second_run(&contrast, &original)?;
         let role = Role::Second { first: self, contrast, original: data_of(&original) };
-        let signals = Signals::new();
         let second = Self {
             player: StoredValue::new(Player::new(&run, role)),
-            signals,
-            stage: signals.signal(Stage::default()),
-            time_us: signals.signal(0),
-            explored_us: signals.signal(0),
-            verdicts: signals.signal(Vec::new()),
-            caption: signals.signal(None),
-            log: signals.signal(Vec::new()),
-            causes: signals.signal(Vec::new()),
-            explanation: signals.signal(None),
-            announcement: signals.signal(String::new()),
-            variant: signals.signal(run.variant),
-            retellings: signals.signal(0),
-            revision: signals.signal(0),
+            stage: RwSignal::new(Stage::default()),
+            time_us: RwSignal::new(0),
+            explored_us: RwSignal::new(0),
+            verdicts: RwSignal::new(Vec::new()),
+            caption: RwSignal::new(None),
+            log: RwSignal::new(Vec::new()),
+            causes: RwSignal::new(Vec::new()),
+            explanation: RwSignal::new(None),
+            announcement: RwSignal::new(String::new()),
+            variant: RwSignal::new(run.variant),
+            retellings: RwSignal::new(0),
+            revision: RwSignal::new(0),
             // The rest is the same for both: whether it plays, what is picked, what the stage is a picture of.
             ..self
         };

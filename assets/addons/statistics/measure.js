@@ -1,4 +1,4 @@
-// Measures the seeds of an experiment, all curves side by side. The wasm's half is `src/statistics.rs`.
+// Measures the seeds of an experiment, all curves side by side. The wasm's half is `src/jobs/statistics.rs`.
 
 /** About how long a batch of seeds should take. */
 const SLICE_MS = 50;

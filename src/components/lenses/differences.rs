@@ -85,7 +85,7 @@ pub fn Differences() -> impl IntoView {
         playground.revision.track();
         let (Some(second), Some(contrast)) = (playground.beside.get(), playground.contrast.get()) else { return };
         // Undo has led back to the branch that it was compared with.
-        if contrast.is_branch(&playground.read(Session::branch)) {
+        if contrast.branch() == Some(&playground.read(Session::branch)) {
             return playground.contrast.set(None);
         }
         let began_ms = timers::now_ms();

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use view::pane::{Act, Does, Id, Item, Mark, mark_shapes};
 use view::shapes::Paint;
 
-use crate::desk::use_desk;
+use crate::app::use_app;
 use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
@@ -34,7 +34,7 @@ pub fn perform(playground: Playground, pane: &'static str, does: &Does) {
             Ok(command) => playground.command(&command),
             Err(error) => playground.report(error.to_string()),
         },
-        Does::Open(moment) => use_desk().open_at(*moment),
+        Does::Open(moment) => use_app().open_at(*moment),
         Does::Seek(time_us) => playground.seek(*time_us),
         Does::Select(Id::Step(step)) => playground.seek_step(*step),
         Does::Select(id) => match selection(id) {

@@ -11,8 +11,8 @@ use view::Picture;
 use view::lens::LensKind;
 use view::pane::{Block, Fact, Facts, Group, Item, PaneInfo, Row, Table, Tool};
 
+use crate::app::use_app;
 use crate::components::list::For;
-use crate::desk::use_desk;
 use crate::platform::timers;
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
@@ -60,12 +60,12 @@ pub fn PaneLens(info: &'static PaneInfo) -> impl IntoView {
             });
         }
     });
-    let (desk, needs) = (use_desk(), Memo::new(move |_| pane.with(|pane| pane.needs)));
+    let (app, needs) = (use_app(), Memo::new(move |_| pane.with(|pane| pane.needs)));
     Effect::new(move |_| {
         // What did not come is tried again when the reader asks again.
         playground.asks.track();
         if let Some(need) = needs.get() {
-            desk.play_for(need, move || again.notify());
+            app.play_for(need, move || again.notify());
         }
     });
     // A block of another kind is another element.

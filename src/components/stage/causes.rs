@@ -7,12 +7,11 @@ use leptos::prelude::*;
 use view::Sentence;
 use view::seconds;
 
+use crate::app::{use_app, use_router};
 use crate::components::lenses::explanation::{EXPLAIN_ID, EXPLANATION_ID};
-use crate::components::parts::{self, Part};
-use crate::desk::use_desk;
-use crate::mode::use_mode;
+use crate::components::parts::Part;
 use crate::platform::focus;
-use crate::playground::{Playground, read_contrast, use_playground};
+use crate::playground::{Playground, load_explainer, read_contrast, use_playground};
 use crate::reactive::{Effect, Memo};
 
 /// The first promise that a stage's run has been seen to break; it stays while somebody goes back to see why.
@@ -69,7 +68,7 @@ pub fn Violated() -> impl IntoView {
 /// What led to it, in order, each with a way to its moment; and the same run under the variant that is right.
 #[component]
 pub fn Causes() -> impl IntoView {
-    let (desk, playground, mode) = (use_desk(), use_playground(), use_mode());
+    let (app, playground, router) = (use_app(), use_playground(), use_router());
     let Broken(broken) = expect_context();
     Effect::new(move |_| {
         let of = |broken: Violation| playground.read(|session| session.causes(&broken));
@@ -100,12 +99,12 @@ pub fn Causes() -> impl IntoView {
             let derive = move |_| match playground.read(|session| read_contrast(lab.variants[0].id, &session.run())) {
                 Ok(contrast) => {
                     // At home there is room for one stage.
-                    mode.home.set(false);
+                    router.home.set(false);
                     playground.contrast.set(Some(contrast));
                 }
                 Err(error) => playground.report(error.to_string()),
             };
-            let beside = move |_| desk.with_codec(derive, drop);
+            let beside = move |_| app.loader.with_codec(derive, drop);
             view! {
                 <button class="primary" on:click=beside>
                     <span>"Same run, correct variant"</span>
@@ -115,13 +114,13 @@ pub fn Causes() -> impl IntoView {
     };
     // The story needs the panel, which the home page lacks.
     Effect::new(move |_| {
-        if playground.explanation.with(Option::is_some) && mode.home.get_untracked() {
-            mode.home.set(false);
+        if playground.explanation.with(Option::is_some) && router.home.get_untracked() {
+            router.home.set(false);
         }
     });
     let explain = move |_| {
         leptos::task::spawn_local(async move {
-            match parts::explainer().await.and_then(|explain| explain(playground)) {
+            match load_explainer().await.and_then(|explain| explain(playground)) {
                 Ok(_) => focus::when_rendered(EXPLANATION_ID),
                 Err(error) => playground.report(error.to_string()),
             }

@@ -7,10 +7,9 @@ use leptos::prelude::*;
 use serde_json::Value;
 use session::Session;
 
+use crate::app::{use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::ring::use_ring;
-use crate::desk::use_desk;
-use crate::mode::use_mode;
 use crate::platform::{focus, runtime};
 use crate::playground::use_playground;
 use crate::reactive::Memo;
@@ -23,7 +22,7 @@ const HINT_ID: &str = "hint";
 pub fn Invitation() -> impl IntoView {
     let playground = use_playground();
     let ring = use_ring();
-    let still = use_mode().chrome != Chrome::Full;
+    let still = use_router().chrome != Chrome::Full;
     let goal = Memo::new(move |_| {
         playground.revision.track();
         let (lab, variant) = (playground.lab.get(), playground.variant.get());
@@ -87,7 +86,7 @@ fn parse_commands(commands: &str) -> Vec<Value> {
 /// Restarts the run once the card has waited in vain. The style sheet hides disabled buttons beside it.
 #[component]
 fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
-    let (desk, playground) = (use_desk(), use_playground());
+    let (app, playground) = (use_app(), use_playground());
     let missed = Memo::new(move |_| {
         playground.revision.track();
         let is_enabled = |commands: &str| parse_commands(commands).iter().any(|command| playground.would(command));
@@ -98,7 +97,7 @@ fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
         focus::by_id(HINT_ID);
         // Without a command to take back, the run's settings are in the way.
         if playground.read(Session::applied) == 0 {
-            desk.start(playground.lab.get_untracked().id);
+            app.open_lab(playground.lab.get_untracked().id);
         } else {
             playground.reset();
         }
@@ -126,18 +125,18 @@ fn ActButton(label: &'static str, commands: String) -> impl IntoView {
 /// Starts the tour that goes on from here.
 #[component]
 fn TourButton(id: &'static str) -> impl IntoView {
-    let tours = use_mode().tours();
+    let tours = use_router().tours();
     view! { <button class="primary" on:click=move |_| tours.choose(id)>"Take the tour"</button> }.into_any()
 }
 
 /// Plays the recorded run in which a mistake shows.
 #[component]
 fn Demonstrate() -> impl IntoView {
-    let (desk, playground) = (use_desk(), use_playground());
+    let (app, playground) = (use_app(), use_playground());
     move || {
         let (lab, variant) = (playground.lab.get(), playground.variant.get());
         (variant.kind == VariantKind::Bug).then(|| {
-            let show = move |_| desk.show_mistake(lab.id, variant.id, || {});
+            let show = move |_| app.show_bug(lab.id, variant.id, || {});
             view! {
                 <button class="demonstrate" on:click=show>
                     <Glyph icon=Icon::Play />

@@ -19,7 +19,7 @@ use leptos::prelude::*;
 use view::layout::{HEIGHT, WIDTH};
 use view::shapes::{Anchor, Paint, ROUND, Shape, TRANSLUCENT, TextStyle, dashes};
 
-use crate::mode::use_mode;
+use crate::app::use_router;
 use crate::platform::canvas::Painter;
 use crate::platform::{events, measure, media};
 use crate::playground::{Hovered, Selection, use_playground};
@@ -122,7 +122,7 @@ pub fn StageView() -> impl IntoView {
             <causes::Violated />
             <div class="stage-top">
                 {(!second).then(|| view! { <picture::PictureBar /> })}
-                {(!second && use_mode().embedded).then(|| Part::WayOut.show())}
+                {(!second && use_router().embedded).then(|| Part::WayOut.show())}
             </div>
             {move || space_time.shown.get().then(|| Part::Diagram(narrow).show())}
             <div

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use view::Picture;
 
-use crate::mode::use_mode;
+use crate::app::use_router;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
@@ -16,7 +16,7 @@ use super::zoom::ZoomButtons;
 #[component]
 pub fn PictureBar() -> impl IntoView {
     let playground = use_playground();
-    let mode = use_mode();
+    let router = use_router();
     let (ring, space_time) = (use_ring(), space_time::Place::of_lab());
     let has_ring = Memo::new(move |_| ring.ring.with(Option::is_some));
     let choice = move |picture: Picture| {
@@ -47,5 +47,5 @@ pub fn PictureBar() -> impl IntoView {
         }
         .into_any()
     };
-    move || (!mode.home.get()).then(bar)
+    move || (!router.home.get()).then(bar)
 }

@@ -15,8 +15,8 @@ use leptos::prelude::*;
 use view::lens::space_time::picture::picture as svg_of;
 use view::lens::space_time::plan::{Axis, Class, Lit};
 
+use crate::app::use_router;
 use crate::components::parts::Part;
-use crate::mode::use_mode;
 use crate::platform::frame::FrameLoop;
 use crate::platform::{events, measure};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
@@ -64,12 +64,12 @@ pub fn Diagram(
 ) -> impl IntoView {
     let state = use_space_time();
     state.attend();
-    let mode = use_mode();
+    let router = use_router();
     let picture = DiagramView {
         state,
         size: RwSignal::new((0.0, 0.0)),
         upright,
-        scale: Signal::derive(move || if mode.present.get() { 1.5 } else { 1.0 }),
+        scale: Signal::derive(move || if router.present.get() { 1.5 } else { 1.0 }),
         window: RwSignal::new((0.0, 1_000_000.0)),
         follows: RwSignal::new(true),
         seen_now: StoredValue::new(0.0),

@@ -4,8 +4,7 @@ use lab::params::ParamInfo;
 use leptos::prelude::*;
 use serde_json::Value;
 
-use crate::desk::use_desk;
-use crate::mode::use_mode;
+use crate::app::{use_app, use_router};
 use crate::playground::{Playground, read_contrast, use_playground};
 
 use super::super::super::icons::Icon;
@@ -28,7 +27,7 @@ pub fn Compare() -> impl IntoView {
 #[component]
 pub fn CompareForm() -> impl IntoView {
     let playground = use_playground();
-    let (desk, mode) = (use_desk(), use_mode());
+    let (app, router) = (use_app(), use_router());
     let closer = expect_context::<Closer>();
     let lab = playground.lab.get_untracked();
     let variant = playground.variant.get_untracked().id;
@@ -66,7 +65,7 @@ pub fn CompareForm() -> impl IntoView {
         match playground.read(|session| read_contrast(&text, &session.run())) {
             Ok(contrast) => {
                 // At home there is room for one stage.
-                mode.home.set(false);
+                router.home.set(false);
                 playground.contrast.set(Some(contrast));
                 closer.close();
             }
@@ -91,7 +90,7 @@ pub fn CompareForm() -> impl IntoView {
     view! {
         <form on:submit=move |event| {
             event.prevent_default();
-            desk.with_codec(move |_| untrack(beside), drop);
+            app.loader.with_codec(move |_| untrack(beside), drop);
         }>
             <div class="fields">
                 <Choice name="The same run, but for" value=what options=Signal::stored(options) />

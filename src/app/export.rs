@@ -1,5 +1,5 @@
-//! `netsplit.export`: pictures, captions and traces of the open run. They are made from a replay, as the command line makes them, so the
-//! run on the page stays where it is. Each kind is drawn by code that lies beside what shows it on the page, and is fetched when it is wanted.
+//! `netsplit.export`: pictures, captions and traces of the open run. They come from a replay, as on the command line, so the open
+//! run does not move. The code for diagrams, traces and panes is loaded on demand.
 
 use formats::export::{self, FRAMES_MAX, Subject, TraceFormat};
 use lab::InputError;
@@ -10,27 +10,35 @@ use session::story_log::captions;
 use session::{LoadError, Run, Session, picture};
 use view::{PaneAsk, PaneInfo, Picture, Theme};
 
-use crate::components::parts;
+use crate::loader::split_point;
 use crate::platform::theme;
 use crate::playground::Playground;
 
-/// Most bytes of one export.
+/// The size limit of one export.
 const BYTES_MAX: usize = 64 << 20;
 
 /// Draws a stage at a time, in µs.
-pub type DrawStage = fn(&Session, f64, Theme) -> String;
+type DrawStage = fn(&Session, f64, Theme) -> String;
 /// Draws a pane, unless it needs the code of other labs.
-pub type DrawPane = fn(&Session, &PaneInfo, &PaneAsk, Theme) -> Option<String>;
+type DrawPane = fn(&Session, &PaneInfo, &PaneAsk, Theme) -> Option<String>;
 /// Writes a run up to a time, in µs.
-pub type Trace = fn(&Run, u64, TraceFormat) -> Result<String, InputError>;
+type Trace = fn(&Run, u64, TraceFormat) -> Result<String, InputError>;
 
-/// The [`DrawPane`] that there is.
-pub fn draw_pane(session: &Session, info: &PaneInfo, ask: &PaneAsk, theme: Theme) -> Option<String> {
+split_point! {
+    fn load_pane_export() -> DrawPane = draw_pane;
+    chunk "stills" at stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
+}
+
+split_point! {
+    fn load_diagram_exports() -> (DrawStage, Trace) = (picture::diagram, trace);
+    chunk "traces" at traces_on_space_time_on_widgets_on_kit_on_engine
+}
+
+fn draw_pane(session: &Session, info: &PaneInfo, ask: &PaneAsk, theme: Theme) -> Option<String> {
     Some(picture::pane(session, info, &session.whole_pane(catalog::catalog(), info.id, ask)?, theme))
 }
 
-/// The [`Trace`] that there is.
-pub fn trace(run: &Run, horizon_us: u64, format: TraceFormat) -> Result<String, InputError> {
+fn trace(run: &Run, horizon_us: u64, format: TraceFormat) -> Result<String, InputError> {
     let mut all = String::new();
     export::trace(run, horizon_us, format, |text| {
         all.push_str(text);
@@ -44,8 +52,8 @@ fn check_size(bytes: usize) -> Result<(), InputError> {
     if bytes <= BYTES_MAX { Ok(()) } else { Err(InputError::new("at_us", problem())) }
 }
 
-/// The theme of a name; `auto` is none.
-pub fn theme(name: &str) -> Result<Option<Theme>, InputError> {
+/// Parses the name of a theme. `auto` gives `None`.
+pub fn parse_theme(name: &str) -> Result<Option<Theme>, InputError> {
     match Theme::parse(name) {
         None if name != "auto" => Err(InputError::new("theme", "is light, dark or auto")),
         theme => Ok(theme),
@@ -60,8 +68,8 @@ enum Format {
     Trace(TraceFormat),
 }
 
-/// What a script has asked for, and of which run.
-pub struct Order {
+/// A script's export options, with the run to export.
+pub struct ExportRequest {
     run: Run,
     format: Format,
     subject: Subject,
@@ -72,8 +80,8 @@ pub struct Order {
     listed: bool,
 }
 
-impl Order {
-    /// Reads `{format, lens, theme, at_us}`; what is left out is as the page has it now.
+impl ExportRequest {
+    /// Reads `{format, lens, theme, at_us}`. Missing options default to what the page shows.
     pub fn read(options: &Value, playground: Playground) -> Result<Self, InputError> {
         let (run, now_us) = playground.read(|session| (session.run(), session.time_us()));
         let mut fields = Fields::of(options, "a set of options")?;
@@ -90,7 +98,8 @@ impl Order {
         let lens = text("lens", "stage")?;
         let subject = Subject::find(run.entry.info, lens).map_err(|error| error.within("lens"))?;
         let ask = playground.asks.with_untracked(|asks| asks.get(lens).cloned()).unwrap_or_default();
-        let theme = theme(text("theme", "auto")?)?.unwrap_or(if theme::is_dark() { Theme::Dark } else { Theme::Light });
+        let theme =
+            parse_theme(text("theme", "auto")?)?.unwrap_or(if theme::is_dark() { Theme::Dark } else { Theme::Light });
         let time = |value: &Value| json::whole(value, TIME_US_MAX).map_err(|error| error.within("at_us"));
         let (times_us, listed) = match fields.get("at_us") {
             None | Some(Value::Null) => (vec![now_us], false),
@@ -106,13 +115,13 @@ impl Order {
         Ok(Self { run, format, subject, ask, theme, times_us, listed })
     }
 
-    /// The text, or one for each time.
-    pub async fn make(self) -> Result<Value, InputError> {
+    /// Renders the export: one text, or one for each requested time.
+    pub async fn render(self) -> Result<Value, InputError> {
         let missing =
             |LoadError(problem)| InputError::new("export", format!("its code could not be loaded: {problem}"));
         match self.format {
             Format::Trace(format) => {
-                let (_, trace) = parts::diagram_exports().await.map_err(missing)?;
+                let (_, trace) = load_diagram_exports().await.map_err(missing)?;
                 return trace(&self.run, self.times_us[0], format).map(Value::from);
             }
             Format::Caption => {
@@ -124,9 +133,9 @@ impl Order {
         let draw: DrawStage = match self.subject {
             Subject::Stage(Picture::Network) => picture::network,
             Subject::Stage(Picture::Ring) => picture::ring,
-            Subject::Stage(Picture::SpaceTime) => parts::diagram_exports().await.map_err(missing)?.0,
+            Subject::Stage(Picture::SpaceTime) => load_diagram_exports().await.map_err(missing)?.0,
             Subject::Pane(info) => {
-                let draw = parts::pane_export().await.map_err(missing)?;
+                let draw = load_pane_export().await.map_err(missing)?;
                 return self.frames(&|session| draw(session, info, &self.ask, self.theme));
             }
         };

@@ -1,39 +1,37 @@
-//! Tours by remote control: what scripts can ask of them. Presenter, editor and embeds all come this way.
+//! Implements the tour methods of `window.netsplit`. The presenter view, the tour editor and embeds all use them.
 
 use lab::InputError;
 use leptos::prelude::*;
 use serde_json::{Value, json};
 use tours::{Player, Standing, Tour, link, words};
 
-use crate::desk::Refusal;
+use crate::loader::{LoadFailure, Resource};
 use crate::platform::api::{self, Settle, Topic, TourCall};
 use crate::platform::location;
+use crate::reactive::Effect;
 
 use super::Tours;
-use super::guide::Guide;
+use super::guide::{self, Guide};
 
 impl api::TourApi for Tours {
     fn load(&self, text: String, step: usize, settle: Settle) {
-        let (this, refused) = (*self, refuse(&settle));
-        let open = move |guide: Guide, text: String, settle| {
-            this.guide.set_value(Some(guide));
-            (guide.open)(this, text, step, settle);
-        };
+        let (this, on_failure) = (*self, reject_on_failure(&settle));
+        let open = move |guide: Guide, text: String, settle| (guide.open_for_script)(this, text, step, settle);
         let is_name = !text.is_empty() && text.bytes().all(|letter| letter.is_ascii_alphanumeric() || letter == b'-');
         match catalog::catalog().find_tour(&text) {
-            Ok(shelved) => {
-                let open = move |guide| open(guide, shelved.text().unwrap_or_default().to_owned(), settle);
-                self.desk.fetch_tour(shelved, open, refused);
+            Ok(tour) => {
+                let open = move |guide| open(guide, tour.text().unwrap_or_default().to_owned(), settle);
+                self.with_built_in(tour, open, on_failure);
             }
             Err(error) if is_name => settle(Err(error)),
-            Err(_) => self.desk.fetch_guide(move |guide| open(guide, text, settle), refused),
+            Err(_) => self.with_guide(move |guide| open(guide, text, settle), on_failure),
         }
     }
 
     fn call(&self, call: TourCall) -> Result<Value, InputError> {
-        let on = self.shown.with_untracked(Option::is_some);
-        match (self.guide.get_value().filter(|_| on), call) {
-            (Some(guide), _) => (guide.answer)(*self, call),
+        let on = self.step.with_untracked(Option::is_some);
+        match (guide::loaded().filter(|_| on), call) {
+            (Some(guide), _) => (guide.answer_script)(*self, call),
             (None, TourCall::Describe) => Ok(Value::Null),
             (None, TourCall::End) => {
                 self.end();
@@ -45,12 +43,12 @@ impl api::TourApi for Tours {
     }
 }
 
-fn refuse(settle: &Settle) -> impl FnOnce(Refusal) + use<> {
+fn reject_on_failure(settle: &Settle) -> impl FnOnce(LoadFailure) + use<> {
     let settle = settle.clone();
-    move |refusal| {
-        let problem = match refusal {
-            Refusal::Superseded => "is superseded by a newer one".to_owned(),
-            Refusal::Failed(problem) => format!("could not be loaded: {problem}"),
+    move |failure| {
+        let problem = match failure {
+            LoadFailure::Superseded => "is superseded by a newer one".to_owned(),
+            LoadFailure::Failed(problem) => format!("could not be loaded: {problem}"),
         };
         settle(Err(InputError::new("tour", problem)));
     }
@@ -69,39 +67,39 @@ const fn name(standing: Standing) -> &'static str {
 }
 
 impl Tours {
-    /// Tells scripts of each other step or standing, from now on.
-    pub fn tell_scripts(self) {
-        crate::reactive::Effect::new(move |before: Option<()>| {
+    /// From now on, emits a `tour` event whenever the step or its status changes.
+    pub fn emit_events(self) {
+        Effect::new(move |before: Option<()>| {
             let standing = name(self.standing.get());
-            let place = self.shown.with(|shown| shown.as_ref().map(|shown| (shown.index, shown.count)));
+            let place = self.step.with(|step| step.as_ref().map(|step| (step.index, step.count)));
             if before.is_some() {
                 let told = |(index, count)| json!({"index": index, "count": count, "standing": standing});
-                // What a listener reads is not this effect's business.
+                // This effect must not track the signals that a listener reads.
                 untrack(|| api::emit(Topic::Tour, || place.map_or(Value::Null, told)));
             }
         });
     }
 
-    /// Opens the tour of a text or a link at a step, paused, once the code of its lab is there.
-    pub(super) fn open(self, text: String, step: usize, settle: Settle) {
+    /// Loads the lab of a tour in a text or a link, then opens the tour at a step, paused.
+    pub(super) fn open_for_script(self, text: String, step: usize, settle: Settle) {
         let is_link = !text.contains('\n') && text.rsplit('#').next().is_some_and(link::looks_like_tour);
         let text = match if is_link { link::decode(&text) } else { Ok(text) } {
             Ok(text) => text,
             Err(error) => return settle(Err(error)),
         };
-        let (lab, refused) = (Tour::lab_of(catalog::catalog(), &text), refuse(&settle));
+        let (lab, on_failure) = (Tour::lab_of(catalog::catalog(), &text), reject_on_failure(&settle));
         let open =
-            move || settle(self.lead(&text, step, false).map(|()| Value::Null).map_err(|error| error.as_input()));
+            move || settle(self.open(&text, step, false).map(|()| Value::Null).map_err(|error| error.as_input()));
         match lab {
-            Some(lab) => self.desk.fetch(lab, open, refused),
+            Some(lab) => self.app.loader.request(Resource::Lab(lab), open, on_failure),
             None => open(),
         }
     }
 
-    /// Answers about the tour that is on.
-    pub(super) fn answer(self, call: TourCall) -> Result<Value, InputError> {
+    /// Answers a script's call about the running tour.
+    pub(super) fn answer_script(self, call: TourCall) -> Result<Value, InputError> {
         let (index, count) =
-            (self.index(), self.shown.with_untracked(|shown| shown.as_ref().map_or(0, |shown| shown.count)));
+            (self.index(), self.step.with_untracked(|step| step.as_ref().map_or(0, |step| step.count)));
         match call {
             TourCall::Describe => {
                 return Ok(self

@@ -1,4 +1,4 @@
-//! What `window.netsplit` does: it speaks of the run that is open, and of two side by side of the first.
+//! Implements `window.netsplit` for the open run. Of two runs side by side, it acts on the first.
 
 use catalog::address;
 use formats::export::Subject;
@@ -6,30 +6,29 @@ use lab::InputError;
 use serde_json::{Value, json};
 use view::lens::LensKind;
 
-use crate::components::parts;
-use crate::desk::Desk;
-use crate::export::{self, Order};
+use super::export::{self, ExportRequest};
+use super::state::AppState;
 use crate::platform::api::{Api, Settle, placed};
 use crate::platform::theme;
-use crate::playground::Playground;
+use crate::playground::{Playground, load_explainer};
 
-impl Desk {
-    fn need_run(self) -> Result<Playground, InputError> {
-        self.open_run().ok_or_else(|| InputError::new("", "no run is open"))
+impl AppState {
+    fn require_run(self) -> Result<Playground, InputError> {
+        self.current_run().ok_or_else(|| InputError::new("", "no run is open"))
     }
 }
 
-impl Api for Desk {
+impl Api for AppState {
     fn load(&self, run: &Value, opened: impl Fn(Result<(), InputError>) + Clone + 'static) {
-        self.load_run(run.clone(), opened);
+        self.open_for_script(run.clone(), opened);
     }
 
     fn run(&self) -> Result<Value, InputError> {
-        Ok(self.need_run()?.read(|session| session.run().to_json()))
+        Ok(self.require_run()?.read(|session| session.run().to_json()))
     }
 
     fn state(&self) -> Result<Value, InputError> {
-        let playground = self.need_run()?;
+        let playground = self.require_run()?;
         let (open, asks) = (playground.lenses.get_untracked(), playground.asks.get_untracked());
         let mut state = playground.read(|session| {
             let panes = session.run_as_opened().entry.info.panes().filter(|info| open.contains(&LensKind::Pane(info)));
@@ -47,62 +46,62 @@ impl Api for Desk {
     }
 
     fn play(&self) -> Result<(), InputError> {
-        self.need_run().map(Playground::play)
+        self.require_run().map(Playground::play)
     }
 
     fn pause(&self) -> Result<(), InputError> {
-        self.need_run().map(Playground::pause)
+        self.require_run().map(Playground::pause)
     }
 
     fn step(&self, count: u64) -> Result<(), InputError> {
-        self.need_run().map(|playground| playground.step(count))
+        self.require_run().map(|playground| playground.step(count))
     }
 
     fn seek(&self, time_us: u64) -> Result<(), InputError> {
-        self.need_run().map(|playground| playground.seek(time_us))
+        self.require_run().map(|playground| playground.seek(time_us))
     }
 
     fn set_speed(&self, speed: f64) -> Result<(), InputError> {
-        self.need_run()?.speed.set(address::check_speed(speed)?);
+        self.require_run()?.speed.set(address::check_speed(speed)?);
         Ok(())
     }
 
     fn apply(&self, command: &Value) -> Result<(), InputError> {
-        self.need_run()?.apply(command).map_err(|error| placed(error, "command"))
+        self.require_run()?.apply(command).map_err(|error| placed(error, "command"))
     }
 
     fn undo(&self) -> Result<bool, InputError> {
-        self.need_run().map(Playground::undo)
+        self.require_run().map(Playground::undo)
     }
 
     fn set_branch(&self, id: &str) -> Result<(), InputError> {
-        self.need_run()?.show_branch(id)
+        self.require_run()?.show_branch(id)
     }
 
     fn share_url(&self) -> Result<String, InputError> {
-        self.need_run()?.share_url()
+        self.require_run()?.share_url()
     }
 
     fn export_svg(&self) -> Result<String, InputError> {
-        self.need_run().map(Playground::export_svg)
+        self.require_run().map(Playground::export_svg)
     }
 
     fn export(&self, options: &Value, settle: Settle) -> Result<(), InputError> {
-        let order = Order::read(options, self.need_run()?)?;
-        leptos::task::spawn_local(async move { settle(order.make().await) });
+        let request = ExportRequest::read(options, self.require_run()?)?;
+        leptos::task::spawn_local(async move { settle(request.render().await) });
         Ok(())
     }
 
     fn explain(&self, settle: Settle) -> Result<(), InputError> {
-        let playground = self.need_run()?;
+        let playground = self.require_run()?;
         leptos::task::spawn_local(
-            async move { settle(parts::explainer().await.and_then(|explain| explain(playground))) },
+            async move { settle(load_explainer().await.and_then(|explain| explain(playground))) },
         );
         Ok(())
     }
 
     fn exportable(&self) -> Result<Value, InputError> {
-        let all = Subject::all(self.need_run()?.lab.get_untracked());
+        let all = Subject::all(self.require_run()?.lab.get_untracked());
         // The lab's own stage is listed once.
         let once = all.iter().filter(|(id, subject)| *id == "stage" || *subject != all[0].1);
         let named = once.map(|(id, subject)| match subject {
@@ -112,9 +111,9 @@ impl Api for Desk {
         Ok(Value::Array(named.collect()))
     }
 
-    fn set_theme(&self, theme: &str) -> Result<(), InputError> {
-        theme::set(export::theme(theme)?.map(view::Theme::name));
-        self.read_theme();
+    fn set_theme(&self, name: &str) -> Result<(), InputError> {
+        theme::set(export::parse_theme(name)?.map(view::Theme::name));
+        self.theme_changed();
         Ok(())
     }
 }

@@ -1,37 +1,37 @@
-//! What the page is at the moment: home or a lab, alone or inside another page, for reading or for talks.
+//! Routing: keeps the address and the page in step, and holds the display options that the address sets.
 
 use catalog::address::{self, Chrome, Opening};
 use leptos::prelude::*;
 
-use crate::components::tour::Tours;
-use crate::desk::Desk;
+use super::state::AppState;
+use super::tour::Tours;
 use crate::platform::{dom, location, storage};
 use crate::reactive::{Effect, RwSignal};
 
-/// How the page is shown; copies share it.
+/// A handle to the page's route and display options.
 #[derive(Clone, Copy)]
-pub struct Mode {
-    desk: Desk,
+pub struct Router {
+    app: AppState,
     tours: Tours,
-    /// The home page: a lab, and the catalogue below.
+    /// Whether the home page is shown: a live lab above the catalog.
     pub home: RwSignal<bool>,
-    /// For talks: large type, stage only.
+    /// Presentation mode: large type, stage only.
     pub present: RwSignal<bool>,
-    /// How much is around the stage.
+    /// Which controls surround the stage.
     pub chrome: Chrome,
-    /// Whether the page stands inside another one.
+    /// Whether the page is embedded in another one.
     pub embedded: bool,
-    /// Whether to show what the engine does.
+    /// Whether to show engine statistics.
     pub debug: bool,
 }
 
-impl Mode {
-    /// As the address asks.
-    pub fn new(desk: Desk, opening: &Opening) -> Self {
-        let (home, present) = (desk.signals.signal(opening.home), desk.signals.signal(opening.present));
+impl Router {
+    /// Takes the options from the address, and starts following the browser history.
+    pub fn new(app: AppState, opening: &Opening) -> Self {
+        let (home, present) = (RwSignal::new(opening.home), RwSignal::new(opening.present));
         let this = Self {
-            desk,
-            tours: Tours::new(desk, home, present),
+            app,
+            tours: Tours::new(app, home, present),
             home,
             present,
             chrome: opening.chrome,
@@ -40,7 +40,7 @@ impl Mode {
         };
         location::on_history_change(move || {
             if location::fragment().is_empty() {
-                this.arrive();
+                this.follow_address();
             }
         });
         dom::set_root_attribute(
@@ -51,78 +51,78 @@ impl Mode {
                 Chrome::None => Some("none"),
             },
         );
-        // A run that somebody opens wants the whole page.
+        // A run that a script loads leaves the home page.
         Effect::new(move |before: Option<u32>| {
-            let loads = desk.playground.get().map_or(0, |playground| playground.loads.get());
+            let loads = app.playground.get().map_or(0, |playground| playground.loads.get());
             if before.is_some_and(|before| before != loads) && this.home.get_untracked() {
                 this.home.set(false);
             }
             loads
         });
-        // Marks of the document, for styles to follow.
+        // Style sheets match these attributes.
         Effect::new(move |_| dom::set_root_attribute("data-home", this.home.get().then_some("")));
         Effect::new(move |_| dom::set_root_attribute("data-present", this.present.get().then_some("")));
         Effect::new(move |_| {
-            let lab = desk.playground.get().filter(|_| !this.home.get()).map(|playground| playground.lab.get().title);
+            let lab = app.playground.get().filter(|_| !this.home.get()).map(|playground| playground.lab.get().title);
             dom::set_title(&lab.map_or_else(|| "netsplit".to_owned(), |lab| format!("{lab} · netsplit")));
         });
         this
     }
 
-    /// The address of a lab, or of the home page.
-    pub fn address_of(self, lab: Option<&str>) -> String {
+    /// The link to a lab, or to the home page for `None`.
+    pub fn href(self, lab: Option<&str>) -> String {
         let query = address::leading_to(lab, &location::query());
         if query.is_empty() { location::base_url() } else { query }
     }
 
-    /// Goes to a lab, or home.
-    pub fn go(self, lab: Option<&str>) {
+    /// Navigates to a lab, or to the home page for `None`.
+    pub fn navigate(self, lab: Option<&str>) {
         let query = address::leading_to(lab, &location::query());
         if !self.embedded {
             location::push_query(&query);
-            self.arrive();
+            self.follow_address();
         } else if let Some(lab) = lab {
-            // The address of a page inside another one is its host's business.
-            self.desk.start(lab);
+            // An embed leaves the browser history to its host.
+            self.app.open_lab(lab);
         }
     }
 
-    /// Goes from the home page to the lab that is open there, and keeps the run as it is.
+    /// Navigates from the home page to its live lab, keeping the run.
     pub fn enter_lab(self, lab: &str) {
         location::push_query(&address::leading_to(Some(lab), &location::query()));
         self.home.set(false);
         dom::scroll_to_top();
     }
 
-    /// The tour that is on.
+    /// The page's tour state.
     pub fn tours(self) -> Tours {
         self.tours
     }
 
-    /// Shows what the address names when the page is opened.
-    pub fn begin(self, opening: Opening) {
-        // Where the page stands inside another one, that one says what is open.
-        let kept =
+    /// Opens the initial address, and restores the tab's run after a reload.
+    pub fn start(self, opening: Opening) {
+        // In an embed, the host decides what is open.
+        let saved =
             if self.embedded || opening.home || opening.tour.is_some() { None } else { storage::saved_before_reload() };
-        self.desk.visit(opening, move |opening| {
-            // A link that cannot be read may leave an address that leads home.
+        self.app.open_address(opening, move |opening| {
+            // An unreadable link may fall back to the home page.
             if self.home.get_untracked() != opening.home {
                 self.home.set(opening.home);
             }
             self.start_tour(opening);
-            if let Some(kept) = kept.filter(|_| !self.tours.is_on()) {
-                self.desk.bring_back(kept);
+            if let Some(saved) = saved.filter(|_| !self.tours.is_running()) {
+                self.app.restore(saved);
             }
         });
         if !self.embedded {
-            storage::save_on_unload(move || (!self.home.get_untracked()).then(|| self.desk.work()).flatten());
+            storage::save_on_unload(move || (!self.home.get_untracked()).then(|| self.app.snapshot()).flatten());
         }
     }
 
-    /// Shows what the address names now.
-    fn arrive(self) {
+    /// Opens what the current address names.
+    fn follow_address(self) {
         let opening = address::read(&location::query(), &location::fragment());
-        self.desk.visit(opening, move |opening| {
+        self.app.open_address(opening, move |opening| {
             self.home.set(opening.home);
             self.tours.end();
             self.start_tour(opening);
@@ -136,7 +136,7 @@ impl Mode {
     }
 }
 
-/// The page's mode, for components below the app.
-pub fn use_mode() -> Mode {
-    expect_context::<Mode>()
+/// The page's router, from the context.
+pub fn use_router() -> Router {
+    expect_context::<Router>()
 }

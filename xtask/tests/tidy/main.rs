@@ -1,16 +1,15 @@
 //! House rules that a compiler does not know: where arrows between crates may point, that files say what they are for,
-//! where browser calls live, what may make a run depend on the machine, and what must not be committed.
+//! what may make a run depend on the machine, and what must not be committed.
 //!
 //! Every rule is a function from text to complaints, and has a test that shows it a bad sample: a rule that cannot fail
-//! holds nothing. It leaves out what rustfmt and clippy already see.
+//! holds nothing. It leaves out what rustfmt and clippy already see. The page's own rules are in `page.rs`.
+
+mod page;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-
-/// Files of the page whose signals live as long as it, beside those of its runs.
-const LONG_LIVED: [&str; 3] = ["src/desk.rs", "src/mode.rs", "src/notices.rs"];
 
 /// Each package of the workspace with those it may depend on. Order matters: tests may use whatever stands further up.
 const ARROWS: [(&str, &[&str]); 26] = [
@@ -182,41 +181,6 @@ fn opening(path: &str, text: &str) -> Vec<String> {
     if says { Vec::new() } else { vec![format!("{path}: does not open with a comment that says what it is for")] }
 }
 
-/// Outside of src/platform/ the page makes no browser call of its own.
-fn browser_calls(path: &str, text: &str) -> Vec<String> {
-    if path.starts_with("src/platform/") || path == "src/platform.rs" {
-        return Vec::new();
-    }
-    let words = ["web_sys", "js_sys", "wasm_bindgen", "serde_wasm_bindgen"];
-    code_lines(text)
-        .filter_map(|(number, code, _)| {
-            let word = words.iter().find(|word| has_word(code, word))?;
-            Some(format!("{path}:{number}: `{word}` belongs into src/platform/"))
-        })
-        .collect()
-}
-
-/// What outlives the views that read it is made by `Signals`, which drops subscribers that are gone.
-fn unregistered_signals(path: &str, text: &str) -> Vec<String> {
-    let lives_long = path.starts_with("src/playground/") || LONG_LIVED.contains(&path);
-    code_lines(text)
-        .filter(|(_, code, _)| lives_long && code.contains("RwSignal::new"))
-        .map(|(number, ..)| format!("{path}:{number}: lives as long as the page: let `Signals` make it"))
-        .collect()
-}
-
-/// What the framework would compile anew for each type comes from `src/reactive.rs`.
-fn generic_signals(path: &str, text: &str) -> Vec<String> {
-    let own = |name: &str| {
-        let imported = code_lines(text).any(|(_, code, _)| code.contains("crate::reactive::") && has_word(code, name));
-        imported || path == "src/reactive.rs"
-    };
-    let made = |name: &&&str| text.contains(&format!("{name}::new("));
-    let missing = ["Effect", "Memo", "RwSignal", "StoredValue"];
-    let missing = missing.iter().filter(made).filter(|name| !own(name));
-    missing.map(|name| format!("{path}: `{name}` is that of `crate::reactive`, which is compiled once")).collect()
-}
-
 /// Unordered collections and floats give other results on other machines. A float is allowed on a line, on the line
 /// after, or in a file, by a comment `// float-ok: reason`; for the file it stands alone, before the first code.
 fn determinism(path: &str, text: &str) -> Vec<String> {
@@ -381,21 +345,6 @@ fn every_source_file_opens_with_its_purpose() {
 }
 
 #[test]
-fn browser_calls_live_in_one_place() {
-    each(&["src/"], &["rs"], browser_calls);
-}
-
-#[test]
-fn signals_that_live_long_are_registered() {
-    each(&["src/"], &["rs"], unregistered_signals);
-}
-
-#[test]
-fn signals_are_compiled_once() {
-    each(&["src/"], &["rs"], generic_signals);
-}
-
-#[test]
 fn nothing_in_the_engine_depends_on_the_machine() {
     // What a lab tells of speeds and places is shown, and never part of a run.
     each(
@@ -517,30 +466,6 @@ fn a_file_without_a_purpose_is_seen() {
     none(opening("a.rs", "//! What it is for.\n"));
     none(opening("a.mjs", "/**\n * What it is for.\n */"));
     none(opening("a.js", "#!/usr/bin/env node\n// What it is for.\n"));
-}
-
-#[test]
-fn a_browser_call_elsewhere_is_seen() {
-    assert_eq!(browser_calls("src/app.rs", "use leptos::web_sys::Window;\n").len(), 1);
-    assert_eq!(browser_calls("src/main.rs", "let now = js_sys::Date::now();\n").len(), 1);
-    none(browser_calls("src/platform/clock.rs", "use web_sys::Window;\n"));
-    none(browser_calls("src/app.rs", "// See web_sys for more.\nlet a = \"web_sys\";\n"));
-}
-
-#[test]
-fn an_unregistered_signal_is_seen() {
-    let text = "let home = RwSignal::new(true);\n";
-    assert_eq!(unregistered_signals("src/mode.rs", text).len(), 1);
-    assert_eq!(unregistered_signals("src/playground/clock.rs", text).len(), 1);
-    none(unregistered_signals("src/components/panel.rs", text));
-}
-
-#[test]
-fn a_signal_of_the_framework_is_seen() {
-    let text = "let home = RwSignal::new(true);\n";
-    assert_eq!(generic_signals("src/mode.rs", text).len(), 1);
-    assert_eq!(generic_signals("src/mode.rs", &format!("use crate::reactive::Memo;\n{text}")).len(), 1);
-    none(generic_signals("src/mode.rs", &format!("use crate::reactive::{{Memo, RwSignal}};\n{text}")));
 }
 
 #[test]

@@ -1,0 +1,15 @@
+//! Page-wide state and behavior, without any markup.
+//!
+//! [`AppState`] holds the open run. `open.rs` has the ways to open one, and `restore.rs` carries it across a reload. [`Router`]
+//! follows the address, [`tour`] plays tours, and `scripting.rs` and `export.rs` implement `window.netsplit`.
+
+mod export;
+mod open;
+mod restore;
+mod router;
+mod scripting;
+mod state;
+pub mod tour;
+
+pub use router::{Router, use_router};
+pub use state::{AppState, use_app};

@@ -1,0 +1,216 @@
+//! The ways to open a run: from an address, a link, a file, a recording or a script.
+//!
+//! A run cannot be read without its lab's code. So each way first finds the lab, then has the loader fetch it, and only then
+//! reads the run and replaces the open one.
+
+use catalog::address::{Chrome, Opening};
+use lab::InputError;
+use serde_json::Value;
+use session::Run;
+use view::lens::LensKind;
+use view::pane::RunAt;
+
+use super::state::AppState;
+use crate::loader::codec::{Codec, codec, missing};
+use crate::loader::{LoadFailure, Resource};
+use crate::platform::{dom, media, net};
+use crate::playground::{Playground, read_contrast};
+
+/// How long a bug's recording plays before it reaches the violation, in real seconds.
+const LEAD_IN_S: f64 = 4.0;
+
+impl AppState {
+    /// Opens the run that an address names, then calls `then`.
+    pub(super) fn open_address(self, opening: Opening, then: impl FnOnce(&Opening) + 'static) {
+        if opening.linked || opening.compare.is_some() {
+            self.loader.with_codec(
+                move |codec| self.open_known_lab(opening.with_link_read(codec.lab_of, codec.read), then),
+                drop,
+            );
+        } else {
+            self.open_known_lab(opening, then);
+        }
+    }
+
+    /// The same, once the address's lab is known.
+    fn open_known_lab(self, mut opening: Opening, then: impl FnOnce(&Opening) + 'static) {
+        let lab = opening.lab;
+        let show_problems = move |opening: &Opening| {
+            self.notices.problem.set((!opening.problems.is_empty()).then(|| opening.problems.join(" · ")));
+        };
+        show_problems(&opening);
+        let open = move || {
+            let known = opening.problems.len();
+            let run = match opening.read_run(|run| (codec().ok_or_else(missing)?.read)(run)) {
+                Ok(run) => run,
+                Err(error) => return self.notices.report(error.to_string()),
+            };
+            if opening.problems.len() != known {
+                show_problems(&opening);
+            }
+            let playground = self.show(&run, opening.time_us);
+            playground.speed.set(opening.speed.unwrap_or(run.entry.info.speed));
+            playground.picture.set(opening.picture.unwrap_or(run.entry.info.picture));
+            if let Some(lenses) = &opening.lenses {
+                playground.open_lenses(lenses);
+            }
+            if let Some(compare) = opening.compare.as_ref().filter(|_| !opening.home) {
+                match read_contrast(compare, &run) {
+                    Ok(contrast) => playground.contrast.set(Some(contrast)),
+                    Err(error) => self.notices.report(error.to_string()),
+                }
+            }
+            self.from_link.set(opening.linked && opening.chrome == Chrome::Full);
+            let reduced_motion = media::prefers_reduced_motion();
+            if !(opening.paused || opening.linked || opening.time_us.is_some() || reduced_motion) {
+                playground.play();
+            }
+            then(&opening);
+        };
+        self.loader.request(Resource::Lab(lab), open, drop);
+    }
+
+    /// Opens a fresh run of a lab at the lab's speed. It plays if the previous run was playing.
+    pub fn open_lab(self, lab: &str) {
+        let listed = match catalog::catalog().find(lab) {
+            Ok(listed) => listed,
+            Err(error) => return self.notices.report(error.to_string()),
+        };
+        let open = move || match listed.entry().and_then(Run::of_opening) {
+            Ok(run) => {
+                let was_playing = self.current_run().is_some_and(|playground| playground.playing.get_untracked());
+                let playground = self.switch_to(&run, None);
+                playground.speed.set(run.entry.info.speed);
+                if was_playing {
+                    playground.play();
+                }
+            }
+            Err(error) => self.notices.report(error.to_string()),
+        };
+        self.loader.request(Resource::Lab(listed), open, drop);
+    }
+
+    /// Opens the run in a link's fragment, then calls `then`.
+    pub fn open_link(self, fragment: &str, then: impl FnOnce() + 'static) {
+        let open = move |run: &Run| {
+            self.switch_to(run, None);
+            self.from_link.set(true);
+            then();
+        };
+        self.read(fragment.into(), move |run| self.open_or_report(run, open), drop);
+    }
+
+    /// Opens the run and moment that a pane refers to, with the client history if the lab has one.
+    pub fn open_at(self, moment: RunAt) {
+        let open = move |run: &Run| {
+            let (playground, history) =
+                (self.switch_to(run, Some(moment.at_us)), LensKind::Pane(&lab::history::HISTORY));
+            playground.speed.set(run.entry.info.speed);
+            if run.entry.info.lenses.contains(&history) {
+                playground.lenses.set(vec![history, LensKind::Checks]);
+            }
+        };
+        self.read(moment.run.into(), move |run| self.open_or_report(run, open), drop);
+    }
+
+    /// Simulates a run whose history a pane needs, then calls `then`. The open run is not affected.
+    pub fn play_for(self, need: RunAt, then: impl FnOnce() + 'static) {
+        let play = move |run: Result<Run, InputError>| match run.and_then(|run| run.play_for(need)) {
+            Ok(()) => then(),
+            Err(error) => self.notices.report(error.to_string()),
+        };
+        self.read(need.run.into(), play, drop);
+    }
+
+    /// Opens the run in a file. `name` is for error messages.
+    pub fn open_file(self, name: String, text: String) {
+        let open = move |run: Result<Run, InputError>| match run {
+            Ok(run) => drop(self.switch_to(&run, None)),
+            Err(error) => self.notices.report(format!("{name}: {error}")),
+        };
+        self.read(text.into(), open, drop);
+    }
+
+    /// Fetches and plays the recording of a bug variant, then calls `shown`.
+    pub fn show_bug(self, lab: &str, variant: &str, shown: impl FnOnce() + 'static) {
+        let path = format!("bugs/{lab}/{variant}.json");
+        let named = path.clone();
+        net::fetch_text(&path, move |text| match text {
+            Ok(text) => self.play_recording(&text, shown),
+            Err(problem) => self.notices.report(InputError::new(named, problem).to_string()),
+        });
+    }
+
+    /// Opens a recording shortly before its end and plays it to the end.
+    fn play_recording(self, text: &str, shown: impl FnOnce() + 'static) {
+        let open = move |run: &Run| {
+            let end_us = run.end.as_ref().map_or(0, |end| end.time_us);
+            let speed = run.entry.info.speed;
+            let lead_us = (LEAD_IN_S * speed * 1e6) as u64;
+            let playground = self.switch_to(run, Some(end_us.saturating_sub(lead_us)));
+            dom::mark_preset_settings(true);
+            playground.speed.set(speed);
+            playground.stop_at(Some(end_us));
+            playground.play();
+            shown();
+        };
+        self.read(text.into(), move |run| self.open_or_report(run, open), drop);
+    }
+
+    /// Opens a run for a script and passes the result to `opened`.
+    pub(super) fn open_for_script(self, run: Value, opened: impl Fn(Result<(), InputError>) + Clone + 'static) {
+        let done = opened.clone();
+        let open = move |run: Result<Run, InputError>| {
+            done(run.map(|run| self.switch_to(&run, None).loads.update(|loads| *loads += 1)));
+        };
+        let lab = codec().and_then(|codec| (codec.lab_of)(&run)).map_or("", |lab| lab.card.id);
+        let on_failure = move |failure| {
+            let problem = match failure {
+                LoadFailure::Superseded => "is superseded by a newer one".to_owned(),
+                LoadFailure::Failed(problem) => format!("the code of {lab} could not be loaded: {problem}"),
+            };
+            opened(Err(InputError::new("run", problem)));
+        };
+        self.read(run, open, on_failure);
+    }
+
+    /// Reads a run from JSON or text and passes it on once its lab is loaded. An error that shows without loading anything is
+    /// passed on at once, so that bad input does not supersede a pending load.
+    fn read(
+        self,
+        run: Value,
+        then: impl FnOnce(Result<Run, InputError>) + 'static,
+        on_failure: impl FnOnce(LoadFailure) + Clone + 'static,
+    ) {
+        let on_codec_failure = on_failure.clone();
+        let with_codec = move |codec: Codec| {
+            let lab = (codec.lab_of)(&run);
+            let read = move || (codec.read)(&run);
+            match (lab, read()) {
+                (Some(lab), Ok(run)) => self.loader.request(Resource::Lab(lab), move || then(Ok(run)), on_failure),
+                (Some(lab), Err(_)) if lab.entry().is_err() => {
+                    self.loader.request(Resource::Lab(lab), move || then(read()), on_failure)
+                }
+                (_, result) => then(result),
+            }
+        };
+        self.loader.with_codec(with_codec, on_codec_failure);
+    }
+
+    fn open_or_report(self, run: Result<Run, InputError>, open: impl FnOnce(&Run)) {
+        match run {
+            Ok(run) => open(&run),
+            Err(error) => self.notices.report(error.to_string()),
+        }
+    }
+
+    /// Shows a run that the user asked for. Clears the error banner, and keeps the previous run if the user changed it.
+    fn switch_to(self, run: &Run, time_us: Option<u64>) -> Playground {
+        self.notices.clear();
+        if let Some(playground) = self.current_run() {
+            playground.keep_work();
+        }
+        self.from_link.set(false);
+        self.show(run, time_us)
+    }
+}

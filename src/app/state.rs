@@ -1,0 +1,81 @@
+//! The state that the page has exactly once.
+
+use leptos::prelude::*;
+use session::Run;
+
+use crate::loader::Loader;
+use crate::notices::Notices;
+use crate::platform::dom;
+use crate::playground::Playground;
+use crate::reactive::{RwSignal, StoredValue};
+
+/// A handle to the page-wide state.
+#[derive(Clone, Copy)]
+pub struct AppState {
+    /// The error banner.
+    pub notices: Notices,
+    /// Fetches code and tours.
+    pub loader: Loader,
+    /// The open run. It is `None` only until the first one has loaded.
+    pub playground: RwSignal<Option<Playground>>,
+    /// Whether the run came from a shared link and has not been played yet.
+    pub from_link: RwSignal<bool>,
+    /// Incremented whenever the theme changes.
+    pub theme_version: RwSignal<u32>,
+    /// The tab's saved state, while it is being restored.
+    pub(super) restoring: StoredValue<Option<String>>,
+    /// The reactive owner of the playground.
+    owner: StoredValue<Option<Owner>>,
+}
+
+impl AppState {
+    /// Starts without a run. The playground will belong to the current reactive owner.
+    pub fn new(debug: bool) -> Self {
+        Self {
+            notices: Notices::new(),
+            loader: Loader::new(debug),
+            playground: RwSignal::new(None),
+            from_link: RwSignal::new(false),
+            theme_version: RwSignal::new(0),
+            restoring: StoredValue::new(None),
+            owner: StoredValue::new(Owner::current()),
+        }
+    }
+
+    /// The open run, untracked.
+    pub fn current_run(self) -> Option<Playground> {
+        self.playground.get_untracked()
+    }
+
+    /// Shows a run whose lab is loaded, at `time_us` or else at the run's own starting point.
+    pub(super) fn show(self, run: &Run, time_us: Option<u64>) -> Playground {
+        dom::mark_preset_settings(false);
+        if let Some(playground) = self.current_run() {
+            playground.contrast.set(None);
+            playground.replace(run, time_us);
+            return playground;
+        }
+        let owner = self.owner.get_value().unwrap_or_default();
+        let playground = owner.with(|| {
+            let playground = Playground::open(run, self.notices);
+            provide_context(playground);
+            playground
+        });
+        playground.go_to_start(time_us);
+        self.playground.set(Some(playground));
+        playground
+    }
+
+    /// Redraws whatever caches the theme's colors.
+    pub fn theme_changed(self) {
+        self.theme_version.update(|version| *version += 1);
+        if let Some(playground) = self.current_run() {
+            playground.read_theme();
+        }
+    }
+}
+
+/// The page's state, from the context.
+pub fn use_app() -> AppState {
+    expect_context::<AppState>()
+}

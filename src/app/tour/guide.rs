@@ -1,0 +1,344 @@
+//! Plays a tour: shows its scenes in the playground and tracks the status of each step. The [`tours`] crate has the format and
+//! the rules.
+
+use std::cell::Cell;
+
+use lab::InputError;
+use serde_json::Value;
+use session::Loading;
+use tours::{Player, Scene, Standing, Tour, TourError, link};
+
+use super::{Ending, StepContent, Tours, ids};
+use crate::loader::{Resource, split_point};
+use crate::platform::api::{Settle, TourCall};
+use crate::platform::{dom, focus, media};
+
+/// Pointers to this file's functions. The main file calls them only through these, so that they can be a chunk.
+#[derive(Clone, Copy)]
+pub(super) struct Guide {
+    /// Decodes a tour's link to its text.
+    pub decode: fn(&str) -> Result<String, InputError>,
+    /// [`Tours::load_and_start`].
+    pub load_and_start: fn(Tours, &str, String),
+    /// [`Tours::start`].
+    pub start: fn(Tours, &str, &str, bool),
+    /// [`Tours::update`].
+    pub update: fn(Tours),
+    /// [`Tours::handle_key`].
+    pub key: fn(Tours, &str, bool) -> bool,
+    /// [`Tours::open_for_script`].
+    pub open_for_script: fn(Tours, String, usize, Settle),
+    /// [`Tours::answer_script`].
+    pub answer_script: fn(Tours, TourCall) -> Result<Value, InputError>,
+}
+
+impl Guide {
+    const LINKED: Self = Self {
+        decode: link::decode,
+        load_and_start: Tours::load_and_start,
+        start: Tours::start,
+        update: Tours::update,
+        key: Tours::handle_key,
+        open_for_script: Tours::open_for_script,
+        answer_script: Tours::answer_script,
+    };
+}
+
+thread_local! {
+    static GUIDE: Cell<Option<Guide>> = const { Cell::new(None) };
+}
+
+split_point! {
+    fn load_chunk() -> Guide = Guide::LINKED;
+    chunk "asides" at asides_on_shared_on_controls_on_widgets_on_kit_on_engine
+}
+
+/// Loads the guide.
+pub(super) fn load() -> Loading<()> {
+    Box::pin(async { load_chunk().await.map(|guide| GUIDE.set(Some(guide))) })
+}
+
+/// The guide, if it is loaded.
+pub(super) fn loaded() -> Option<Guide> {
+    GUIDE.get()
+}
+
+impl Tours {
+    /// Loads the lab of a tour's text, then starts the tour. `name` is for error messages.
+    fn load_and_start(self, name: &str, text: String) {
+        let name = name.to_owned();
+        match Tour::lab_of(catalog::catalog(), &text) {
+            Some(lab) => self.app.loader.request(Resource::Lab(lab), move || self.start(&name, &text, false), drop),
+            // Reading the tour reports why it has no lab.
+            None => self.start(&name, &text, false),
+        }
+    }
+
+    /// Starts a tour whose lab is loaded. With `plays`, the first scene plays and the card takes the focus.
+    fn start(self, name: &str, text: &str, plays: bool) {
+        match self.open(text, 0, plays) {
+            Ok(()) if plays => focus::when_rendered(ids::NEXT),
+            Ok(()) => {}
+            Err(error) => self.app.notices.report(format!("{name}: {error}")),
+        }
+    }
+
+    /// Parses a tour and shows a step, or the last one if `step` is too large. An invalid text changes nothing.
+    pub(super) fn open(self, text: &str, step: usize, plays: bool) -> Result<(), TourError> {
+        let player = Player::new(Tour::read(catalog::catalog(), text)?)?;
+        let step = step.min(player.tour().steps.len() - 1);
+        self.player.set_value(Some(player));
+        self.text.set_value(text.to_owned());
+        self.ending.set(None);
+        self.show(|player| player.enter(step).into(), plays);
+        Ok(())
+    }
+
+    /// Shows the scene that `scene` picks from the player, and its step on the card.
+    fn show(self, scene: impl FnOnce(&mut Player) -> OwnedScene, plays: bool) {
+        let found = self.player.try_update_value(|player| {
+            let player = player.as_mut()?;
+            let scene = scene(player);
+            let step = player.step();
+            let content = StepContent {
+                title: player.tour().title.clone(),
+                index: player.index(),
+                count: player.tour().steps.len(),
+                words: step.words.clone(),
+                prediction: step.prediction.clone(),
+                goals: step.goals.iter().map(|goal| goal.says.clone()).collect(),
+                label: step.attempt.as_ref().map(|attempt| attempt.label.clone()),
+            };
+            Some((scene, content, step.highlight.clone(), step.lenses.clone()))
+        });
+        let Some((scene, content, highlight, lenses)) = found.flatten() else { return };
+        let playground = self.app.show(&scene.run, Some(scene.time_us));
+        dom::mark_preset_settings(true);
+        playground.stop_at(scene.until_us);
+        playground.speed.set(scene.speed);
+        playground.highlight.set(highlight);
+        // The stage is always there.
+        let lenses: Vec<String> = lenses.into_iter().filter(|lens| lens != "stage").collect();
+        if !lenses.is_empty() {
+            playground.open_lenses(&lenses);
+        }
+        if self.home.get_untracked() {
+            self.home.set(false);
+        }
+        self.step.set(Some(content));
+        dom::scroll_within(ids::CARD, false);
+        self.update();
+        if scene.plays && plays && !media::prefers_reduced_motion() {
+            playground.play();
+        }
+    }
+
+    /// Updates the step's status from the run, and pauses when the step reaches its goal.
+    fn update(self) {
+        let Some(playground) = self.app.current_run() else { return };
+        let found = self.player.try_update_value(|player| {
+            let player = player.as_mut()?;
+            let standing = playground.read(|session| player.look(session));
+            Some((standing, player.step().go_on, player.progress().clone()))
+        });
+        let Some((standing, goes_on, progress)) = found.flatten() else { return };
+        let came_true = progress.came_true.is_some();
+        if self.progress.with_untracked(|before| *before != progress) {
+            self.progress.set(progress);
+            if came_true {
+                dom::scroll_within(ids::CARD, true);
+            }
+        }
+        if standing == self.standing.get_untracked() {
+            return;
+        }
+        self.standing.set(standing);
+        if standing == Standing::Reached && !goes_on && playground.playing.get_untracked() {
+            playground.pause();
+        }
+    }
+
+    /// Records the answer to the step's question, or `None` to skip it, and resumes the run.
+    fn answer(self, answer: Option<usize>) {
+        self.player.update_value(|player| {
+            if let Some(player) = player {
+                player.answer(answer);
+            }
+        });
+        self.update();
+        if self.standing.get_untracked() == Standing::Waiting
+            && let Some(playground) = self.app.current_run()
+            && !media::prefers_reduced_motion()
+        {
+            playground.play();
+        }
+    }
+
+    /// Whether the step has a question and is waiting for the reader.
+    fn has_open_question(self) -> bool {
+        let asked = self.step.with_untracked(|step| step.as_ref().is_some_and(|step| step.prediction.is_some()));
+        asked && matches!(self.standing.get_untracked(), Standing::Asking | Standing::Inviting)
+    }
+
+    /// Goes to the next step. In presentation mode, an open question is revealed first.
+    pub fn forward(self) {
+        if !(self.present.get_untracked() && self.has_open_question()) {
+            return self.next();
+        }
+        self.reveal();
+    }
+
+    /// Does what the step asks of the reader. Returns false if it asks nothing.
+    pub(super) fn reveal(self) -> bool {
+        let asks = self.standing.get_untracked() == Standing::Asking;
+        if asks {
+            self.answer(None);
+        }
+        let invites = self.standing.get_untracked() == Standing::Inviting;
+        if invites {
+            self.show(|player| player.attempt().into(), true);
+        }
+        asks || invites
+    }
+
+    pub(super) fn index(self) -> usize {
+        self.step.with_untracked(|step| step.as_ref().map_or(0, |step| step.index))
+    }
+
+    /// Enters the next step, or finishes the tour after the last one.
+    fn next(self) {
+        let last = self.step.with_untracked(|step| step.as_ref().is_none_or(|step| step.index + 1 == step.count));
+        if last { self.finish() } else { self.enter(self.index() + 1) }
+    }
+
+    /// Goes to the previous step.
+    pub fn back(self) {
+        if let Some(before) = self.index().checked_sub(1) {
+            self.enter(before);
+        }
+    }
+
+    pub(super) fn enter(self, index: usize) {
+        self.show(|player| player.enter(index).into(), true);
+    }
+
+    /// Ends the tour and keeps the run.
+    pub fn leave(self) {
+        self.end();
+        focus::by_id(ids::MENU);
+    }
+
+    /// Ends the tour after its last step and shows the ending.
+    fn finish(self) {
+        let ending = self.player.with_value(|player| {
+            let tour = player.as_ref()?.tour();
+            let saw = if tour.saw.is_empty() { format!("“{}”", tour.title) } else { tour.saw.clone() };
+            Some(Ending { saw, next: catalog::catalog().tour_after(&tour.id, tour.run().entry.info.id) })
+        });
+        if let Some(playground) = self.app.current_run() {
+            playground.pause();
+            playground.stop_at(None);
+        }
+        self.end();
+        self.ending.set(ending);
+        focus::when_rendered(ids::PLAY_ON);
+    }
+
+    /// Closes the ending and lets the run play.
+    pub fn play_on(self) {
+        self.ending.set(None);
+        focus::by_id(ids::MENU);
+        if let Some(playground) = self.app.current_run()
+            && !media::prefers_reduced_motion()
+        {
+            playground.play();
+        }
+    }
+
+    /// Handles a key press: slide keys in presentation mode, and otherwise the card's keys.
+    fn handle_key(self, key: &str, presenting: bool) -> bool {
+        match key {
+            "1" | "2" | "3" | "4" if self.standing.get_untracked() == Standing::Asking => {
+                self.choose_answer(usize::from(key.as_bytes()[0] - b'1'));
+            }
+            " " | "ArrowRight" if presenting => self.forward(),
+            "ArrowLeft" if presenting => self.back(),
+            "n" | "N" | "PageDown" if !presenting => self.forward(),
+            "p" | "P" | "PageUp" if !presenting => self.back(),
+            "Escape" if !presenting => self.leave(),
+            _ => return false,
+        }
+        true
+    }
+
+    /// Chooses an answer by its index. An index out of range is ignored.
+    pub fn choose_answer(self, place: usize) {
+        let count = self.step.with_untracked(|step| {
+            step.as_ref().and_then(|step| step.prediction.as_ref()).map_or(0, |prediction| prediction.answers.len())
+        });
+        if place < count {
+            self.answer(Some(place));
+            let invites = self.standing.get_untracked() == Standing::Inviting;
+            focus::when_rendered(if invites { ids::ACTION } else { ids::NEXT });
+        }
+    }
+
+    /// Whether the run is playing. Tracked.
+    pub fn is_playing(self) -> bool {
+        self.app.playground.get().is_some_and(|playground| playground.playing.get())
+    }
+
+    /// The action that the step currently offers. Tracked.
+    pub fn action(self) -> Option<StepAction> {
+        match self.standing.get() {
+            Standing::Inviting => Some(StepAction::Attempt),
+            Standing::Waiting if !self.is_playing() => Some(StepAction::Watch),
+            Standing::Missed => Some(StepAction::Again),
+            Standing::Away => Some(StepAction::Return),
+            Standing::Asking | Standing::Reading | Standing::Waiting | Standing::Reached => None,
+        }
+    }
+
+    /// Performs a step's action.
+    pub fn perform(self, action: StepAction) {
+        match action {
+            StepAction::Attempt => self.show(|player| player.attempt().into(), true),
+            StepAction::Watch => {
+                if let Some(playground) = self.app.current_run() {
+                    playground.play();
+                }
+            }
+            StepAction::Again | StepAction::Return => self.enter(self.index()),
+        }
+        focus::by_id(ids::NEXT);
+    }
+}
+
+/// What the card's middle button does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum StepAction {
+    /// Performs the step for the reader.
+    Attempt,
+    /// Resumes the run.
+    Watch,
+    /// Restarts a step whose goal was missed.
+    Again,
+    /// Returns to the step after the reader has left it.
+    Return,
+}
+
+/// A [`Scene`] that does not borrow the player.
+struct OwnedScene {
+    run: session::Run,
+    time_us: u64,
+    until_us: Option<u64>,
+    plays: bool,
+    speed: f64,
+}
+
+impl From<Scene<'_>> for OwnedScene {
+    fn from(scene: Scene<'_>) -> Self {
+        let Scene { run, time_us, plays, until_us, speed } = scene;
+        Self { run: run.clone(), time_us, until_us, plays, speed }
+    }
+}

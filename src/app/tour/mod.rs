@@ -1,0 +1,215 @@
+//! The state of the running tour, and the ways to start one. The code that plays a tour is in `guide.rs`, which a published page
+//! loads with the first tour.
+
+mod guide;
+mod scripting;
+
+use session::TourEntry;
+use tours::words::Paragraph;
+use tours::{Player, Prediction, Progress, Standing, link};
+
+use super::state::AppState;
+use crate::loader::{LoadFailure, Resource};
+use crate::platform::{dom, keyboard, net};
+use crate::reactive::{Effect, RwSignal, StoredValue};
+
+use guide::Guide;
+pub use guide::StepAction;
+
+/// Element ids through which a tour moves the focus. The tour's components assign them.
+pub mod ids {
+    /// The header's button that offers the lab's tours.
+    pub const MENU: &str = "tour-offer";
+    /// The tour card, which scrolls in a low window.
+    pub const CARD: &str = "tour-card";
+    /// The *Next* button, which takes the focus when another button disappears.
+    pub const NEXT: &str = "tour-next";
+    /// The button for the [`StepAction`](super::StepAction).
+    pub const ACTION: &str = "tour-offered";
+    /// The button that hands the run to the user after the last step.
+    pub const PLAY_ON: &str = "tour-play-on";
+}
+
+/// A handle to the page's tour state.
+#[derive(Clone, Copy)]
+pub struct Tours {
+    app: AppState,
+    /// The router's `home` signal.
+    home: RwSignal<bool>,
+    /// The router's `present` signal.
+    present: RwSignal<bool>,
+    player: StoredValue<Option<Player>>,
+    /// The source text of the running tour.
+    text: StoredValue<String>,
+    /// The current step, while a tour is running.
+    pub step: RwSignal<Option<StepContent>>,
+    /// The status of the current step.
+    pub standing: RwSignal<Standing>,
+    /// The reader's prediction, the outcome, and the goals that are met.
+    pub progress: RwSignal<Progress>,
+    /// Set after the last step, until the user moves on.
+    pub ending: RwSignal<Option<Ending>>,
+}
+
+/// The content of the card after a tour's last step.
+#[derive(Clone)]
+pub struct Ending {
+    /// Completes the sentence "You saw …".
+    pub saw: String,
+    /// The tour to suggest next.
+    pub next: Option<&'static TourEntry>,
+}
+
+/// The content of the card for one step.
+#[derive(Clone)]
+pub struct StepContent {
+    /// The tour's title.
+    pub title: String,
+    /// The step's index, from 0.
+    pub index: usize,
+    /// The number of steps in the tour.
+    pub count: usize,
+    /// The step's text.
+    pub words: Vec<Paragraph>,
+    /// The question that the step asks.
+    pub prediction: Option<Prediction>,
+    /// The descriptions of the step's goals.
+    pub goals: Vec<String>,
+    /// The label of the button that performs the step for the reader.
+    pub label: Option<String>,
+}
+
+impl Tours {
+    /// Starts without a tour.
+    pub(super) fn new(app: AppState, home: RwSignal<bool>, present: RwSignal<bool>) -> Self {
+        let this = Self {
+            app,
+            home,
+            present,
+            player: StoredValue::new(None),
+            text: StoredValue::new(String::new()),
+            step: RwSignal::new(None),
+            standing: RwSignal::new(Standing::Reading),
+            progress: RwSignal::new(Progress::default()),
+            ending: RwSignal::new(None),
+        };
+        Effect::new(move |_| {
+            if let Some(playground) = app.playground.get() {
+                playground.revision.track();
+                if let Some(guide) = guide::loaded() {
+                    (guide.update)(this);
+                }
+            }
+        });
+        Effect::new(move |_| {
+            if let Some(playground) = app.playground.get() {
+                playground.highlight.with(|names| dom::set_highlighted(&names.join(" ")));
+            }
+        });
+        keyboard::on_shortcut(move |key| this.key(key, false)).keep();
+        this
+    }
+
+    /// Starts the tour that the page's address names, if it names one.
+    pub(super) fn open_address(self, name: Option<&str>, fragment: &str) {
+        if link::looks_like_tour(fragment) {
+            return self.start_from_link(fragment);
+        }
+        let Some(name) = name else { return };
+        if !name.ends_with(".toml") {
+            return self.start_built_in(name, false);
+        }
+        let path = name.to_owned();
+        net::fetch_text(name, move |text| match text {
+            Ok(text) => self.with_guide(move |guide| (guide.load_and_start)(self, &path, text), drop),
+            Err(problem) => self.app.notices.report(format!("tour: {path} {problem}")),
+        });
+    }
+
+    /// Starts the tour in a fragment. Returns false if the fragment is not a tour.
+    pub fn open_fragment(self, fragment: &str) -> bool {
+        if !link::looks_like_tour(fragment) {
+            return false;
+        }
+        self.app.notices.clear();
+        self.start_from_link(fragment);
+        true
+    }
+
+    fn start_from_link(self, fragment: &str) {
+        let fragment = fragment.to_owned();
+        let start = move |guide: Guide| match (guide.decode)(&fragment) {
+            Ok(text) => (guide.load_and_start)(self, "tour", text),
+            Err(error) => self.app.notices.report(error.to_string()),
+        };
+        self.with_guide(start, drop);
+    }
+
+    /// Starts a built-in tour that the user has chosen on the page.
+    pub fn choose(self, id: &str) {
+        self.app.notices.clear();
+        self.start_built_in(id, true);
+    }
+
+    fn start_built_in(self, id: &str, plays: bool) {
+        match catalog::catalog().find_tour(id) {
+            Ok(tour) => {
+                let start = move |guide: Guide| (guide.start)(self, tour.id, tour.text().unwrap_or_default(), plays);
+                self.with_built_in(tour, start, drop);
+            }
+            Err(error) => self.app.notices.report(error.to_string()),
+        }
+    }
+
+    /// Loads the guide, then calls `act`.
+    fn with_guide(self, act: impl FnOnce(Guide) + 'static, on_failure: impl FnOnce(LoadFailure) + 'static) {
+        self.app.loader.request(Resource::Guide(guide::load), move || guide::loaded().map_or((), act), on_failure);
+    }
+
+    /// Loads the guide, the text of a built-in tour and its lab, then calls `act`.
+    fn with_built_in(
+        self,
+        tour: &'static TourEntry,
+        act: impl FnOnce(Guide) + 'static,
+        on_failure: impl FnOnce(LoadFailure) + 'static,
+    ) {
+        match catalog::catalog().find(tour.lab) {
+            Ok(lab) => {
+                let resource = Resource::Tour { tour, lab, guide: guide::load };
+                self.app.loader.request(resource, move || guide::loaded().map_or((), act), on_failure);
+            }
+            Err(error) => self.app.notices.report(error.to_string()),
+        }
+    }
+
+    /// Whether a tour is running. Tracked.
+    pub fn is_running(self) -> bool {
+        self.step.with(Option::is_some)
+    }
+
+    /// Whether the card is shown, with a step or with the ending. Tracked.
+    pub fn has_card(self) -> bool {
+        self.is_running() || self.ending.with(Option::is_some)
+    }
+
+    /// Ends the tour, if one is running, and removes its card.
+    pub fn end(self) {
+        if self.ending.with_untracked(Option::is_some) {
+            self.ending.set(None);
+        }
+        if self.step.with_untracked(Option::is_none) {
+            return;
+        }
+        self.player.set_value(None);
+        self.step.set(None);
+        if let Some(playground) = self.app.current_run() {
+            playground.highlight.set(Vec::new());
+        }
+    }
+
+    /// Handles a key press while a tour is running, and returns whether the key was used.
+    pub fn key(self, key: &str, presenting: bool) -> bool {
+        let on = self.step.with_untracked(Option::is_some);
+        guide::loaded().is_some_and(|guide| on && (guide.key)(self, key, presenting))
+    }
+}

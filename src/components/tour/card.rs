@@ -1,0 +1,186 @@
+//! The tour card: a step's text, question and goals, and the buttons that move through the tour.
+
+use leptos::prelude::*;
+use tours::words::{Paragraph, Span};
+use tours::{Prediction, Progress, Standing};
+
+use crate::app::tour::{Ending, StepAction, StepContent, Tours, ids};
+use crate::components::icons::{Glyph, Icon};
+use crate::reactive::{Memo, RwSignal};
+
+/// The id of a step's question, which labels its group of answers.
+const QUESTION: &str = "tour-question";
+
+/// Shows the current step, or the tour's ending.
+#[component]
+pub fn TourCard() -> impl IntoView {
+    let tours = expect_context::<Tours>();
+    // The card is not rebuilt between steps, so that it keeps the focus.
+    let on = Memo::new(move |_| tours.step.with(Option::is_some));
+    move || if on.get() { card(tours) } else { tours.ending.get().map(|ending| last_card(tours, &ending)).into_any() }
+}
+
+/// The summary after the last step, with a link to the next tour.
+fn last_card(tours: Tours, ending: &Ending) -> AnyView {
+    let next = ending.next.map(|next| {
+        view! { <button on:click=move |_| tours.choose(next.id)><span>"Next: "</span>{next.title}</button> }
+    });
+    view! {
+        <section class="tour ending" aria-label="What next">
+            <h1>{format!("You saw {}.", ending.saw)}</h1>
+            <div class="tour-way">
+                {next}
+                <button id=ids::PLAY_ON class="primary" on:click=move |_| tours.play_on()>"Play with this run"</button>
+            </div>
+        </section>
+    }
+    .into_any()
+}
+
+fn card(tours: Tours) -> AnyView {
+    let step = tours.step;
+    let field = move |read: fn(&StepContent) -> usize| move || step.with(|step| step.as_ref().map_or(0, read));
+    let (index, count) = (field(|step| step.index), field(|step| step.count));
+    let title = move || step.with(|step| step.as_ref().map(|step| step.title.clone()));
+    let words = move || step.with(|step| step.iter().flat_map(|step| &step.words).map(paragraph).collect_view());
+    let prediction = move || step.with(|step| step.as_ref().and_then(|step| step.prediction.clone()));
+    let question = move || prediction().map(|asked| view! { <p id=QUESTION class="question">{asked.question}</p> });
+    let answers = move || prediction().map(|asked| answers(tours, asked));
+    let goals = move || {
+        let goals = step.with(|step| step.as_ref().map_or_else(Vec::new, |step| step.goals.clone()));
+        (!goals.is_empty()).then(|| goal_list(tours.progress, goals))
+    };
+    let dots = move || {
+        let now = index();
+        (0..count()).map(|dot| view! { <i class:done={dot <= now}></i> }).collect_view()
+    };
+    let action = Memo::new(move |_| tours.action());
+    let action_label = move || match action.get() {
+        Some(StepAction::Attempt) => step.with(|step| step.as_ref().and_then(|step| step.label.clone())),
+        Some(StepAction::Watch) => Some("Watch".to_owned()),
+        Some(StepAction::Again) => Some("Restart this step".to_owned()),
+        Some(StepAction::Return) => Some("Return to the tour".to_owned()),
+        None => None,
+    };
+    let status = move || match tours.standing.get() {
+        Standing::Away => "You have left the tour.",
+        Standing::Missed => "That did not happen in time.",
+        Standing::Reached => "Ready for the next step.",
+        Standing::Waiting if tours.is_playing() => "Running…",
+        Standing::Asking | Standing::Reading | Standing::Inviting | Standing::Waiting => "",
+    };
+    let lit = move || matches!(tours.standing.get(), Standing::Reading | Standing::Reached);
+    let next = move || if index() + 1 == count() { "Finish" } else { "Next" };
+    view! {
+        <section id=ids::CARD class="tour" aria-label="Tour">
+            <div class="tour-head">
+                <h1>{title}</h1>
+                <p class="tour-place">
+                    <span>{move || format!("Step {} of {}", index() + 1, count())}</span>
+                    <span class="dots" aria-hidden="true">{dots}</span>
+                </p>
+                <button class="square bare" aria-label="Leave the tour" title="Leave the tour (Esc)" on:click=move |_| tours.leave()>
+                    <Glyph icon=Icon::Cross />
+                </button>
+            </div>
+            <div class="tour-words" aria-live="polite">
+                {words}
+                {question}
+            </div>
+            {answers}
+            {goals}
+            <p class="tour-status" class:alone=move || action.get() == Some(StepAction::Return) role="status">{status}</p>
+            <div class="tour-way">
+                {move || {
+                    action_label().map(|label| {
+                        view! {
+                            <button id=ids::ACTION class="tour-offer primary" on:click=move |_| {
+                                if let Some(action) = action.get_untracked() {
+                                    tours.perform(action);
+                                }
+                            }>{label}</button>
+                        }
+                    })
+                }}
+                <button
+                    aria-disabled=move || (index() == 0).to_string()
+                    title="Previous step (P)"
+                    on:click=move |_| tours.back()
+                >"Back"</button>
+                <button id=ids::NEXT class:primary=lit title="Next step (N)" on:click=move |_| tours.forward()>{next}</button>
+            </div>
+        </section>
+    }
+    .into_any()
+}
+
+/// The answer buttons of a step's question, and later the outcome.
+fn answers(tours: Tours, asked: Prediction) -> AnyView {
+    let progress = tours.progress;
+    let known = Memo::new(move |_| progress.with(|progress| progress.came_true.is_some()));
+    let one = |(place, says): (usize, String)| {
+        let said = move || progress.with(|progress| progress.said == Some(place));
+        view! {
+            <button
+                class:so=move || progress.with(|progress| progress.came_true == Some(Some(place)))
+                aria-pressed=move || said().to_string()
+                aria-disabled=move || known.get().to_string()
+                on:click=move |_| {
+                    if !known.get_untracked() {
+                        tours.choose_answer(place);
+                    }
+                }
+            >{says}</button>
+        }
+    };
+    let buttons = asked.answers.iter().map(|answer| answer.says.clone()).enumerate().map(one).collect_view();
+    view! {
+        <div class="answers" role="group" aria-labelledby=QUESTION>{buttons}</div>
+        <p class="reveal" role="status">{move || progress.with(|progress| reveal(&asked, progress))}</p>
+    }
+    .into_any()
+}
+
+/// Compares the outcome with the prediction. Empty until the outcome is known.
+fn reveal(asked: &Prediction, progress: &Progress) -> String {
+    let Some(came_true) = progress.came_true else { return String::new() };
+    let says = |place: usize| asked.answers[place].says.as_str();
+    let said = match progress.said {
+        Some(place) if came_true == Some(place) => "You were right. ".to_owned(),
+        Some(place) => format!("You said “{}”. ", says(place)),
+        None => String::new(),
+    };
+    match came_true {
+        Some(place) if place == asked.right => format!("{said}{}", asked.reveal),
+        Some(place) => format!("{said}This time it is “{}”.", says(place)),
+        None => format!("{said}This time something else happened."),
+    }
+}
+
+/// The step's goals as a checklist.
+fn goal_list(progress: RwSignal<Progress>, goals: Vec<String>) -> AnyView {
+    let one = |(place, says): (usize, String)| {
+        let met = Memo::new(move |_| progress.with(|progress| progress.met.get(place).copied().unwrap_or(false)));
+        view! {
+            <li class:met=move || met.get()>
+                <span class="unseen">{move || if met.get() { "Reached: " } else { "To reach: " }}</span>
+                {says}
+            </li>
+        }
+    };
+    view! { <ul class="tour-goals" aria-label="Goals">{goals.into_iter().enumerate().map(one).collect_view()}</ul> }
+        .into_any()
+}
+
+fn paragraph(paragraph: &Paragraph) -> impl IntoView + use<> {
+    let spans: Vec<AnyView> = paragraph
+        .iter()
+        .map(|span| match span {
+            // A number and its unit stay together.
+            Span::Plain(text) => text.replace(" %", "\u{a0}%").into_any(),
+            Span::Emphasis(text) => view! { <em>{text.clone()}</em> }.into_any(),
+            Span::Code(text) => view! { <code>{text.clone()}</code> }.into_any(),
+        })
+        .collect();
+    view! { <p>{spans}</p> }
+}

@@ -1,0 +1,250 @@
+//! Fetches what a run or a tour needs before it can open: a lab's code, a tour's text, or a part of the page's own code.
+//!
+//! One load is pending at a time, and a newer request supersedes it. The open run keeps playing meanwhile. A load that fails
+//! stays pending, so that the user can retry it.
+
+pub mod codec;
+mod split;
+
+use leptos::task::spawn_local;
+use session::{LabListing, LoadError, Loading, TourEntry};
+
+use crate::platform::{api, chunks, hooks, timers};
+use crate::reactive::{RwSignal, StoredValue};
+
+use codec::{Codec, codec};
+pub use split::chunk_error;
+pub(crate) use split::split_point;
+
+/// How long a load may take before the page shows that it is loading.
+const SLOW_MS: f64 = 250.0;
+
+/// Loads the code that plays tours. The caller supplies it, because that code depends on the rest of the page.
+pub type LoadGuide = fn() -> Loading<()>;
+
+/// Something to load.
+#[derive(Clone, Copy)]
+pub enum Resource {
+    /// A lab's code.
+    Lab(&'static LabListing),
+    /// A built-in tour: its text, its lab's code, and the tour guide.
+    Tour { tour: &'static TourEntry, lab: &'static LabListing, guide: LoadGuide },
+    /// The tour guide alone.
+    Guide(LoadGuide),
+    /// The [`Codec`].
+    Codec,
+}
+
+impl Resource {
+    const fn title(self) -> &'static str {
+        match self {
+            Self::Lab(lab) => lab.card.title,
+            Self::Tour { tour, .. } => tour.title,
+            Self::Guide(_) => "The tour",
+            Self::Codec => "The run",
+        }
+    }
+}
+
+/// Why a request was not completed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LoadFailure {
+    /// A newer request replaced it.
+    Superseded,
+    /// The download failed, for this reason.
+    Failed(String),
+}
+
+/// A load that is slow or has failed, for display.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LoadStatus {
+    /// The name of the resource.
+    pub title: &'static str,
+    /// The reason, if the load failed.
+    pub problem: Option<String>,
+}
+
+/// A request that has not succeeded yet.
+struct PendingLoad {
+    /// The number of its current attempt. Results of other attempts are ignored.
+    attempt: u32,
+    resource: Resource,
+    on_loaded: Box<dyn FnOnce()>,
+    /// Called at most once. A retry may still succeed afterwards.
+    on_failure: Option<Box<dyn FnOnce(LoadFailure)>>,
+}
+
+/// A handle to the page's loader.
+#[derive(Clone, Copy)]
+pub struct Loader {
+    /// Set while the pending load is slow or has failed.
+    pub status: RwSignal<Option<LoadStatus>>,
+    pending: StoredValue<Option<PendingLoad>>,
+    attempts: StoredValue<u32>,
+    /// Whether each lab's panes are loaded along with it.
+    with_panes: StoredValue<bool>,
+    /// The labs that were loaded without their panes. The user can still go back to their runs.
+    without_panes: StoredValue<Vec<&'static LabListing>>,
+    /// Whether tests may intercept loads; see [`hooks::before_load`].
+    debug: bool,
+}
+
+impl Loader {
+    /// An idle loader.
+    pub fn new(debug: bool) -> Self {
+        Self {
+            status: RwSignal::new(None),
+            pending: StoredValue::new(None),
+            attempts: StoredValue::new(0),
+            with_panes: StoredValue::new(false),
+            without_panes: StoredValue::new(Vec::new()),
+            debug,
+        }
+    }
+
+    /// Loads a resource and then calls `on_loaded`. This supersedes the pending load.
+    pub fn request(
+        self,
+        resource: Resource,
+        on_loaded: impl FnOnce() + 'static,
+        on_failure: impl FnOnce(LoadFailure) + 'static,
+    ) {
+        self.replace_pending(PendingLoad {
+            attempt: 0,
+            resource,
+            on_loaded: Box::new(on_loaded),
+            on_failure: Some(Box::new(on_failure)),
+        });
+    }
+
+    /// Calls `act` with the codec: at once if it is loaded, and otherwise after requesting it.
+    pub fn with_codec(self, act: impl FnOnce(Codec) + 'static, on_failure: impl FnOnce(LoadFailure) + 'static) {
+        match codec() {
+            Some(codec) => act(codec),
+            None => self.request(Resource::Codec, move || codec().map_or((), act), on_failure),
+        }
+    }
+
+    /// Starts a new attempt at the pending load.
+    pub fn retry(self) {
+        let attempt = self.attempts.get_value() + 1;
+        self.attempts.set_value(attempt);
+        let resource = self.pending.try_update_value(|pending| {
+            let pending = pending.as_mut()?;
+            pending.attempt = attempt;
+            Some(pending.resource)
+        });
+        let Some(resource) = resource.flatten() else { return };
+        self.set_status(None);
+        spawn_local(async move {
+            let result = self.load(resource).await;
+            if self.is_current(attempt) {
+                match result {
+                    Ok(()) => self.succeed(),
+                    Err(LoadError(problem)) => self.fail(problem),
+                }
+            }
+        });
+        timers::after_ms(SLOW_MS, move || {
+            if self.is_current(attempt) && self.status.with_untracked(Option::is_none) {
+                self.set_status(Some(LoadStatus { title: resource.title(), problem: None }));
+            }
+        });
+    }
+
+    /// Drops the pending load.
+    pub fn cancel(self) {
+        self.pending.set_value(None);
+        self.status.set(None);
+    }
+
+    /// Loads a lab's code without affecting the pending load.
+    pub async fn load_lab(self, lab: &'static LabListing) -> Result<(), LoadError> {
+        if self.debug {
+            hooks::before_load(lab.card.id).await.map_err(LoadError)?;
+        }
+        lab.load().await.map_err(|error| lab_error(lab, "", error))
+    }
+
+    /// Loads the panes of all labs loaded so far, and from now on with each lab.
+    pub async fn enable_panes(self) -> Result<(), LoadError> {
+        self.with_panes.set_value(true);
+        for lab in self.without_panes.get_value() {
+            load_panes(lab).await?;
+        }
+        Ok(())
+    }
+
+    fn replace_pending(self, load: PendingLoad) {
+        let previous = self.pending.try_update_value(|pending| pending.replace(load)).flatten();
+        if let Some(on_failure) = previous.and_then(|previous| previous.on_failure) {
+            on_failure(LoadFailure::Superseded);
+        }
+        self.retry();
+    }
+
+    async fn load(self, resource: Resource) -> Result<(), LoadError> {
+        if let Resource::Codec = resource {
+            codec::load().await?;
+        }
+        if let Resource::Tour { tour, .. } = resource {
+            chunks::fetch_tour(tour).await.map_err(LoadError)?;
+        }
+        if let Resource::Tour { guide, .. } | Resource::Guide(guide) = resource {
+            guide().await?;
+            // A tour's conditions read the state of nodes, which comes with the panes.
+            self.enable_panes().await?;
+        }
+        if let Resource::Lab(lab) | Resource::Tour { lab, .. } = resource {
+            self.load_lab(lab).await?;
+            if self.with_panes.get_value() {
+                load_panes(lab).await?;
+            } else {
+                self.without_panes.update_value(|labs| labs.push(lab));
+            }
+        }
+        Ok(())
+    }
+
+    fn is_current(self, attempt: u32) -> bool {
+        self.pending.with_value(|pending| pending.as_ref().is_some_and(|pending| pending.attempt == attempt))
+    }
+
+    fn set_status(self, status: Option<LoadStatus>) {
+        if self.status.with_untracked(|current| *current != status) {
+            self.status.set(status);
+        }
+    }
+
+    fn succeed(self) {
+        self.set_status(None);
+        if let Some(pending) = self.pending.try_update_value(Option::take).flatten() {
+            (pending.on_loaded)();
+        }
+        // The callback may have made another request, such as for the tour that the address names.
+        if self.pending.with_value(Option::is_none) {
+            api::say_ready();
+        }
+    }
+
+    fn fail(self, problem: String) {
+        let failed = self.pending.try_update_value(|pending| {
+            let pending = pending.as_mut()?;
+            Some((pending.resource.title(), pending.on_failure.take()))
+        });
+        let Some((title, on_failure)) = failed.flatten() else { return };
+        self.set_status(Some(LoadStatus { title, problem: Some(problem.clone()) }));
+        if let Some(on_failure) = on_failure {
+            on_failure(LoadFailure::Failed(problem));
+        }
+    }
+}
+
+async fn load_panes(lab: &'static LabListing) -> Result<(), LoadError> {
+    lab.load_panes().await.map_err(|error| lab_error(lab, "_panes", error))
+}
+
+/// The error for one of a lab's chunks, whose name is the lab's with `suffix`.
+fn lab_error(lab: &LabListing, suffix: &str, LoadError(fallback): LoadError) -> LoadError {
+    chunk_error(&(lab.card.id.replace('-', "_") + suffix), fallback)
+}
