@@ -29,7 +29,7 @@ pub fn App() -> impl IntoView {
     let router = Router::new(app, &opening);
     provide_context(router);
     let asked = RwSignal::new(false);
-    api::on_asked(move || asked.set(true));
+    api::on_requested(move || asked.set(true));
     let has_asked = Memo::new(move |_| asked.get());
     let tours = router.tours();
     provide_context(tours);

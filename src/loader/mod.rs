@@ -223,7 +223,7 @@ impl Loader {
         }
         // The callback may have made another request, such as for the tour that the address names.
         if self.pending.with_value(Option::is_none) {
-            api::say_ready();
+            api::set_ready();
         }
     }
 

@@ -301,7 +301,7 @@ impl Playground {
 
 /// What nodes have said since a step, when anybody wants to know: at most the newest [`NOTES_MAX`].
 pub(super) fn notes_since(session: &Session, step: u64) -> Vec<NoteState> {
-    if !api::listens(Topic::Note) {
+    if !api::has_listener(Topic::Note) {
         return Vec::new();
     }
     let mut notes = Vec::new();

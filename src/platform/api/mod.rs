@@ -1,0 +1,217 @@
+//! `window.netsplit`: the page's programming interface.
+//!
+//! Bad input throws an `Error` whose message names the field, and the run stays as it was. `load`, `loadTour`, `explain` and `export`
+//! return a promise, because code may have to come first, and reject it with such an error.
+//!
+//! A published page installs the methods when a script waits for it, or when it is idle. `ready.rs` and `events.rs` are in the
+//! main file, and no event is emitted before the methods are there.
+
+mod convert;
+mod events;
+mod ready;
+
+use std::rc::Rc;
+
+use js_sys::{Error, Function, Object, Promise, Reflect};
+use lab::InputError;
+use serde_json::Value;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+
+use super::timers;
+
+pub use convert::placed;
+use convert::{from_js, text, to_js, whole};
+pub use events::{Topic, emit, emit_step, has_listener};
+pub use ready::{on_requested, set_ready};
+
+/// The methods of `window.netsplit` that the app implements. Those that need a run fail until one is open.
+pub trait Api: Clone + 'static {
+    /// Opens a run from JSON or a link. Calls `opened` with the result, now or later.
+    fn load(&self, run: &Value, opened: impl Fn(Result<(), InputError>) + Clone + 'static);
+    /// The run.
+    fn run(&self) -> Result<Value, InputError>;
+    /// The state.
+    fn state(&self) -> Result<Value, InputError>;
+    /// Plays.
+    fn play(&self) -> Result<(), InputError>;
+    /// Pauses.
+    fn pause(&self) -> Result<(), InputError>;
+    /// Pauses and executes so many steps, at least one.
+    fn step(&self, count: u64) -> Result<(), InputError>;
+    /// Pauses and goes to a time, in µs.
+    fn seek(&self, time_us: u64) -> Result<(), InputError>;
+    /// Simulated seconds per real second.
+    fn set_speed(&self, speed: f64) -> Result<(), InputError>;
+    /// Applies a command without a time, now.
+    fn apply(&self, command: &Value) -> Result<(), InputError>;
+    /// Takes the newest command back; whether there was one.
+    fn undo(&self) -> Result<bool, InputError>;
+    /// Shows another branch.
+    fn set_branch(&self, id: &str) -> Result<(), InputError>;
+    /// The link to the run.
+    fn share_url(&self) -> Result<String, InputError>;
+    /// The stage as a text of SVG that stands alone.
+    fn export_svg(&self) -> Result<String, InputError>;
+    /// A picture of any moment, stage or pane, or a trace.
+    fn export(&self, options: &Value, settle: Settle) -> Result<(), InputError>;
+    /// Pauses just before the first violation and shows what led to it.
+    fn explain(&self, settle: Settle) -> Result<(), InputError>;
+    /// What there can be a picture of: the id and the title of each.
+    fn exportable(&self) -> Result<Value, InputError>;
+    /// `light`, `dark`, or `auto` for the system's.
+    fn set_theme(&self, theme: &str) -> Result<(), InputError>;
+}
+
+/// The tour methods of `window.netsplit`.
+pub trait TourApi: Copy + 'static {
+    /// Opens a tour, given as its text, its link or its name, at a step from 0.
+    fn load(&self, text: String, step: usize, settle: Settle);
+    /// Queries or controls the running tour.
+    fn call(&self, call: TourCall) -> Result<Value, InputError>;
+}
+
+/// A call to the running tour.
+#[derive(Clone, Copy)]
+pub enum TourCall {
+    Describe,
+    Link,
+    GoTo(usize),
+    Next,
+    Previous,
+    End,
+}
+
+/// Fulfils a promise, or rejects it.
+pub type Settle = Rc<dyn Fn(Result<Value, InputError>)>;
+
+/// Most steps that one call executes.
+const STEPS_MAX: u64 = 1_000_000;
+
+/// Installs the methods on `window.netsplit`.
+pub fn install(api: impl Api, tours: impl TourApi) {
+    let methods = Object::new();
+    let method = |name: &str, function: Function| {
+        let _ = Reflect::set(&methods, &name.into(), &function);
+    };
+    // Each closure owns a handle of its own.
+    macro_rules! own {
+        ($api:ident => $body:expr) => {{
+            let $api = api.clone();
+            $body
+        }};
+    }
+    method(
+        "load",
+        own!(api => promise(Box::new(move |run, _, settle| {
+            let opened = move |opened: Result<(), _>| settle(opened.map(|()| Value::Null).map_err(|error| placed(error, "run")));
+            from_js(run, "run").map(|run| api.load(&run, opened))
+        }))),
+    );
+    method("run", own!(api => answer_or_throw(move || api.run().map(|run| to_js(&run)))));
+    method("getState", own!(api => answer_or_throw(move || api.state().map(|state| to_js(&state)))));
+    method("play", own!(api => act(move || api.play())));
+    method("pause", own!(api => act(move || api.pause())));
+    method(
+        "step",
+        own!(api => act_on(move |count| {
+            api.step(if count.is_undefined() { 1 } else { whole(&count, "n", STEPS_MAX)? })
+        })),
+    );
+    method("seek", own!(api => act_on(move |time| api.seek(whole(&time, "us", lab::command::TIME_US_MAX)?))));
+    method(
+        "setSpeed",
+        own!(api => act_on(move |speed| {
+            api.set_speed(speed.as_f64().ok_or_else(|| InputError::new("speed", "is a number"))?)
+        })),
+    );
+    method("apply", own!(api => act_on(move |command| api.apply(&from_js(&command, "command")?))));
+    method("undo", own!(api => answer_or_throw(move || api.undo().map(JsValue::from))));
+    method("setBranch", own!(api => act_on(move |id| api.set_branch(&text(&id, "branch")?))));
+    method("shareUrl", own!(api => answer_or_throw(move || api.share_url().map(JsValue::from))));
+    method("exportSvg", own!(api => answer_or_throw(move || api.export_svg().map(JsValue::from))));
+    method(
+        "export",
+        own!(api => promise(Box::new(move |options, _, settle| {
+            let options = if options.is_undefined() { serde_json::json!({}) } else { from_js(options, "options")? };
+            api.export(&options, settle).map_err(|error| placed(error, "options"))
+        }))),
+    );
+    method("explain", own!(api => promise(Box::new(move |_, _, settle| api.explain(settle)))));
+    method("exportable", own!(api => answer_or_throw(move || api.exportable().map(|all| to_js(&all)))));
+    method("setTheme", own!(api => act_on(move |theme| api.set_theme(&text(&theme, "theme")?))));
+    let step =
+        |step: &JsValue| whole(step, "step", u64::MAX >> 11).map(|step| usize::try_from(step).unwrap_or(usize::MAX));
+    method(
+        "loadTour",
+        promise(Box::new(move |tour, at, settle| {
+            tours.load(text(tour, "tour")?, if at.is_undefined() { 0 } else { step(at)? }, settle);
+            Ok(())
+        })),
+    );
+    method("goToStep", act_on(move |at| tours.call(TourCall::GoTo(step(&at)?)).map(drop)));
+    for (name, call) in [
+        ("getTour", TourCall::Describe),
+        ("tourUrl", TourCall::Link),
+        ("nextStep", TourCall::Next),
+        ("previousStep", TourCall::Previous),
+        ("endTour", TourCall::End),
+    ] {
+        method(name, answer_or_throw(move || tours.call(call).map(|answer| to_js(&answer))));
+    }
+    method("labs", answer(|| to_js(&catalog::catalog().describe())));
+    method("on", events::subscribe_method());
+    events::enable(to_js);
+    ready::install_methods(&methods);
+}
+
+/// The body of an async method with two arguments. It fails at once or settles later.
+type Begin = Box<dyn Fn(&JsValue, &JsValue, Settle) -> Result<(), InputError>>;
+
+/// A method that returns a promise.
+fn promise(begin: Begin) -> Function {
+    let closure = Closure::<dyn Fn(JsValue, JsValue) -> Promise>::new(move |first: JsValue, second: JsValue| {
+        Promise::new(&mut |resolve, reject| {
+            let settle: Settle = Rc::new(move |outcome| {
+                let (then, value) = match outcome {
+                    Ok(Value::Null) => (resolve.clone(), JsValue::UNDEFINED),
+                    Ok(value) => (resolve.clone(), to_js(&value)),
+                    Err(error) => (reject.clone(), thrown(error)),
+                };
+                // The page is drawn in microtasks, so a caller who goes on in the next task finds it up to date.
+                timers::in_next_task(move || drop(then.call1(&JsValue::NULL, &value)));
+            });
+            if let Err(error) = begin(&first, &second, settle.clone()) {
+                settle(Err(error));
+            }
+        })
+    });
+    closure.into_js_value().unchecked_into()
+}
+
+fn thrown(error: InputError) -> JsValue {
+    Error::new(&error.to_string()).into()
+}
+
+/// A method without an argument that answers.
+fn answer(call: impl Fn() -> JsValue + 'static) -> Function {
+    Closure::<dyn Fn() -> JsValue>::new(call).into_js_value().unchecked_into()
+}
+
+/// A method without an argument that answers or throws.
+fn answer_or_throw(call: impl Fn() -> Result<JsValue, InputError> + 'static) -> Function {
+    let closure = Closure::<dyn Fn() -> Result<JsValue, JsValue>>::new(move || call().map_err(thrown));
+    closure.into_js_value().unchecked_into()
+}
+
+/// A method without an argument and without an answer, which may throw.
+fn act(call: impl Fn() -> Result<(), InputError> + 'static) -> Function {
+    answer_or_throw(move || call().map(|()| JsValue::UNDEFINED))
+}
+
+/// A method with an argument that may be wrong.
+fn act_on(call: impl Fn(JsValue) -> Result<(), InputError> + 'static) -> Function {
+    let closure =
+        Closure::<dyn Fn(JsValue) -> Result<(), JsValue>>::new(move |argument: JsValue| call(argument).map_err(thrown));
+    closure.into_js_value().unchecked_into()
+}
