@@ -208,7 +208,7 @@ impl AppState {
     fn switch_to(self, run: &Run, time_us: Option<u64>) -> Playground {
         self.notices.clear();
         if let Some(playground) = self.current_run() {
-            playground.keep_work();
+            playground.archive_if_changed();
         }
         self.from_link.set(false);
         self.show(run, time_us)

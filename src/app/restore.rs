@@ -19,7 +19,7 @@ impl AppState {
         if let Some(saved) = self.restoring.get_value() {
             return Some(saved);
         }
-        let saved = self.current_run()?.work(codec()?).to_string();
+        let saved = self.current_run()?.save(codec()?).to_string();
         Some(if saved.len() <= SAVED_BYTES_MAX { saved } else { String::new() })
     }
 
@@ -38,14 +38,14 @@ impl AppState {
         };
         self.restoring.set_value(Some(saved.clone()));
         let read = move |codec: Codec| {
-            let work = match (codec.parse)(&saved) {
-                Ok(work) => work,
+            let json = match (codec.parse)(&saved) {
+                Ok(json) => json,
                 Err(error) => return finish(Err(error)),
             };
-            let lab = (codec.lab_of)(&work["open"]["run"]);
+            let lab = (codec.lab_of)(&json["open"]["run"]);
             let open = move || {
                 self.from_link.set(false);
-                finish(self.current_run().map_or(Ok(()), |playground| playground.open_work(&work, codec)));
+                finish(self.current_run().map_or(Ok(()), |playground| playground.restore(&json, codec)));
             };
             match lab {
                 Some(lab) => self.loader.request(Resource::Lab(lab), open, on_failure),

@@ -53,7 +53,7 @@ impl Playground {
         let notes = self.with_session(|session| notes_since(session, from));
         if applied.is_ok() {
             self.publish();
-            self.remember();
+            self.update_crash_link();
         }
         tell_notes(notes);
         applied
@@ -67,7 +67,7 @@ impl Playground {
             return this.report(error.to_string());
         }
         this.publish();
-        this.remember();
+        this.update_crash_link();
     }
 
     /// Gives commands that belong together, all at this moment. They have been checked before; what does not work is
@@ -86,7 +86,7 @@ impl Playground {
     pub fn retime(self, step: u64, at_us: u64) {
         self.settle();
         let done = self.stop_and(|session| retime(session, step, at_us));
-        self.remember();
+        self.update_crash_link();
         if let Err(error) = done {
             self.report(error.to_string());
         }
@@ -99,7 +99,7 @@ impl Playground {
         match self.with_session(|session| session.set_distance(distance_us)) {
             Ok(()) => {
                 self.publish();
-                self.remember();
+                self.update_crash_link();
             }
             Err(error) => self.report(error.to_string()),
         }
@@ -149,14 +149,14 @@ impl Playground {
             self.report(error.to_string());
         }
         self.publish();
-        self.remember();
+        self.update_crash_link();
     }
 
     /// Mutes, moves or removes a command, in a branch.
     pub fn edit(self, edit: Edit) {
         self.settle();
         match self.stop_and(|session| session.edit(edit)) {
-            Ok(()) => self.remember(),
+            Ok(()) => self.update_crash_link(),
             Err(error) => self.report(error.to_string()),
         }
     }
@@ -168,7 +168,7 @@ impl Playground {
             self.log.set(Vec::new());
             self.player.update_value(|player| player.logged_step = 0);
             self.publish();
-            self.remember();
+            self.update_crash_link();
         }
         undone
     }
@@ -186,13 +186,13 @@ impl Playground {
         self.log.set(Vec::new());
         self.player.update_value(|player| player.logged_step = 0);
         self.publish();
-        self.remember();
+        self.update_crash_link();
         Ok(())
     }
 
     /// The same lab, variant and seed from the start, without any command.
     pub fn reset(self) {
-        self.keep_work();
+        self.archive_if_changed();
         let mut run = self.with_session(|session| session.run());
         run.commands.clear();
         run.end = None;
@@ -201,7 +201,7 @@ impl Playground {
 
     /// The same lab with another seed.
     pub fn reseed(self) {
-        self.keep();
+        self.archive();
         let mut run = self.with_session(|session| session.run());
         run.seed = runtime::fresh_seed().unwrap_or(run.seed + 1);
         run.commands.clear();
@@ -214,7 +214,7 @@ impl Playground {
         let mut run = self.with_session(|session| session.run());
         match run.entry.info.variant(id) {
             Ok(variant) => {
-                self.keep();
+                self.archive();
                 run.variant = variant;
                 run.commands.clear();
                 run.end = None;

@@ -58,7 +58,7 @@ impl Playground {
             Ok(()) => {
                 self.close_explanation();
                 self.contrast.set(Some(Contrast::of_branch(&original)));
-                self.remember();
+                self.update_crash_link();
             }
             Err(error) => self.report(error.to_string()),
         }

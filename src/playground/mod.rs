@@ -1,19 +1,25 @@
-//! The open run and everything that is shown of it.
+//! The open run and the signals that components read from it.
 //!
-//! [`Playground`] is a handle on one run: a session that only this module touches, and a few coarse signals that are
-//! published from it. The page never changes simulated state; it gives commands. Page-wide state is in `app`.
+//! [`Playground`] is a handle to one run. Only this module touches its session; the rest of the page reads signals and gives
+//! commands.
 //!
-//! `clock.rs` has time: frames, playing, stepping, seeking. `commands.rs` has what changes the run. `publish.rs` has the
-//! way from the session to the signals and the canvas. `hand.rs` has what a pointer near a message does. `pair.rs` has a
-//! second run beside the first, `ghost.rs` a glimpse of another branch, `kept.rs` the runs that were open before.
-//! `explain.rs` explains a violation.
+//! | File | Job |
+//! | --- | --- |
+//! | `clock.rs` | the frame loop: play, pause, step and seek |
+//! | `commands.rs` | commands, undo, branches and restarts |
+//! | `publish.rs` | updates the signals and the canvas from the session |
+//! | `hand.rs` | slows down for a pointer near a message, and catches the message |
+//! | `pair.rs` | a second run beside the first |
+//! | `ghost.rs` | a preview of another branch |
+//! | `history.rs` | the runs that were open before |
+//! | `explain.rs` | explains a violation |
 
 mod clock;
 mod commands;
 mod explain;
 mod ghost;
 mod hand;
-mod kept;
+mod history;
 mod pair;
 mod publish;
 
@@ -42,7 +48,7 @@ pub use explain::load_explainer;
 pub use ghost::differs;
 use hand::Hand;
 pub use hand::{FINGER_REACH, Hovered, REACH};
-use kept::Kept;
+use history::RunHistory;
 use pair::Role;
 pub use pair::read_contrast;
 pub use publish::Drawer;
@@ -63,7 +69,7 @@ struct Player {
     session: Session,
     /// Another branch, while somebody looks at it.
     ghost: Option<Session>,
-    kept: Kept,
+    history: RunHistory,
     /// Whether it is one of two runs side by side.
     role: Role,
     /// A node under somebody's hand, and where it is held.
@@ -236,7 +242,7 @@ impl Playground {
             self.notices.problem.set(Some(said));
         }
         self.publish();
-        self.remember();
+        self.update_crash_link();
     }
 
     /// Shows another run in place of this one, at a time or where it is best seen first.
@@ -245,14 +251,14 @@ impl Playground {
         let session = open_session(run);
         self.player.update_value(|player| {
             let before = std::mem::replace(&mut player.session, session);
-            player.kept.keep(before);
+            player.history.on_replaced(before);
         });
-        self.make_room();
+        self.reset_signals();
         self.go_to_start(time_us);
     }
 
-    /// The session is another one: nothing that was shown of the one before is about it.
-    fn make_room(self) {
+    /// Clears what was shown of the previous session.
+    fn reset_signals(self) {
         let run = self.read(|session| session.run_as_opened().clone());
         self.player.update_value(|player| {
             player.ghost = None;
@@ -353,8 +359,8 @@ impl Playground {
             .expect("the playground lives as long as the page")
     }
 
-    /// Keeps the link to the run as it is now, for when the app fails.
-    pub fn remember(self) {
+    /// Updates the link that the crash screen offers.
+    pub fn update_crash_link(self) {
         if let Some(link) = self.long_url() {
             crash::remember_link(link);
         }
@@ -366,7 +372,7 @@ impl Player {
         Self {
             session: open_session(run),
             ghost: None,
-            kept: Kept::default(),
+            history: RunHistory::default(),
             role,
             held: None,
             seats: Vec::new(),

@@ -187,7 +187,7 @@ fn install_api() {
     let (app, tours) = (use_app(), expect_context::<Tours>());
     codec::install();
     if let Some(playground) = app.current_run() {
-        playground.remember();
+        playground.update_crash_link();
     }
     tours.emit_events();
     api::install(app, tours);

@@ -71,7 +71,7 @@ fn Before() -> impl IntoView {
     let playground = use_playground();
     let before = Memo::new(move |_| {
         playground.revision.track();
-        playground.before()
+        playground.previous_label()
     });
     let back = move |before: String| {
         let name = format!("Back to the run before: {before}");
