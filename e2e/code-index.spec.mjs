@@ -21,10 +21,11 @@ function handled({ what, kind, timer, command, outcomes }) {
 /** The different steps of each node in a run. */
 function stepsOf(...run) {
   const nodes = {};
+  const variant = run[0].endsWith(".json") ? JSON.parse(readFileSync(run[0], "utf8")).variant : undefined;
   for (const record of cli("trace", ...run, "--format", "jsonl").trim().split("\n").map((line) => JSON.parse(line))) {
     const [handler, event] = handled(record) ?? [];
     const notes = [...new Set(record.outcomes.flatMap(({ note }) => note ?? []))];
-    if (handler) (nodes[record.node] ??= {})[[handler, event, notes]] = { handler, event, notes };
+    if (handler) (nodes[record.node] ??= {})[[handler, event, notes]] = { handler, event, notes, variant };
   }
   return Object.entries(nodes);
 }
@@ -64,8 +65,8 @@ test("the lines are those of that event at that kind of node", () => {
     ["raft-log", "Server", "on_timer", "election", ["became-candidate"], /=> self.stand.*fn stand/s, "check_quorum"],
     ["raft-log", "Server", "on_request", "put", [], /Op::Kv.*fn on_direct_request/s, "Op::TimeOut"],
     ["raft-log", "Client", "on_message", "not-leader", [], /fn ask_again/, "Msg::ClientReply"],
-    ["two-phase-commit", "Coordinator", "on_message", "vote-yes", [], /ledger.hear.*Msg::Vote /s, "Msg::Ask"],
-    ["two-phase-commit", "Participant", "on_message", "abort", [], /Msg::Outcome.*fn learn/s, "Msg::Prepare"],
+    ["two-phase-commit", "Coordinator", "on_message", "vote-yes", [], /Msg::Vote .*fn count_yes/s, "yes: false"],
+    ["two-phase-commit", "Participant", "on_message", "abort", [], /Msg::Decision.*fn on_decision/s, "Msg::Prepare"],
     ["saga", "", "on_timer", "timeout", [], /Timer::Timeout.*fn time_out/s, "fn next_order"],
     ["canary", "Router", "on_timer", "time-out", [], /fn end/, "fn look"],
   ]) {
@@ -74,6 +75,25 @@ test("the lines are those of that event at that kind of node", () => {
     expect.soft(lit, event).toMatch(has);
     expect.soft(lit, event).not.toContain(lacks);
   }
+});
+
+test("calls are followed into the algorithms crate, and workloads are told apart", () => {
+  const reached = (index, step) => locate(index, { notes: [], ...step }).library.map(({ fn }) => `${index.functions[fn].owner}::${index.functions[fn].name}`);
+  const breaker = indexOfLab("circuit-breaker");
+  const result = { actor: "Caller", handler: "on_message", event: "result" };
+  expect(reached(breaker, { ...result, event: "request" })).toContain("Breaker::admit");
+  expect(reached(breaker, result)).toContain("Breaker::record");
+  expect(reached(breaker, result), "only a bug starts a call here").not.toContain("Breaker::admit");
+  expect(reached(breaker, { ...result, variant: "lock-held-during-call" })).toContain("Breaker::admit");
+  expect(new Set(breaker.workload.map((key) => key.split("/")[0]))).toEqual(new Set(["Service", "Client"]));
+  expect(reached(indexOfLab("hash-ring"), { actor: "Client", handler: "on_request", event: "put" })).toContain("Ring::owners");
+});
+
+test("ready-made actors are indexed with their notes", () => {
+  const index = indexOf({ id: "actors", folder: new URL("../crates/algorithms/tests/it/", import.meta.url) });
+  const { rules } = locate(index, { actor: "Store", handler: "on_message", event: "store", notes: ["store"] });
+  expect(rules.map((rule) => textOf(index, rule))).toEqual([expect.stringContaining("FencedNote::Fenced"), expect.stringContaining("FencedNote::Applied")]);
+  expect(new Set(index.workload.map((key) => key.split("/")[0]))).toEqual(new Set(["Client", "Server"]));
 });
 
 test("each rule that Raft's narration cites has a button that leads to its lines", () => {

@@ -86,7 +86,7 @@ test("the circuit breaker lab shows the breaker, passes over its workload, and h
     await expect(source).not.toContainText("workload.rs");
   }
   const wrapped = await source.locator(".code-line").evaluateAll((rows) => rows.filter((row) => row.offsetHeight > 20).map((row) => row.textContent));
-  expect(wrapped.filter((text) => text.length <= 110)).toEqual([]);
+  expect(wrapped.filter((text) => text.length <= 116), "120 columns, less the margin of a method").toEqual([]);
 });
 
 test("every lab shows its last handler", async ({ page }) => {

@@ -44,6 +44,8 @@ function functionButtons(index, sections, go) {
   return sections.length > 1 ? sections.map(button) : [];
 }
 
+const labeled = (jumps) => (jumps.length > 0 ? [make("small", {}, "Go to"), ...jumps] : []);
+
 const FILE_GROUPS = { protocol: "Protocol", library: "Algorithms", support: "Supporting code", workload: "Workload" };
 
 const unfoldSwitch = (onchange) => make("label", { class: "code-unfold" }, make("input", { type: "checkbox", onchange }), "Show all bug branches");
@@ -73,7 +75,7 @@ function enlarge(index, { sections, found, bug }, { ...view }, sentence) {
   });
   unfold.control.checked = view.unfolded;
   const tools = make("div", { class: "code-bar" }, files, Object.keys(index.bugs).length > 0 && unfold);
-  const bar = make("div", { class: "code-bar" }, ...functionButtons(index, sections, (section) => go(startOf(section))), ...ruleButtons(index, found, go));
+  const bar = make("div", { class: "code-bar" }, ...labeled([...ruleButtons(index, found, go), ...functionButtons(index, sections, (section) => go(startOf(section)))]));
   dialog("Code", make("p", { class: "code-step" }, sentence), tools, bar, listing).classList.add("code-large");
   if (sections.length > 0) go(startOf(sections[0]));
   else show();
@@ -158,7 +160,8 @@ class CodeLens extends HTMLElement {
       this.#content = { sections, found, bug };
       const guards = found?.arms > 1 ? [make("small", {}, `One of ${found.arms} match arms ran.`)] : [];
       const goToFunction = ({ fn }) => (this.#listing.scrollTop = this.#listing.querySelector(`[data-fn="${fn}"]`).offsetTop);
-      this.#bar.replaceChildren(...ruleButtons(index, found, (rule) => reveal(this.#listing, index, rule, 0.75)), ...functionButtons(index, sections, goToFunction), ...guards);
+      const jumps = [...ruleButtons(index, found, (rule) => reveal(this.#listing, index, rule, 0.75)), ...functionButtons(index, sections, goToFunction)];
+      this.#bar.replaceChildren(...labeled(jumps), ...guards);
       this.#listing.replaceChildren(...excerpts(index, sections, found, view));
       this.#listing.scrollTop = 0;
       if (bug) reveal(this.#listing, index, bug.branches[0], 0.5);

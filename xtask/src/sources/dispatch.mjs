@@ -1,4 +1,5 @@
 // Which parts of a function can run for an event. An event is `{ type, variants }`: an enum, and its variants that have the event's name.
+// `implied` is a field whose value follows from the name: `vote-yes` implies `yes: true`.
 import { below, captures, child } from "./files.mjs";
 
 const path = (event) => new RegExp(`\\b${event.type}::(\\w+)`, "g");
@@ -17,6 +18,8 @@ function holds(text, variable, event) {
 
 const after = (statement) => statement.parent.children.slice(statement.parent.children.indexOf(statement) + 1, -1);
 const patternOf = (arm) => arm.text.split("=>")[0];
+const contradicts = (pattern, { implied }) => implied && pattern.includes(` ${implied.field}: ${!implied.value}`);
+const withoutImplied = (pattern, { implied }) => (implied ? pattern.replace(` ${implied.field}: ${implied.value}`, "") : pattern);
 
 /** The arms that may take the event in the first `match` on it, and the nodes that cannot run. */
 export function dispatch(fn, event) {
@@ -41,8 +44,8 @@ export function dispatch(fn, event) {
     const all = child(match, "MatchBlock").children.filter(({ type }) => type === "MatchArm");
     const wildcards = all.filter((arm) => variantsIn(patternOf(arm), event).length === 0);
     if (wildcards.length === all.length) continue;
-    const own = all.filter((arm) => names(patternOf(arm), event));
-    const certain = own.findLastIndex((arm) => !testsMore(patternOf(arm), event));
+    const own = all.filter((arm) => names(patternOf(arm), event) && (patternOf(arm).includes("|") || !contradicts(patternOf(arm), event)));
+    const certain = own.findLastIndex((arm) => !testsMore(withoutImplied(patternOf(arm), event), event));
     const arms = all.filter((arm) => own.includes(arm) || (wildcards.includes(arm) && (certain < 0 || arm.from < own[certain].from)));
     skipped.push(...all.filter((arm) => !arms.includes(arm)));
     first ??= arms;

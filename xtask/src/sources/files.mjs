@@ -13,9 +13,9 @@ const NOT_ALGORITHM = /^(lab|common|words|panes|oracles?|witness|tests|paper|scr
 /** Only checks and panes see the whole world. */
 const OBSERVES = /\b(World|Record)</;
 /** Load generators, and clients and services that only make traffic. */
-const WORKLOAD = /\/(workload|arrivals)(\.rs$|\/)/;
+const WORKLOAD = /\/(workload|arrivals|load_generator|worker_server)(\.rs$|\/)/;
 /** The data structures and instruments in `algorithms`, as opposed to the algorithms that labs teach. */
-const SUPPORT = /\/src\/(bounded|client|traffic\/(mod|histogram|pool|queue|service|usage))\.rs$/;
+const SUPPORT = /\/src\/(bounded|client|actors\/(mod|request_stats)|traffic\/(mod|histogram|pool|queue|service|usage))\.rs$/;
 
 /** `workload`, `support`, `library` for an algorithm in `crates/algorithms`, or `protocol`. */
 export function roleOf({ path }) {

@@ -32,7 +32,7 @@ function functionsOf(files) {
   });
 }
 
-/** Pairs of a name and a variant that can have it, as `derive(Named)` gives them. */
+/** Each name, with a variant that can have it and the `bool` field that the name implies, if any, as `derive(Named)` gives them. */
 function namesOf(type, findEnum) {
   const found = findEnum(type);
   if (!found) return [[kebab(type), type]];
@@ -44,8 +44,9 @@ function namesOf(type, findEnum) {
     const [, field] = attributes.match(/named\((\w+)\.name\(\)/) ?? [];
     const inner = field ? node.text.match(`\\b${field}: (\\w+)`) : attributes.includes("[inner]") && node.text.match(/\((\w+)/);
     const names = inner ? namesOf(inner[1], findEnum).map(([name]) => name) : attributes.includes("[named") ? captures(attributes, /"(.*?)"/g) : [kebab(variant)];
+    const [, switched] = attributes.match(/named\(if \*(\w+) \{ "[^"]*" \} else \{ "[^"]*" \}\)/) ?? [];
     attributes = "";
-    return names.map((name) => [name, variant]);
+    return names.map((name, at) => [name, variant, switched && { field: switched, value: at === 0 }]);
   });
 }
 
@@ -104,10 +105,17 @@ export function indexOf(system) {
   const role = (fn) => roleOf(files[fn.file]);
 
   const noteNames = namesOf(typeOf("Note"), findEnum);
+  /** The names of a ready-made actor's note: that of the variant that embeds it, or its own if that variant is `#[inner]`. */
+  function embeddedNotes(type, made) {
+    const [, wrapper] = source.match(`embed!\\(${typeOf("Note")}::(\\w+)\\(${type}\\)`) ?? [];
+    const names = noteNames.filter(([, variant]) => variant === wrapper).map(([name]) => name);
+    if (names.length <= 1) return names;
+    return namesOf(type, findEnum).filter(([, variant]) => variant === made).map(([name]) => name);
+  }
   const sites = functions.flatMap(({ node: within }, fn) =>
     [...below(within, "StructExpression"), ...below(within, "ScopedIdentifier")].flatMap((node) => {
       const [, type, made] = node.text.match(/^(\w+)::(\w+)/) ?? [];
-      const notes = noteNames.filter(([, variant]) => type === typeOf("Note") && variant === made).map(([name]) => name);
+      const notes = type === typeOf("Note") ? noteNames.filter(([, variant]) => variant === made).map(([name]) => name) : embeddedNotes(type, made);
       return notes.length > 0 ? { notes, fn, from: node.from, to: node.to, node } : [];
     }),
   );
@@ -156,7 +164,7 @@ export function indexOf(system) {
           }
         }
       }
-      const library = [...reached].slice(1).filter(([fn]) => (fn.inLibrary ? isSubstantial(fn) : role(fn) === "support" && mutates(fn))).map(([fn, via]) => ({ fn: functions.indexOf(fn), via }));
+      const library = [...reached].slice(1).filter(([fn]) => (fn.inLibrary ? isSubstantial(fn) : role(fn) === "support" && mutates(fn) && !files[fn.file].path.endsWith("/bounded.rs"))).map(([fn, via]) => ({ fn: functions.indexOf(fn), via }));
       const onlyCallsWorkload = mutating.some(({ target }) => role(target) === "workload") && ![...reached.keys()].some((fn) => fn !== handler && fn !== matcher && isAlgorithm(fn));
       const ways = sites.map(({ fn, node }, site) => ({ site, via: !inside(node, dead) && reached.get(functions[fn]) }));
       const workload = role(handler) === "workload" || onlyCallsWorkload || undefined;
@@ -170,7 +178,10 @@ export function indexOf(system) {
     return own.filter((fn) => fn.file === own[0].file).map((fn) => {
       const type = HANDLERS[fn.name] && typeOf(HANDLERS[fn.name]);
       const names = type ? namesOf(type, findEnum) : [[""]];
-      const event = (name) => ({ type, variants: names.filter(([other]) => other === name).map(([, variant]) => variant) });
+      const event = (name) => {
+        const named = names.filter(([other]) => other === name);
+        return { type, variants: named.map(([, variant]) => variant), implied: named.length === 1 ? named[0][2] : undefined };
+      };
       return [fn.name, Object.fromEntries(names.map(([name]) => [name, branchesOf(fn, event(name))]))];
     });
   }
