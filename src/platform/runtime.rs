@@ -17,8 +17,3 @@ pub fn memory_bytes() -> f64 {
 pub fn power(base: f64, exponent: f64) -> f64 {
     js_sys::Math::pow(base, exponent)
 }
-
-/// Parses trusted JSON with the browser. Untrusted input goes through `lab::json::parse`, which is not in the main file.
-pub fn parse_json(text: &str) -> Option<serde_json::Value> {
-    serde_wasm_bindgen::from_value(js_sys::JSON::parse(text).ok()?).ok()
-}

@@ -70,18 +70,6 @@ impl Playground {
         this.update_crash_link();
     }
 
-    /// Gives commands that belong together, all at this moment. They have been checked before; what does not work is
-    /// reported, and the others still apply.
-    pub fn command_all(self, commands: &[Value]) {
-        commands.iter().for_each(|command| self.command(command));
-    }
-
-    /// Whether a command would change anything now; follows the run.
-    pub fn would(self, command: &Value) -> bool {
-        self.revision.track();
-        self.read(|session| session.would_change(command).unwrap_or(false))
-    }
-
     /// Lets the event of a step happen at another time instead, in a branch.
     pub fn retime(self, step: u64, at_us: u64) {
         self.settle();

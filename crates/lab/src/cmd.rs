@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 use sim::params::ParamValue;
-use sim::{Command, DiskMode, LinkChange, NodeId, Operation, ParamKey, Stamped};
+use sim::{Arg, Command, DiskMode, LinkChange, NodeId, Operation, ParamKey, Stamped};
 
 use crate::cast::Cast;
 use crate::error::InputError;
@@ -85,18 +85,34 @@ impl<'a> Resolver<'a> {
     }
 }
 
-type Resolve = dyn Fn(&Resolver<'_>) -> Result<Command<Value>, InputError>;
+/// An operation without its Rust type.
+pub(crate) struct ErasedOp {
+    pub id: &'static str,
+    pub args: Vec<Arg>,
+}
+
+impl ErasedOp {
+    fn of(op: &impl Operation) -> Self {
+        Self { id: op.name(), args: op.args() }
+    }
+}
+
+type Resolve = dyn Fn(&Resolver<'_>) -> Result<Command<ErasedOp>, InputError>;
 
 /// A command whose nodes are not resolved yet.
 pub struct LabCommand(Box<Resolve>);
 
 impl LabCommand {
-    fn new(resolve: impl Fn(&Resolver<'_>) -> Result<Command<Value>, InputError> + 'static) -> Self {
+    fn new(resolve: impl Fn(&Resolver<'_>) -> Result<Command<ErasedOp>, InputError> + 'static) -> Self {
         Self(Box::new(resolve))
     }
 
     /// The command as a run stores it. Fails for an unknown node or parameter, a value out of range, or a vacant role.
     pub fn resolve(&self, resolver: &Resolver<'_>) -> Result<Command<Value>, InputError> {
+        self.resolve_nodes(resolver)?.try_map_op(|op| Ok(ops::write_args(op.id, op.args, resolver.names)))
+    }
+
+    pub(crate) fn resolve_nodes(&self, resolver: &Resolver<'_>) -> Result<Command<ErasedOp>, InputError> {
         (self.0)(resolver)
     }
 
@@ -104,7 +120,7 @@ impl LabCommand {
     #[must_use]
     pub fn one_way(self) -> Self {
         Self::new(move |resolver| {
-            let mut command = self.resolve(resolver)?;
+            let mut command = self.resolve_nodes(resolver)?;
             match &mut command {
                 Command::Cut { both, .. }
                 | Command::Heal { both, .. }
@@ -133,7 +149,7 @@ impl LabCommand {
 /// For commands that have no constructor here.
 impl<Op: Operation + Clone + 'static> From<Command<Op>> for LabCommand {
     fn from(command: Command<Op>) -> Self {
-        Self::new(move |resolver| command.clone().try_map_op(|op| Ok(ops::write(&op, resolver.names))))
+        Self::new(move |_| command.clone().try_map_op(|op| Ok(ErasedOp::of(&op))))
     }
 }
 
@@ -152,20 +168,18 @@ impl TimedCommand {
     }
 }
 
-fn on_node(node: NodeRef, build: impl Fn(NodeId) -> Command<Value> + 'static) -> LabCommand {
+fn on_node(node: NodeRef, build: impl Fn(NodeId) -> Command<ErasedOp> + 'static) -> LabCommand {
     LabCommand::new(move |resolver| Ok(build(resolver.node(&node)?)))
 }
 
-fn on_link(from: NodeRef, to: NodeRef, build: impl Fn(NodeId, NodeId) -> Command<Value> + 'static) -> LabCommand {
+fn on_link(from: NodeRef, to: NodeRef, build: impl Fn(NodeId, NodeId) -> Command<ErasedOp> + 'static) -> LabCommand {
     LabCommand::new(move |resolver| Ok(build(resolver.node(&from)?, resolver.node(&to)?)))
 }
 
 /// Submits one of the lab's operations to a node.
 pub fn request(node: impl Into<NodeRef>, op: impl Operation + 'static) -> LabCommand {
     let node = node.into();
-    LabCommand::new(move |resolver| {
-        Ok(Command::Request { node: resolver.node(&node)?, op: ops::write(&op, resolver.names) })
-    })
+    LabCommand::new(move |resolver| Ok(Command::Request { node: resolver.node(&node)?, op: ErasedOp::of(&op) }))
 }
 
 /// Changes a parameter: `set(Config::TIMEOUT_MS, 150)`, `set(LATENCY, 10..=15)`, `set(Config::MODE, Mode::Async)`.

@@ -257,7 +257,7 @@ pub fn write(op: &impl Operation, names: &Names) -> Value {
     write_args(op.name(), op.args(), names)
 }
 
-fn write_args(id: &str, args: Vec<Arg>, names: &Names) -> Value {
+pub(crate) fn write_args(id: &str, args: Vec<Arg>, names: &Names) -> Value {
     let value = |arg: Arg| match arg {
         Arg::Node(node) => names.of(node).into(),
         Arg::Nodes(nodes) => nodes.into_iter().map(|node| Value::from(names.of(node))).collect(),

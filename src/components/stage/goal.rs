@@ -2,15 +2,15 @@
 //! lab's ([`lab::hints`]); it follows the run, also back in time.
 
 use catalog::address::Chrome;
+use lab::command::NamedCommand;
 use lab::{Goal, VariantKind};
 use leptos::prelude::*;
-use serde_json::Value;
 use session::Session;
 
 use crate::app::{use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::ring::use_ring;
-use crate::platform::{focus, runtime};
+use crate::platform::focus;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
@@ -51,7 +51,7 @@ pub fn Invitation() -> impl IntoView {
     };
     let act = |(label, commands)| view! { <ActButton label=label commands=commands /> };
     let acts = move || {
-        let (acts, tour) = goal.with(|goal| (goal.acts.clone(), goal.tour));
+        let (acts, tour) = goal.with(|goal| (goal.actions.clone(), goal.tour));
         let tour = (!tour.is_empty()).then(|| view! { <TourButton id=tour /> });
         view! {
             {acts.into_iter().map(act).collect_view()}
@@ -75,21 +75,13 @@ pub fn Invitation() -> impl IntoView {
     .into_any()
 }
 
-/// The commands of a button.
-fn parse_commands(commands: &str) -> Vec<Value> {
-    match runtime::parse_json(commands) {
-        Some(Value::Array(commands)) => commands,
-        _ => Vec::new(),
-    }
-}
-
 /// Restarts the run once the card has waited in vain. The style sheet hides disabled buttons beside it.
 #[component]
 fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
     let (app, playground) = (use_app(), use_playground());
     let missed = Memo::new(move |_| {
         playground.revision.track();
-        let is_enabled = |commands: &str| parse_commands(commands).iter().any(|command| playground.would(command));
+        let is_enabled = |commands: &[NamedCommand]| commands.iter().any(|command| playground.has_effect(command));
         playground.time_us.get() >= playground.read(Session::goal_deadline_us)
             && goal.with(|goal| goal.can_stall(is_enabled))
     });
@@ -107,14 +99,13 @@ fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
 
 /// Gives the commands that belong to a beat.
 #[component]
-fn ActButton(label: &'static str, commands: String) -> impl IntoView {
-    let commands = parse_commands(&commands);
+fn ActButton(label: &'static str, commands: Vec<NamedCommand>) -> impl IntoView {
     let playground = use_playground();
     let tried = commands.clone();
     view! {
         <button
-            disabled=move || !tried.iter().any(|command| playground.would(command))
-            on:click=move |_| playground.command_all(&commands)
+            disabled=move || !tried.iter().any(|command| playground.has_effect(command))
+            on:click=move |_| playground.execute_all(&commands)
         >
             {label}
         </button>

@@ -1,5 +1,6 @@
 //! What each lab invites to comes true on its cluster, as it is said, and is taken back by going back in time.
 
+use lab::command::NamedCommand;
 use lab::hints::Trigger;
 use lab::{Goal, VariantKind};
 use serde_json::json;
@@ -70,8 +71,8 @@ fn cut_off(session: &mut Session) {
 
 fn press(session: &mut Session, button: usize) {
     assert!(session.violation().is_none() || session.goal().expects_violation, "hidden: {:?}", session.goal());
-    for command in &serde_json::from_str::<Vec<serde_json::Value>>(&session.goal().acts[button].1).unwrap() {
-        session.apply(command).unwrap();
+    for command in &session.goal().actions[button].1 {
+        session.execute(command).unwrap();
     }
 }
 
@@ -99,10 +100,7 @@ fn heal_some_time_later(session: &mut Session) {
 
 /// Whether the card offers *Try again*.
 fn is_missed(session: &Session) -> bool {
-    let is_enabled = |commands: &str| {
-        let commands: Vec<serde_json::Value> = serde_json::from_str(commands).unwrap();
-        commands.iter().any(|command| session.would_change(command).unwrap())
-    };
+    let is_enabled = |commands: &[NamedCommand]| commands.iter().any(|command| session.has_effect(command));
     session.time_us() >= session.goal_deadline_us() && session.goal().can_stall(is_enabled)
 }
 
@@ -173,7 +171,7 @@ fn a_goal_is_missed_after_a_crash_at_the_wrong_moment_until_that_is_undone() {
 fn check_words(lab: &str, goal: &Goal) {
     assert!(!goal.title.is_empty() && !goal.text.is_empty(), "{lab}: {goal:?}");
     assert!(!goal.title.contains('{') && !goal.text.contains('{'), "{lab}: {goal:?}");
-    assert!(goal.acts.len() <= 2, "{lab}: {goal:?}");
+    assert!(goal.actions.len() <= 2, "{lab}: {goal:?}");
     for line in [&goal.title, &goal.text] {
         assert!(line.chars().count() <= LINE_CHARS, "{lab}: {line}");
     }
