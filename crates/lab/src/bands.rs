@@ -1,11 +1,11 @@
-//! The turning points of a run, gathered while it is simulated: who led and when, which step each command was.
+//! Timeline data collected during simulation: who led when, and at which step each command ran.
 //!
-//! [`Spans`] travel with the oracles. They know who leads at their own moment, so that a branch starts from what is
-//! exactly so where it leaves; whatever happens for the first time they enter into the [`BandLog`] of the branch that is
-//! shown. A step that is simulated again, on the way back or towards a record, enters nothing.
+//! [`Spans`] is part of the observer state, like the oracles. It knows the roles at its own point in time, so a new
+//! branch starts from the exact state at its fork. Each step is added to the current branch in the shared [`BandLog`]
+//! only once: replaying it, to seek back or to fetch a record, adds nothing.
 //!
-//! A branch keeps at most [`CLOSED_MAX`] bands that have ended: then the older half is merged, [`MERGED`] at a time,
-//! into bands that only say that there were many. What is merged stays merged, so the further back, the coarser.
+//! A branch keeps at most [`CLOSED_MAX`] finished bands. Beyond that, the older half is merged, [`MERGED`] at a time,
+//! into "many changes" bands. Merging is permanent, so older history gets coarser.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -20,28 +20,28 @@ use crate::names::Names;
 use crate::state::branch_name;
 use crate::violation::Violation;
 
-/// Most ended bands that a branch keeps.
+/// The maximum number of finished bands per branch.
 const CLOSED_MAX: usize = 512;
-/// How many of the oldest become one when there are too many.
+/// How many old bands are merged into one.
 const MERGED: usize = 16;
 
-/// What a note means for a node's role, for the bands of the timeline. What the roles are called is the lab's business.
+/// A change in a node's role, for the timeline's bands. Each lab names its own roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RoleChange {
-    /// The node that says so is in charge from now on, under this number.
+    /// The node takes charge, with this term or other number.
     Holds(u64),
-    /// It wants to be, under this number.
+    /// The node becomes a candidate, with this number.
     Seeks(u64),
-    /// It is neither any more.
+    /// The node is no longer in charge or a candidate.
     Ends,
 }
 
-/// What one node has been doing since when.
+/// A node's role and the point at which it began.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct RoleSpan {
     node: NodeId,
     kind: BandKind,
-    /// The term; of several elections in a row that it stood for, the first and the last.
+    /// The first and last term. They differ for a candidate in several consecutive elections.
     numbers: (u64, u64),
     from_step: u64,
     from_us: u64,
@@ -55,18 +55,18 @@ struct Closed {
     to_us: u64,
 }
 
-/// What is known of one branch.
+/// The timeline data of one branch.
 #[derive(Clone, Debug, Default)]
 struct BranchBands {
-    /// In the order of their ends.
+    /// Finished spans, ordered by end.
     closed: Vec<Closed>,
-    /// What lasts at the furthest moment that has been simulated.
+    /// The spans still open at the furthest simulated point.
     open: Vec<RoleSpan>,
     /// The steps of the commands that were applied, in order.
     commands: Vec<u64>,
-    /// The violations known at the furthest moment that has been simulated.
+    /// The violations known at the furthest simulated point.
     violations: Vec<Violation>,
-    /// The last step that has been entered.
+    /// The last step that was logged.
     last_step: u64,
 }
 
@@ -79,7 +79,7 @@ impl BranchBands {
         }
     }
 
-    /// Forgets everything after a moment.
+    /// Discards everything after the given step.
     fn truncate(&mut self, step: u64, time_us: u64) {
         self.closed.retain_mut(|closed| {
             if closed.span.kind == BandKind::Many && closed.span.from_step <= step && closed.to_step > step {
@@ -100,7 +100,7 @@ fn merge(chunk: &[Closed]) -> Closed {
     Closed { span: RoleSpan { kind: BandKind::Many, ..first.span }, ..*last }
 }
 
-/// What is known of all branches of a run.
+/// The timeline data of all branches of a run.
 #[derive(Debug)]
 pub struct BandLog {
     branches: Vec<BranchBands>,
@@ -113,10 +113,10 @@ impl BandLog {
     }
 }
 
-/// Who is in charge, and the log into which whatever has not been seen before is entered.
+/// The current roles, and a handle to the shared log.
 #[derive(Clone)]
 pub struct Spans {
-    /// At the watch's own moment; a handful, in the order in which they began.
+    /// The few spans open at this observer's point in time, ordered by start.
     open: Vec<RoleSpan>,
     log: Rc<RefCell<BandLog>>,
     /// The latest note, unless a command came after it: step, node and name. Guided search reads it.
@@ -131,7 +131,7 @@ impl Default for Spans {
 }
 
 impl Spans {
-    /// A new branch leaves the one that is shown at this moment.
+    /// Forks the current branch at the given point and switches to the new branch.
     pub fn fork(&self, step: u64, time_us: u64) {
         let mut log = self.log.borrow_mut();
         let mut branch = log.here().clone();
@@ -141,12 +141,12 @@ impl Spans {
         log.current = log.branches.len() - 1;
     }
 
-    /// Another branch is shown from now on.
+    /// Switches to another branch.
     pub fn switch(&self, branch: u32) {
         self.log.borrow_mut().current = branch as usize;
     }
 
-    /// A command is about to be taken back; `applied` counts from 0.
+    /// Truncates the log before a command that is about to be undone. `applied` is its zero-based index.
     pub fn undo(&self, applied: usize, time_us: u64) {
         let mut log = self.log.borrow_mut();
         let here = log.here();
@@ -155,7 +155,7 @@ impl Spans {
         }
     }
 
-    /// The present is the furthest moment that has been simulated: what lasts and what is violated is known.
+    /// Stores the open spans and the violations. Call it only at the furthest simulated point.
     pub fn arrive(&self, violations: Vec<Violation>) {
         let mut log = self.log.borrow_mut();
         let here = log.here();
@@ -163,7 +163,7 @@ impl Spans {
         here.violations = violations;
     }
 
-    /// Who is in charge (true) or wants to be (false), and under which number.
+    /// Returns each node that is in charge (true) or a candidate (false), with its number.
     pub fn roles(&self) -> impl Iterator<Item = (NodeId, bool, u64)> {
         self.open.iter().map(|span| (span.node, span.kind == BandKind::Holds, span.numbers.1))
     }
@@ -173,7 +173,7 @@ impl Spans {
         holds.map(|span| (span.node, span.numbers.1))
     }
 
-    /// Who has been in charge for longest at the watch's own moment, and who for shortest, each with its number.
+    /// Returns the oldest and the newest of the nodes currently in charge, each with its number.
     pub fn in_charge(&self) -> [Option<(NodeId, u64)>; 2] {
         [self.holders().next(), self.holders().next_back()]
     }
@@ -182,12 +182,12 @@ impl Spans {
         self.holders().count()
     }
 
-    /// Whether a node is in charge, or has a link from whoever is.
+    /// Whether a node is in charge or has a working link from a node that is.
     pub fn hears_holder(&self, node: NodeId, net: &Net) -> bool {
         self.holders().any(|(holder, _)| holder == node || net.link_up(holder, node))
     }
 
-    /// The steps of the commands that have been applied on the branch that is shown.
+    /// Returns the steps of the commands applied on the current branch.
     pub fn command_steps(&self) -> Vec<u64> {
         self.log.borrow_mut().here().commands.clone()
     }
@@ -196,7 +196,7 @@ impl Spans {
         self.log.borrow_mut().here().violations.clone()
     }
 
-    /// The bands of the branch that is shown, in their lanes.
+    /// Returns the current branch's bands, with lanes assigned.
     pub fn bands(&self, names: &Names, words: &Roles) -> Vec<Band> {
         let mut log = self.log.borrow_mut();
         let here = log.here();
@@ -205,7 +205,7 @@ impl Spans {
         in_lanes(closed.chain(open).map(|(span, to)| band(&span, to, names, words)).collect())
     }
 
-    /// Follows a change of one node's role; returns the span that it ends.
+    /// Applies a role change and returns the span that it closes, if any.
     fn change(&mut self, node: NodeId, change: RoleChange, (step, time_us): (u64, u64)) -> Option<Closed> {
         let place = self.open.iter().position(|span| span.node == node);
         let (kind, number) = match change {
@@ -215,7 +215,7 @@ impl Spans {
         };
         if let Some(place) = place {
             let span = &mut self.open[place];
-            // Who stands again because nobody won is still standing.
+            // A candidate that retries after a failed election stays in the same span.
             if kind == BandKind::Seeks && span.kind == kind {
                 span.numbers.1 = number;
                 return None;
@@ -230,7 +230,7 @@ impl Spans {
         Closed { span: self.open.remove(place), to_step: step, to_us: time_us }
     }
 
-    /// Enters a step into the log: the changes of roles in it, in order, and whether it was a command.
+    /// Records a step: its role changes, in order, and whether it was a command.
     pub fn enter(&mut self, at: (u64, u64), changes: Vec<(NodeId, RoleChange)>, command: bool) {
         if changes.is_empty() && !command {
             return;
@@ -253,7 +253,7 @@ impl Spans {
     }
 }
 
-/// Bands by their beginnings, each in a lane.
+/// Sorts bands by start and assigns their lanes.
 fn in_lanes(mut bands: Vec<Band>) -> Vec<Band> {
     // The sort is stable, so a span follows the candidacy that ended with the same step.
     view::order::by_key(&mut bands, |band| band.from_step);
@@ -261,7 +261,7 @@ fn in_lanes(mut bands: Vec<Band>) -> Vec<Band> {
     bands
 }
 
-/// Marks by their times.
+/// Sorts marks by time.
 pub fn in_order(mut marks: Vec<Mark>) -> Vec<Mark> {
     view::order::by_key(&mut marks, |mark| mark.at_us);
     marks
@@ -286,7 +286,7 @@ fn band(span: &RoleSpan, to: Option<(u64, u64)>, names: &Names, words: &Roles) -
     Band { kind, label, short, hue, lane: 0, lanes: 1, from_step, from_us, to }
 }
 
-/// From when to when nodes are paused, in µs.
+/// Returns the start and end of each node pause, in µs.
 pub fn pauses_us<Op>(commands: &[Stamped<Op>]) -> Vec<(u64, Option<u64>)> {
     let mut pauses: Vec<(NodeId, u64, Option<u64>)> = Vec::new();
     for Stamped { at_us, command, .. } in commands {
@@ -303,8 +303,8 @@ pub fn pauses_us<Op>(commands: &[Stamped<Op>]) -> Vec<(u64, Option<u64>)> {
     pauses.into_iter().map(|(_, from_us, to_us)| (from_us, to_us)).collect()
 }
 
-/// The marks of a branch's commands. What was done to several things at the same time is one mark; `steps` are those
-/// of the commands that were applied.
+/// Builds the timeline marks for a branch's commands. Simultaneous commands with the same action share a mark. `steps`
+/// holds the steps of the applied commands.
 pub fn command_marks(
     commands: &[Stamped<Value>],
     steps: &[u64],
@@ -330,9 +330,9 @@ pub fn command_marks(
         .collect()
 }
 
-/// Longer labels are cut to what was done.
+/// Labels longer than this are shortened to the action alone.
 const SHORT_MAX: usize = 12;
-/// Longer lists only count what else there is.
+/// Lists longer than this end in "and N more".
 const LISTED_MAX: usize = 4;
 
 fn list(items: &[&str]) -> String {
@@ -342,8 +342,7 @@ fn list(items: &[&str]) -> String {
     }
 }
 
-/// One branch: its parent, where it leaves that in µs, its commands, and the furthest time that it has been simulated to,
-/// in µs.
+/// A branch: its parent, fork time, commands and furthest simulated time.
 pub struct Course {
     pub id: BranchId,
     pub parent: Option<BranchId>,
@@ -352,7 +351,7 @@ pub struct Course {
     pub explored_us: u64,
 }
 
-/// All branches of a run, by their numbers, each named by what was done there.
+/// Describes all branches in id order, naming each after the command that distinguishes it.
 pub fn branches(courses: &[Course], shown: BranchId, action: impl Fn(&Command<Value>) -> String) -> Vec<Branch> {
     let commands_of = |branch: BranchId| &*courses[branch.0 as usize].commands;
     let branch = |&Course { id, parent, at_us, ref commands, explored_us }: &Course| {
@@ -374,7 +373,8 @@ pub fn branches(courses: &[Course], shown: BranchId, action: impl Fn(&Command<Va
     courses.iter().map(branch).collect()
 }
 
-/// The first command that one branch has and the other has not; in one that left the other, also the first that it lacks.
+/// Labels a branch with its first command that `other` lacks. If there is none and the branch was forked from `other`,
+/// uses the first command that it omits.
 fn name(
     here: &[Stamped<Value>],
     other: &[Stamped<Value>],
@@ -393,7 +393,7 @@ fn name(
     }
 }
 
-/// The commands of one list that are not in the other. Both are in the order of their times, and begin alike as a rule.
+/// Returns the commands that are not in `others`. Both lists are in time order and usually share a prefix.
 fn missing<'a>(commands: &'a [Stamped<Value>], others: &[Stamped<Value>]) -> Vec<&'a Stamped<Value>> {
     let alike = commands.iter().zip(others).take_while(|(one, other)| one == other).count();
     let (commands, others) = (&commands[alike..], &others[alike..]);
@@ -425,11 +425,11 @@ mod tests {
         let (first, last) = (branch.closed[0], *branch.closed.last().unwrap());
         assert_eq!((first.span.kind, first.span.from_step), (BandKind::Many, 0));
         assert_eq!((last.span.kind, last.to_step), (BandKind::Holds, count));
-        // Nothing is lost between them.
+        // The merged bands leave no gaps.
         assert!(branch.closed.windows(2).all(|pair| pair[0].to_step == pair[1].span.from_step));
         let kept = branch.closed.iter().filter(|closed| closed.span.kind == BandKind::Holds).count();
         assert!(kept >= CLOSED_MAX / 2);
-        // A branch that leaves in the middle of what is merged keeps the part before.
+        // A branch that forks inside a merged band keeps the part before the fork.
         let middle = first.to_step / 2;
         branch.truncate(middle, middle * 10);
         assert_eq!(branch.closed, [Closed { to_step: middle, to_us: middle * 10, ..first }]);

@@ -1,26 +1,26 @@
-//! What a lab dares people to do: a verdict to reach with few faults, in one of its variants.
+//! Challenges: reach a given verdict in one of a lab's variants with a limited number of faults.
 //!
-//! A challenge is data beside the lab's goal ([`LabInfo::challenges`](crate::info::LabInfo::challenges)). Whoever has reached it
-//! is told by the lab's own verdicts.
+//! A lab lists them in [`LabInfo::challenges`](crate::info::LabInfo::challenges). Its own verdicts decide whether one
+//! is solved.
 
-/// Something to achieve in a lab.
+/// A task for the user to solve in a lab.
 #[derive(Clone, Copy, Debug)]
 pub struct Challenge {
     /// Stable kebab-case identifier, unique within its lab.
     pub id: &'static str,
-    /// What there is to do, in one line.
+    /// The task, in one line.
     pub title: &'static str,
-    /// The variant in which it is done.
+    /// The id of the variant to use.
     pub variant: &'static str,
-    /// The property that tells.
+    /// The id of the property that decides success.
     pub property: &'static str,
-    /// How that has to stand, such as `violated`.
+    /// The status that the property must reach, such as `violated`.
     pub status: &'static str,
-    /// Most faults that it may take.
+    /// The maximum number of faults allowed.
     pub faults_max: usize,
 }
 
-/// A challenge in the variant `correct`.
+/// Declares a challenge for the `correct` variant.
 #[must_use]
 pub const fn challenge(
     id: &'static str,
@@ -32,7 +32,7 @@ pub const fn challenge(
 }
 
 impl Challenge {
-    /// The same in another variant.
+    /// Sets the variant.
     #[must_use]
     pub const fn within(self, variant: &'static str) -> Self {
         Self { variant, ..self }

@@ -1,4 +1,4 @@
-//! What commands do, in words: the same for every lab.
+//! Text descriptions of commands, shared by all labs.
 
 use serde_json::Value;
 use sim::{Command, DiskMode, LinkChange, MessageAct, NodeId, ParamKey, Stamped};
@@ -131,20 +131,20 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
     })
 }
 
-/// A command in a few words, from which marks, lists, branches and sentences about it are made.
+/// A short description of a command, used in timeline marks, lists, branch names and sentences.
 pub struct Words {
-    /// What it is done to: `n3`, `n1–n2`, `n3's disk`.
+    /// The target: `n3`, `n1–n2`, `n3's disk`.
     object: String,
-    /// What one does, and what has been done then: `hold` and `held`.
+    /// The imperative and the past participle: `hold` and `held`.
     verb: [&'static str; 2],
-    /// What belongs to the verb and stands behind the object: ` off`, ` to 5 ms`.
+    /// The text after the object: ` off`, ` to 5 ms`.
     rest: String,
-    /// What kind of mark it makes.
+    /// The kind of timeline mark.
     pub kind: MarkKind,
 }
 
 impl Words {
-    /// The words for a command. `message` is the kind of the message that it is about, where that is known.
+    /// Describes a command. `message` is the kind of the message that it targets, if known.
     pub fn of(command: &Command<Value>, message: Option<&str>, names: &Names, info: &LabInfo) -> Self {
         use MarkKind::{Fault, Repair, Request};
         let name = |node: &NodeId| names.of(*node).to_owned();
@@ -219,18 +219,18 @@ impl Words {
         Self { object, verb, rest, kind }
     }
 
-    /// As one would ask for it: `cut n3 off`.
+    /// Returns the imperative form: `cut n3 off`.
     pub fn action(&self) -> String {
         format!("{} {}{}", self.verb[0], self.object, self.rest)
     }
 
-    /// What it was done to, and what has been done: `n3`, `cut off`.
+    /// Returns the target and the past form: `n3`, `cut off`.
     pub fn done(self) -> (String, String) {
         (self.object, format!("{}{}", self.verb[1], self.rest))
     }
 }
 
-/// What a parameter is set to, with its unit.
+/// Formats a parameter's value with its unit.
 fn value_of(param: &ParamInfo, (low, high): (u64, u64)) -> String {
     let value = match (param.shape, param.to_json(Setting { low, high })) {
         (Shape::Choice(words), _) => words[low as usize].1.to_owned(),
@@ -241,8 +241,8 @@ fn value_of(param: &ParamInfo, (low, high): (u64, u64)) -> String {
     format!("{value} {}", param.unit).trim_end().to_owned()
 }
 
-/// What somebody did to a run, as a sentence, for whoever is sent it: the first fault, or else the first thing that was
-/// done. None where nothing was.
+/// Returns the time and a description of the first fault, for the recipient of a shared run. Falls back to the first
+/// command, and returns `None` if there are no commands.
 pub fn first_fault(commands: &[Stamped<Value>], words: impl Fn(&Command<Value>) -> Words) -> Option<(u64, String)> {
     let fault = |stamped: &&Stamped<Value>| words(&stamped.command).kind == MarkKind::Fault;
     let first = commands.iter().find(fault).or_else(|| commands.first())?;
@@ -257,13 +257,13 @@ pub fn first_fault(commands: &[Stamped<Value>], words: impl Fn(&Command<Value>) 
     Some((first.at_us, text))
 }
 
-/// What an operation is called.
+/// Returns the name of an operation in JSON form.
 fn operation(op: &Value) -> &str {
     let fields = || op.as_object()?.keys().next().map(String::as_str);
     op.as_str().or_else(fields).unwrap_or("a request")
 }
 
-/// How a link treats messages from now on.
+/// Describes a link's new conditions.
 fn manners(change: &LinkChange) -> String {
     if change.resets() {
         return "is reset to the default".to_owned();
@@ -288,12 +288,12 @@ fn manners(change: &LinkChange) -> String {
     said.join(", ")
 }
 
-/// `0.04 ms`, `5 ms`.
+/// Formats µs as milliseconds: `0.04 ms`, `5 ms`.
 pub fn milliseconds(us: u64) -> String {
     format!("{} ms", thousandths(us))
 }
 
-/// Millionths as percent, without the sign: `2.5`.
+/// Formats ppm as a percentage, without the percent sign: `2.5`.
 pub fn percent(ppm: u64) -> String {
     decimal(ppm / 10_000, format!("{:04}", ppm % 10_000))
 }

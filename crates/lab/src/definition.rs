@@ -1,4 +1,4 @@
-//! What a lab has to say about its system; everything else is common to all labs.
+//! The [`Lab`] trait, which each lab implements, and the types that it works with.
 
 use std::any::Any;
 
@@ -21,58 +21,58 @@ use crate::params::{ParamInfo, Setting, Settings, param};
 pub struct Setup<L: Lab> {
     /// The protocol's configuration.
     pub config: <L::Protocol as Protocol>::Config,
-    /// The machines and the network. Positions, and the parameters that the simulator knows by itself
-    /// ([`ClusterConfig::set`]), are filled in by [`Setup::of`].
+    /// The machines and the network. [`Setup::of`] fills in the positions and the parameters that the simulator handles
+    /// itself ([`ClusterConfig::set`]).
     pub cluster: ClusterConfig,
-    /// The oracles, before the first step.
+    /// The oracles in their initial state.
     pub oracle: L::Oracle,
-    /// What people call the nodes.
+    /// The node names.
     pub names: check::Names,
-    /// Where the nodes stand when nobody has moved them.
+    /// The default node positions.
     pub layout: Vec<Point>,
-    /// What the algorithm claims to survive.
+    /// The faults that the algorithm claims to tolerate.
     pub fault_model: FaultModel,
-    /// What sweeps ask of the nodes besides what clients do of their own accord.
+    /// Requests that sweeps issue in addition to the clients' own workload.
     pub planned_ops: Vec<PlannedOps<<L::Protocol as Protocol>::Op>>,
 }
 
-/// What a run has chosen of its lab.
+/// A run's lab, variant and settings.
 #[derive(Clone, Copy, Debug)]
 pub struct RunConfig<'a> {
     /// The lab.
     pub info: &'static LabInfo,
-    /// The version of its algorithm.
+    /// The selected variant.
     pub variant: &'static VariantInfo,
     settings: &'a Settings,
 }
 
 impl<'a> RunConfig<'a> {
-    /// A version of a lab's algorithm and what is set; a [`Run`](session::Run) knows its own.
+    /// Creates a configuration. `session::Run::config` returns the one for an existing run.
     #[must_use]
     pub const fn new(info: &'static LabInfo, variant: &'static VariantInfo, settings: &'a Settings) -> Self {
         Self { info, variant, settings }
     }
 
-    /// The range of a parameter; its default when the lab does not offer it.
+    /// Returns a parameter's range, or its default if the lab does not offer it.
     #[must_use]
     pub fn range(&self, param: &ParamInfo) -> (u64, u64) {
         let Setting { low, high } = self.settings.get(self.variant.overrides, self.info.param(param));
         (low, high)
     }
 
-    /// A parameter that counts something small.
+    /// Returns a parameter as a count, saturating at `u32::MAX`.
     #[must_use]
     pub fn count(&self, param: &ParamInfo) -> u32 {
         u32::try_from(self.range(param).0).unwrap_or(u32::MAX)
     }
 
-    /// A parameter in milliseconds, in µs.
+    /// Returns a millisecond parameter, converted to µs.
     #[must_use]
     pub fn us(&self, param: &ParamInfo) -> u64 {
         self.range_us(param).0
     }
 
-    /// A range in milliseconds, in µs.
+    /// Returns a millisecond range, converted to µs.
     #[must_use]
     pub fn range_us(&self, param: &ParamInfo) -> (u64, u64) {
         let (low, high) = self.range(param);
@@ -110,7 +110,7 @@ impl<'a> RunConfig<'a> {
         found.unwrap_or_else(|| panic!("{} has no parameter {key}", self.info.id))
     }
 
-    /// The mistakes of the variant: the flag that has its name, or none.
+    /// Returns the bug flags, with only the flag named after the variant set, if there is one.
     #[must_use]
     pub fn bugs<B: Flags>(&self) -> B {
         B::only(self.variant.id).unwrap_or_default()
@@ -118,8 +118,8 @@ impl<'a> RunConfig<'a> {
 }
 
 impl<L: Lab> Setup<L> {
-    /// The machines that have these names, with disks that need 1 ms unless a parameter says otherwise. What the algorithm survives, and
-    /// what sweeps ask of it, is still to be said: `Setup { fault_model, ..Setup::new(…) }`.
+    /// Creates a setup with one machine per name and a disk sync time of 1 ms, unless a parameter overrides it. The
+    /// fault model and planned operations start empty: `Setup { fault_model, ..Setup::new(…) }`.
     #[must_use]
     pub fn new(
         names: check::Names,
@@ -132,8 +132,8 @@ impl<L: Lab> Setup<L> {
         Self { config, cluster, oracle, names, layout, fault_model, planned_ops: Vec::new() }
     }
 
-    /// The cluster of a run, with what all labs have in common: where machines stand, how long messages and disks
-    /// need, and whether distance counts.
+    /// Calls [`Lab::setup`], then applies the settings common to all labs: node positions, network latency, disk sync
+    /// time and distance-based latency.
     #[must_use]
     pub fn of(run: RunConfig<'_>) -> Self {
         let mut setup = L::setup(run);
@@ -146,13 +146,13 @@ impl<L: Lab> Setup<L> {
     }
 }
 
-/// Everything of a run that a lab may look at to show something.
+/// The read-only view of a run from which a lab builds its displays.
 pub struct LabContext<'a, L: Lab> {
-    /// The cluster, at the moment that is shown.
+    /// The cluster at the displayed time.
     pub world: &'a World<L::Protocol>,
-    /// What the oracles have seen up to then.
+    /// The oracles' state at that time.
     pub oracle: &'a L::Oracle,
-    /// What people call the nodes.
+    /// The node names.
     pub names: &'a Names,
 }
 
@@ -164,15 +164,15 @@ impl<L: Lab> Clone for LabContext<'_, L> {
 
 impl<L: Lab> Copy for LabContext<'_, L> {}
 
-/// One algorithm as a lab, or as several that differ in their [`LabInfo`]. Implementations hold no
-/// state: everything lives in the run.
+/// Presents an algorithm as a lab, or as several labs that differ in their [`LabInfo`]. Implementations are stateless:
+/// all state lives in the run.
 pub trait Lab: Sized + 'static {
     /// The algorithm.
     type Protocol: Protocol<Op: Operation>;
-    /// Its checks.
+    /// The oracles that check it.
     type Oracle: Oracle<Self::Protocol>;
 
-    /// The cluster for a variant of a lab and its parameters.
+    /// Builds the cluster for a variant and its parameters.
     fn setup(run: RunConfig<'_>) -> Setup<Self>;
 
     /// False for settings under which the correct variant gives up a checked guarantee on purpose, such as fencing switched off.
@@ -181,12 +181,11 @@ pub trait Lab: Sized + 'static {
         true
     }
 
-    /// Fills in what is particular to the algorithm in a stage whose nodes, links and messages are
-    /// there already, in the order of their ids.
+    /// Adds algorithm-specific details to a stage that already has its nodes, links and messages, ordered by id.
     fn decorate_stage(world: &World<Self::Protocol>, names: &Names, stage: &mut Stage);
 
-    /// For how much of the last two seconds a node's workers were busy, in ppm, where an oracle counts it: a thin bar in
-    /// the node. Nodes that count it themselves say so in [`Lab::decorate_stage`].
+    /// Returns the utilization of a node's workers over the last two seconds, in ppm, if an oracle measures it. It is
+    /// drawn as a thin bar in the node. Nodes that measure it themselves report it in [`Lab::decorate_stage`].
     fn busy_ppm(_look: LabContext<'_, Self>, _node: NodeId) -> Option<u32> {
         None
     }
@@ -194,19 +193,20 @@ pub trait Lab: Sized + 'static {
     /// The shape and hue of a message. [`derived!`](crate::derived!) implements it from attributes.
     fn message_look(msg: &<Self::Protocol as Protocol>::Msg) -> (MessageShape, Option<u32>);
 
-    /// How many things a message carries, where that is worth a word beside it.
+    /// Returns the number of items in a message, if it should be shown beside the message.
     fn carries(_msg: &<Self::Protocol as Protocol>::Msg) -> Option<u32> {
         None
     }
 
-    /// A node's state as data, in documented fields. [`derived!`](crate::derived!) implements it from attributes.
+    /// Returns a node's state as JSON with documented fields. [`derived!`](crate::derived!) implements it from
+    /// attributes.
     fn detail(node: &Self::Protocol, names: &Names) -> Value;
 
     /// Describes a step in which the algorithm acted: a boot, a delivery, a timer or a request. All other steps read the same
     /// in every lab. It is only called for steps that are displayed; see [`crate::narration`].
     fn narrate(record: &Record<Self::Protocol>, names: &Names) -> Narration;
 
-    /// What a note means for the role of the node that says it, for the bands of the timeline.
+    /// Maps a note to a role change of the node that emitted it, for the timeline's bands.
     fn role_change(_note: &<Self::Protocol as Protocol>::Note) -> Option<RoleChange> {
         None
     }
@@ -214,26 +214,25 @@ pub trait Lab: Sized + 'static {
     /// The values of [`LabInfo::metrics`], in that order: see [`sim::Metrics`].
     fn metrics(oracle: &Self::Oracle) -> Vec<u64>;
 
-    /// The moment at which the lab opens, in µs, for a world at time 0.
+    /// Returns the time at which the lab opens, in µs, given the world at time 0.
     fn opening_us(world: &World<Self::Protocol>) -> u64;
 
-    /// What stands in one of the panes that [`LabInfo::lenses`] offers, by its id.
+    /// Builds the pane with this id, one of those listed in [`LabInfo::lenses`].
     fn pane(_id: &str, _look: LabContext<'_, Self>, _ask: &PaneAsk) -> Pane {
         Pane::default()
     }
 
-    /// What its clients asked and were told, where the lab is a store. On a page it comes with the panes.
+    /// Returns the clients' requests and responses, if the lab is a store. On the page, this code loads with the panes.
     fn transcript(_look: LabContext<'_, Self>) -> Option<Transcript> {
         None
     }
 
-    /// The answer to what a built-in lens asks ([`view::lens::Question`]); none for questions that are not about this
-    /// lab.
+    /// Answers a built-in lens's query ([`view::lens::Question`]), or returns `None` if it does not apply to this lab.
     fn answer(_question: &dyn Any, _look: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         None
     }
 
-    /// Whether a machine that starts again knows nothing of what was there before: another process in its place.
+    /// Whether a restarted machine is a new process with no knowledge of its past.
     const FORGETS: bool = false;
 }
 

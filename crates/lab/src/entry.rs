@@ -1,4 +1,4 @@
-//! A lab's code, as everybody may use it: functions without the lab's types.
+//! The type-erased entry points to a lab's code.
 
 use check::FaultModel;
 use serde_json::Value;
@@ -16,43 +16,43 @@ use crate::names::Names;
 use crate::ops::OpInfo;
 use crate::panes::{self, Panes};
 
-/// Opens a run: what it has chosen, its seed and its commands.
+/// Opens a run from its configuration, seed and commands.
 pub type Open = fn(RunConfig<'_>, u64, &[Stamped<Value>]) -> Result<Opened, InputError>;
 
-/// The fault model, the number of nodes, and the requests that a seed plans.
+/// Returns the fault model, the node count and the requests planned for a seed.
 pub type Workload = fn(RunConfig<'_>, u64) -> (FaultModel, u32, Vec<Stamped<Value>>);
 
-/// A lab and its code: how to use it without knowing its types.
+/// A lab's metadata and its type-erased functions.
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
-    /// What the lab is.
+    /// The lab's metadata.
     pub info: &'static LabInfo,
-    /// Opens the run of a seed under these commands at time 0.
+    /// Opens a run at time 0.
     pub open: Open,
-    /// What people call the nodes.
+    /// Returns the node names.
     pub names: fn(RunConfig<'_>) -> Names,
-    /// What stands in its panes; on a published page that comes later.
+    /// The pane functions. `None` in the published page, which loads them separately.
     pub panes: Option<Panes>,
-    /// Whether this is one of these operations.
+    /// Checks that a JSON value is one of the given operations.
     pub check_op: fn(&Value, &Names, &[OpInfo]) -> Result<(), InputError>,
-    /// What the algorithm claims to survive.
+    /// Returns the faults that the algorithm claims to tolerate.
     #[cfg(not(target_family = "wasm"))]
     pub fault_model: fn(RunConfig<'_>) -> FaultModel,
     /// [`Lab::is_sound`].
     #[cfg(not(target_family = "wasm"))]
     pub is_sound: fn(RunConfig<'_>) -> bool,
-    /// What the fault plan of a seed is made from.
+    /// Returns the inputs for a seed's fault plan.
     pub workload: Workload,
     /// Runs one seed under its fault plan.
     #[cfg(not(target_family = "wasm"))]
     pub sweep_seed: fn(RunConfig<'_>, u64) -> Swept,
-    /// Its small scopes, if it can be searched exhaustively.
+    /// The scopes for exhaustive search, if the lab supports it.
     #[cfg(not(target_family = "wasm"))]
     pub scopes: Option<Scopes>,
 }
 
 impl Entry {
-    /// The entry of a lab.
+    /// Creates the entry for a lab.
     #[must_use]
     pub const fn of<L: Lab>(info: &'static LabInfo) -> Self {
         Self {
@@ -73,12 +73,12 @@ impl Entry {
         }
     }
 
-    /// What looks into its runs; none on a page that has not fetched it.
+    /// Returns the pane functions, or `None` if the page has not loaded them yet.
     pub fn loaded_panes(&self) -> Option<&Panes> {
         self.panes.as_ref().or_else(|| panes::find(self.info))
     }
 
-    /// A node's state as data; null while it is down, and on a page that has not fetched the lab's panes.
+    /// Returns a node's state as JSON. It is null while the node is down or the lab's panes are not loaded.
     pub fn detail(&self, core: &dyn Core, node: NodeId, names: &Names) -> Value {
         self.loaded_panes().map_or(Value::Null, |panes| (panes.detail)(core, node, names))
     }

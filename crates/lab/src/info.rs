@@ -1,4 +1,4 @@
-//! A lab as data: what `list` prints and the page offers. It names no algorithm's types.
+//! Lab metadata, as printed by `list` and shown on the page. It does not depend on any algorithm's types.
 
 use sim::ParamKey;
 use view::lens::LensKind;
@@ -11,122 +11,124 @@ use crate::hints::{Action, Hint};
 use crate::ops::OpInfo;
 use crate::params::{ParamInfo, Setting};
 
-/// A lab as data: what `list` prints and what the page offers.
+/// The static description of a lab.
 #[derive(Clone, Copy, Debug)]
 pub struct LabInfo {
     /// Stable kebab-case identifier.
     pub id: &'static str,
-    /// Grows when its runs change: protocol, set-up, or draws. Runs say by which revision they were recorded.
+    /// Incremented when a change to the protocol, setup or random draws changes the lab's runs. Each run stores the
+    /// revision that recorded it.
     pub revision: u64,
-    /// What people call it.
+    /// The display name.
     pub title: &'static str,
-    /// What else people call it, kebab-case: second names wherever its identifier is one.
+    /// Alternative kebab-case names, accepted wherever the id is.
     pub aliases: &'static [&'static str],
-    /// The family it belongs to.
+    /// The id of the lab's family.
     pub family: &'static str,
-    /// What there is to see, in one sentence.
+    /// A one-sentence description.
     pub summary: &'static str,
-    /// What else people look for when they mean it: ideas and products.
+    /// Search keywords: related concepts and products.
     pub topics: &'static [&'static str],
-    /// What a newcomer is invited to try: a heading and a sentence or two.
+    /// The opening prompt for a new user: a heading and a sentence or two.
     pub prompt: (&'static str, &'static str),
-    /// What the invitation offers as buttons: at most two.
+    /// The prompt's buttons: at most two.
     pub actions: &'static [Action],
-    /// What is said once somebody has followed the invitation, and what comes of it.
+    /// The hints shown after the user follows the prompt.
     pub hints: &'static [Hint],
-    /// What it dares people to do.
+    /// The lab's challenges.
     pub challenges: &'static [Challenge],
-    /// `correct` first, then the classic mistakes.
+    /// The variants: `correct` first, then the classic bugs.
     pub variants: &'static [VariantInfo],
-    /// What can be set.
+    /// The configurable parameters.
     pub params: &'static [ParamInfo],
-    /// What the page sets when it opens the lab and nobody asks for a variant, as texts: a default that is better to begin
-    /// with than to work with. Such a run says so in its settings, so links and recordings mean what they meant.
+    /// Settings, as key and value text, that the page applies when it opens the lab without a requested variant. They
+    /// give a better first scene than the defaults. The run stores them explicitly, so existing links and recordings
+    /// keep their meaning.
     pub opens_with: &'static [(&'static str, &'static str)],
-    /// What could be set once: recorded runs still name it, and it changes nothing any more.
+    /// Former parameters. Recorded runs may still name them, but they have no effect.
     pub retired: &'static [ParamInfo],
-    /// What clients can ask of a node.
+    /// The operations that clients can request.
     pub ops: &'static [OpInfo],
-    /// Names of the numbers that a run reports.
+    /// The names of the metrics that a run reports.
     pub metrics: &'static [&'static str],
-    /// Simulated seconds per real second at which it is best watched.
+    /// The default playback speed, in simulated seconds per real second.
     pub speed: f64,
-    /// Who can be in charge, in words; none where nobody is.
+    /// The names of the leadership roles, or `None` if the lab has none.
     pub roles: Option<&'static Roles>,
-    /// What its stage shows at first.
+    /// The initial stage view.
     pub picture: Picture,
-    /// What its card shows.
+    /// The animation on the lab's card.
     pub showcase: Showcase,
-    /// The ways to look at it, in the order in which they are offered.
+    /// The available lenses, in display order.
     pub lenses: &'static [LensKind],
-    /// Those that are open at first.
+    /// The lenses that are open initially.
     pub opening_lenses: &'static [LensKind],
 }
 
-/// What is said of a lab before its code is there.
+/// The part of a lab's metadata that is available before its code is loaded.
 #[derive(Clone, Copy, Debug)]
 pub struct Card {
-    /// Its identifier.
+    /// The lab's id.
     pub id: &'static str,
-    /// What people call it.
+    /// The display name.
     pub title: &'static str,
-    /// What else people call it.
+    /// Alternative names.
     pub aliases: &'static [&'static str],
-    /// The family it belongs to.
+    /// The id of the lab's family.
     pub family: &'static str,
-    /// What there is to see, in one sentence.
+    /// A one-sentence description.
     pub summary: &'static str,
-    /// What else people look for when they mean it: ideas and products.
+    /// Search keywords: related concepts and products.
     pub topics: &'static [&'static str],
-    /// What its variants are called, but for the first, which is right.
+    /// The titles of all variants except the first, which is the correct one.
     pub mistakes: &'static [&'static str],
-    /// How many of them are wrong; the others only cost more.
+    /// How many of those variants are bugs. The rest are only less efficient.
     pub bugs: usize,
 }
 
 impl Card {
-    /// Whether the lab goes by this name: its identifier, or another one.
+    /// Whether `name` is the lab's id or one of its aliases.
     #[must_use]
     pub fn is_called(&self, name: &str) -> bool {
         self.id == name || self.aliases.contains(&name)
     }
 }
 
-/// A lab's words for who is in charge: for the bands of the timeline, for what one can jump to, and for whom one cuts off.
+/// A lab's terms for leadership, used in timeline bands, jump targets and the action that isolates the leader.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Roles {
-    /// Who is in charge: `leader`. The stage says who that is ([`view::Node::in_charge`]).
+    /// The role of the node in charge: `leader`. The stage identifies that node ([`view::Node::in_charge`]).
     pub holder: &'static str,
-    /// What a band says of a node that holds the role: empty, or `in doubt`.
+    /// The band label for a node that holds the role: empty, or `in doubt`.
     pub holds: &'static str,
-    /// Who wants the role, or waits to hear from who has it: `candidate`. The stage dashes its ring
-    /// ([`view::Node::contends`]).
+    /// The role of a node that competes for leadership or waits to hear from the leader: `candidate`. The stage draws
+    /// its ring dashed ([`view::Node::contends`]).
     pub seeker: &'static str,
-    /// What a band says of a node that wants the role: `stands`.
+    /// The band label for a node that seeks the role: `stands`.
     pub seeks: &'static str,
-    /// What bands are numbered by: `term`.
+    /// The name of the counter that numbers the bands: `term`.
     pub number: &'static str,
-    /// What one jumps to where a band begins: `Election`.
+    /// The name of the jump target at the start of a band: `Election`.
     pub turning: &'static str,
 }
 
-/// A short piece of a run that shows what a lab is about, to be repeated.
+/// A short, looping excerpt of a run that shows the lab's main idea.
 #[derive(Clone, Copy, Debug)]
 pub struct Showcase {
-    /// Builds the commands of the run, in order of time. It plays `correct` with seed 1.
+    /// Builds the run's commands, in time order. The run uses the `correct` variant and seed 1.
     pub commands: fn() -> Vec<TimedCommand>,
-    /// Where it begins, in simulated µs.
+    /// The start of the excerpt, in simulated µs.
     pub from_us: u64,
-    /// Where it ends, in simulated µs.
+    /// The end of the excerpt, in simulated µs.
     pub until_us: u64,
-    /// The moment that stands for all of it where nothing moves, in simulated µs.
+    /// The time of the still frame shown when there is no animation, in simulated µs.
     pub still_us: u64,
     /// Simulated seconds per real second.
     pub speed: f64,
 }
 
 impl LabInfo {
-    /// What a lab fills in as it has something to say.
+    /// Defaults for the fields that a lab leaves out: `..LabInfo::BASE`.
     pub const BASE: Self = Self {
         id: "",
         revision: 1,
@@ -153,7 +155,7 @@ impl LabInfo {
         opening_lenses: &[],
     };
 
-    /// What is said of it before its code is there, but for its mistakes.
+    /// Returns the lab's card, with [`Card::mistakes`] left empty.
     #[must_use]
     pub const fn card(&self) -> Card {
         let Self { id, title, aliases, family, summary, topics, variants, .. } = *self;
@@ -165,7 +167,7 @@ impl LabInfo {
         Card { id, title, aliases, family, summary, topics, mistakes: &[], bugs }
     }
 
-    /// What its classic mistakes are called: all variants but the first, which is right.
+    /// Returns the titles of all variants except the first, which is the correct one.
     #[must_use]
     pub const fn mistakes<const COUNT: usize>(&self) -> [&'static str; COUNT] {
         let mut titles = [""; COUNT];
@@ -177,19 +179,19 @@ impl LabInfo {
         titles
     }
 
-    /// This lab's version of a parameter, which may have another default; as given, when the lab
+    /// Returns this lab's declaration of a parameter, which may have a different default, or `param` itself if the lab
     /// does not offer it.
     #[must_use]
     pub fn param<'a>(&'a self, param: &'a ParamInfo) -> &'a ParamInfo {
         self.params.iter().find(|known| known.key == param.key).unwrap_or(param)
     }
 
-    /// The parameter that a command with this key sets, or once set.
+    /// Finds a current or retired parameter by its command key.
     pub fn param_set_by(&self, key: ParamKey) -> Option<&'static ParamInfo> {
         self.params.iter().chain(self.retired).find(|param| param.id() == key)
     }
 
-    /// The parameter with this name that a command can set, or once could.
+    /// Finds a live or retired parameter by name.
     pub fn live_param(&self, key: &str) -> Result<&'static ParamInfo, InputError> {
         let live = || self.params.iter().filter(|param| param.live);
         live().chain(self.retired).find(|param| param.key == key).ok_or_else(|| {
@@ -205,7 +207,7 @@ impl LabInfo {
         })
     }
 
-    /// The panes that it offers.
+    /// Returns the panes among the lab's lenses.
     pub fn panes(&self) -> impl Iterator<Item = &'static PaneInfo> {
         self.lenses.iter().filter_map(|kind| match kind {
             LensKind::Pane(info) => Some(*info),
@@ -213,13 +215,13 @@ impl LabInfo {
         })
     }
 
-    /// The lens with this identifier: one that it offers, or any that is built in.
+    /// Finds a lens by id, among the lab's own and all built-in lenses.
     #[must_use]
     pub fn lens(&self, id: &str) -> Option<LensKind> {
         self.lenses.iter().copied().find(|kind| kind.id() == id).or_else(|| LensKind::parse(id))
     }
 
-    /// The variant with this identifier.
+    /// Finds a variant by id.
     pub fn variant(&'static self, id: &str) -> Result<&'static VariantInfo, InputError> {
         self.variants.iter().find(|variant| variant.id == id).ok_or_else(|| {
             let known: Vec<_> = self.variants.iter().map(|variant| variant.id).collect();
@@ -231,42 +233,42 @@ impl LabInfo {
     }
 }
 
-/// One version of a lab's algorithm.
+/// A variant of a lab's algorithm.
 #[derive(Debug)]
 pub struct VariantInfo {
     /// Stable kebab-case identifier.
     pub id: &'static str,
-    /// What people call it.
+    /// The display name.
     pub title: &'static str,
-    /// The mistake in one sentence.
+    /// A one-sentence description of how the variant behaves.
     pub summary: &'static str,
-    /// What kind of version it is.
+    /// Whether it is correct, a bug or only less efficient.
     pub kind: VariantKind,
-    /// Parameters that have other defaults in it.
+    /// Parameter defaults that this variant overrides.
     pub overrides: &'static [(&'static str, Setting)],
 }
 
 impl VariantInfo {
-    /// The same, with other defaults of parameters.
+    /// Sets the parameter defaults that the variant overrides.
     #[must_use]
     pub const fn with(self, overrides: &'static [(&'static str, Setting)]) -> Self {
         Self { overrides, ..self }
     }
 }
 
-/// What kind of version a variant is.
+/// The classification of a variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VariantKind {
-    /// The algorithm as published.
+    /// The correct algorithm.
     Correct,
-    /// Some oracle catches it.
+    /// A bug that an oracle detects.
     Bug,
-    /// It is only worse.
+    /// Correct, but less efficient.
     Cost,
 }
 
 impl VariantKind {
-    /// The name used in data.
+    /// The serialized name.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -277,7 +279,7 @@ impl VariantKind {
     }
 }
 
-/// The lenses of a lab: its own, and behind them those that every lab offers.
+/// Builds a lab's lens list: its own lenses, followed by those that every lab offers.
 #[macro_export]
 macro_rules! lenses {
     ($($own:expr),* $(,)?) => {{

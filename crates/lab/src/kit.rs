@@ -1,4 +1,4 @@
-//! The kit for labs: what several labs declare, word and do alike.
+//! Helpers for variants, parameters and stage decoration that several labs share.
 
 use algorithms::traffic::Histogram;
 use sim::{Flag, NodeId, Protocol, World};
@@ -8,25 +8,25 @@ use view::{Stage, shapes};
 use crate::info::{VariantInfo, VariantKind};
 use crate::params::{ParamInfo, Setting, Shape, number};
 
-/// The algorithm as published; `summary` says what makes it right.
+/// Declares the correct variant. `summary` explains why it is correct.
 #[must_use]
 pub const fn correct(summary: &'static str) -> VariantInfo {
     VariantInfo { id: "correct", title: "as published", summary, kind: VariantKind::Correct, overrides: &[] }
 }
 
-/// A variant with a mistake that some oracle catches.
+/// Declares a variant with a bug that an oracle detects.
 #[must_use]
 pub const fn bug(flag: Flag) -> VariantInfo {
     VariantInfo { id: flag.name, title: flag.title, summary: flag.summary, kind: VariantKind::Bug, overrides: &[] }
 }
 
-/// A variant that is only worse.
+/// Declares a variant that is correct but less efficient.
 #[must_use]
 pub const fn cost(flag: Flag) -> VariantInfo {
     VariantInfo { kind: VariantKind::Cost, ..bug(flag) }
 }
 
-/// A parameter that is an inclusive range of whole numbers.
+/// Declares a parameter that is an inclusive range of integers.
 #[must_use]
 pub const fn range(
     key: &'static str,
@@ -38,13 +38,13 @@ pub const fn range(
     ParamInfo { key, title, shape: Shape::Range, default: Setting { low, high }, min, max, unit, live: false }
 }
 
-/// The same parameter, as one that can change while the cluster runs.
+/// Makes a parameter changeable while the cluster runs.
 #[must_use]
 pub const fn live(param: ParamInfo) -> ParamInfo {
     ParamInfo { live: true, ..param }
 }
 
-/// How long a message needs, by default.
+/// The default one-way message latency.
 pub const LATENCY: ParamInfo = live(range("latency-ms", "One-way latency", (5, 15), (0, 10_000), "ms"));
 
 /// How long a disk takes to sync one write.
@@ -56,14 +56,13 @@ pub const fn servers(default: u64, limits: (u64, u64)) -> ParamInfo {
     number("nodes", "Servers", default, limits, "")
 }
 
-/// The hue of a number that counts terms or transactions: they take hues in turn, and 0, in which nothing has happened, is
-/// grey.
+/// Maps a term or transaction number to a hue, cycling through the palette. Zero, the initial value, is gray.
 #[must_use]
 pub fn hue(number: u64) -> Option<u32> {
     number.checked_sub(1).map(|index| (index % u64::from(shapes::HUES)) as u32)
 }
 
-/// How long something took, measured in µs, as a pane shows it: in ms, with its median, p95 and p99.
+/// Converts latencies measured in µs to a pane histogram in ms, with p50, p95 and p99 marked.
 #[must_use]
 pub fn latencies(caption: &str, measured: &Histogram) -> pane::Histogram {
     let whole = |us: u64| i64::try_from(us).unwrap_or(i64::MAX);
@@ -78,14 +77,15 @@ pub fn latencies(caption: &str, measured: &Histogram) -> pane::Histogram {
     }
 }
 
-/// A moment shortly before the first timer runs out for which `counts` holds, in µs: where a lab is best opened.
+/// Returns the time `lead_us` before the first timer that matches `counts` fires, in µs. Use it for
+/// [`Lab::opening_us`](crate::Lab::opening_us).
 pub fn before_first<P: Protocol>(world: &World<P>, lead_us: u64, counts: impl Fn(NodeId, P::Timer) -> bool) -> u64 {
     let running = world.node_ids().flat_map(|id| world.timers(id).map(move |running| (id, running)));
     let due_us = running.filter(|(id, running)| counts(*id, running.timer)).map(|(_, running)| running.due_us);
     due_us.min().unwrap_or(0).saturating_sub(lead_us)
 }
 
-/// Leaves clients, which are drawn small, in the background: their links are quiet, and they do not talk to each other.
+/// De-emphasizes clients (the small nodes): dims their links and removes the links between them.
 pub fn quiet_clients(stage: &mut Stage) {
     let small: Vec<bool> = stage.nodes.iter().map(|node| node.small).collect();
     for link in &mut stage.links {
@@ -94,13 +94,13 @@ pub fn quiet_clients(stage: &mut Stage) {
     stage.links.retain(|link| !(small[link.a] && small[link.b]));
 }
 
-/// Leaves out the links for which `rare` holds, by the places of their ends, unless they are cut or a message is on them.
+/// Hides the links for which `rare` returns true, given their node indices, unless they are cut or carry a message.
 pub fn hide_idle_links(stage: &mut Stage, rare: &dyn Fn(usize, usize) -> bool) {
     let busy = |a, b| stage.messages.iter().any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)));
     stage.links.retain(|link| !rare(link.a, link.b) || !link.up() || busy(link.a, link.b));
 }
 
-/// A value in at most twenty letters, as there is room for beside a node.
+/// Truncates a value to twenty characters, so that it fits beside a node.
 #[must_use]
 pub fn shortened(value: &str) -> String {
     let value = value.trim_end();
@@ -111,7 +111,8 @@ pub fn shortened(value: &str) -> String {
     }
 }
 
-/// Equal values have equal hues, and others have others. A value keeps its hue, unless another one has it already.
+/// Assigns equal hues to equal values and, while hues last, different hues to different values. A value's hue comes
+/// from its hash, unless an earlier value has taken that hue.
 #[must_use]
 pub fn hues(values: &[Option<String>]) -> Vec<Option<u32>> {
     let mut taken: Vec<(&str, u32)> = Vec::new();

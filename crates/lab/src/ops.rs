@@ -1,7 +1,7 @@
-//! What clients can ask of nodes. A lab declares its operations with the kinds of their arguments; how they are read and
-//! written as data, their examples and the page's form all follow from that.
+//! Client operations. A lab declares each operation with its argument kinds. The JSON form, the examples and the page's
+//! input form are derived from that declaration.
 //!
-//! As data an operation is its name, or an object whose one field has its name: `"time-out"`, `{"get": "x"}`,
+//! In JSON, an operation is its name, or an object with a single field of that name: `"time-out"`, `{"get": "x"}`,
 //! `{"put": ["x", 1]}`.
 
 use serde_json::{Value, json};
@@ -11,129 +11,129 @@ use crate::error::InputError;
 use crate::json::{kind_of, one_line};
 use crate::names::Names;
 
-/// Numbers stay exact on their way through JavaScript up to here, in both directions.
+/// The largest magnitude at which JavaScript represents every integer exactly.
 pub const NUMBER_MAX: i64 = (1 << 53) - 1;
 
-/// Something a client can ask of a node.
+/// An operation that a client can request from a node.
 #[derive(Debug)]
 pub struct OpInfo {
     /// Stable identifier; the first word of the operation.
     pub id: &'static str,
-    /// What a button says.
+    /// The button label.
     pub title: &'static str,
-    /// What it does, in one sentence.
+    /// A one-sentence description.
     pub summary: &'static str,
-    /// What it takes.
+    /// The arguments.
     pub args: &'static [ArgInfo],
-    /// Whom it is asked of.
+    /// The nodes that accept it.
     pub of: Asked,
 }
 
-/// Whom an operation is asked of.
+/// The nodes that accept an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asked {
     /// Servers only.
     Servers,
-    /// Clients, which ask servers in their turn and retry, or servers directly.
+    /// Servers, and also clients, which forward it to a server and retry.
     Anybody,
 }
 
 /// An argument of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ArgInfo {
-    /// What a field in a form is called.
+    /// The label of its form field.
     pub name: &'static str,
-    /// What it may be.
+    /// The values that it accepts.
     pub kind: ArgKind,
-    /// Whether a text is taken letter by letter, with spaces around it.
+    /// Whether text is taken verbatim, including surrounding spaces.
     pub typed: bool,
 }
 
-/// What an argument may be, with an example.
+/// The type of an argument. Each variant's first field is an example value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ArgKind {
     /// The name of a node.
     Node(&'static str),
-    /// Names of nodes, one or more, at most so many, none twice in a row.
+    /// A nonempty list of node names with a maximum length. No node may appear twice in a row.
     Nodes(&'static [&'static str], usize),
-    /// A whole number; the smallest and the largest.
+    /// An integer with inclusive bounds.
     Number(i64, (i64, i64)),
-    /// A key of 1 to so many bytes.
+    /// A nonempty key with a maximum length in bytes.
     Key(&'static str, usize),
-    /// A text of 1 to so many characters, none of them a control character. Spaces around it go, unless it is
-    /// [`typed`].
+    /// Nonempty text without control characters, with a maximum length in characters. Surrounding spaces are trimmed
+    /// unless it is [`typed`].
     Text(&'static str, usize),
 }
 
-/// An operation without arguments, asked of servers.
+/// Declares a server operation without arguments.
 #[must_use]
 pub const fn op(id: &'static str, title: &'static str, summary: &'static str) -> OpInfo {
     OpInfo { id, title, summary, args: &[], of: Asked::Servers }
 }
 
-/// An argument that is a node.
+/// Declares a node argument.
 #[must_use]
 pub const fn node(name: &'static str, example: &'static str) -> ArgInfo {
     ArgInfo { name, kind: ArgKind::Node(example), typed: false }
 }
 
-/// An argument that is a list of nodes, at most so many.
+/// Declares an argument that lists at most `most` nodes.
 #[must_use]
 pub const fn nodes(name: &'static str, example: &'static [&'static str], most: usize) -> ArgInfo {
     ArgInfo { name, kind: ArgKind::Nodes(example, most), typed: false }
 }
 
-/// An argument that is a key.
+/// Declares a key argument.
 #[must_use]
 pub const fn key(example: &'static str, bytes_max: usize) -> ArgInfo {
     ArgInfo { name: "Key", kind: ArgKind::Key(example, bytes_max), typed: false }
 }
 
-/// An argument that is a whole number.
+/// Declares an integer argument.
 #[must_use]
 pub const fn number(name: &'static str, example: i64, limits: (i64, i64)) -> ArgInfo {
     ArgInfo { name, kind: ArgKind::Number(example, limits), typed: false }
 }
 
-/// An argument that is a text.
+/// Declares a text argument.
 #[must_use]
 pub const fn text(name: &'static str, example: &'static str, chars_max: usize) -> ArgInfo {
     ArgInfo { name, kind: ArgKind::Text(example, chars_max), typed: false }
 }
 
-/// An argument that is a text as somebody types it: a space alone is one, too.
+/// Declares a text argument that is not trimmed, so a single space is valid.
 #[must_use]
 pub const fn typed(name: &'static str, example: &'static str, chars_max: usize) -> ArgInfo {
     ArgInfo { typed: true, ..text(name, example, chars_max) }
 }
 
 impl OpInfo {
-    /// The same operation with arguments.
+    /// Sets the arguments.
     #[must_use]
     pub const fn with(self, args: &'static [ArgInfo]) -> Self {
         Self { args, ..self }
     }
 
-    /// The same operation, asked of clients as well.
+    /// Lets clients accept the operation too.
     #[must_use]
     pub const fn of_anybody(self) -> Self {
         Self { of: Asked::Anybody, ..self }
     }
 
-    /// An example of it, as it stands in a command's `op`.
+    /// Returns an example, in the form of a command's `op` field.
     #[must_use]
     pub fn example(&self) -> Value {
         let values: Vec<Value> = self.args.iter().map(ArgInfo::example).collect();
         self.written(values)
     }
 
-    /// The example as text.
+    /// Returns the example as one line of text.
     #[must_use]
     pub fn form(&self) -> String {
         one_line(&self.example())
     }
 
-    /// The operation with the values of its arguments, as data.
+    /// Serializes the operation with the given argument values.
     #[must_use]
     pub fn written(&self, mut values: Vec<Value>) -> Value {
         match (self.args, values.len()) {
@@ -143,7 +143,7 @@ impl OpInfo {
         }
     }
 
-    /// The complaint about an argument that the operation cannot take.
+    /// Builds the error for an invalid argument.
     fn unlike(&self, argument: &Value) -> InputError {
         if self.args.is_empty() {
             return InputError::new(self.id, "takes nothing: it is written as a text");
@@ -174,7 +174,7 @@ impl ArgInfo {
         }
     }
 
-    /// Reads a value; none for one of another kind, an error for a name that nobody has.
+    /// Parses a value. Returns `None` if its type or range is wrong, and an error for an unknown node name.
     fn read(&self, value: &Value, names: &Names) -> Result<Option<Arg>, InputError> {
         Ok(match (self.kind, value) {
             (ArgKind::Node(_), Value::String(name)) => Some(Arg::Node(names.find(name)?)),
@@ -203,18 +203,18 @@ impl ArgInfo {
     }
 }
 
-/// Reads one of these operations. The error says which there are.
+/// Parses one of the `known` operations. The error for an unknown one lists them.
 ///
 /// # Panics
 ///
-/// When a lab has declared other arguments than its operation has; a test makes every operation of the catalogue from its
-/// example.
+/// If the lab's declared arguments do not match its operation type. A test builds every operation in the catalog from
+/// its example.
 pub fn read<O: Operation>(value: &Value, names: &Names, known: &[OpInfo]) -> Result<O, InputError> {
     let (id, args) = read_args(value, names, known)?;
     Ok(O::read(id, &mut args.into_iter()).unwrap_or_else(|| panic!("{id} has other arguments")))
 }
 
-/// Reads the name and the arguments of one of these operations.
+/// Parses the name and arguments of one of the `known` operations.
 fn read_args(value: &Value, names: &Names, known: &[OpInfo]) -> Result<(&'static str, Vec<Arg>), InputError> {
     let list = || known.iter().map(OpInfo::form).collect::<Vec<_>>().join(", ");
     let (word, argument) = match value {
@@ -251,7 +251,7 @@ fn read_args(value: &Value, names: &Names, known: &[OpInfo]) -> Result<(&'static
     Ok((info.id, args))
 }
 
-/// Writes an operation.
+/// Serializes an operation.
 #[must_use]
 pub fn write(op: &impl Operation, names: &Names) -> Value {
     write_args(op.name(), op.args(), names)

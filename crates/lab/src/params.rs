@@ -1,4 +1,4 @@
-//! A lab's parameters: what can be set, in which range, in which unit.
+//! Lab parameters: their declarations, bounds, units and values.
 
 use serde_json::Value;
 pub use sim::params::ParamKind as Shape;
@@ -9,14 +9,14 @@ use crate::error::{InputError, alternatives};
 /// The value of a parameter: `low == high` for a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// Lower end.
+    /// The lower bound.
     pub low: u64,
-    /// Upper end, included.
+    /// The upper bound, inclusive.
     pub high: u64,
 }
 
 impl Setting {
-    /// One number.
+    /// Creates a single-number setting.
     #[must_use]
     pub const fn number(value: u64) -> Self {
         Self { low: value, high: value }
@@ -28,11 +28,11 @@ impl Setting {
 pub struct ParamInfo {
     /// Stable kebab-case key; ends in its unit where it has one.
     pub key: &'static str,
-    /// What people call it.
+    /// The display name.
     pub title: &'static str,
-    /// What it accepts.
+    /// The kind of value that it accepts.
     pub shape: Shape,
-    /// Its value when nobody sets it.
+    /// The default value.
     pub default: Setting,
     /// Smallest number accepted.
     pub min: u64,
@@ -40,11 +40,11 @@ pub struct ParamInfo {
     pub max: u64,
     /// Its unit, such as `ms`; empty for counts.
     pub unit: &'static str,
-    /// Whether it can be changed while the run goes on.
+    /// Whether it can be changed during a run.
     pub live: bool,
 }
 
-/// A parameter that is declared on a field of a configuration: `param(Config::TIMEOUT_MS)`.
+/// Converts a parameter declared on a configuration field: `param(Config::TIMEOUT_MS)`.
 #[must_use]
 pub const fn param(spec: ParamSpec) -> ParamInfo {
     let ParamSpec { key, title, kind, default: (low, high), bounds: (min, max), unit, live } = spec;
@@ -57,7 +57,7 @@ impl From<ParamInfo> for ParamKey {
     }
 }
 
-/// A parameter that is a number and stays as it is while a lab runs.
+/// Declares a numeric parameter that is fixed for the whole run.
 pub const fn number(
     key: &'static str,
     title: &'static str,
@@ -68,14 +68,14 @@ pub const fn number(
     ParamInfo { key, title, shape: Shape::Number, default: Setting::number(default), min, max, unit, live: false }
 }
 
-/// A parameter that is on or off.
+/// Declares an on/off parameter.
 #[must_use]
 pub const fn switch(key: &'static str, title: &'static str, on: bool) -> ParamInfo {
     let default = Setting::number(on as u64);
     ParamInfo { key, title, shape: Shape::Switch, default, min: 0, max: 1, unit: "", live: false }
 }
 
-/// A parameter that is one of some words, each with what people call it; the first one unless somebody sets it.
+/// Declares a choice among `(id, title)` pairs. The first is the default.
 #[must_use]
 pub const fn choice(
     key: &'static str,
@@ -88,37 +88,37 @@ pub const fn choice(
 }
 
 impl ParamInfo {
-    /// The same parameter with another default.
+    /// Sets the default value.
     #[must_use]
     pub const fn by_default(self, value: u64) -> Self {
         self.by_default_range(value, value)
     }
 
-    /// The same parameter with another range as its default.
+    /// Sets the default range.
     #[must_use]
     pub const fn by_default_range(self, low: u64, high: u64) -> Self {
         Self { default: Setting { low, high }, ..self }
     }
 
-    /// The same parameter with other bounds.
+    /// Sets the bounds.
     #[must_use]
     pub const fn within(self, min: u64, max: u64) -> Self {
         Self { min, max, ..self }
     }
 
-    /// The same parameter with another title.
+    /// Sets the title.
     #[must_use]
     pub const fn titled(self, title: &'static str) -> Self {
         Self { title, ..self }
     }
 
-    /// What commands and records call it.
+    /// The key used in commands and records.
     #[must_use]
     pub const fn id(&self) -> ParamKey {
         ParamKey::of(self.key)
     }
 
-    /// What kind of parameter it is, as data has it.
+    /// The serialized name of the parameter's kind.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
         match self.shape {
@@ -129,7 +129,7 @@ impl ParamInfo {
         }
     }
 
-    /// A setting as data: a number, a text `a..b`, `on` or `off`, or a word.
+    /// Serializes a setting as a number, a range `a..b`, `on` or `off`, or the id of a choice.
     #[must_use]
     pub fn to_json(&self, setting: Setting) -> Value {
         match self.shape {
@@ -140,7 +140,7 @@ impl ParamInfo {
         }
     }
 
-    /// What one can choose from, as data and for people; nothing where numbers are asked for.
+    /// Returns the options as `(id, title)` pairs. Numbers and ranges have none.
     #[must_use]
     pub const fn choices(&self) -> &'static [(&'static str, &'static str)] {
         match self.shape {
@@ -150,7 +150,7 @@ impl ParamInfo {
         }
     }
 
-    /// Reads a setting from text, as in `--set key=value` or a page's address.
+    /// Parses a setting from text, as in `--set key=value` or a page address.
     pub fn parse(&self, text: &str) -> Result<Setting, InputError> {
         let number = |text: &str| text.trim().parse::<u64>().ok();
         let word = |words: &[(&str, &str)]| {
@@ -164,7 +164,7 @@ impl ParamInfo {
             (Shape::Range, Some((low, high))) => number(low).zip(number(high)).map(|(low, high)| Setting { low, high }),
             (Shape::Number, Some(_)) => None,
         };
-        // Numbers are read of words as well, but not told of.
+        // Choices and switches also accept an index, but error messages do not mention that.
         let fits = |setting: &Setting| setting.high <= self.max || self.choices().is_empty();
         let setting = setting.filter(fits).ok_or_else(|| {
             let wanted = match self.shape {
@@ -214,8 +214,8 @@ impl ParamInfo {
     }
 }
 
-/// How long a message needs for each unit between two machines on the stage: any lab may take it.
-/// The simulator knows it, and an algorithm never sees it.
+/// The message latency per unit of distance on the stage. Any lab can offer it: the simulator applies it, and the
+/// algorithm never sees it.
 pub const DISTANCE: ParamInfo = ParamInfo {
     key: "distance-us",
     title: "Latency per unit of distance (0 = off)",
@@ -227,24 +227,23 @@ pub const DISTANCE: ParamInfo = ParamInfo {
     live: true,
 };
 
-/// What the page's switch sets [`DISTANCE`] to, where the lab says nothing else: on a stage where nobody has moved anything,
-/// messages then need about as long as they do by default.
+/// The value that the page's switch gives [`DISTANCE`] unless the lab has its own. With the default layout, it gives
+/// roughly the default latency.
 pub const DISTANCE_ON_US: u64 = 40;
 
-/// What a unit of distance costs in a lab with these parameters once it counts, in µs: what the lab begins with, or
-/// [`DISTANCE_ON_US`].
+/// Returns the latency per unit of distance once that is switched on, in µs: the lab's default if it is nonzero, or
+/// else [`DISTANCE_ON_US`].
 #[must_use]
 pub fn distance_on_us(params: &[ParamInfo]) -> u64 {
     let own = params.iter().find(|param| param.key == DISTANCE.key).map(|param| param.default.low);
     own.filter(|&us| us > 0).unwrap_or(DISTANCE_ON_US)
 }
 
-/// Whether messages from one machine to another arrive in the order in which they were sent: any lab may take it, and the
-/// simulator knows it.
+/// Whether links deliver messages in FIFO order. Any lab can offer it, and the simulator applies it.
 pub const IN_ORDER: ParamInfo =
     ParamInfo { live: true, ..switch("in-order", "Links keep the order of messages", false) };
 
-/// What was set, and the defaults of the rest.
+/// The explicitly set parameters. All others have their defaults.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Settings {
     given: Map<&'static str, Setting>,
@@ -265,31 +264,31 @@ impl Settings {
         Ok(())
     }
 
-    /// Sets one parameter, to the nearest value that it accepts.
+    /// Sets a parameter, clamped to its bounds.
     pub fn put(&mut self, param: &ParamInfo, Setting { low, high }: Setting) {
         let nearest = |value: u64| value.max(param.min).min(param.max);
         self.given.insert(param.key, Setting { low: nearest(low), high: nearest(high) });
     }
 
-    /// Takes back what a parameter was set to.
+    /// Resets a parameter to its default.
     pub fn reset(&mut self, param: &ParamInfo) {
         self.given.remove(param.key);
     }
 
-    /// Whether a parameter was set.
+    /// Whether a parameter was set explicitly.
     #[must_use]
     pub fn has(&self, param: &ParamInfo) -> bool {
         self.given.contains_key(param.key)
     }
 
-    /// The value of a parameter: what was set, or what `overrides` it, by its key, or its default.
+    /// Returns a parameter's explicit setting, or else its entry in `overrides`, or else its default.
     #[must_use]
     pub fn get(&self, overrides: &[(&'static str, Setting)], param: &ParamInfo) -> Setting {
         let overridden = overrides.iter().find(|(key, _)| *key == param.key).map(|(_, setting)| *setting);
         self.given.get(param.key).copied().or(overridden).unwrap_or(param.default)
     }
 
-    /// What was set, as data, in the order of `params`.
+    /// Serializes the explicit settings, in the order of `params`.
     #[must_use]
     pub fn to_json(&self, params: &[ParamInfo]) -> Value {
         let given = params.iter().filter_map(|param| {
@@ -299,7 +298,7 @@ impl Settings {
     }
 }
 
-/// The parameter with this key. The error lists the others.
+/// Finds a parameter by key. The error lists the valid keys.
 pub(crate) fn find<'a>(params: &'a [ParamInfo], key: &str) -> Result<&'a ParamInfo, InputError> {
     params.iter().find(|param| param.key == key).ok_or_else(|| {
         let known: Vec<_> = params.iter().map(|param| param.key).collect();

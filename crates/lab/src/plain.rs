@@ -1,5 +1,5 @@
-//! A step free of its algorithm's types, with what its lab says of it. It is made only for steps that somebody looks at;
-//! sentences, traces, diagrams and counts are all made of it, once for all labs.
+//! A type-erased step with its narration. It is built only for steps that are inspected. Sentences, traces, diagrams
+//! and counts are derived from it by code that all labs share.
 
 use serde_json::Value;
 use sim::{Command, LossReason, MessageId, NodeId, RequestId};
@@ -7,77 +7,78 @@ use view::narration::Sentence;
 
 use crate::narration::Narration;
 
-/// What happened, as far as all algorithms have it in common.
+/// A type-erased event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PlainEvent {
     /// A node started.
     Boot(NodeId),
-    /// A message of some kind arrived.
+    /// A message of the named kind arrived.
     Deliver(MessageId, &'static str),
-    /// A message of some kind reached a machine that is down.
+    /// A message of the named kind reached a machine that is down.
     Vanish(MessageId, &'static str),
-    /// A node's timer ran out.
+    /// A node's timer fired.
     Timer(NodeId, &'static str),
     /// A node's write became durable.
     Synced(NodeId),
-    /// Somebody did something.
+    /// A command was applied.
     Command(Command<Value>),
 }
 
-/// What a step led to.
+/// A type-erased effect of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PlainOutcome {
-    /// A message left and is due then, in µs.
+    /// A message was sent, with its delivery time in µs.
     Sent(MessageId, u64),
-    /// A message of some kind will never arrive.
+    /// A message of the named kind was lost.
     Lost(MessageId, &'static str, LossReason),
-    /// The command's message is not on its way.
+    /// The message that a command refers to is not in flight.
     Missed(MessageId),
-    /// A message or an answer waits for the disk.
+    /// A message or reply is waiting for a disk sync.
     Waiting,
-    /// A write: what kind, to which cell, and when it is durable, in µs; never while the disk is full.
+    /// A disk write: its kind, its cell and the time at which it becomes durable, in µs (`None` while the disk is
+    /// full).
     Wrote(&'static str, Option<&'static str>, Option<u64>),
-    /// A crash took so many writes.
+    /// A crash lost this many writes.
     WritesLost(u64),
-    /// A timer is set and due then, in µs.
+    /// A timer was set, with its deadline in µs.
     TimerSet(&'static str, u64),
     /// A request was answered.
     Replied(RequestId),
-    /// A request reached nobody.
+    /// A request could not reach its node.
     Refused(RequestId),
-    /// A node said something about itself.
+    /// A node emitted a note.
     Noted(&'static str),
 }
 
-/// A step.
+/// A type-erased record of one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlainRecord {
-    /// Which.
+    /// The step number.
     pub step: u64,
-    /// When, in simulated µs.
+    /// The simulated time, in µs.
     pub time_us: u64,
-    /// What the wall clock of the node showed at which it took place, in µs.
+    /// The wall clock reading of the step's node, in µs.
     pub wall_us: Option<u64>,
     /// The step that caused it.
     pub cause: Option<u64>,
-    /// What happened.
+    /// The event that the step handled.
     pub event: PlainEvent,
-    /// What it led to, in order.
+    /// The step's effects, in order.
     pub outcomes: Vec<PlainOutcome>,
-    /// What the lab says of it; for steps that are the same in every lab, what is said of them everywhere.
+    /// The lab's narration, or the shared one for steps that are the same in every lab.
     pub narration: Narration,
     /// A hash of the node's notes with their fields, to tell whether two steps report the same; none without notes.
     pub notes_hash: Option<u64>,
 }
 
 impl PlainRecord {
-    /// The step as a line of the story.
+    /// Converts the step to a line of the story.
     #[must_use]
     pub fn into_sentence(self) -> Sentence {
         Sentence::new(self.step, self.time_us, self.narration.weight, self.narration.statement)
     }
 
-    /// The node at which it took place; none for commands on links.
+    /// Returns the node at which the step ran, or `None` for commands on links.
     #[must_use]
     pub fn node(&self) -> Option<NodeId> {
         match &self.event {
@@ -87,7 +88,7 @@ impl PlainRecord {
         }
     }
 
-    /// What the node said about itself, by name.
+    /// Returns the names of the notes emitted in this step.
     pub fn notes(&self) -> impl Iterator<Item = &'static str> {
         self.outcomes.iter().filter_map(|outcome| match outcome {
             PlainOutcome::Noted(note) => Some(*note),

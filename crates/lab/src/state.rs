@@ -1,11 +1,11 @@
-//! The state of a run at one moment, as data: what `getState()` and `run --json` show.
+//! A serializable snapshot of a run, as returned by `getState()` and `run --json`.
 
 use check::Verdict;
 use serde::Serialize;
 use serde_json::Value;
 use view::{Pool, Work};
 
-/// Everything that can be seen of a run at one moment.
+/// The observable state of a run at one point in time.
 #[derive(Clone, Debug, Serialize)]
 pub struct State {
     /// The lab.
@@ -14,29 +14,29 @@ pub struct State {
     pub variant: &'static str,
     /// The seed.
     pub seed: u64,
-    /// What was set.
+    /// The explicit settings.
     pub set: Value,
     /// Simulated time, in µs.
     pub time_us: u64,
     /// Steps so far.
     pub step: u64,
-    /// 16 hexadecimal digits that depend on every step and all state.
+    /// A hash of every step and all state, as 16 hexadecimal digits.
     pub digest: String,
     /// The nodes.
     pub nodes: Vec<NodeState>,
     /// One entry per direction of a link.
     pub links: Vec<LinkState>,
-    /// The messages on their way, in the order of their ids.
+    /// The messages in flight, ordered by id.
     pub in_flight: Vec<MessageState>,
-    /// How the properties stand.
+    /// The status of each property.
     pub verdicts: Vec<VerdictState>,
-    /// The branch that is shown.
+    /// The current branch.
     pub branch: String,
     /// All branches.
     pub branches: Vec<BranchState>,
 }
 
-/// Where a recorded run ended, to check a replay against.
+/// The end point of a recorded run, used to verify a replay.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct End {
     /// The last step.
@@ -52,51 +52,51 @@ pub struct End {
 pub struct NodeState {
     /// Its name.
     pub id: String,
-    /// What it is; `crashed` while it is down.
+    /// Its role, or `crashed` while it is down.
     pub role: String,
-    /// Whether the machine runs.
+    /// Whether the machine is running.
     pub up: bool,
     /// Whether the process is paused.
     pub paused: bool,
-    /// Where it stands.
+    /// Its horizontal position on the stage.
     pub x: i32,
-    /// Where it stands.
+    /// Its vertical position on the stage.
     pub y: i32,
-    /// The line below its name.
+    /// The label below its name.
     pub label: String,
     /// The lab's own fields; null while it is down.
     pub detail: Value,
-    /// Its workers and queues in numbers, where the lab shows them on the stage.
+    /// Worker and queue counts, if the lab shows them on the stage.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub work: Option<WorkState>,
 }
 
-/// What a node works on, and what waits there.
+/// A node's running and queued work.
 #[derive(Clone, Debug, Serialize)]
 pub struct WorkState {
-    /// Workers and the queue before them.
+    /// The worker pools.
     pub pools: Vec<PoolState>,
-    /// How busy its workers were in the last two seconds, in parts per million; null where that is not measured.
+    /// Worker utilization over the last two seconds, in parts per million; null if it is not measured.
     pub busy_ppm: Option<u32>,
 }
 
-/// Workers and the queue before them.
+/// A worker pool and its queue.
 #[derive(Clone, Debug, Serialize)]
 pub struct PoolState {
-    /// What it is called where a node has several.
+    /// The pool's name, if the node has several.
     pub name: String,
-    /// How much waits.
+    /// The queue length.
     pub waiting: usize,
-    /// For how much there is room to wait; null without a limit.
+    /// The queue capacity; null if it is unbounded.
     pub room: Option<u32>,
-    /// How much is being worked on.
+    /// The number of jobs in progress.
     pub running: usize,
-    /// How many workers there are; null where whatever comes is begun at once.
+    /// The number of workers; null if every job starts immediately.
     pub workers: Option<u32>,
 }
 
 impl WorkState {
-    /// The same in numbers; none where there is nothing.
+    /// Summarizes a node's work as counts, or returns `None` if it reports none.
     pub fn of(work: &Work) -> Option<Self> {
         let pool = |pool: &Pool| PoolState {
             name: pool.name.clone(),
@@ -117,16 +117,16 @@ pub struct LinkState {
     pub from: String,
     /// The receiver.
     pub to: String,
-    /// Whether messages pass.
+    /// Whether the link delivers messages.
     pub up: bool,
-    /// Whether messages are frozen.
+    /// Whether messages are held.
     pub held: bool,
 }
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Clone, Debug, Serialize)]
 pub struct MessageState {
-    /// Its name.
+    /// Its id.
     pub id: String,
     /// The sender.
     pub from: String,
@@ -134,20 +134,20 @@ pub struct MessageState {
     pub to: String,
     /// Its kind.
     pub kind: &'static str,
-    /// When it left, in µs.
+    /// The send time, in µs.
     pub sent_us: u64,
-    /// When it arrives, in µs.
+    /// The delivery time, in µs.
     pub due_us: u64,
-    /// Whether it is frozen.
+    /// Whether it is held.
     pub held: bool,
 }
 
-/// What a node said about itself in some step.
+/// A note emitted by a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NoteState {
     /// The step.
     pub step: u64,
-    /// When, in µs.
+    /// The time, in µs.
     pub time_us: u64,
     /// The node.
     pub node: String,
@@ -155,10 +155,10 @@ pub struct NoteState {
     pub note: &'static str,
 }
 
-/// How one property stands.
+/// The verdict on one property.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct VerdictState {
-    /// The literature's name.
+    /// The property's name in the literature.
     pub name: &'static str,
     /// Stable identifier.
     pub property: &'static str,
@@ -166,15 +166,15 @@ pub struct VerdictState {
     pub kind: &'static str,
     /// `holds`, `violated`, `pending`, `met` or `unseen`.
     pub status: &'static str,
-    /// The step that shows it, if one does.
+    /// The step that provides the evidence, if any.
     pub step: Option<u64>,
     /// The time of that step, in µs.
     pub time_us: Option<u64>,
-    /// Why.
+    /// The reason for the verdict.
     pub reason: Option<String>,
     /// The property in one short sentence.
     pub claim: &'static str,
-    /// What the verdict rests on.
+    /// A summary of the observations behind the verdict.
     pub basis: String,
     /// Why a pending check is suspended, if it is: its premise does not hold.
     pub suspended: Option<&'static str>,
@@ -203,13 +203,13 @@ impl From<Verdict> for VerdictState {
 pub struct BranchState {
     /// Its name: a, b, c and so on.
     pub id: String,
-    /// The branch it left.
+    /// The branch that it forked from.
     pub parent: Option<String>,
-    /// When it left, in µs.
+    /// The fork time, in µs.
     pub at_us: u64,
 }
 
-/// A branch's name: a to z, then a1, b1 and so on.
+/// Returns a branch's name: a to z, then a1, b1 and so on.
 #[must_use]
 pub fn branch_name(index: u32) -> String {
     let letter = char::from(b'a' + (index % 26) as u8);
@@ -219,19 +219,19 @@ pub fn branch_name(index: u32) -> String {
     }
 }
 
-/// A digest as it is written everywhere.
+/// Formats a digest as 16 hexadecimal digits.
 #[must_use]
 pub fn digest_text(digest: u64) -> String {
     format!("{digest:016x}")
 }
 
-/// Something that a lab counts or measures.
+/// A metric formatted for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Figure {
-    /// What it is called.
+    /// The display name.
     pub name: String,
-    /// It, with its unit.
+    /// The formatted value, with its unit.
     pub text: String,
-    /// It, in the unit of the metric.
+    /// The raw value, in the metric's unit.
     pub value: u64,
 }

@@ -1,21 +1,22 @@
-//! A step as data: what `netsplit trace --format jsonl` prints, one object a line.
+//! The JSON form of a step, which `netsplit trace --format jsonl` prints one per line.
 //!
-//! | field | what it is |
+//! | field | meaning |
 //! | --- | --- |
-//! | `step`, `time_us` | which step, and when |
+//! | `step`, `time_us` | the step number and its time |
 //! | `cause` | the step that sent the message, set the timer or issued the write; null for boots and commands |
 //! | `what` | `boot`, `deliver`, `vanish` (it reached a machine that is down), `timer`, `synced` or `command` |
-//! | `node` | where it took place; null for commands on links |
+//! | `node` | the node at which it ran; null for commands on links |
 //! | `message`, `kind` | the message's id and kind; `deliver` and `vanish` only |
 //! | `timer` | the timer's name; `timer` only |
 //! | `command` | the command, as in a run, without its time; `command` only |
-//! | `outcomes` | what it led to, in order; each an object with `what` |
+//! | `outcomes` | its effects, in order; each an object with `what` |
 //!
 //! Outcomes are `sent` (`message`, `due_us`), `lost` (`message`, `kind`, `why`: `cut`, `random`,
-//! `receiver-down`, `dropped`), `missed` (`message`: the command's, which is not on its way), `waiting` (a message or answer waits for the disk), `wrote` (`write`:
+//! `receiver-down`, `dropped`), `missed` (`message`: the command's target, which is not in flight),
+//! `waiting` (a message or reply waits for the disk), `wrote` (`write`:
 //! `save`, `append`, `truncate`, `discard`; `cell`; `due_us`, null while the disk is full), `writes-lost`
 //! (`count`), `timer-set` (`timer`, `due_us`), `replied` and `refused` (`node`, `at_us`, `ordinal`: which
-//! request) and `noted` (`note`: what the node said about itself, by name).
+//! request) and `noted` (`note`: the note's name).
 
 use serde_json::{Map, Value, json};
 use sim::{LossReason, NodeId};
@@ -25,7 +26,7 @@ use crate::info::LabInfo;
 use crate::names::Names;
 use crate::plain::{PlainEvent, PlainOutcome, PlainRecord};
 
-/// A record as data.
+/// Serializes a record.
 pub fn event(record: &PlainRecord, names: &Names, info: &LabInfo) -> Value {
     let mut map = Map::new();
     let mut put = |key: &str, value: Value| drop(map.insert(key.into(), value));

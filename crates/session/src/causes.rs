@@ -1,6 +1,6 @@
 //! The few steps that led to a violation, shown under its banner and on the timeline.
 //!
-//! A step's past is the message that caused it and all that its node did before. Steps that the violation cites rank first,
+//! A step's past is the message that caused it and the earlier steps of its node. Steps that the violation cites rank first,
 //! then faults of the machines and links involved, then the milestones of nodes along the way.
 
 use std::cmp::Reverse;
@@ -12,16 +12,16 @@ use crate::session::Session;
 use lab::Violation;
 use lab::plain::{PlainEvent, PlainRecord};
 
-/// So many sentences at most, the last of them about the step itself.
+/// The maximum number of sentences, including the last one about the violating step.
 const CAUSES_MAX: usize = 4;
-/// So many steps back the past is searched.
+/// How many steps back to search.
 const STEPS_MAX: u64 = 500;
 
 /// The rank of a step that the violation cites.
 const CITED: u8 = 8;
 
-/// The rank of any other step of the past; none when it only passed something on. A `direct` step's messages led straight to
-/// the violation, and an `accused` step happened at a node that the violation cites.
+/// Ranks an uncited step, or returns `None` if it is routine. A `direct` step is on a message chain that leads straight
+/// to the violation, and an `accused` step ran at a node that the violation cites.
 pub(crate) fn matters(record: &PlainRecord, direct: bool, accused: bool) -> Option<u8> {
     let milestone = record.narration.weight == Weight::Milestone;
     Some(match &record.event {
@@ -41,7 +41,7 @@ pub(crate) fn is_fault(record: &PlainRecord) -> bool {
     matches!(&record.event, PlainEvent::Command(command) if !matches!(command, Command::Request { .. }))
 }
 
-/// What was decided: where a promise became good because a write reached the disk, the step that wrote.
+/// Maps a disk sync to the step that issued the write, where the decision was made. Other steps are returned unchanged.
 pub(crate) fn decision(session: &Session, record: PlainRecord) -> PlainRecord {
     let wrote = record.cause.filter(|_| matches!(record.event, PlainEvent::Synced(_)));
     wrote.and_then(|step| session.look(step)).unwrap_or(record)
@@ -54,12 +54,12 @@ impl Session {
         violation.citations.at_fault.iter().map(|&node| self.names().of(node).to_owned()).collect()
     }
 
-    /// What led to a violation: at most four sentences in order, the last about the violating step.
+    /// Returns the causes of a violation: at most four sentences in order, the last about the violating step.
     #[must_use]
     pub fn causes(&self, violation: &Violation) -> Vec<Sentence> {
         let Some(last) = self.look(violation.step) else { return Vec::new() };
         let mut ranked = ranked_past(self, violation, &last);
-        // The worst fault always gets a place, however many steps are cited.
+        // The worst fault is always included, however many steps are cited.
         let faults = ranked.iter_mut().filter(|(_, record)| is_fault(record));
         if let Some((rank, _)) = faults.max_by_key(|(_, record)| (matters(record, false, false), record.step)) {
             *rank = CITED + 1;

@@ -15,29 +15,29 @@ use crate::space_time::STEPS_MAX;
 use lab::Violation;
 use lab::plain::{PlainEvent, PlainRecord};
 
-/// With the violation itself, a story has at most a dozen sentences.
+/// With the violation itself, a story has at most twelve sentences.
 const SENTENCES_MAX: usize = 11;
-/// Faults leave room for what the nodes did about them.
+/// Limits the faults in a story, to leave room for the nodes' reactions.
 const FAULTS_MAX: usize = 4;
 /// The rank of a step that the violation cites. Faults of the nodes that it cites come next, then the ranks of [`matters`].
 const CITED: u8 = u8::MAX;
-/// Ordinary events, whose rank is below this, only fill up a story that has fewer sentences than that.
+/// Events ranked below this are added only while the story has fewer than [`SENTENCES_ENOUGH`] sentences.
 const TURNING_POINT: u8 = 2;
 const SENTENCES_ENOUGH: usize = 6;
 
-/// A violation and what led to it.
+/// A violation and its causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
-    /// What is explained.
+    /// The violation being explained.
     pub violation: Violation,
     /// The steps that matter most, in order.
     pub story: Vec<Sentence>,
-    /// The steps of the causal cone, in order, as far as [`STEPS_MAX`] steps back.
+    /// The steps of the causal cone, in order, up to [`STEPS_MAX`] steps back.
     pub cone: Vec<u64>,
 }
 
 impl Session {
-    /// Explains the first violation of this branch; none if it has had none so far.
+    /// Explains this branch's first violation, or returns `None` if there is none so far.
     #[must_use]
     pub fn explain(&self) -> Option<Explanation> {
         let violation = self.violation()?;
@@ -71,7 +71,7 @@ fn process(record: &PlainRecord) -> Option<NodeId> {
         .filter(|_| !matches!(record.event, PlainEvent::Vanish(..) | PlainEvent::Command(Command::Move { .. })))
 }
 
-/// These steps, all steps of these nodes, and whatever happened before any of them.
+/// Returns `steps`, all steps of `nodes`, and every step that happened before one of them.
 fn cone(records: &[PlainRecord], mut steps: Set<u64>, mut nodes: Set<NodeId>, forgets: bool) -> Vec<u64> {
     let mut cone = Vec::new();
     for record in records.iter().rev() {
@@ -92,7 +92,7 @@ fn cone(records: &[PlainRecord], mut steps: Set<u64>, mut nodes: Set<NodeId>, fo
     cone
 }
 
-/// The steps worth telling, the most important first.
+/// Ranks the candidate steps for the story, most important first.
 fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set<NodeId>) -> Vec<(u8, PlainRecord)> {
     // The chains of messages that lead straight to a cited step.
     let mut direct = cited.clone();
@@ -122,7 +122,7 @@ fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set
     ranked
 }
 
-/// The best of the ranked steps, in the order in which they happened.
+/// Selects the top-ranked steps and returns them in chronological order.
 fn story(session: &Session, ranked: Vec<(u8, PlainRecord)>) -> Vec<Sentence> {
     let (mut story, mut faults) = (Vec::<PlainRecord>::new(), 0);
     for (rank, record) in ranked {

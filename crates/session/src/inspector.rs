@@ -1,4 +1,4 @@
-//! What the lenses of all labs have in common: one node's state as text, and routine in numbers.
+//! Text for the lenses that all labs share: a node's state, metrics and counts of routine steps.
 
 use std::fmt::Write as _;
 
@@ -33,7 +33,7 @@ fn in_words(mut counts: Vec<(Topic, u32)>) -> String {
     text
 }
 
-/// Everything there is to say about a node.
+/// Builds the inspector's field groups for a node.
 pub(crate) fn groups(node: &NodeSnapshot) -> Vec<Group> {
     let mut groups = Vec::new();
     if let Value::Object(fields) = &node.detail {
@@ -105,8 +105,7 @@ fn line(name: &str, value: String) -> Field {
     Field { name: name.to_owned(), value, changed: false, parts: Vec::new() }
 }
 
-/// A field of a node's detail. Lists of short values take one line; whatever else has parts can be
-/// unfolded.
+/// Formats a field of a node's detail. Lists of scalars take one line, and other compound values can be expanded.
 fn field(name: &str, value: &Value) -> Field {
     let parts: Vec<Part> = match value {
         Value::Object(map) => map.iter().map(|(name, value)| part(name.clone(), value)).collect(),
@@ -134,8 +133,8 @@ fn part(name: String, value: &Value) -> Part {
     Part { name, value, changed: false }
 }
 
-/// A name and a value as people write them: data has its unit in the name, `wall_us: 460000`, and people have it behind
-/// the number, `wall: 460 ms`.
+/// Formats a name and value for display, moving the unit from the name to the value: `wall_us: 460000` becomes
+/// `wall: 460 ms`.
 fn quantity(name: &str, value: &Value) -> (String, String) {
     let written = |unit: fn(u64) -> String| {
         let sign = value.as_i64().filter(|number| *number < 0).map_or("", |_| "−");
@@ -152,26 +151,26 @@ fn quantity(name: &str, value: &Value) -> (String, String) {
     (name.replace('_', " "), text)
 }
 
-/// A metric, as people read it: `mean-response-us` is `Mean response`, in ms.
+/// Formats a metric for display: `mean-response-us` becomes `Mean response`, in ms.
 pub(crate) fn figure(metric: &'static str, value: u64) -> Figure {
     let (name, text) = match metric.strip_suffix("-ms") {
         Some(name) => (name.to_owned(), format!("{value} ms")),
         None => quantity(&metric.replace('-', "_"), &Value::from(value)),
     };
     let name = name.replace('-', " ");
-    // A percentile is called p99.
+    // Percentiles such as p99 stay lowercase.
     let is_short = name.as_bytes().get(1).is_some_and(u8::is_ascii_digit);
     Figure { name: if is_short { name } else { command_text::capital(&name) }, text, value }
 }
 
-/// A value in one line: `term 2, x=1`.
+/// Formats a value on one line: `term 2, x=1`.
 fn one_line(value: &Value) -> String {
     match value {
         Value::Null => "none".to_owned(),
         Value::String(text) => text.clone(),
         Value::Array(items) => items.iter().map(one_line).collect::<Vec<_>>().join(" "),
         Value::Object(map) => {
-            // The index is what the part is called, and text speaks for itself.
+            // The index is already the part's name, and strings need no label.
             let said = map.iter().filter(|(name, _)| *name != "index").map(|(name, value)| match value {
                 Value::String(text) => text.clone(),
                 value => {
@@ -185,10 +184,10 @@ fn one_line(value: &Value) -> String {
     }
 }
 
-/// Marks what differs from before. Groups and fields are told apart by their names.
+/// Marks the fields that differ from `before`. Groups and fields are matched by name.
 pub(crate) fn mark_changes(now: &mut [Group], before: &[Group]) {
     for group in now {
-        // Of a timer only its being set anew would count, and what is left changes all the time.
+        // A timer's remaining time changes at every step, so marking it would be noise.
         if group.title == "Timers" {
             continue;
         }

@@ -1,4 +1,4 @@
-//! Tests for a lab with small scopes: what the search finds is on record, and merging states loses nothing.
+//! A test harness for exhaustive search: it snapshots the results and checks that state merging loses nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -16,13 +16,13 @@ use sim::{Driver, Protocol};
 const PATHS: usize = 1_500;
 const WALKS: u64 = 100;
 
-/// Searches `correct` and every bug variant but those `out_of_scope`, and compares the counts with `file`, which
+/// Searches `correct` and every other variant not listed in `out_of_scope`, and compares the counts with `file`, which
 /// `UPDATE_EXPECT=1` rewrites.
 ///
 /// # Panics
 ///
-/// When `correct` is violated or cut short, a landmark is never reached, merging loses a state, or a bug is missed or does
-/// not replay.
+/// If the search of `correct` finds a violation or hits a limit, a landmark is never reached, merging loses a state, or
+/// a bug is missed or does not replay.
 pub fn check<L>(entry: &'static Entry, out_of_scope: &[&str], file: impl AsRef<Path>)
 where
     L: Lab<Oracle: Searchable<L::Protocol>>,
@@ -58,7 +58,7 @@ where
     expect_test::expect_file![&file].assert_eq(&text);
 }
 
-/// Up to a small depth, following every path reaches exactly the states that the search does.
+/// Checks that, up to a small depth, enumerating every path reaches exactly the states that the search does.
 fn compare_with_all_paths<P: Protocol, O: Searchable<P>>(space: &Space<P, O>) {
     let (mut depth, mut level) = (0, vec![space.start()]);
     let mut states = BTreeSet::from([space.start().fingerprint()]);
@@ -72,7 +72,7 @@ fn compare_with_all_paths<P: Protocol, O: Searchable<P>>(space: &Space<P, O>) {
     assert!(coverage.states == states, "at depth {depth}: {} states of {}", coverage.states.len(), states.len());
 }
 
-/// At any depth, random paths stay within the states that the search visited, states that count as one have the same
+/// Checks with random walks of any depth that paths stay within the visited states, merged states have the same
 /// successors, obsolete messages change nothing, and a path's commands replay to the same digest.
 fn compare_with_walks<P: Protocol, O: Searchable<P>>(space: &Space<P, O>, visited: &BTreeSet<u64>) {
     let mut futures = BTreeMap::new();
@@ -85,7 +85,7 @@ fn compare_with_walks<P: Protocol, O: Searchable<P>>(space: &Space<P, O>, visite
             let future = (successors, state.landmarks());
             assert_eq!(*futures.entry(fingerprint).or_insert_with(|| future.clone()), future, "wrongly merged");
             assert!(state.skipped().iter().all(|same| same.fingerprint() == fingerprint), "wrongly skipped");
-            // Left to chance, the one crash would nearly always come in the first few moves.
+            // Delay the single crash, which would otherwise nearly always come in the first few moves.
             let intact = |state: &State<P, O>| state.world().node_ids().all(|id| state.world().incarnation(id) == 0);
             if step < walk / 3 && next.iter().any(intact) {
                 next.retain(intact);

@@ -1,8 +1,7 @@
-//! Scripts that anybody can read, in the style of etcd's raft: a line is a command, the indented lines below it are
-//! what the cluster then does. `UPDATE_EXPECT=1` rewrites what is indented; `expect` lines hold whatever is rewritten.
-//! For tests only.
+//! Data-driven test scripts in the style of etcd's raft. Each line is a command, and the indented lines below it are
+//! the expected output. `UPDATE_EXPECT=1` rewrites the output, but `expect` lines are still checked.
 //!
-//! A system's folder of scripts is one test:
+//! One test runs a whole directory of scripts:
 //!
 //! ```text
 //! #[test]
@@ -11,31 +10,31 @@
 //! }
 //! ```
 //!
-//! [`OfLab`] asks the system's lab for all that a script needs. A system that wants better words than a type's `Debug`, or
-//! clusters that its lab does not offer, says so in a [`Script`] of its own.
+//! [`OfLab`] derives everything that a script needs from a lab. For better output than `Debug` gives, or for
+//! clusters that the lab does not offer, implement [`Script`] directly.
 //!
-//! What every script can say:
+//! Commands available in every script:
 //!
 //! ```text
-//! # words                   to the reader
-//! cluster N seed S …        the first line, see `Script::cluster`; of a lab:
-//!   nodes N seed S …        some parameter, the seed, and any other parameters, such as latency-ms 10
-//!   … bug NAME              with that mistake
-//! until T, wait T           lets time pass up to T ms, or T ms more
-//! OP n1 …                   an operation of the system with its arguments, asked of n1: put c1 x 5
+//! # text                    a comment
+//! cluster N seed S …        the first line, see `Script::cluster`; for a lab:
+//!   nodes N seed S …        one parameter, the seed, then any other parameters, such as latency-ms 10
+//!   … bug NAME              selects a bug variant
+//! until T, wait T           runs until T ms, or for T ms
+//! OP n1 …                   sends an operation with its arguments to n1: put c1 x 5
 //! crash n1                  and restart, pause, resume, join, leave
 //! cut n1 n2                 and heal, hold, release, each in both directions; * means all others
 //! cut n1 > n2               in one direction only
-//! drop n1 > n2              loses what is on its way from n1 to n2
+//! drop n1 > n2              drops the messages in flight from n1 to n2
 //! heal                      heals every link
 //! disk n1 lose-unsynced     or normal, torn, slow, full
-//! clock n1 MS PPM           its clock is ahead by that much, and fast by that much
-//! expect WHAT n1 …          what the system can see of n1, see `Script::see`; of a lab: a field of `Lab::detail`
-//! expect ROLE n1 …          each of these is in that role, see `Script::role`; or `crashed`
-//! expect violated P …       these properties, and no others
+//! clock n1 MS PPM           sets the clock's offset and drift
+//! expect WHAT n1 …          what the system can see of n1, see `Script::see`; for a lab: a field of `Lab::detail`
+//! expect ROLE n1 …          checks that each node has the role, see `Script::role`; or `crashed`
+//! expect violated P …       checks that exactly these properties are violated
 //! ```
 //!
-//! In a cluster that makes no mistake ([`Setup::sound`]) nothing may be violated at any line.
+//! In a cluster without a bug ([`Setup::sound`]), a violation after any line fails the test.
 
 use std::fmt::Debug;
 use std::marker::PhantomData;
@@ -52,64 +51,64 @@ use sim::{
     Outcome, Presence, Protocol, Record, World,
 };
 
-/// What a script's first line asks for.
+/// The cluster described by a script's first line.
 pub struct Setup<S: Script> {
     /// The protocol's configuration.
     pub config: <S::Protocol as Protocol>::Config,
-    /// The machines; [`Options::machines`] makes them.
+    /// The machines, as built by [`Options::machines`].
     pub cluster: ClusterConfig,
-    /// What is checked.
+    /// The oracles.
     pub oracle: S::Oracle,
-    /// What nodes are called.
+    /// The node names.
     pub names: Names,
-    /// Whether no mistake is made, so that nothing may ever be violated.
+    /// Whether the cluster has no bug enabled, so that any violation fails the test.
     pub sound: bool,
 }
 
-/// The words that a system's scripts are written in.
+/// Adapts a protocol to the script runner.
 pub trait Script: Sized {
     /// The protocol.
     type Protocol: Protocol<Op: Operation>;
     /// Its oracles.
     type Oracle: Oracle<Self::Protocol>;
 
-    /// The cluster of a script.
+    /// Builds the cluster from the options on the script's first line.
     fn cluster(&self, options: &mut Options<'_>) -> Setup<Self>;
 
-    /// What a node says about itself, in words that follow its name; none for what need not be told.
+    /// Formats a note as the text after the node's name. Return `None` to omit it.
     fn note(note: &<Self::Protocol as Protocol>::Note, names: &Names) -> Option<String> {
         Some(plain(note, names))
     }
 
-    /// What a node answers to an operation, in words that follow its name; none for what need not be told.
+    /// Formats a reply as the text after the node's name. Return `None` to omit it.
     fn reply(ret: &<Self::Protocol as Protocol>::Ret, names: &Names) -> Option<String> {
         Some(format!("answers {}", plain(ret, names)))
     }
 
-    /// Whether it is nothing to tell that such a message comes to a machine that is down.
+    /// Whether to omit the output line when this message reaches a machine that is down.
     fn is_routine(_msg: &<Self::Protocol as Protocol>::Msg) -> bool {
         false
     }
 
-    /// What can be expected of a node: its `term`, its `log`. None when there is no such thing to see.
+    /// Returns a node's value for an `expect` line, such as its `term` or `log`, or `None` if the name is unknown.
     fn see(_node: &Self::Protocol, _what: &str, _names: &Names) -> Option<String> {
         None
     }
 
-    /// The role of a node.
+    /// Returns a node's role.
     fn role(_node: &Self::Protocol) -> &'static str {
         "running"
     }
 }
 
-/// The words of scripts about a lab: parameters and variants are those that it offers, and of a node one sees what it shows.
+/// A [`Script`] that uses a lab's parameters, variants and node details.
 pub struct OfLab<L> {
     entry: &'static Entry,
     lab: PhantomData<L>,
 }
 
 impl<L: Lab> OfLab<L> {
-    /// Scripts about this lab, of this entry.
+    /// Creates the adapter for a lab's entry.
     #[must_use]
     pub const fn new(entry: &'static Entry) -> Self {
         Self { entry, lab: PhantomData }
@@ -145,7 +144,7 @@ impl<L: Lab> Script for OfLab<L> {
     }
 }
 
-/// A value as a script has it: without quotes, and what is in a list one behind the other.
+/// Formats a value for a script: strings without quotes, and lists separated by spaces.
 fn words(value: &Value) -> String {
     match value {
         Value::Null => "none".to_owned(),
@@ -155,7 +154,7 @@ fn words(value: &Value) -> String {
     }
 }
 
-/// Data in words: as `Debug` has it, with the names of nodes.
+/// Formats a value with `Debug`, replacing node ids with names.
 pub fn plain(data: &impl Debug, names: &Names) -> String {
     let text = format!("{data:?}");
     let mut parts = text.split("NodeId(");
@@ -168,17 +167,17 @@ pub fn plain(data: &impl Debug, names: &Names) -> String {
     words
 }
 
-/// The words of a script's first line. Each is taken by its name; what nobody takes is a mistake of the script.
+/// The options on a script's first line. Each getter consumes its option, and any left over fail the script.
 pub struct Options<'a>(Vec<&'a str>);
 
 impl Options<'_> {
-    /// Whether the word stands there.
+    /// Consumes a flag and returns whether it was present.
     pub fn flag(&mut self, name: &str) -> bool {
         let place = self.0.iter().position(|word| *word == name);
         place.map(|place| self.0.remove(place)).is_some()
     }
 
-    /// The word behind this one.
+    /// Consumes an option and returns its value.
     pub fn word(&mut self, name: &str) -> Option<String> {
         let place = self.0.iter().position(|word| *word == name)?;
         let taken: Vec<&str> = self.0.drain(place..(place + 2).min(self.0.len())).collect();
@@ -186,18 +185,18 @@ impl Options<'_> {
         Some(value.to_owned())
     }
 
-    /// The number behind this word.
+    /// Consumes an option and returns its value as a number.
     pub fn number(&mut self, name: &str) -> Option<u32> {
         self.word(name).map(|value| number(&value) as u32)
     }
 
-    /// The mistake behind `bug`; without it, none.
+    /// Consumes the `bug` option and returns its flag, or no flags if it is absent.
     pub fn bugs<B: Flags>(&mut self) -> B {
         let of = |name: String| B::only(&name).unwrap_or_else(|| panic!("no mistake {name}"));
         self.word("bug").map_or_else(B::default, of)
     }
 
-    /// This many machines; takes `latency`.
+    /// Builds a cluster of `nodes` machines, consuming the `latency` option.
     pub fn machines(&mut self, nodes: u32) -> ClusterConfig {
         let latency_us =
             self.number("latency").map_or((5_000, 15_000), |ms| (u64::from(ms) * 1_000, u64::from(ms) * 1_000));
@@ -206,7 +205,7 @@ impl Options<'_> {
     }
 }
 
-/// A word as an argument: a node's name, a number, or else a text.
+/// Parses an argument as a node name, or else a number, or else text.
 fn arg(word: &str, names: &Names) -> Arg {
     let text = || Arg::Text(word.to_owned());
     names.find(word).map(Arg::Node).unwrap_or_else(|| word.parse().map_or_else(|_| text(), Arg::Number))
@@ -216,7 +215,7 @@ fn number(word: &str) -> i64 {
     word.parse().unwrap_or_else(|_| panic!("no number: {word}"))
 }
 
-/// What has been said since it was last asked.
+/// An observer that collects output lines until they are drained.
 struct Lines<S> {
     names: Names,
     lines: Vec<String>,
@@ -252,7 +251,7 @@ impl<S: Script> Observer<S::Protocol> for Lines<S> {
     }
 }
 
-/// A cluster in the middle of a script.
+/// The cluster of a running script.
 struct Play<S: Script> {
     driver: Driver<S::Protocol, (Lines<S>, S::Oracle)>,
     names: Names,
@@ -373,12 +372,12 @@ fn disk_mode(word: &str) -> DiskMode {
     }
 }
 
-/// A script with what the cluster does below each line, in place of what stands there. A script may begin several
-/// clusters, one after the other; its first word may be another than `cluster`, if the system takes it.
+/// Runs a script and returns it with the actual output below each line. A script may start several clusters in
+/// sequence. The line that starts one may begin with any option that the [`Script`] accepts in place of `cluster`.
 ///
 /// # Panics
 ///
-/// Where an `expect` line does not hold, a sound cluster violates something, or a line cannot be understood.
+/// If an `expect` line fails, a sound cluster violates a property, or a line cannot be parsed.
 #[must_use]
 pub fn play<S: Script>(script: &S, text: &str) -> String {
     let mut told = String::new();
@@ -404,13 +403,13 @@ pub fn play<S: Script>(script: &S, text: &str) -> String {
     told
 }
 
-/// Plays every script of a folder of the package, `*.txt`, and holds each against what stands in it, or rewrites it.
+/// Runs every `*.txt` script in a directory of the package, and checks or rewrites its expected output.
 ///
 /// # Panics
 ///
-/// When a script does not hold, see [`play`], or when there is none.
+/// If a script fails (see [`play`]) or the directory has none.
 pub fn check_folder<S: Script>(script: &S, folder: impl AsRef<Path>) {
-    // Relative to the package, where tests are run.
+    // Tests run in the package directory, so the path is relative to it.
     let folder = std::path::absolute(folder).expect("a folder has a name");
     let files = std::fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
     let mut scripts: Vec<PathBuf> = files.map(|file| file.expect("a folder can be read").path()).collect();
@@ -431,7 +430,7 @@ mod tests {
 
     use super::*;
 
-    /// Passes a number on to the next node, as often as it says.
+    /// Forwards a number to the next node, that many times.
     #[derive(Clone, Debug, Hash)]
     struct Relay {
         heard: u32,
@@ -516,7 +515,7 @@ mod tests {
         }
     }
 
-    /// Whether a script is refused.
+    /// Whether a script fails.
     fn fails(text: &str) -> bool {
         std::panic::catch_unwind(|| play(&Words, text)).is_err()
     }

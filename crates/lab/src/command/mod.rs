@@ -16,16 +16,16 @@ use crate::params::Setting;
 pub use named::{LinkRef, NamedCommand, NamedOp, OpArg};
 pub use sim::{DiskMode, LinkChange, MessageAct};
 
-/// Latest time that is accepted, in µs: a simulated day.
+/// The latest accepted time, in µs: one simulated day.
 pub const TIME_US_MAX: u64 = 24 * 3_600 * 1_000_000;
 
-/// Most commands in a run.
+/// The maximum number of commands in a run.
 pub const COMMANDS_MAX: usize = 10_000;
 
-/// Most machines that can be added to a cluster.
+/// The maximum number of machines that can be added to a cluster.
 pub const ADDED_MAX: u32 = 200;
 
-/// Furthest from the origin of the stage that anything stands.
+/// The largest absolute value of a stage coordinate.
 pub const FAR: i64 = 100_000;
 
 const PPM_MAX: u64 = 1_000_000;
@@ -33,17 +33,17 @@ const OFFSET_US_MAX: i64 = TIME_US_MAX as i64;
 const SPAN_US_MAX: u64 = 3_600 * 1_000_000;
 const BANDWIDTH_BPS_MAX: u64 = 1_000_000_000_000;
 
-/// What commands may name: the machines that are there, or have been, and the lab's parameters.
+/// The names that commands may use: current and former machines, and the lab's parameters.
 #[derive(Clone, Debug)]
 pub struct Roster {
-    /// Names of all machines that could ever be.
+    /// The names of all machines, including those that could be added later.
     names: Names,
     known: Vec<bool>,
     info: &'static LabInfo,
 }
 
 impl Roster {
-    /// The machines of a lab's cluster, before any is added.
+    /// Creates a roster of the cluster's initial machines.
     #[must_use]
     pub fn new(names: &Names, info: &'static LabInfo) -> Self {
         let (here, added) = (names.len(), ADDED_MAX as usize);
@@ -51,20 +51,20 @@ impl Roster {
         Self { names: names.with_added(ADDED_MAX), known, info }
     }
 
-    /// Names of all machines that could ever be.
+    /// Returns the names of all machines, including those that could be added later.
     #[must_use]
     pub const fn names(&self) -> &Names {
         &self.names
     }
 
-    /// From now on this machine can be named.
+    /// Allows commands to refer to this machine.
     pub fn add(&mut self, node: NodeId) {
         if let Some(known) = self.known.get_mut(node.index()) {
             *known = true;
         }
     }
 
-    /// Complains about a name that nothing has by now.
+    /// Fails unless a current or former machine has this name.
     pub fn require(&self, name: &str) -> Result<(), InputError> {
         self.find(name).map(|_| ())
     }
@@ -78,7 +78,7 @@ impl Roster {
         })
     }
 
-    /// A machine that is to be added, or has been.
+    /// Finds a machine by name, even if it has not been added yet.
     fn find_new(&self, name: &str) -> Result<NodeId, InputError> {
         self.names.find(name).map_err(|_| {
             let (first, last) = (self.known.len() - ADDED_MAX as usize, self.known.len() - 1);
@@ -90,7 +90,7 @@ impl Roster {
     }
 }
 
-/// How many machines these commands add, gaps included, to a cluster of `initial`.
+/// Returns how many machines the commands add to a cluster of `initial` machines, counting skipped ids.
 #[must_use]
 pub fn added<Op>(commands: &[Stamped<Op>], initial: usize) -> u32 {
     let ends = commands.iter().filter_map(|stamped| match stamped.command {
@@ -100,8 +100,8 @@ pub fn added<Op>(commands: &[Stamped<Op>], initial: usize) -> u32 {
     ends.max().unwrap_or(0).saturating_sub(initial as u32)
 }
 
-/// Reads a list of commands, ordered by time. `op` reads a client's operation. A machine that is
-/// added can be named from there on.
+/// Parses a list of commands in time order. `op` parses a client operation. Commands may refer to a machine once an
+/// earlier command has added it.
 pub fn read_commands<Op>(
     value: &Value,
     roster: &Roster,
@@ -331,7 +331,7 @@ fn add_to_group(groups: &mut [Vec<NodeId>], index: usize, name: &str, roster: &R
     Ok(())
 }
 
-/// A time or a range of times in µs.
+/// Reads a duration or a range of durations, in µs.
 fn span_field(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<(u64, u64)>, InputError> {
     let wrong = || span_error(key);
     let range = match fields.get(key) {
@@ -359,7 +359,7 @@ fn span_error(key: &str) -> InputError {
     InputError::new(key, format!("is a number of µs or a range like \"5000..15000\", at most {SPAN_US_MAX}"))
 }
 
-/// Writes a command with its time. `names` has all machines that are ever added.
+/// Serializes a command with its time. `names` must include every machine that the run adds.
 pub fn write_stamped<Op>(stamped: &Stamped<Op>, names: &Names, info: &LabInfo, op: impl Fn(&Op) -> Value) -> Value {
     let mut map = Map::new();
     map.insert("at_us".into(), stamped.at_us.into());
@@ -373,8 +373,8 @@ pub fn write_stamped<Op>(stamped: &Stamped<Op>, names: &Names, info: &LabInfo, o
     Value::Object(map)
 }
 
-/// Whether a command goes by this name: that of the operation that it asks for, of the parameter that it sets to something,
-/// or its own ([`word`]).
+/// Whether `name` matches a command: the operation of a request, the parameter that a `set` gives a nonzero value, or
+/// the [`word`] of any other command.
 pub fn is_called<Op: Named>(command: &Command<Op>, name: &str) -> bool {
     match command {
         Command::Request { op, .. } => op.name() == name,
@@ -383,7 +383,7 @@ pub fn is_called<Op: Named>(command: &Command<Op>, name: &str) -> bool {
     }
 }
 
-/// What a command is called in JSON.
+/// Returns a command's name in JSON.
 #[must_use]
 pub const fn word<Op>(command: &Command<Op>) -> &'static str {
     match command {
@@ -488,7 +488,8 @@ pub fn write_command<Op>(command: &Command<Op>, names: &Names, info: &LabInfo, o
     }
 }
 
-/// A message's name: `n1>n2#17`, the network's own copy of it `n1>n2#17.1`, the first that a command makes `n1>n2#17.2`.
+/// Formats a message id: `n1>n2#17`. The network's duplicate is `n1>n2#17.1`, and the first duplicate made by a command
+/// is `n1>n2#17.2`.
 #[must_use]
 pub fn write_message_id(id: MessageId, names: &Names) -> String {
     let MessageId { from, to, number, copy } = id;
@@ -530,7 +531,7 @@ pub fn parse_duration(text: &str) -> Option<u64> {
     }
     let scale = 10u64.pow(fraction.len() as u32);
     let fraction_us = if fraction.is_empty() { 0 } else { fraction.parse::<u64>().ok()?.checked_mul(unit_us)? };
-    // A fraction of a microsecond is not a time that the simulator knows.
+    // The simulator's resolution is one microsecond.
     if fraction_us % scale != 0 {
         return None;
     }

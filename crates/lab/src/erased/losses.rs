@@ -1,12 +1,12 @@
-//! Messages that were lost lately: where they are on their way to that, and where they burst.
+//! Recently lost messages, with the data for animating each loss.
 //!
-//! They are found out while a run is simulated and travel with its keyframes, so that they are the same at any moment,
-//! however one got there.
+//! They are collected during simulation and stored in the keyframes, so they are the same at a given time whether it
+//! was reached by playing or by seeking.
 
 use sim::{MessageId, Net, NodeId};
 use view::{Loss, MessageShape};
 
-/// Most that are remembered; of more the newest are shown.
+/// The maximum number of losses kept. The oldest are dropped first.
 const LOSSES_MAX: usize = 200;
 
 /// A message that was lost.
@@ -16,11 +16,11 @@ pub struct Lost {
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// The rest, with ends that are not numbered yet.
+    /// The animation data. Its `from` and `to` stage indices are not filled in yet.
     pub look: Loss,
 }
 
-/// Those of the last moments, oldest first.
+/// Recent losses, oldest first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Losses(Vec<Lost>);
 
@@ -29,8 +29,8 @@ impl Losses {
         &self.0
     }
 
-    /// A message was lost just now, so much of its way behind it; without that it was lost as it was sent, and flies to
-    /// the cut, or halfway where the network lost it.
+    /// Records a message lost just now, after traveling `passed_ppm` of its route. `None` means that it was lost when
+    /// sent: it is then drawn flying to the cut, or halfway for a random loss.
     pub(super) fn enter(
         &mut self,
         net: &Net,
@@ -39,7 +39,7 @@ impl Losses {
         passed_ppm: Option<u32>,
     ) {
         let (now_us, way_us) = (net.time_us(), net.longest_way_us(id.from, id.to));
-        // As `view::shapes::cut_mark` has it.
+        // These positions match `view::shapes::cut_mark`.
         let one_way_cut = !net.link_up(id.from, id.to) && net.link_up(id.to, id.from);
         let at_ppm = passed_ppm.unwrap_or(if one_way_cut { 750_000 } else { 500_000 });
         let flies_us = if passed_ppm.is_some() { 0 } else { way_us / 1_000 * u64::from(at_ppm) / 1_000 };

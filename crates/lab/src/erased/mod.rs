@@ -1,6 +1,8 @@
-//! What a session needs of its lab's own types: a few small things. Everything else is [`Session`](session::Session)'s,
-//! once for all labs, because each copy of it costs the page room. [`of_lab`] implements it over a lab's types,
-//! [`operations`] stands between operations as data and a lab's own.
+//! The type-erased interface between a session and its lab.
+//!
+//! [`Core`] is kept small because it is compiled once per lab, which adds to the page's size. Everything else lives in
+//! `session::Session`. [`of_lab`] implements it for a lab's types, and [`operations`] converts between JSON and typed
+//! operations.
 
 mod losses;
 mod of_lab;
@@ -33,34 +35,34 @@ use crate::names::Names;
 use crate::plain::PlainRecord;
 use losses::Lost;
 
-/// A lab's run at time 0, and what is known of it from the start.
+/// A newly opened run at time 0, with its initial metadata.
 pub struct Opened {
     /// The run.
     pub core: Box<dyn Core>,
-    /// What people call the machines of the start.
+    /// The names of the initial machines.
     pub names: Names,
-    /// Where they stand when nobody has moved them.
+    /// Their default positions.
     pub layout: Vec<Point>,
-    /// The moment at which the lab is best opened, in µs.
+    /// The time at which the lab opens, in µs.
     pub opening_us: u64,
 }
 
-/// Where on a run's branches one is.
+/// The current position in a run's branches.
 #[derive(Clone, Copy, Debug)]
 pub struct Position {
-    /// The branch that is shown.
+    /// The current branch.
     pub branch: BranchId,
-    /// The furthest time that it has been simulated to, in µs.
+    /// The furthest simulated time on this branch, in µs.
     pub explored_us: u64,
     /// The last step that has been simulated.
     pub explored_step: u64,
     /// How many of its commands have been applied up to now.
     pub applied: usize,
-    /// Whether something later has been simulated already.
+    /// Whether later steps have been simulated, so that a command would start a new branch.
     pub would_fork: bool,
 }
 
-/// A message on its way, as it looks.
+/// A message in flight, with its appearance.
 #[derive(Clone, Debug)]
 pub struct InFlightMessage {
     pub flight: Flight,
@@ -70,14 +72,14 @@ pub struct InFlightMessage {
     pub carries: Option<u32>,
 }
 
-/// What there is to say of a node.
+/// The state of a node and its machine, for the inspector.
 #[derive(Clone, Debug)]
 pub struct NodeSnapshot {
-    /// The protocol's state as data; null while the machine is down.
+    /// The protocol's state as JSON; null while the machine is down.
     pub detail: Value,
     /// The kind of node; empty while the machine is down.
     pub actor: &'static str,
-    /// Timers that run, and how long they still do, in µs.
+    /// The active timers and their remaining times, in µs.
     pub timers: Vec<(&'static str, u64)>,
     pub presence: Presence,
     pub up: bool,
@@ -85,47 +87,48 @@ pub struct NodeSnapshot {
     /// The clock's offset in µs, and its drift in parts per million.
     pub clock: (i64, i32),
     pub disk: DiskManners,
-    /// How many records are on it.
+    /// The number of records on the disk.
     pub records: usize,
-    /// The names of its cells.
+    /// The names of the disk's cells.
     pub cells: Vec<&'static str>,
     pub torn: bool,
     pub unsynced: usize,
     pub incarnation: u32,
 }
 
-/// A run over its lab's types.
+/// A type-erased running simulation.
 pub trait Core {
-    /// What does not depend on the protocol.
+    /// Returns the protocol-independent state.
     fn net(&self) -> &Net;
     fn digest(&self) -> u64;
     fn position(&self) -> Position;
-    /// All branches, each with its parent and where it leaves that, in µs.
+    /// Returns all branches, each with its parent and fork time in µs.
     fn branches(&self) -> Vec<(BranchId, Option<BranchId>, u64)>;
-    /// The commands of a branch, applied or planned, as data, and the furthest time that it has been simulated to, in µs.
+    /// Returns a branch's applied and scheduled commands, and its furthest simulated time in µs.
     fn course(&self, branch: BranchId, names: &Names) -> (Vec<Stamped<Value>>, u64);
-    /// When the commands of the branch that is shown were given or are planned, in µs.
+    /// Returns the times of the current branch's applied and scheduled commands, in µs.
     fn command_times_us(&self) -> Vec<u64>;
 
-    /// Executes what is next, if that is due at or before a time; false when nothing is.
+    /// Executes the next step if it is due at or before `time_us`. Returns false otherwise.
     fn step_until(&mut self, time_us: u64) -> bool;
-    /// Lets time pass, if nothing is due.
+    /// Advances the clock to `time_us` if nothing is due by then.
     fn settle(&mut self, time_us: u64);
     fn next_us(&mut self) -> Option<u64>;
     /// See [`sim::Timeline::next_pick`].
     fn next_pick(&mut self, horizon_us: u64) -> Option<&mut MessageId>;
     fn seek_step(&mut self, step: u64);
     fn seek(&mut self, time_us: u64);
-    /// Applies a command now; fails when its operation is none of the lab's.
+    /// Applies a command now. Fails if it requests an operation that the lab does not have.
     fn apply(&mut self, command: Command<Value>, names: &Names, info: &LabInfo) -> Result<(), InputError>;
-    /// Whether a parameter has another value now.
+    /// Whether setting a parameter to `value` would change it.
     fn would_set(&self, key: ParamKey, value: (u64, u64)) -> bool;
-    /// How a disk behaves, and how long it takes to sync a write where a command has said so, in µs.
+    /// Returns a disk's failure mode and, if a command has set it, its sync time in µs.
     fn disk_mode(&self, node: NodeId) -> DiskManners;
     fn pause_for(&mut self, node: NodeId, length_us: u64);
     fn fork(&mut self);
     fn undo(&mut self) -> bool;
-    /// Starts a branch with other commands, the same as here before a time in µs, and goes to some moment before that.
+    /// Starts a branch with new commands, which must match the current ones before `parts_us`, and moves to a point
+    /// before that time.
     fn revise(
         &mut self,
         commands: &[Stamped<Value>],
@@ -140,22 +143,22 @@ pub trait Core {
     fn suspension(&self, property: &check::Property) -> Option<&'static str>;
     fn citations(&self, property: &check::Property) -> Option<check::Citations>;
     fn metrics(&self) -> Vec<u64>;
-    /// Who was in charge when.
+    /// Returns the leadership history.
     fn spans(&self) -> &Spans;
-    /// How far the run has come with its lab's goal.
+    /// Returns the progress through the lab's hints.
     fn progress(&self) -> &Progress;
-    /// A step, looked at; none when this branch has not been there.
+    /// Returns a step's record, or `None` if this branch has not reached it.
     fn look(&self, step: u64, names: &Names, info: &LabInfo) -> Option<PlainRecord>;
-    /// All messages on their way, in the order of their ids.
+    /// Returns the messages in flight, ordered by id.
     fn in_flight(&self) -> Vec<InFlightMessage>;
-    /// What was lost lately, as it looks.
+    /// Returns the recently lost messages.
     fn losses(&self) -> &[Lost];
-    /// Fills in what is particular to the algorithm.
+    /// Adds algorithm-specific details to the stage.
     fn decorate_stage(&self, names: &Names, stage: &mut Stage);
-    /// Itself, for functions of its lab that are not among these, because on a page they come later.
+    /// Allows downcasting by the lab functions that are kept out of this trait because the page loads them later.
     fn as_any(&self) -> &dyn Any;
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>>;
-    /// Whether a machine that starts again is another process in its place.
+    /// Whether a restarted machine is a new process; see [`Lab::FORGETS`](crate::Lab::FORGETS).
     fn forgets(&self) -> bool;
 }
 

@@ -1,4 +1,4 @@
-//! A session's core over the types of its lab.
+//! The implementation of [`Core`] for a lab's concrete types.
 
 use std::any::Any;
 
@@ -30,12 +30,12 @@ struct OfLab<L: Lab> {
     timeline: Timeline<L::Protocol, (L::Oracle, Watch<L>)>,
 }
 
-/// Opens the run of a seed under these commands at time 0.
+/// Opens a run at time 0.
 pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Value>]) -> Result<Opened, InputError> {
     let setup = Setup::<L>::of(run);
     let names = Names::from(setup.names);
     let commands = read_ops::<L>(commands, &names.with_added(ADDED_MAX), run.info.ops)?;
-    // A wrong variant is there to be broken; what the lab invites to is about the right one.
+    // Hints describe the correct variant, so the other variants get none.
     let hints = if run.variant.kind == VariantKind::Correct { run.info.hints } else { &[] };
     let watch = Watch::new(Progress::new(hints, setup.fault_model.servers));
     let timeline = Timeline::new(seed, setup.config, setup.cluster, (setup.oracle, watch), commands);
@@ -43,7 +43,7 @@ pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Va
     Ok(Opened { core: Box::new(OfLab::<L> { timeline }), names, layout: setup.layout, opening_us })
 }
 
-/// The fault model, the number of nodes, and the requests that a seed plans.
+/// Returns the fault model, the node count and the requests planned for a seed.
 pub(crate) fn workload<L: Lab>(run: RunConfig<'_>, seed: u64) -> (FaultModel, u32, Vec<Stamped<Value>>) {
     let setup = Setup::<L>::of(run);
     let requests = PlannedOps::draw(&setup.planned_ops, seed, setup.cluster.nodes);
@@ -56,18 +56,18 @@ impl<L: Lab> OfLab<L> {
         core.as_any().downcast_ref().expect("a lab's panes are asked about its own runs")
     }
 
-    /// What the lab may look at, as things stand.
+    /// Returns the lab's view of the current state.
     fn now<'a>(&'a self, names: &'a Names) -> LabContext<'a, L> {
         LabContext { world: self.timeline.world(), oracle: &self.timeline.observer().0, names }
     }
 }
 
-/// What stands in a pane of a run of this lab.
+/// Builds one of the lab's panes.
 pub(crate) fn pane<L: Lab>(core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
     L::pane(id, OfLab::<L>::of(core).now(names), ask)
 }
 
-/// The history of the clients of a run of this lab.
+/// Returns the client history.
 pub(crate) fn transcript<L: Lab>(core: &dyn Core, names: &Names) -> Option<Transcript> {
     let look = OfLab::<L>::of(core).now(names);
     let mut transcript = L::transcript(look)?;
@@ -75,12 +75,13 @@ pub(crate) fn transcript<L: Lab>(core: &dyn Core, names: &Names) -> Option<Trans
     Some(transcript)
 }
 
-/// A node's state as data; null while it is down.
+/// Returns a node's state as JSON, or null while it is down.
 pub(crate) fn detail<L: Lab>(core: &dyn Core, node: NodeId, names: &Names) -> Value {
     OfLab::<L>::of(core).timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
 }
 
-/// Everything about a node, now or right after a step of this branch; none where nobody has been.
+/// Returns a node's snapshot, now or right after `step` on this branch. Returns `None` if the step has not been
+/// simulated or the node does not exist.
 pub(crate) fn snapshot<L: Lab>(
     core: &dyn Core,
     step: Option<u64>,
@@ -95,7 +96,7 @@ pub(crate) fn snapshot<L: Lab>(
     (node.index() < world.net().machine_count()).then(|| inside_of::<L>(world, node, names))
 }
 
-/// What the engine holds for a run.
+/// Returns the engine's statistics for a run.
 pub(crate) fn facts<L: Lab>(core: &dyn Core) -> Facts {
     OfLab::<L>::of(core).timeline.facts()
 }

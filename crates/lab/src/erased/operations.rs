@@ -1,4 +1,4 @@
-//! Operations as data, and as a lab's own.
+//! Conversions between JSON operations and a lab's typed operations.
 
 use serde_json::Value;
 use sim::{Protocol, Stamped};
@@ -18,7 +18,7 @@ pub(crate) fn read_op<L: Lab>(
     ops::read(value, names, known)
 }
 
-/// Turns operations as data into the algorithm's own.
+/// Converts the operations in these commands from JSON to the lab's type.
 pub(crate) fn read_ops<L: Lab>(
     commands: &[Stamped<Value>],
     names: &Names,
@@ -32,7 +32,7 @@ pub(crate) fn read_ops<L: Lab>(
     Ok(read)
 }
 
-/// Turns an algorithm's operations into data.
+/// Converts the operations in these commands to JSON.
 pub(crate) fn write_ops<L: Lab>(
     commands: &[Stamped<<L::Protocol as Protocol>::Op>],
     names: &Names,

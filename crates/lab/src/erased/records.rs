@@ -1,4 +1,4 @@
-//! Records of a lab without its types, and told.
+//! Conversion of typed records to narrated [`PlainRecord`]s.
 
 use serde_json::Value;
 use sim::hash::StableHasher;
@@ -12,7 +12,7 @@ use crate::narration::{Narration, actor, routine};
 use crate::ops;
 use crate::plain::{PlainEvent, PlainOutcome, PlainRecord};
 
-/// A record, looked at: without the algorithm's types, and told.
+/// Erases a record's types and adds its narration.
 pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &LabInfo) -> PlainRecord {
     let event = match &record.event {
         Event::Boot(node) => PlainEvent::Boot(*node),
@@ -41,7 +41,7 @@ pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &
     PlainRecord { step, time_us, wall_us, cause, event, outcomes, narration, notes_hash }
 }
 
-/// A command with its operation as data.
+/// Converts a command's operation to JSON.
 pub(super) fn write_command<L: Lab>(command: &Command<<L::Protocol as Protocol>::Op>, names: &Names) -> Command<Value> {
     let written = command.clone().try_map_op(|op| Ok::<_, std::convert::Infallible>(ops::write(&op, names)));
     written.unwrap_or_else(|never| match never {})

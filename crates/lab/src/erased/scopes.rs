@@ -1,4 +1,4 @@
-//! Exhaustive search over the types of a lab. It is only compiled for labs whose entry names it.
+//! Exhaustive search for a lab's concrete types. It is compiled only for labs whose entry refers to it.
 
 use check::exhaustive::{Bounds, Coverage, Limits, Searchable, Space};
 use check::{run_seed, shrink};
@@ -11,17 +11,17 @@ use crate::definition::{Lab, RunConfig, Setup};
 use crate::names::Names;
 use crate::state::{End, VerdictState, digest_text};
 
-/// A lab's small scopes, without its types.
+/// A lab's type-erased search scopes.
 #[derive(Clone, Copy, Debug)]
 pub struct Scopes {
-    /// The name and the settings of each.
+    /// Returns the name and settings of each scope.
     pub list: fn() -> Vec<(&'static str, &'static str)>,
-    /// Searches one, by its index.
+    /// Searches the scope with the given index.
     pub search: fn(usize, RunConfig<'_>, u64, Limits, Sweep) -> Searched,
 }
 
 impl Scopes {
-    /// The scopes of a lab, for its entry.
+    /// Creates the scopes for a lab's entry.
     #[must_use]
     pub const fn of<L: Lab<Oracle: Searchable<L::Protocol>>>() -> Self {
         Self { list: || L::Oracle::SCOPES.iter().map(|scope| (scope.name, scope.set)).collect(), search: search::<L> }

@@ -1,4 +1,4 @@
-//! Sweeps over the types of a lab: one seed at a time.
+//! Runs one seed of a sweep with a lab's concrete types.
 
 use check::fault_plan::PlannedOps;
 use check::run_seed;
@@ -15,24 +15,24 @@ use crate::state::{End, VerdictState, digest_text};
 /// Options of a sweep.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Sweep {
-    /// Take away whatever the violation does not need.
+    /// Whether to shrink a failing run to the commands that the violation needs.
     pub shrink: bool,
-    /// Each seed draws its own settings.
+    /// Whether each seed draws its own random settings.
     pub random_settings: bool,
 }
 
-/// What one seed came to.
+/// The result of one seed.
 #[derive(Clone, Debug)]
 pub struct Swept {
     /// Steps executed.
     pub steps: u64,
-    /// The first violation, with the commands and the end of the run that shows it.
+    /// The first violation, with the commands and end point that reproduce it.
     pub hit: Option<(VerdictState, Vec<Stamped<Value>>, End)>,
     /// Identifiers of the `Sometimes` properties that were seen.
     pub seen: Vec<&'static str>,
 }
 
-/// Runs one seed under the fault plan that it makes.
+/// Runs one seed under the fault plan generated from it.
 pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64) -> Swept {
     let Setup { config, cluster, oracle, names, fault_model, planned_ops, .. } = Setup::<L>::of(run);
     let requests = PlannedOps::draw(&planned_ops, seed, cluster.nodes);
@@ -41,7 +41,7 @@ pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64) -> Swept {
     let Some(finding) = result.finding else {
         return Swept { steps: result.steps, hit: None, seen: result.seen };
     };
-    // Commands after the violation have no part in it.
+    // Commands after the violation cannot have caused it.
     let commands: Vec<_> = plan.into_iter().filter(|stamped| stamped.at_us <= finding.time_us).collect();
     let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
     let commands = write_ops::<L>(&commands, &Names::from(names).with_added(ADDED_MAX));

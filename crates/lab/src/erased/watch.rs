@@ -1,4 +1,4 @@
-//! Who is in charge, how far a run has come with its lab's goal, and what was lost, found out while it is simulated.
+//! The observer that tracks roles, hint progress and lost messages during simulation.
 
 use std::rc::Rc;
 
@@ -15,12 +15,13 @@ use super::losses::{Losses, Lost};
 /// How many of the latest commands and role changes keep their records.
 const TURNING_POINTS_MAX: usize = 32;
 
-/// Watches a run: knows what a lab's notes mean for its nodes' roles.
+/// Observes a run and maps the lab's notes to role changes.
 pub(super) struct Watch<L: Lab> {
     spans: Spans,
     losses: Losses,
     progress: Progress,
-    /// The story mentions them after every seek, however old they are; each would cost a replay of its own.
+    /// Cached records. The story shows them after every seek, however old they are, and each would otherwise need its
+    /// own replay.
     turning_points: Vec<Rc<Record<L::Protocol>>>,
 }
 
@@ -52,12 +53,12 @@ impl<L: Lab> Watch<L> {
         self.losses.all()
     }
 
-    /// The record of a step, if it is one of the latest turning points.
+    /// Returns a step's record if it is a cached command or role change.
     pub(super) fn turning_point(&self, step: u64) -> Option<Rc<Record<L::Protocol>>> {
         self.turning_points.iter().find(|record| record.step == step).cloned()
     }
 
-    /// Who did what the goal waits for, if that has come true with this step.
+    /// Returns `Some` if this step fires the trigger, with the node responsible if there is one.
     fn reached(
         &self,
         cue: Trigger,
@@ -79,7 +80,7 @@ impl<L: Lab> Watch<L> {
         }
     }
 
-    /// The server whose timer runs out first, among those that hear nobody in charge.
+    /// Returns the server whose timer fires first, among those with no link from a node in charge.
     fn next(&self, world: &World<L::Protocol>) -> Option<NodeId> {
         let waits = |node: &NodeId| node.0 < self.progress.servers && !self.spans.hears_holder(*node, world.net());
         let due = |node: NodeId| Some((world.timers(node).map(|running| running.due_us).min()?, node));

@@ -1,5 +1,5 @@
-//! What was done to a run, as a list in people's hands: each command can be muted, moved in time or taken out. A change makes
-//! a branch, as everything does that is done in the past, and undo takes it back. Branches can be kept as data as well.
+//! The editable command list: each command can be muted, moved in time or removed. Like any change to the past, an edit
+//! creates a branch, and undo reverts it. This module also saves and restores branches as JSON.
 
 use serde_json::{Value, json};
 use sim::{BranchId, Command, MessageAct, Stamped};
@@ -14,38 +14,38 @@ use lab::json::{Fields, kind_of};
 use lab::plain::{PlainEvent, PlainRecord};
 use lab::state::branch_name;
 
-/// Most branches that are kept as data.
+/// The maximum number of branches saved.
 const KEPT_MAX: usize = 64;
-/// Most steps that are simulated to bring kept branches to where they were.
+/// The step budget for replaying saved branches to their explored times.
 const KEPT_STEPS: u32 = 60_000;
 
-/// A command of the branch that is shown, as a line of a list.
+/// A row in the current branch's command list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedCommand {
-    /// When it applies, in µs.
+    /// The command's time, in µs.
     pub at_us: u64,
-    /// What it does, in a few words: `cut n3 off`.
+    /// A short description: `cut n3 off`.
     pub text: String,
-    /// What kind of thing that is.
+    /// The kind of timeline mark.
     pub kind: MarkKind,
-    /// Whether it stays in the list and does nothing.
+    /// Whether the command is listed but has no effect.
     pub muted: bool,
 }
 
-/// A change of a command, by its place in [`Session::commands`].
+/// An edit to the command list. Indices refer to [`Session::commands`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Edit {
-    /// It does nothing, or something again.
+    /// Mutes or unmutes a command.
     Mute(usize),
-    /// It applies at another time, in µs.
+    /// Moves a command to another time, in µs.
     Move(usize, u64),
-    /// Whatever applies at the first of two times, in µs, applies at the second.
+    /// Moves all unmuted commands at the first time to the second, in µs.
     MoveAll(u64, u64),
-    /// It was never given.
+    /// Removes a command.
     Remove(usize),
 }
 
-/// Puts commands among the others at a time, behind those that apply then already.
+/// Inserts commands at `at_us`, after any that already have that time.
 fn put_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>, bool)>, at_us: u64) {
     let at_us = at_us.min(TIME_US_MAX);
     for (stamped, _) in &mut moved {
@@ -55,18 +55,18 @@ fn put_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>
     list.splice(later..later, moved);
 }
 
-/// A branch that an edit has made.
+/// A branch created by an edit.
 pub(super) struct Edited {
     branch: BranchId,
-    /// The one that it changed.
+    /// The branch that was edited.
     before: BranchId,
-    /// How many commands it left.
+    /// The number of unmuted commands after the edit.
     count: usize,
     muted: Vec<Stamped<Value>>,
 }
 
 impl Session {
-    /// What was done on the branch that is shown, and what is planned, by time.
+    /// Returns the current branch's applied and scheduled commands, in time order.
     #[must_use]
     pub fn commands(&self) -> Vec<ListedCommand> {
         let line = |(stamped, muted): (Stamped<Value>, bool)| {
@@ -76,12 +76,12 @@ impl Session {
         self.listed().into_iter().map(line).collect()
     }
 
-    /// Changes a command, in a branch; the present time stays.
+    /// Applies an edit in a new branch, keeping the current time.
     ///
     /// # Errors
     ///
-    /// When there is no such command, or what is left would be no run: of a machine that never comes, say. The run is
-    /// then what it was.
+    /// If the command does not exist or the result is invalid, for example because it refers to a machine that is never
+    /// added. The run is then unchanged.
     pub fn edit(&mut self, edit: Edit) -> Result<(), InputError> {
         let mut list = self.listed();
         let is_there = match edit {
@@ -123,7 +123,7 @@ impl Session {
         let (place, after) = (self.applied(), self.core.net().events_at(at_us));
         self.seek(now_us);
         let (muted, mut list): (Vec<_>, Vec<_>) = self.listed().into_iter().partition(|(_, muted)| *muted);
-        // Later commands of that instant have one event less to wait for.
+        // Later commands at that instant have one fewer event to wait for.
         for (later, _) in list.iter_mut().skip(place).take_while(|(later, _)| later.at_us == at_us) {
             later.after = later.after.saturating_sub(1).max(after);
         }
@@ -143,13 +143,13 @@ impl Session {
         Ok(())
     }
 
-    /// Whether there is something to take back.
+    /// Whether there is anything to undo.
     #[must_use]
     pub fn can_undo(&self) -> bool {
         self.applied() > 0 || self.newest_edit().is_some()
     }
 
-    /// Takes back the edit that has made the branch that is shown, as long as nothing else was done there.
+    /// Undoes the edit that created the current branch, unless commands were added since.
     pub(super) fn undo_edit(&mut self) -> bool {
         let Some(before) = self.newest_edit().map(|edited| edited.before) else { return false };
         self.edits.pop();
@@ -165,12 +165,12 @@ impl Session {
         self.edits.last().filter(|edited| edited.branch == here && edited.count == count)
     }
 
-    /// The commands of this branch, and whether each is muted.
+    /// Returns this branch's commands, each with its muted flag.
     fn listed(&self) -> Vec<(Stamped<Value>, bool)> {
         let mut here = self.core.position().branch;
         let (commands, _) = self.core.course(here, &self.names);
         let mut listed: Vec<_> = commands.into_iter().map(|stamped| (stamped, false)).collect();
-        // What was muted before a branch left is muted there.
+        // A branch inherits the muted commands of its nearest edited ancestor.
         let branches = self.core.branches();
         let muted = loop {
             if let Some(edited) = self.edits.iter().find(|edited| edited.branch == here) {
@@ -186,11 +186,11 @@ impl Session {
         listed
     }
 
-    /// Starts a branch with these commands in place of those of the one that is shown, from where they differ or at the
-    /// latest from `parts_us` on, and goes to the present time there.
+    /// Starts a branch with these commands in place of the current ones and seeks to the current time. It forks at the
+    /// first difference, or at `parts_us` if there is none.
     fn revise(&mut self, commands: Vec<Stamped<Value>>, parts_us: u64) -> Result<(), InputError> {
         let now_us = self.time_us();
-        // They are read as those of a file are, so that the run can be handed on.
+        // Validate them like a file's commands, so that the run can be shared and reopened.
         let mut run = Run { commands, ..self.run() };
         let data = run.to_json();
         run.set_commands(&data["commands"])?;
@@ -209,7 +209,7 @@ impl Session {
         Ok(())
     }
 
-    /// All branches and the present moment as data, to go on with later.
+    /// Serializes the branches and the current position, so that the session can be restored.
     #[must_use]
     pub fn to_kept(&self) -> Value {
         let branches = self.core.branches();
@@ -231,11 +231,11 @@ impl Session {
         json!({"run": run(BranchId(0)).0, "branches": kept, "shown": shown, "time_us": self.time_us()})
     }
 
-    /// Opens what [`Session::to_kept`] has made.
+    /// Restores a session saved by [`Session::to_kept`].
     ///
     /// # Errors
     ///
-    /// When it is damaged, or its lab's code is not there.
+    /// If the data is invalid or the lab's code is not loaded.
     pub fn of_kept(catalog: &Catalog, kept: &Value) -> Result<Self, InputError> {
         let mut fields = Fields::of(kept, "a kept run")?;
         let run = Run::from_json(catalog, fields.need("run")?).map_err(|error| error.within("run"))?;
@@ -278,7 +278,7 @@ impl Session {
         Ok(())
     }
 
-    /// The run of another branch, from its start; none where there is no such branch.
+    /// Returns a branch's run without a recorded end, or `None` if the branch does not exist.
     #[must_use]
     pub fn run_of_branch(&self, id: &str) -> Option<Run> {
         let known = self.core.branches().into_iter().find(|(branch, ..)| branch_name(branch.0) == id)?;

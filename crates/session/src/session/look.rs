@@ -1,4 +1,4 @@
-//! What is shown of a session: the stage, the state as data, the strip, steps in words, panes, and a node from inside.
+//! Read-only views of a session: the stage, JSON state, timeline strip, narrated steps, panes and inspector.
 
 use std::any::Any;
 
@@ -27,16 +27,16 @@ use lab::state::{
     BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, WorkState, branch_name,
 };
 
-/// A stage shows all its links up to so many; beyond, a net of lines would hide everything.
+/// Above this many links, the stage hides the idle ones, which would obscure everything else.
 const LINKS_SHOWN_MAX: usize = 500;
 
-/// Most steps that a summary tells apart.
+/// The maximum number of steps that a summary breaks down by topic.
 const SUMMARY_STEPS_MAX: u64 = 500;
-/// How often a pane is asked for more, at most.
+/// The maximum number of times that a pending pane is polled.
 const PENDING_MAX: u32 = 100_000;
 
 impl Session {
-    /// Everything that can be seen, as data.
+    /// Returns a serializable snapshot of the current state.
     #[must_use]
     pub fn state(&self) -> State {
         let net = self.core.net();
@@ -100,7 +100,7 @@ impl Session {
         }
     }
 
-    /// The cluster, ready to be drawn.
+    /// Builds the stage for drawing.
     #[must_use]
     pub fn stage(&self) -> Stage {
         let net = self.core.net();
@@ -121,7 +121,7 @@ impl Session {
             timer_us: None,
             work: Work::default(),
         };
-        // What is drawn is numbered without gaps.
+        // Stage indices are contiguous, while node ids can have gaps.
         let shown: Vec<NodeId> = net.node_ids().collect();
         let place = |node: NodeId| shown.binary_search(&node).expect("links join machines that are there");
         let both = |from: NodeId, to: NodeId| Some((shown.binary_search(&from).ok()?, shown.binary_search(&to).ok()?));
@@ -144,7 +144,7 @@ impl Session {
                 .in_flight()
                 .into_iter()
                 .filter_map(|InFlightMessage { flight, kind, shape, hue, carries }| {
-                    // What waits at a paused process may come from a machine that has been removed since.
+                    // A message waiting at a paused process may come from a machine that has since been removed.
                     let (from, to) = both(flight.id.from, flight.id.to)?;
                     Some(Message {
                         id: write_message_id(flight.id, &self.names),
@@ -170,14 +170,14 @@ impl Session {
                 .collect(),
         };
         if stage.links.len() > LINKS_SHOWN_MAX {
-            // In a crowd only those links are shown that something is about.
+            // In a large cluster, show only links that are cut, held or carrying a message.
             let link = |a: usize, b: usize| a.min(b) * shown.len() + a.max(b);
             let mut busy = vec![false; shown.len() * shown.len()];
             stage.messages.iter().for_each(|message| busy[link(message.from, message.to)] = true);
             stage.links.retain(|known| !known.up() || known.held || busy[link(known.a, known.b)]);
         }
         self.core.decorate_stage(&self.names, &mut stage);
-        // What has happened to a machine is said before what its algorithm is about.
+        // A pause or crash takes precedence over the lab's own remark.
         for node in &mut stage.nodes {
             node.remark = match node.condition {
                 Condition::Up => node.remark.take(),
@@ -189,7 +189,7 @@ impl Session {
         stage
     }
 
-    /// How the properties stand.
+    /// Returns the verdict on each property.
     #[must_use]
     pub fn verdicts(&self) -> Vec<VerdictState> {
         let state = |verdict: check::Verdict| VerdictState {
@@ -199,22 +199,22 @@ impl Session {
         self.core.verdicts().into_iter().map(state).collect()
     }
 
-    /// The lab's numbers.
+    /// Returns the lab's metrics by name.
     #[must_use]
     pub fn metrics(&self) -> Map<String, Value> {
         let names = self.run.entry.info.metrics.iter().map(|name| (*name).to_owned());
         names.zip(self.core.metrics().into_iter().map(Value::from)).collect()
     }
 
-    /// The same, as people read them.
+    /// Returns the metrics formatted for display.
     #[must_use]
     pub fn figures(&self) -> Vec<Figure> {
         let names = self.run.entry.info.metrics.iter();
         names.zip(self.core.metrics()).map(|(name, value)| inspector::figure(name, value)).collect()
     }
 
-    /// Who led, what was done and what was violated on the branch that is shown, as far as it has been simulated, and
-    /// the branches.
+    /// Builds the timeline strip: the branches, and the current branch's roles, commands and violations as far as it
+    /// has been simulated.
     #[must_use]
     pub fn strip(&self) -> Strip {
         let spans = self.core.spans();
@@ -235,7 +235,7 @@ impl Session {
         }
     }
 
-    /// A command in a few words.
+    /// Describes a command in a few words.
     pub(super) fn words(&self, command: &Command<Value>) -> Words {
         let kind = match command {
             Command::Message { id, .. } => self.kinds.get(id).copied(),
@@ -244,13 +244,13 @@ impl Session {
         Words::of(command, kind, &self.names, self.run.entry.info)
     }
 
-    /// What somebody did to the run, in a few words, and when, in µs; none where nothing was done.
+    /// Returns the time in µs and a description of the first fault, or else of the first command, if any.
     #[must_use]
     pub fn first_fault(&self) -> Option<(u64, String)> {
         command_text::first_fault(&self.run().commands, |command| self.words(command))
     }
 
-    /// What the lab invites to, as far as the run has come with it.
+    /// Returns the lab's current prompt or hint.
     #[must_use]
     pub fn goal(&self) -> Goal {
         let [old, new] = self.core.spans().in_charge();
@@ -265,7 +265,7 @@ impl Session {
         latest_us + (PATIENCE_US * self.run.entry.info.speed) as u64
     }
 
-    /// A step in words; none when this branch has not been there.
+    /// Narrates a step, or returns `None` if this branch has not reached it.
     #[must_use]
     pub fn sentence(&self, step: u64) -> Option<Sentence> {
         self.look(step).map(PlainRecord::into_sentence)
@@ -283,36 +283,35 @@ impl Session {
         self.core.spans().violations().into_iter().min_by_key(|violation| violation.step)
     }
 
-    /// A step as data, as [`lab::trace`] documents it; none when this branch has not been there.
+    /// Returns a step in the [`lab::trace`] format, or `None` if this branch has not reached it.
     #[must_use]
     pub fn event(&self, step: u64) -> Option<Value> {
         Some(lab::trace::event(&self.look(step)?, &self.names, self.run.entry.info))
     }
 
-    /// What the processes are called, by number: machines that were added in any branch come last.
+    /// Returns the process names in id order. Machines added in any branch come last.
     #[must_use]
     pub fn processes(&self) -> Vec<String> {
         (0..self.names.len()).map(|number| self.names.of(NodeId(number as u32)).to_owned()).collect()
     }
 
-    /// A step as far as processes and messages are concerned; none when this branch has not been there.
+    /// Returns a step's process and message events, or `None` if this branch has not reached it.
     #[must_use]
     pub fn moment(&self, step: u64) -> Option<Moment> {
         Some(moment::moment(self.look(step)?, &self.names, self.run.entry.info, self.core.forgets()))
     }
 
-    /// What nodes said about themselves in a step, in order; nothing when this branch has not been there.
+    /// Returns the notes emitted in a step, in order. It is empty if this branch has not reached the step.
     #[must_use]
     pub fn notes(&self, step: u64) -> Vec<NoteState> {
         let Some(record) = self.look(step) else { return Vec::new() };
-        // Only a node that acts can say something.
+        // Only a step that runs at a node can emit notes.
         let Some(node) = record.node() else { return Vec::new() };
         let (time_us, node) = (record.time_us, self.names.of(node));
         record.notes().map(|note| NoteState { step, time_us, node: node.to_owned(), note }).collect()
     }
 
-    /// The steps from one to another in numbers: `9 heartbeats, 1 disk sync`. Very many are only
-    /// counted.
+    /// Summarizes the steps `from..=to` by topic: `9 heartbeats, 1 disk sync`. A long range gets only a total.
     #[must_use]
     pub fn summary(&self, from: u64, to: u64) -> String {
         let steps = (to + 1).saturating_sub(from);
@@ -322,7 +321,7 @@ impl Session {
         inspector::tally((from..=to).filter_map(|step| self.look(step)).map(|record| record.narration.topic))
     }
 
-    /// What stands in a pane; none when the lab offers no such pane, or on a page that has not fetched what stands there.
+    /// Builds a pane, or returns `None` if the lab has no such pane or its panes are not loaded.
     #[must_use]
     pub fn pane(&self, id: &str, ask: &PaneAsk) -> Option<Pane> {
         let entry = self.run.entry;
@@ -330,13 +329,13 @@ impl Session {
         Some(entry.loaded_panes()?.pane(&*self.core, known.id, ask, &self.names))
     }
 
-    /// What clients asked and were told; none when the lab is no store, or on a page that has not fetched its panes.
+    /// Returns the client history, or `None` if the lab is not a store or its panes are not loaded.
     #[must_use]
     pub fn transcript(&self) -> Option<check::transcript::Transcript> {
         (self.run.entry.loaded_panes()?.transcript)(&*self.core, &self.names)
     }
 
-    /// What stands in a pane once all of it is worked out, and the runs that it needs are played.
+    /// Builds a pane to completion, polling while it is pending and playing any runs that it needs.
     #[must_use]
     pub fn whole_pane(&self, catalog: &crate::catalog::Catalog, id: &str, ask: &PaneAsk) -> Option<Pane> {
         let mut pane = self.pane(id, ask)?;
@@ -355,7 +354,7 @@ impl Session {
         self.run.entry.detail(&*self.core, node, &self.names)
     }
 
-    /// Everything about a node, now or right after a step.
+    /// Returns a node's snapshot, now or right after a step.
     pub(super) fn node_snapshot(&self, step: Option<u64>, node: NodeId) -> Option<NodeSnapshot> {
         (self.run.entry.loaded_panes()?.snapshot)(&*self.core, step, node, &self.names)
     }
@@ -364,8 +363,8 @@ impl Session {
         self.core.answer(question, &self.names)
     }
 
-    /// Everything about a node; none when there is no such node. With `changes`, fields that the
-    /// last step changed are marked, which takes a replay of up to a keyframe's spacing.
+    /// Builds the inspector for a node, or returns `None` if it does not exist. With `changes`, it marks the fields
+    /// that the last step changed, which replays up to one keyframe interval.
     #[must_use]
     pub fn inspector(&self, node: &str, changes: bool) -> Option<Inspector> {
         let net = self.core.net();
@@ -379,7 +378,7 @@ impl Session {
         Some(Inspector { node: node.to_owned(), groups })
     }
 
-    /// The answer to a question of a built-in lens; none where the lab has no such thing.
+    /// Answers a built-in lens's query, or returns `None` if the lab does not support it.
     #[must_use]
     pub fn ask<Q: Question>(&self, question: &Q) -> Option<Q::Answer> {
         self.answer(question)?.downcast().ok().map(|answer| *answer)
@@ -394,7 +393,7 @@ impl Session {
         }
     }
 
-    /// A step, looked at; none when this branch has not been there.
+    /// Returns a step's record, or `None` if this branch has not reached it.
     pub(crate) fn look(&self, step: u64) -> Option<PlainRecord> {
         self.core.look(step, &self.names, self.run.entry.info)
     }

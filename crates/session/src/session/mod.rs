@@ -1,8 +1,7 @@
-//! A run that is open: it can be advanced, sought, changed and looked at.
+//! An open run that supports stepping, seeking, editing and inspection.
 //!
-//! [`Session`] is what the page and the command line see. It knows no algorithm's types: it stands over a
-//! [`Core`](lab::erased::Core). [`look`] has what is shown of the present moment, [`edits`] what was done, as a list that
-//! can be changed.
+//! The page and the command line use [`Session`]. It wraps a type-erased [`Core`](lab::erased::Core), so it does not
+//! depend on any algorithm's types. [`queries`] has the read-only views, and [`edits`] has the editable command list.
 
 mod challenge;
 pub mod compare;
@@ -29,24 +28,24 @@ use lab::names::Names;
 use lab::params::{DISTANCE, ParamInfo, Setting};
 use lab::state::{branch_name, digest_text};
 
-/// An open run of some lab.
+/// An open run of any lab.
 pub struct Session {
     run: Run,
-    /// The machines of the start; from then on those that were added in any branch.
+    /// The number of initial machines. Higher ids belong to machines added in any branch.
     initial: usize,
     names: Names,
     layout: Map<NodeId, Point>,
-    /// Where the machines of the start stand when nobody has moved them.
+    /// The default positions of the initial machines.
     first_layout: Vec<Point>,
     opening_us: u64,
-    /// What kinds of messages somebody has done something to; commands have only their numbers.
+    /// The kinds of the messages that commands have targeted. The commands store only their ids.
     kinds: Map<MessageId, &'static str>,
     edits: Vec<edits::Edited>,
     core: Box<dyn Core>,
 }
 
 impl Run {
-    /// Plays the run that a pane needs, and keeps its history for it ([`lab::history::of`]).
+    /// Plays the run that a pane needs and caches its history ([`lab::history::of`]).
     pub fn play_for(&self, need: view::pane::RunAt) -> Result<(), InputError> {
         let mut session = self.open()?;
         session.seek(need.at_us);
@@ -73,10 +72,10 @@ impl Session {
         Ok(this)
     }
 
-    /// The run, ending at the present moment.
+    /// Returns the run, ending at the current time.
     #[must_use]
     pub fn run(&self) -> Run {
-        // What a command has put elsewhere has to be said to stand where it stands by default.
+        // A default position must be stored explicitly if a command has moved the node.
         let net = self.core.net();
         let moved = |(node, here): &(&NodeId, &Point)| {
             **here != self.default_position(**node) || net.position(**node).is_some()
@@ -94,7 +93,7 @@ impl Session {
         }
     }
 
-    /// What the nodes are called.
+    /// The node names.
     pub(crate) const fn names(&self) -> &Names {
         &self.names
     }
@@ -104,19 +103,19 @@ impl Session {
         self.core.forgets()
     }
 
-    /// The run as it was when it was opened, with the end that was recorded then.
+    /// Returns the run as it was opened, with its recorded end.
     #[must_use]
     pub fn run_as_opened(&self) -> &Run {
         &self.run
     }
 
-    /// The branch that is shown.
+    /// The name of the current branch.
     #[must_use]
     pub fn branch(&self) -> String {
         branch_name(self.core.position().branch.0)
     }
 
-    /// When the commands of this branch were given or are planned, in µs.
+    /// The times of this branch's applied and scheduled commands, in µs.
     #[must_use]
     pub fn command_times_us(&self) -> Vec<u64> {
         self.core.command_times_us()
@@ -134,25 +133,25 @@ impl Session {
         self.core.net().step_count()
     }
 
-    /// The digest of the present moment.
+    /// The digest of the current state.
     #[must_use]
     pub fn digest(&self) -> String {
         digest_text(self.core.digest())
     }
 
-    /// The furthest time that this branch has been simulated to, in µs.
+    /// The furthest simulated time on this branch, in µs.
     #[must_use]
     pub fn explored_us(&self) -> u64 {
         self.core.position().explored_us
     }
 
-    /// The moment at which the lab is best opened, in µs.
+    /// The time at which the lab opens, in µs.
     #[must_use]
     pub fn opening_us(&self) -> u64 {
         self.opening_us
     }
 
-    /// Goes towards `until_us`, at most `steps` steps. Returns whether it got there.
+    /// Advances toward `until_us` by at most `steps` steps. Returns whether it reached that time.
     pub fn advance(&mut self, until_us: u64, steps: u32) -> bool {
         let until_us = until_us.min(TIME_US_MAX);
         for _ in 0..steps {
@@ -166,14 +165,14 @@ impl Session {
         false
     }
 
-    /// Executes the next step; false when nothing is left to happen.
+    /// Executes the next step. Returns false if no events are left.
     pub fn step(&mut self) -> bool {
         let stepped = self.core.step_until(TIME_US_MAX);
         self.arrive();
         stepped
     }
 
-    /// Goes to the moment right after a step.
+    /// Seeks to the point right after a step.
     pub fn seek_step(&mut self, step: u64) {
         let explored = self.core.position().explored_step;
         if step <= self.step_count() || self.step_count() < explored {
@@ -183,7 +182,7 @@ impl Session {
         self.arrive();
     }
 
-    /// Goes to a time: everything due at or before it has run.
+    /// Seeks to a time, so that everything due at or before it has run.
     pub fn seek(&mut self, time_us: u64) {
         self.core.seek(time_us.min(TIME_US_MAX));
         self.arrive();
@@ -217,7 +216,7 @@ impl Session {
         Ok(())
     }
 
-    /// Pauses a node now, and plans that it resumes `length_us` later: two ordinary commands.
+    /// Pauses a node now and schedules it to resume `length_us` later, as two ordinary commands.
     pub fn pause_for(&mut self, node: &str, length_us: u64) -> Result<(), InputError> {
         let node = self.names.find(node)?;
         self.check_room(2)?;
@@ -239,7 +238,7 @@ impl Session {
         Ok(self.core.would_change(&command))
     }
 
-    /// In the past, starts a branch in which nothing of what was done later has been done; otherwise does nothing.
+    /// In the past, starts a branch without the later commands. Otherwise does nothing.
     pub fn fork(&mut self) {
         if self.core.position().would_fork {
             self.core.spans().fork(self.step_count(), self.time_us());
@@ -254,7 +253,7 @@ impl Session {
         self.core.position().applied
     }
 
-    /// Takes the newest command back.
+    /// Undoes the latest edit or command. Returns false if there is none.
     pub fn undo(&mut self) -> bool {
         if self.undo_edit() {
             return true;
@@ -267,7 +266,7 @@ impl Session {
         undone
     }
 
-    /// Shows another branch.
+    /// Switches to another branch.
     pub fn set_branch(&mut self, id: &str) -> Result<(), InputError> {
         let found =
             self.core.branches().into_iter().map(|(branch, ..)| branch).find(|branch| branch_name(branch.0) == id);
@@ -278,8 +277,8 @@ impl Session {
         Ok(())
     }
 
-    /// Puts a node somewhere else on the stage. It changes nothing in the run but its layout; while
-    /// distance counts ([`Session::distance_us`]) it is a command, `move`: give it once a drag ends.
+    /// Moves a node on the stage. This changes only the layout, unless latency depends on distance
+    /// ([`Session::distance_us`]). In that case it issues a `move` command, so call it only when a drag ends.
     pub fn place(&mut self, node: &str, at: Point) -> Result<(), InputError> {
         if self.core.net().distance_us() > 0 {
             return self.execute(&NamedCommand::Move { node: node.to_owned(), x: at.x, y: at.y });
@@ -289,14 +288,14 @@ impl Session {
         Ok(())
     }
 
-    /// What a message needs for each unit of distance, in µs; 0 while distance does not count.
+    /// The latency per unit of distance, in µs, or 0 if latency does not depend on distance.
     #[must_use]
     pub fn distance_us(&self) -> u64 {
         self.core.net().distance_us().into()
     }
 
-    /// Makes distance count, or not any more, from now on, without moving anything on the stage: by
-    /// ordinary commands, a `move` for each node that the run has elsewhere, and then the `set`.
+    /// Turns distance-based latency on or off without moving anything on the stage. Turning it on issues a `move` for
+    /// each node whose simulated position differs from its displayed one, before the `set`.
     pub fn set_distance(&mut self, distance_us: u64) -> Result<(), InputError> {
         // Resolving checks that the lab has the parameter and that the value is in range.
         let set = self.resolve(&NamedCommand::Set { key: DISTANCE.key, value: distance_us.to_string() })?;
@@ -316,11 +315,11 @@ impl Session {
         self.give(set)
     }
 
-    /// Whether the run's recorded end is what a replay comes to; goes to that end.
+    /// Replays to the run's recorded end and checks that the result matches.
     pub fn check_end(&mut self) -> Result<(), Divergence> {
         let Some(End { step, time_us, digest }) = self.run.end.clone() else { return Ok(()) };
         self.seek_step(step.min(self.step_count()));
-        // Never beyond the recorded time: a damaged end must not keep the replay going for ever.
+        // Stop at the recorded time, so that a corrupt end cannot make the replay run forever.
         while self.step_count() < step && self.core.step_until(time_us) {}
         self.arrive();
         let (reached, reached_us) = (self.step_count(), self.time_us());
@@ -332,7 +331,7 @@ impl Session {
             let what = format!("step {step} is at {reached_us} µs, beyond the recorded end at {time_us} µs");
             return Err(Divergence { step, what });
         }
-        // Digests of another engine or revision are others, even where the same happens.
+        // Digests differ between engine versions and lab revisions, even for the same events.
         if self.run.is_current() && self.digest() != digest {
             let what = format!("after step {step} the digest is {}, recorded was {digest}", self.digest());
             return Err(Divergence { step, what });
@@ -349,13 +348,13 @@ impl Session {
         Ok(())
     }
 
-    /// What the engine holds at the moment.
+    /// Returns the engine's current statistics.
     #[must_use]
     pub fn facts(&self) -> Facts {
         self.run.entry.loaded_panes().map(|panes| (panes.facts)(&*self.core)).unwrap_or_default()
     }
 
-    /// The live parameters, and what they are now.
+    /// Returns the live parameters with their current values.
     #[must_use]
     pub fn live_settings(&self) -> Vec<(&'static ParamInfo, Setting)> {
         let (run, now_us) = (self.run(), self.time_us());
@@ -374,7 +373,7 @@ impl Session {
         params.iter().filter(|param| param.live).map(now).collect()
     }
 
-    /// Tells the watch how things stand at the furthest moment that has been simulated, if that is where we are.
+    /// Stores the open spans and violations in the timeline log, if this is the furthest simulated point.
     fn arrive(&self) {
         if !self.core.position().would_fork {
             let violated = |verdict: check::Verdict| {
@@ -389,7 +388,7 @@ impl Session {
         }
     }
 
-    /// What can be named now: what is in the world, or was.
+    /// Returns the roster of current and former machines.
     fn roster(&self) -> Roster {
         let mut roster = Roster::new(&self.names.first(self.initial), self.run.entry.info);
         let net = self.core.net();
@@ -419,8 +418,8 @@ impl Session {
         self.core.apply(command, &self.names.with_added(ADDED_MAX), self.run.entry.info)
     }
 
-    /// Where a machine stands. While distance counts that is part of the run; otherwise it is where
-    /// somebody on the page has put it, or else a command, or by default.
+    /// Returns a machine's position. With distance-based latency it is part of the simulation. Otherwise the user's
+    /// layout takes precedence over `move` commands and the default.
     fn position(&self, node: NodeId) -> Point {
         let net = self.core.net();
         let (x, y) = net.place(node);
@@ -430,13 +429,12 @@ impl Session {
         }
     }
 
-    /// Where a machine stands that nobody has moved: where the lab puts it, or, if it came later,
-    /// between the others.
+    /// Returns a machine's default position: from the lab's layout, or between the others if it was added later.
     fn default_position(&self, node: NodeId) -> Point {
         self.first_layout.get(node.index()).copied().unwrap_or_else(|| layout::late(node.index() - self.initial))
     }
 
-    /// Whether so many more commands fit into the run.
+    /// Fails if `more` additional commands would exceed the limit.
     fn check_room(&self, more: usize) -> Result<(), InputError> {
         if self.core.command_times_us().len() + more > command::COMMANDS_MAX {
             return Err(InputError::new("", format!("a run takes at most {} commands", command::COMMANDS_MAX)));
@@ -445,11 +443,11 @@ impl Session {
     }
 }
 
-/// A replay that did not come to the recorded end.
+/// A mismatch between a replay and the recorded end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Divergence {
     /// The first step known to differ.
     pub step: u64,
-    /// What differs, as a sentence.
+    /// A sentence that describes the difference.
     pub what: String,
 }
