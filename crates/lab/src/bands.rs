@@ -4,8 +4,8 @@
 //! branch starts from the exact state at its fork. Each step is added to the current branch in the shared [`BandLog`]
 //! only once: replaying it, to seek back or to fetch a record, adds nothing.
 //!
-//! A branch keeps at most [`CLOSED_MAX`] finished bands. Beyond that, the older half is merged, [`MERGED`] at a time,
-//! into "many changes" bands. Merging is permanent, so older history gets coarser.
+//! A branch keeps at most [`CLOSED_MAX`] finished bands. Beyond that, the older half is merged, [`MERGE_CHUNK`] at a
+//! time, into "many changes" bands. Merging is permanent, so older history gets coarser.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -23,7 +23,7 @@ use crate::violation::Violation;
 /// The maximum number of finished bands per branch.
 const CLOSED_MAX: usize = 512;
 /// How many old bands are merged into one.
-const MERGED: usize = 16;
+const MERGE_CHUNK: usize = 16;
 
 /// A change in a node's role, for the timeline's bands. Each lab names its own roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ struct RoleSpan {
 
 /// A span that has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Closed {
+struct ClosedSpan {
     span: RoleSpan,
     to_step: u64,
     to_us: u64,
@@ -59,7 +59,7 @@ struct Closed {
 #[derive(Clone, Debug, Default)]
 struct BranchBands {
     /// Finished spans, ordered by end.
-    closed: Vec<Closed>,
+    closed: Vec<ClosedSpan>,
     /// The spans still open at the furthest simulated point.
     open: Vec<RoleSpan>,
     /// The steps of the commands that were applied, in order.
@@ -71,11 +71,11 @@ struct BranchBands {
 }
 
 impl BranchBands {
-    fn close(&mut self, closed: Closed) {
+    fn close(&mut self, closed: ClosedSpan) {
         self.closed.push(closed);
         if self.closed.len() > CLOSED_MAX {
             let recent = self.closed.split_off(CLOSED_MAX / 2);
-            self.closed = self.closed.chunks(MERGED).map(merge).chain(recent).collect();
+            self.closed = self.closed.chunks(MERGE_CHUNK).map(merge).chain(recent).collect();
         }
     }
 
@@ -93,11 +93,11 @@ impl BranchBands {
     }
 }
 
-fn merge(chunk: &[Closed]) -> Closed {
-    let earliest = |closed: &&Closed| closed.span.from_step;
+fn merge(chunk: &[ClosedSpan]) -> ClosedSpan {
+    let earliest = |closed: &&ClosedSpan| closed.span.from_step;
     let first = chunk.iter().min_by_key(earliest).expect("chunks are not empty");
     let last = chunk.last().expect("chunks are not empty");
-    Closed { span: RoleSpan { kind: BandKind::Many, ..first.span }, ..*last }
+    ClosedSpan { span: RoleSpan { kind: BandKind::Many, ..first.span }, ..*last }
 }
 
 /// The timeline data of all branches of a run.
@@ -108,7 +108,7 @@ pub struct BandLog {
 }
 
 impl BandLog {
-    fn here(&mut self) -> &mut BranchBands {
+    fn current_mut(&mut self) -> &mut BranchBands {
         &mut self.branches[self.current]
     }
 }
@@ -134,7 +134,7 @@ impl Spans {
     /// Forks the current branch at the given point and switches to the new branch.
     pub fn fork(&self, step: u64, time_us: u64) {
         let mut log = self.log.borrow_mut();
-        let mut branch = log.here().clone();
+        let mut branch = log.current_mut().clone();
         branch.truncate(step, time_us);
         branch.open.clone_from(&self.open);
         log.branches.push(branch);
@@ -149,7 +149,7 @@ impl Spans {
     /// Truncates the log before a command that is about to be undone. `applied` is its zero-based index.
     pub fn undo(&self, applied: usize, time_us: u64) {
         let mut log = self.log.borrow_mut();
-        let here = log.here();
+        let here = log.current_mut();
         if let Some(&step) = here.commands.get(applied) {
             here.truncate(step - 1, time_us);
         }
@@ -158,7 +158,7 @@ impl Spans {
     /// Stores the open spans and the violations. Call it only at the furthest simulated point.
     pub fn arrive(&self, violations: Vec<Violation>) {
         let mut log = self.log.borrow_mut();
-        let here = log.here();
+        let here = log.current_mut();
         here.open.clone_from(&self.open);
         here.violations = violations;
     }
@@ -189,45 +189,45 @@ impl Spans {
 
     /// Returns the steps of the commands applied on the current branch.
     pub fn command_steps(&self) -> Vec<u64> {
-        self.log.borrow_mut().here().commands.clone()
+        self.log.borrow_mut().current_mut().commands.clone()
     }
 
     pub fn violations(&self) -> Vec<Violation> {
-        self.log.borrow_mut().here().violations.clone()
+        self.log.borrow_mut().current_mut().violations.clone()
     }
 
     /// Returns the current branch's bands, with lanes assigned.
     pub fn bands(&self, names: &Names, words: &Roles) -> Vec<Band> {
         let mut log = self.log.borrow_mut();
-        let here = log.here();
+        let here = log.current_mut();
         let closed = here.closed.iter().map(|closed| (closed.span, Some((closed.to_step, closed.to_us))));
         let open = here.open.iter().map(|span| (*span, None));
-        in_lanes(closed.chain(open).map(|(span, to)| band(&span, to, names, words)).collect())
+        with_lanes(closed.chain(open).map(|(span, to)| band(&span, to, names, words)).collect())
     }
 
     /// Applies a role change and returns the span that it closes, if any.
-    fn change(&mut self, node: NodeId, change: RoleChange, (step, time_us): (u64, u64)) -> Option<Closed> {
-        let place = self.open.iter().position(|span| span.node == node);
+    fn change(&mut self, node: NodeId, change: RoleChange, (step, time_us): (u64, u64)) -> Option<ClosedSpan> {
+        let index = self.open.iter().position(|span| span.node == node);
         let (kind, number) = match change {
             RoleChange::Holds(number) => (BandKind::Holds, number),
             RoleChange::Seeks(number) => (BandKind::Seeks, number),
-            RoleChange::Ends => return place.map(|place| self.end(place, step, time_us)),
+            RoleChange::Ends => return index.map(|index| self.end(index, step, time_us)),
         };
-        if let Some(place) = place {
-            let span = &mut self.open[place];
+        if let Some(index) = index {
+            let span = &mut self.open[index];
             // A candidate that retries after a failed election stays in the same span.
             if kind == BandKind::Seeks && span.kind == kind {
                 span.numbers.1 = number;
                 return None;
             }
         }
-        let ended = place.map(|place| self.end(place, step, time_us));
+        let ended = index.map(|index| self.end(index, step, time_us));
         self.open.push(RoleSpan { node, kind, numbers: (number, number), from_step: step, from_us: time_us });
         ended
     }
 
-    fn end(&mut self, place: usize, step: u64, time_us: u64) -> Closed {
-        Closed { span: self.open.remove(place), to_step: step, to_us: time_us }
+    fn end(&mut self, index: usize, step: u64, time_us: u64) -> ClosedSpan {
+        ClosedSpan { span: self.open.remove(index), to_step: step, to_us: time_us }
     }
 
     /// Records a step: its role changes, in order, and whether it was a command.
@@ -240,7 +240,7 @@ impl Spans {
             ended.extend(self.change(node, change, at));
         }
         let mut log = self.log.borrow_mut();
-        let here = log.here();
+        let here = log.current_mut();
         if at.0 <= here.last_step {
             return;
         }
@@ -254,7 +254,7 @@ impl Spans {
 }
 
 /// Sorts bands by start and assigns their lanes.
-fn in_lanes(mut bands: Vec<Band>) -> Vec<Band> {
+fn with_lanes(mut bands: Vec<Band>) -> Vec<Band> {
     // The sort is stable, so a span follows the candidacy that ended with the same step.
     view::order::by_key(&mut bands, |band| band.from_step);
     timeline::assign_lanes(&mut bands);
@@ -311,10 +311,10 @@ pub fn command_marks(
     words: impl Fn(&Command<Value>) -> Words,
 ) -> Vec<Mark> {
     type Done = (u64, Option<u64>, (String, String), MarkKind);
-    let done = |(place, stamped): (usize, &Stamped<Value>)| {
+    let done = |(index, stamped): (usize, &Stamped<Value>)| {
         let words = words(&stamped.command);
         let kind = words.kind;
-        (stamped.at_us, steps.get(place).copied(), words.done(), kind)
+        (stamped.at_us, steps.get(index).copied(), words.done(), kind)
     };
     let words: Vec<Done> = commands.iter().enumerate().map(done).collect();
     let together = |a: &Done, b: &Done| (a.0, a.1.is_some(), &a.2.1, a.3) == (b.0, b.1.is_some(), &b.2.1, b.3);
@@ -355,7 +355,7 @@ pub struct Course {
 pub fn branches(courses: &[Course], shown: BranchId, action: impl Fn(&Command<Value>) -> String) -> Vec<Branch> {
     let commands_of = |branch: BranchId| &*courses[branch.0 as usize].commands;
     let branch = |&Course { id, parent, at_us, ref commands, explored_us }: &Course| {
-        let first_to_leave = || courses.iter().find(|course| course.parent == Some(id)).map(|course| course.id);
+        let first_child = || courses.iter().find(|course| course.parent == Some(id)).map(|course| course.id);
         let own = match parent {
             Some(parent) => missing(commands, commands_of(parent)),
             None => commands.iter().collect(),
@@ -366,7 +366,12 @@ pub fn branches(courses: &[Course], shown: BranchId, action: impl Fn(&Command<Va
             at_us,
             explored_us,
             shown: id == shown,
-            name: name(commands, parent.or_else(first_to_leave).map_or(&[], commands_of), parent.is_some(), &action),
+            name: branch_label(
+                commands,
+                parent.or_else(first_child).map_or(&[], commands_of),
+                parent.is_some(),
+                &action,
+            ),
             marks_us: own.into_iter().map(|stamped| stamped.at_us).collect(),
         }
     };
@@ -375,10 +380,10 @@ pub fn branches(courses: &[Course], shown: BranchId, action: impl Fn(&Command<Va
 
 /// Labels a branch with its first command that `other` lacks. If there is none and the branch was forked from `other`,
 /// uses the first command that it omits.
-fn name(
+fn branch_label(
     here: &[Stamped<Value>],
     other: &[Stamped<Value>],
-    left: bool,
+    forked_from_other: bool,
     action: impl Fn(&Command<Value>) -> String,
 ) -> String {
     if let Some(first) = missing(here, other).first() {
@@ -387,7 +392,7 @@ fn name(
         return action(&first.command) + &if moved { when() } else { String::new() };
     }
     let lacks = missing(other, here);
-    match lacks.first().filter(|_| left) {
+    match lacks.first().filter(|_| forked_from_other) {
         Some(first) => format!("don’t {}", action(&first.command)),
         None => "as it was".to_owned(),
     }
@@ -395,8 +400,8 @@ fn name(
 
 /// Returns the commands that are not in `others`. Both lists are in time order and usually share a prefix.
 fn missing<'a>(commands: &'a [Stamped<Value>], others: &[Stamped<Value>]) -> Vec<&'a Stamped<Value>> {
-    let alike = commands.iter().zip(others).take_while(|(one, other)| one == other).count();
-    let (commands, others) = (&commands[alike..], &others[alike..]);
+    let common_prefix = commands.iter().zip(others).take_while(|(one, other)| one == other).count();
+    let (commands, others) = (&commands[common_prefix..], &others[common_prefix..]);
     let known = |stamped: &Stamped<Value>| {
         let first = others.partition_point(|other| other.at_us < stamped.at_us);
         others[first..].iter().take_while(|other| other.at_us == stamped.at_us).any(|other| other == stamped)
@@ -408,10 +413,10 @@ fn missing<'a>(commands: &'a [Stamped<Value>], others: &[Stamped<Value>]) -> Vec
 mod tests {
     use super::*;
 
-    fn closed(from: u64, to: u64) -> Closed {
+    fn closed(from: u64, to: u64) -> ClosedSpan {
         let span =
             RoleSpan { node: NodeId(0), kind: BandKind::Holds, numbers: (1, 1), from_step: from, from_us: from * 10 };
-        Closed { span, to_step: to, to_us: to * 10 }
+        ClosedSpan { span, to_step: to, to_us: to * 10 }
     }
 
     #[test]
@@ -432,6 +437,6 @@ mod tests {
         // A branch that forks inside a merged band keeps the part before the fork.
         let middle = first.to_step / 2;
         branch.truncate(middle, middle * 10);
-        assert_eq!(branch.closed, [Closed { to_step: middle, to_us: middle * 10, ..first }]);
+        assert_eq!(branch.closed, [ClosedSpan { to_step: middle, to_us: middle * 10, ..first }]);
     }
 }

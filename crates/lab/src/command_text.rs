@@ -65,7 +65,7 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
             milestone("The network splits").no_subject().because(groups.join(" | ") + &losses)
         }
         Command::HealAll => milestone("All links are healed").no_subject(),
-        Command::Link { from, to, both, change } => link(from, to, both, &manners(change)),
+        Command::Link { from, to, both, change } => link(from, to, both, &describe_link_change(change)),
         Command::Hold { from, to, both } => link(from, to, both, "holds its messages"),
         Command::Release { from, to, both } => link(from, to, both, "releases its messages"),
         Command::Message { id, act } => {
@@ -120,7 +120,7 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
                 Some(param) if param.shape == Shape::Switch => {
                     format!("{} is switched {}", param.title, if *low == 0 { "off" } else { "on" })
                 }
-                Some(param) => format!("{} is set to {}", param.title, value_of(param, (*low, *high))),
+                Some(param) => format!("{} is set to {}", param.title, format_setting(param, (*low, *high))),
                 None => "A parameter is set".to_owned(),
             };
             milestone(text).no_subject()
@@ -156,7 +156,7 @@ impl Words {
         let (object, verb, kind) = match command {
             Command::Request { node, op } => {
                 rest = format!(" to {}", names.of(*node));
-                (operation(op).to_owned(), ["send", "sent"], Request)
+                (op_name(op).to_owned(), ["send", "sent"], Request)
             }
             Command::Crash(node) => (name(node), ["crash", "crashed"], Fault),
             Command::Restart(node) => (name(node), ["restart", "restarted"], Repair),
@@ -211,7 +211,7 @@ impl Words {
             Command::RemoveNode(node) => (name(node), ["remove", "removed"], Fault),
             Command::Set { key, value } => {
                 let param = info.param_set_by(*key);
-                rest = param.map_or_else(String::new, |param| format!(" to {}", value_of(param, *value)));
+                rest = param.map_or_else(String::new, |param| format!(" to {}", format_setting(param, *value)));
                 (param.map_or("a parameter", |param| param.title).to_owned(), ["set", "set"], Request)
             }
             Command::Move { node, .. } => (name(node), ["move", "moved"], Request),
@@ -231,7 +231,7 @@ impl Words {
 }
 
 /// Formats a parameter's value with its unit.
-fn value_of(param: &ParamInfo, (low, high): (u64, u64)) -> String {
+fn format_setting(param: &ParamInfo, (low, high): (u64, u64)) -> String {
     let value = match (param.shape, param.to_json(Setting { low, high })) {
         (Shape::Choice(words), _) => words[low as usize].1.to_owned(),
         (Shape::Number, _) if param.unit == "ppm" && param.max == 1_000_000 => return format!("{} %", percent(low)),
@@ -258,34 +258,34 @@ pub fn first_fault(commands: &[Stamped<Value>], words: impl Fn(&Command<Value>) 
 }
 
 /// Returns the name of an operation in JSON form.
-fn operation(op: &Value) -> &str {
+fn op_name(op: &Value) -> &str {
     let fields = || op.as_object()?.keys().next().map(String::as_str);
     op.as_str().or_else(fields).unwrap_or("a request")
 }
 
 /// Describes a link's new conditions.
-fn manners(change: &LinkChange) -> String {
+fn describe_link_change(change: &LinkChange) -> String {
     if change.resets() {
         return "is reset to the default".to_owned();
     }
     let LinkChange { latency_us, loss_ppm, duplicate_ppm, reorder_ppm, bandwidth_bps } = change;
-    let mut said = Vec::new();
+    let mut parts = Vec::new();
     if let Some((low, high)) = latency_us {
         let range =
             if low == high { milliseconds(*low) } else { format!("{} to {}", milliseconds(*low), milliseconds(*high)) };
-        said.push(format!("has a latency of {range}"));
+        parts.push(format!("has a latency of {range}"));
     }
     for (verb, ppm) in [("loses", loss_ppm), ("duplicates", duplicate_ppm), ("reorders", reorder_ppm)] {
         if let Some(ppm) = ppm {
-            said.push(format!("{verb} {} % of its messages", percent(u64::from(*ppm))));
+            parts.push(format!("{verb} {} % of its messages", percent(u64::from(*ppm))));
         }
     }
     match bandwidth_bps {
-        Some(0) => said.push("has unlimited bandwidth".to_owned()),
-        Some(bps) => said.push(format!("has a bandwidth of {} kbit/s", thousandths(*bps))),
+        Some(0) => parts.push("has unlimited bandwidth".to_owned()),
+        Some(bps) => parts.push(format!("has a bandwidth of {} kbit/s", thousandths(*bps))),
         None => {}
     }
-    said.join(", ")
+    parts.join(", ")
 }
 
 /// Formats µs as milliseconds: `0.04 ms`, `5 ms`.

@@ -186,7 +186,7 @@ pub trait Lab: Sized + 'static {
 
     /// Returns the utilization of a node's workers over the last two seconds, in ppm, if an oracle measures it. It is
     /// drawn as a thin bar in the node. Nodes that measure it themselves report it in [`Lab::decorate_stage`].
-    fn busy_ppm(_look: LabContext<'_, Self>, _node: NodeId) -> Option<u32> {
+    fn busy_ppm(_context: LabContext<'_, Self>, _node: NodeId) -> Option<u32> {
         None
     }
 
@@ -218,17 +218,17 @@ pub trait Lab: Sized + 'static {
     fn opening_us(world: &World<Self::Protocol>) -> u64;
 
     /// Builds the pane with this id, one of those listed in [`LabInfo::lenses`].
-    fn pane(_id: &str, _look: LabContext<'_, Self>, _ask: &PaneAsk) -> Pane {
+    fn pane(_id: &str, _context: LabContext<'_, Self>, _ask: &PaneAsk) -> Pane {
         Pane::default()
     }
 
     /// Returns the clients' requests and responses, if the lab is a store. On the page, this code loads with the panes.
-    fn transcript(_look: LabContext<'_, Self>) -> Option<Transcript> {
+    fn transcript(_context: LabContext<'_, Self>) -> Option<Transcript> {
         None
     }
 
     /// Answers a built-in lens's query ([`view::lens::Question`]), or returns `None` if it does not apply to this lab.
-    fn answer(_question: &dyn Any, _look: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn answer(_question: &dyn Any, _context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         None
     }
 

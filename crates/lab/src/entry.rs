@@ -58,11 +58,11 @@ impl Entry {
         Self {
             info,
             open: erased::open::<L>,
-            names: |chosen| Setup::<L>::of(chosen).names.into(),
+            names: |run_config| Setup::<L>::of(run_config).names.into(),
             panes: if cfg!(split) { None } else { Some(Panes::of::<L>(info)) },
             check_op: |op, names, known| read_op::<L>(op, names, known).map(|_| ()),
             #[cfg(not(target_family = "wasm"))]
-            fault_model: |chosen| Setup::<L>::of(chosen).fault_model,
+            fault_model: |run_config| Setup::<L>::of(run_config).fault_model,
             #[cfg(not(target_family = "wasm"))]
             is_sound: L::is_sound,
             workload: erased::workload::<L>,

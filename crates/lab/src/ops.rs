@@ -144,11 +144,11 @@ impl OpInfo {
     }
 
     /// Builds the error for an invalid argument.
-    fn unlike(&self, argument: &Value) -> InputError {
+    fn argument_error(&self, argument: &Value) -> InputError {
         if self.args.is_empty() {
             return InputError::new(self.id, "takes nothing: it is written as a text");
         }
-        let kinds: Vec<String> = self.args.iter().map(ArgInfo::described).collect();
+        let kinds: Vec<String> = self.args.iter().map(ArgInfo::describe).collect();
         let takes = kinds.join(" and ");
         InputError::new(self.id, format!("takes {takes}, as in {}, not {argument}", self.form()))
     }
@@ -163,7 +163,7 @@ impl ArgInfo {
         }
     }
 
-    fn described(&self) -> String {
+    fn describe(&self) -> String {
         match self.kind {
             ArgKind::Node(_) => "the name of a node".into(),
             ArgKind::Nodes(_, most) => format!("a list of 1 to {most} nodes, none twice in a row"),
@@ -241,12 +241,12 @@ fn read_args(value: &Value, names: &Names, known: &[OpInfo]) -> Result<(&'static
         ([], Value::Null) => &[],
         ([_], _) => one,
         (args, Value::Array(values)) if values.len() == args.len() && !args.is_empty() => values,
-        _ => return Err(info.unlike(argument)),
+        _ => return Err(info.argument_error(argument)),
     };
     let mut args = Vec::with_capacity(values.len());
     for (arg, value) in info.args.iter().zip(values) {
         let read = arg.read(value, names).map_err(|error| error.within(info.id))?;
-        args.push(read.ok_or_else(|| info.unlike(argument))?);
+        args.push(read.ok_or_else(|| info.argument_error(argument))?);
     }
     Ok((info.id, args))
 }

@@ -154,8 +154,8 @@ impl ParamInfo {
     pub fn parse(&self, text: &str) -> Result<Setting, InputError> {
         let number = |text: &str| text.trim().parse::<u64>().ok();
         let word = |words: &[(&str, &str)]| {
-            let place = words.iter().position(|(word, _)| *word == text.trim());
-            place.map(|place| Setting::number(place as u64)).or_else(|| number(text).map(Setting::number))
+            let index = words.iter().position(|(word, _)| *word == text.trim());
+            index.map(|index| Setting::number(index as u64)).or_else(|| number(text).map(Setting::number))
         };
         let setting = match (self.shape, text.split_once("..")) {
             (Shape::Switch, _) => word(&[("off", ""), ("on", "")]),
@@ -167,7 +167,7 @@ impl ParamInfo {
         // Choices and switches also accept an index, but error messages do not mention that.
         let fits = |setting: &Setting| setting.high <= self.max || self.choices().is_empty();
         let setting = setting.filter(fits).ok_or_else(|| {
-            let wanted = match self.shape {
+            let expected = match self.shape {
                 Shape::Number => "a whole number".to_owned(),
                 Shape::Range => "a whole number or a range like 5..15".to_owned(),
                 Shape::Switch => "on or off".to_owned(),
@@ -175,7 +175,7 @@ impl ParamInfo {
                     format!("one of {}", words.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(", "))
                 }
             };
-            self.wrong(&format!("takes {wanted}, not \"{text}\""))
+            self.error(&format!("takes {expected}, not \"{text}\""))
         })?;
         self.check(setting)
     }
@@ -185,7 +185,7 @@ impl ParamInfo {
         match value {
             Value::String(text) => self.parse(text),
             Value::Number(number) => self.parse(&number.to_string()),
-            other => Err(self.wrong(&format!("takes a number or a text, not {}", crate::json::kind_of(other)))),
+            other => Err(self.error(&format!("takes a number or a text, not {}", crate::json::kind_of(other)))),
         }
     }
 
@@ -194,7 +194,7 @@ impl ParamInfo {
         let Self { min, max, unit, .. } = self;
         if setting.low > setting.high {
             return Err(
-                self.wrong(&format!("{}..{} is empty; the smaller number comes first", setting.low, setting.high))
+                self.error(&format!("{}..{} is empty; the smaller number comes first", setting.low, setting.high))
             );
         }
         if setting.low < *min || setting.high > *max {
@@ -204,12 +204,12 @@ impl ParamInfo {
                 format!("{}..{}", setting.low, setting.high)
             };
             let unit = if unit.is_empty() { String::new() } else { format!(" {unit}") };
-            return Err(self.wrong(&format!("{given} is out of range; it takes {min} to {max}{unit}")));
+            return Err(self.error(&format!("{given} is out of range; it takes {min} to {max}{unit}")));
         }
         Ok(setting)
     }
 
-    fn wrong(&self, problem: &str) -> InputError {
+    fn error(&self, problem: &str) -> InputError {
         InputError::new(format!("set.{}", self.key), problem)
     }
 }
@@ -266,8 +266,8 @@ impl Settings {
 
     /// Sets a parameter, clamped to its bounds.
     pub fn put(&mut self, param: &ParamInfo, Setting { low, high }: Setting) {
-        let nearest = |value: u64| value.max(param.min).min(param.max);
-        self.given.insert(param.key, Setting { low: nearest(low), high: nearest(high) });
+        let clamp = |value: u64| value.max(param.min).min(param.max);
+        self.given.insert(param.key, Setting { low: clamp(low), high: clamp(high) });
     }
 
     /// Resets a parameter to its default.

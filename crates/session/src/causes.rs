@@ -1,7 +1,7 @@
 //! The few steps that led to a violation, shown under its banner and on the timeline.
 //!
-//! A step's past is the message that caused it and the earlier steps of its node. Steps that the violation cites rank first,
-//! then faults of the machines and links involved, then the milestones of nodes along the way.
+//! A step's past is the message that caused it and the earlier steps of its node. Steps that the violation cites rank
+//! first, then faults of the machines and links involved, then the milestones of nodes along the way.
 
 use std::cmp::Reverse;
 
@@ -22,7 +22,7 @@ const CITED: u8 = 8;
 
 /// Ranks an uncited step, or returns `None` if it is routine. A `direct` step is on a message chain that leads straight
 /// to the violation, and an `accused` step ran at a node that the violation cites.
-pub(crate) fn matters(record: &PlainRecord, direct: bool, accused: bool) -> Option<u8> {
+pub(crate) fn base_rank(record: &PlainRecord, direct: bool, accused: bool) -> Option<u8> {
     let milestone = record.narration.weight == Weight::Milestone;
     Some(match &record.event {
         PlainEvent::Command(Command::Move { .. }) => return None,
@@ -61,7 +61,7 @@ impl Session {
         let mut ranked = ranked_past(self, violation, &last);
         // The worst fault is always included, however many steps are cited.
         let faults = ranked.iter_mut().filter(|(_, record)| is_fault(record));
-        if let Some((rank, _)) = faults.max_by_key(|(_, record)| (matters(record, false, false), record.step)) {
+        if let Some((rank, _)) = faults.max_by_key(|(_, record)| (base_rank(record, false, false), record.step)) {
             *rank = CITED + 1;
         }
         // Among equals, the latest step is closest to the violation.
@@ -109,7 +109,7 @@ fn ranked_past(session: &Session, violation: &Violation, last: &PlainRecord) -> 
         if is_direct && !matches!(record.event, PlainEvent::Timer(..)) {
             direct.extend(record.cause);
         }
-        let rank = if is_cited { Some(CITED) } else { matters(&record, is_direct, accused) };
+        let rank = if is_cited { Some(CITED) } else { base_rank(&record, is_direct, accused) };
         ranked.extend(rank.map(|rank| (rank, record)));
     }
     ranked

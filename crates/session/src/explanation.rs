@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use sim::{Command, NodeId, Set};
 use view::narration::{Sentence, Weight};
 
-use crate::causes::{decision, is_fault, matters};
+use crate::causes::{base_rank, decision, is_fault};
 use crate::session::Session;
 use crate::space_time::STEPS_MAX;
 use lab::Violation;
@@ -19,7 +19,8 @@ use lab::plain::{PlainEvent, PlainRecord};
 const SENTENCES_MAX: usize = 11;
 /// Limits the faults in a story, to leave room for the nodes' reactions.
 const FAULTS_MAX: usize = 4;
-/// The rank of a step that the violation cites. Faults of the nodes that it cites come next, then the ranks of [`matters`].
+/// The rank of a step that the violation cites. Faults of the nodes that it cites come next, then the ranks of
+/// [`base_rank`].
 const CITED: u8 = u8::MAX;
 /// Events ranked below this are added only while the story has fewer than [`SENTENCES_ENOUGH`] sentences.
 const TURNING_POINT: u8 = 2;
@@ -112,9 +113,9 @@ fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set
             let is_request = matches!(record.event, PlainEvent::Command(Command::Request { .. }));
             let is_link = is_direct && matches!(record.event, PlainEvent::Deliver(..));
             let is_event = in_cone && (is_link || record.narration.weight > Weight::Routine);
-            matters(&record, is_direct, is_named).or(is_request.then_some(3)).or(is_event.then_some(is_named.into()))
+            base_rank(&record, is_direct, is_named).or(is_request.then_some(3)).or(is_event.then_some(is_named.into()))
         } else {
-            matters(&record, false, false).filter(|_| is_fault(&record)).map(|_| 3)
+            base_rank(&record, false, false).filter(|_| is_fault(&record)).map(|_| 3)
         };
         ranked.extend(rank.map(|rank| (rank, record)));
     }
@@ -132,9 +133,13 @@ fn story(session: &Session, ranked: Vec<(u8, PlainRecord)>) -> Vec<Sentence> {
         let is_fault = is_fault(&record);
         faults += usize::from(is_fault);
         let record = decision(session, record);
-        let is_surplus = if is_fault { faults > FAULTS_MAX } else { story.iter().any(|told| repeats(told, &record)) };
-        if (rank == CITED || !is_surplus) && story.iter().all(|told| told.step != record.step) {
-            story.insert(story.partition_point(|told| told.step < record.step), record);
+        let is_surplus = if is_fault {
+            faults > FAULTS_MAX
+        } else {
+            story.iter().any(|earlier_record| repeats(earlier_record, &record))
+        };
+        if (rank == CITED || !is_surplus) && story.iter().all(|earlier_record| earlier_record.step != record.step) {
+            story.insert(story.partition_point(|earlier_record| earlier_record.step < record.step), record);
         }
     }
     story.into_iter().map(PlainRecord::into_sentence).collect()

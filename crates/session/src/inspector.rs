@@ -20,10 +20,10 @@ pub(crate) fn tally(topics: impl Iterator<Item = Topic>) -> String {
             None => counts.push((topic, 1)),
         }
     }
-    in_words(counts)
+    format_counts(counts)
 }
 
-fn in_words(mut counts: Vec<(Topic, u32)>) -> String {
+fn format_counts(mut counts: Vec<(Topic, u32)>) -> String {
     view::order::by_key(&mut counts, |&(_, count)| std::cmp::Reverse(count));
     let mut text = String::new();
     for ((one, many), count) in counts {
@@ -136,15 +136,15 @@ fn part(name: String, value: &Value) -> Part {
 /// Formats a name and value for display, moving the unit from the name to the value: `wall_us: 460000` becomes
 /// `wall: 460 ms`.
 fn quantity(name: &str, value: &Value) -> (String, String) {
-    let written = |unit: fn(u64) -> String| {
+    let with_unit = |unit: fn(u64) -> String| {
         let sign = value.as_i64().filter(|number| *number < 0).map_or("", |_| "−");
         let size = value.as_u64().or_else(|| value.as_i64().map(i64::unsigned_abs));
         size.map_or_else(|| one_line(value), |size| format!("{sign}{}", unit(size)))
     };
     let (name, text) = if let Some(name) = name.strip_suffix("_us") {
-        (name, written(command_text::milliseconds))
+        (name, with_unit(command_text::milliseconds))
     } else if let Some(name) = name.strip_suffix("_ppm") {
-        (name, written(|ppm| format!("{} %", command_text::percent(ppm))))
+        (name, with_unit(|ppm| format!("{} %", command_text::percent(ppm))))
     } else {
         (name, one_line(value))
     };
@@ -171,14 +171,14 @@ fn one_line(value: &Value) -> String {
         Value::Array(items) => items.iter().map(one_line).collect::<Vec<_>>().join(" "),
         Value::Object(map) => {
             // The index is already the part's name, and strings need no label.
-            let said = map.iter().filter(|(name, _)| *name != "index").map(|(name, value)| match value {
+            let parts = map.iter().filter(|(name, _)| *name != "index").map(|(name, value)| match value {
                 Value::String(text) => text.clone(),
                 value => {
                     let (name, text) = quantity(name, value);
                     format!("{name} {text}")
                 }
             });
-            said.collect::<Vec<_>>().join(", ")
+            parts.collect::<Vec<_>>().join(", ")
         }
         value => value.to_string(),
     }

@@ -29,7 +29,7 @@
 //! heal                      heals every link
 //! disk n1 lose-unsynced     or normal, torn, slow, full
 //! clock n1 MS PPM           sets the clock's offset and drift
-//! expect WHAT n1 …          what the system can see of n1, see `Script::see`; for a lab: a field of `Lab::detail`
+//! expect WHAT n1 …          checks a value of n1, see `Script::see`; for a lab, a field of `Lab::detail`
 //! expect ROLE n1 …          checks that each node has the role, see `Script::role`; or `crashed`
 //! expect violated P …       checks that exactly these properties are violated
 //! ```
@@ -173,14 +173,14 @@ pub struct Options<'a>(Vec<&'a str>);
 impl Options<'_> {
     /// Consumes a flag and returns whether it was present.
     pub fn flag(&mut self, name: &str) -> bool {
-        let place = self.0.iter().position(|word| *word == name);
-        place.map(|place| self.0.remove(place)).is_some()
+        let index = self.0.iter().position(|word| *word == name);
+        index.map(|index| self.0.remove(index)).is_some()
     }
 
     /// Consumes an option and returns its value.
     pub fn word(&mut self, name: &str) -> Option<String> {
-        let place = self.0.iter().position(|word| *word == name)?;
-        let taken: Vec<&str> = self.0.drain(place..(place + 2).min(self.0.len())).collect();
+        let index = self.0.iter().position(|word| *word == name)?;
+        let taken: Vec<&str> = self.0.drain(index..(index + 2).min(self.0.len())).collect();
         let [_, value] = taken[..] else { panic!("{name} needs a value") };
         Some(value.to_owned())
     }
@@ -216,32 +216,32 @@ fn number(word: &str) -> i64 {
 }
 
 /// An observer that collects output lines until they are drained.
-struct Lines<S> {
+struct OutputLog<S> {
     names: Names,
     lines: Vec<String>,
     words: PhantomData<S>,
 }
 
-impl<S> Clone for Lines<S> {
+impl<S> Clone for OutputLog<S> {
     fn clone(&self) -> Self {
         Self { names: self.names.clone(), lines: self.lines.clone(), words: self.words }
     }
 }
 
-impl<S: Script> Observer<S::Protocol> for Lines<S> {
+impl<S: Script> Observer<S::Protocol> for OutputLog<S> {
     fn observe(&mut self, record: &Record<S::Protocol>, _: &World<S::Protocol>) {
         let Some(node) = record.event.node() else { return };
         let ms = format!("{}.{:03}", record.time_us / 1_000, record.time_us % 1_000);
         let names = self.names.clone();
         let mut say = |text: String| self.lines.push(format!("{ms:>8} ms  {} {text}", names.of(node)));
         for outcome in &record.outcomes {
-            let told = match outcome {
+            let output = match outcome {
                 Outcome::Noted(note) => S::note(note, &names),
                 Outcome::Replied { ret, .. } => S::reply(ret, &names),
                 Outcome::WritesLost(count) => Some(format!("loses {count} writes")),
                 _ => None,
             };
-            told.into_iter().for_each(&mut say);
+            output.into_iter().for_each(&mut say);
         }
         if let Event::Vanish { id, msg } = &record.event
             && !S::is_routine(msg)
@@ -252,19 +252,19 @@ impl<S: Script> Observer<S::Protocol> for Lines<S> {
 }
 
 /// The cluster of a running script.
-struct Play<S: Script> {
-    driver: Driver<S::Protocol, (Lines<S>, S::Oracle)>,
+struct Runner<S: Script> {
+    driver: Driver<S::Protocol, (OutputLog<S>, S::Oracle)>,
     names: Names,
     sound: bool,
 }
 
-impl<S: Script> Play<S> {
-    fn begin(script: &S, words: &[&str]) -> Self {
+impl<S: Script> Runner<S> {
+    fn start(script: &S, words: &[&str]) -> Self {
         let mut options = Options(words.to_vec());
         let seed = options.number("seed").expect("a cluster has a seed");
         let Setup { config, cluster, oracle, names, sound } = script.cluster(&mut options);
         assert!(options.0.is_empty(), "nobody understands {:?}", options.0);
-        let lines = Lines { names: names.clone(), lines: Vec::new(), words: PhantomData };
+        let lines = OutputLog { names: names.clone(), lines: Vec::new(), words: PhantomData };
         Self { driver: Driver::new(seed.into(), config, cluster, (lines, oracle)), names, sound }
     }
 
@@ -294,7 +294,7 @@ impl<S: Script> Play<S> {
         }
     }
 
-    fn obey(&mut self, line: &str) {
+    fn execute(&mut self, line: &str) {
         let words: Vec<&str> = line.split_whitespace().collect();
         let node = |word: &str| self.node(word);
         let commands = match words[..] {
@@ -380,27 +380,27 @@ fn disk_mode(word: &str) -> DiskMode {
 /// If an `expect` line fails, a sound cluster violates a property, or a line cannot be parsed.
 #[must_use]
 pub fn play<S: Script>(script: &S, text: &str) -> String {
-    let mut told = String::new();
-    let mut current: Option<Play<S>> = None;
+    let mut output = String::new();
+    let mut current: Option<Runner<S>> = None;
     for line in text.lines().filter(|line| !line.starts_with(' ')) {
-        told += line;
-        told.push('\n');
+        output += line;
+        output.push('\n');
         let words: Vec<&str> = line.split_whitespace().collect();
         match (&words[..], &mut current) {
             ([] | ["#", ..], _) => continue,
-            ([_, _, "seed", ..], _) => current = Some(Play::begin(script, &words)),
-            (_, Some(play)) => play.obey(line),
+            ([_, _, "seed", ..], _) => current = Some(Runner::start(script, &words)),
+            (_, Some(play)) => play.execute(line),
             (_, None) => panic!("a script begins with its cluster, not with: {line}"),
         }
         let play = current.as_mut().expect("there is a cluster by now");
         if play.sound {
             assert_eq!(play.violated(), [""; 0], "after: {line}");
         }
-        for said in play.driver.observer.0.lines.drain(..) {
-            told += &format!("  {said}\n");
+        for output_line in play.driver.observer.0.lines.drain(..) {
+            output += &format!("  {output_line}\n");
         }
     }
-    told
+    output
 }
 
 /// Runs every `*.txt` script in a directory of the package, and checks or rewrites its expected output.
@@ -533,7 +533,7 @@ expect heard n2 1
 expect crashed n3
 expect running n1 n2
 ";
-        let told = "\
+        let output = "\
 # Down the line.
 cluster 3 seed 1 latency 2
 pass n1 2
@@ -547,16 +547,16 @@ expect heard n2 1
 expect crashed n3
 expect running n1 n2
 ";
-        assert_eq!(play(&Words, text), told);
-        assert_eq!(play(&Words, told), told, "what is told is a script");
+        assert_eq!(play(&Words, text), output);
+        assert_eq!(play(&Words, output), output, "what is told is a script");
     }
 
     #[test]
     fn what_does_not_hold_or_is_not_understood_fails() {
-        let begin = "cluster 2 seed 1 latency 2\npass n1 2\n";
-        assert!(!fails(begin));
+        let start = "cluster 2 seed 1 latency 2\npass n1 2\n";
+        assert!(!fails(start));
         for wrong in ["expect heard n1 2", "expect crashed n1", "expect role", "jump n1", "cut n1", "crash n9"] {
-            assert!(fails(&format!("{begin}{wrong}\n")), "{wrong}");
+            assert!(fails(&format!("{start}{wrong}\n")), "{wrong}");
         }
         assert!(fails("wait 5\n") && fails("cluster 2 seed 1 purple\n") && fails("cluster 2 seed\n"));
     }
@@ -565,8 +565,8 @@ expect running n1 n2
     fn only_what_makes_mistakes_may_violate_anything() {
         let script = |options: &str| format!("cluster 2 seed 1{options}\npass n1 2\nwait 50\n");
         assert!(fails(&script("")), "n2 passes back to n1");
-        let told = play(&Words, &(script(" faulty") + "expect violated not-back\n"));
-        assert!(told.contains("n2 Passed { to: n1 }"));
+        let output = play(&Words, &(script(" faulty") + "expect violated not-back\n"));
+        assert!(output.contains("n2 Passed { to: n1 }"));
         assert!(fails(&(script(" faulty") + "expect violated\n")));
     }
 

@@ -31,7 +31,7 @@ impl Losses {
 
     /// Records a message lost just now, after traveling `passed_ppm` of its route. `None` means that it was lost when
     /// sent: it is then drawn flying to the cut, or halfway for a random loss.
-    pub(super) fn enter(
+    pub(super) fn record(
         &mut self,
         net: &Net,
         id: MessageId,

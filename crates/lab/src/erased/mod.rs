@@ -1,18 +1,18 @@
 //! The type-erased interface between a session and its lab.
 //!
 //! [`Core`] is kept small because it is compiled once per lab, which adds to the page's size. Everything else lives in
-//! `session::Session`. [`of_lab`] implements it for a lab's types, and [`operations`] converts between JSON and typed
-//! operations.
+//! `session::Session`. [`typed_core`] implements it for a lab's types, and [`operations`] converts between JSON and
+//! typed operations.
 
 mod losses;
-mod of_lab;
 mod operations;
 mod records;
 #[cfg(not(target_family = "wasm"))]
 pub mod scopes;
 #[cfg(not(target_family = "wasm"))]
 pub mod sweeps;
-mod watch;
+mod tracker;
+mod typed_core;
 
 use std::any::Any;
 
@@ -24,8 +24,8 @@ use view::MessageShape;
 use view::layout::Point;
 use view::stage::Stage;
 
-pub(crate) use of_lab::{detail, facts, open, pane, snapshot, transcript, workload};
 pub(crate) use operations::read_op;
+pub(crate) use typed_core::{detail, facts, open, pane, snapshot, transcript, workload};
 
 use crate::bands::Spans;
 use crate::error::InputError;
@@ -127,12 +127,12 @@ pub trait Core {
     fn pause_for(&mut self, node: NodeId, length_us: u64);
     fn fork(&mut self);
     fn undo(&mut self) -> bool;
-    /// Starts a branch with new commands, which must match the current ones before `parts_us`, and moves to a point
+    /// Starts a branch with new commands, which must match the current ones before `fork_us`, and moves to a point
     /// before that time.
     fn revise(
         &mut self,
         commands: &[Stamped<Value>],
-        parts_us: u64,
+        fork_us: u64,
         names: &Names,
         info: &LabInfo,
     ) -> Result<(), InputError>;

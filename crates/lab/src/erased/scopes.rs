@@ -35,11 +35,11 @@ pub struct Searched {
     pub hit: Option<(VerdictState, Vec<Stamped<Value>>, End)>,
 }
 
-fn search<L>(index: usize, chosen: RunConfig<'_>, seed: u64, limits: Limits, sweep: Sweep) -> Searched
+fn search<L>(index: usize, run_config: RunConfig<'_>, seed: u64, limits: Limits, sweep: Sweep) -> Searched
 where
     L: Lab<Oracle: Searchable<L::Protocol>>,
 {
-    let Setup { config, cluster, oracle, names, .. } = Setup::<L>::of(chosen);
+    let Setup { config, cluster, oracle, names, .. } = Setup::<L>::of(run_config);
     let scope = &L::Oracle::SCOPES[index];
     let (requests, bounds) = ((scope.requests)(&config).len(), (scope.bounds)(&config));
     let (coverage, path) = Space::new(scope, seed, config.clone(), cluster.clone(), oracle.clone()).search(limits);

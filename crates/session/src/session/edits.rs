@@ -15,9 +15,9 @@ use lab::plain::{PlainEvent, PlainRecord};
 use lab::state::branch_name;
 
 /// The maximum number of branches saved.
-const KEPT_MAX: usize = 64;
+const SAVED_BRANCHES_MAX: usize = 64;
 /// The step budget for replaying saved branches to their explored times.
-const KEPT_STEPS: u32 = 60_000;
+const RESTORE_STEPS_MAX: u32 = 60_000;
 
 /// A row in the current branch's command list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub enum Edit {
 }
 
 /// Inserts commands at `at_us`, after any that already have that time.
-fn put_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>, bool)>, at_us: u64) {
+fn insert_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>, bool)>, at_us: u64) {
     let at_us = at_us.min(TIME_US_MAX);
     for (stamped, _) in &mut moved {
         (stamped.at_us, stamped.after) = (at_us, 0);
@@ -56,7 +56,7 @@ fn put_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>
 }
 
 /// A branch created by an edit.
-pub(super) struct Edited {
+pub(super) struct EditedBranch {
     branch: BranchId,
     /// The branch that was edited.
     before: BranchId,
@@ -84,25 +84,25 @@ impl Session {
     /// added. The run is then unchanged.
     pub fn edit(&mut self, edit: Edit) -> Result<(), InputError> {
         let mut list = self.listed();
-        let is_there = match edit {
-            Edit::Mute(place) | Edit::Move(place, _) | Edit::Remove(place) => place < list.len(),
+        let exists = match edit {
+            Edit::Mute(index) | Edit::Move(index, _) | Edit::Remove(index) => index < list.len(),
             Edit::MoveAll(from_us, _) => list.iter().any(|(stamped, muted)| stamped.at_us == from_us && !muted),
         };
-        if !is_there {
+        if !exists {
             return Err(InputError::new("", "there is no such command"));
         }
         match edit {
-            Edit::Mute(place) => list[place].1 = !list[place].1,
-            Edit::Move(place, at_us) => {
-                let moved = list.remove(place);
-                put_at(&mut list, vec![moved], at_us);
+            Edit::Mute(index) => list[index].1 = !list[index].1,
+            Edit::Move(index, at_us) => {
+                let moved = list.remove(index);
+                insert_at(&mut list, vec![moved], at_us);
             }
             Edit::MoveAll(from_us, at_us) => {
                 let (moved, rest) = list.into_iter().partition(|(stamped, muted)| stamped.at_us == from_us && !muted);
                 list = rest;
-                put_at(&mut list, moved, at_us);
+                insert_at(&mut list, moved, at_us);
             }
-            Edit::Remove(place) => drop(list.remove(place)),
+            Edit::Remove(index) => drop(list.remove(index)),
         }
         self.branch_with(list)
     }
@@ -117,17 +117,17 @@ impl Session {
         let Some(PlainRecord { event: PlainEvent::Deliver(id, kind), time_us: at_us, .. }) = self.look(step) else {
             return Err(InputError::new("step", format!("no message arrives at step {step}")));
         };
-        self.check_room(1)?;
+        self.check_capacity(1)?;
         let now_us = self.time_us();
         self.seek_step(step - 1);
-        let (place, after) = (self.applied(), self.core.net().events_at(at_us));
+        let (index, after) = (self.applied(), self.core.net().events_at(at_us));
         self.seek(now_us);
         let (muted, mut list): (Vec<_>, Vec<_>) = self.listed().into_iter().partition(|(_, muted)| *muted);
         // Later commands at that instant have one fewer event to wait for.
-        for (later, _) in list.iter_mut().skip(place).take_while(|(later, _)| later.at_us == at_us) {
+        for (later, _) in list.iter_mut().skip(index).take_while(|(later, _)| later.at_us == at_us) {
             later.after = later.after.saturating_sub(1).max(after);
         }
-        list.insert(place, (Stamped { at_us, after, command: Command::Message { id, act: MessageAct::Drop } }, false));
+        list.insert(index, (Stamped { at_us, after, command: Command::Message { id, act: MessageAct::Drop } }, false));
         list.extend(muted);
         self.kinds.insert(id, kind);
         self.branch_with(list)
@@ -139,7 +139,7 @@ impl Session {
         let [muted, left] = [muted, left].map(|list| list.into_iter().map(|(stamped, _)| stamped).collect::<Vec<_>>());
         let (before, count) = (self.core.position().branch, left.len());
         self.revise(left, self.time_us())?;
-        self.edits.push(Edited { branch: self.core.position().branch, before, count, muted });
+        self.edits.push(EditedBranch { branch: self.core.position().branch, before, count, muted });
         Ok(())
     }
 
@@ -155,11 +155,11 @@ impl Session {
         self.edits.pop();
         self.core.spans().switch(before.0);
         self.core.switch(before);
-        self.arrive();
+        self.sync_spans();
         true
     }
 
-    fn newest_edit(&self) -> Option<&Edited> {
+    fn newest_edit(&self) -> Option<&EditedBranch> {
         let count = self.core.command_times_us().len();
         let here = self.core.position().branch;
         self.edits.last().filter(|edited| edited.branch == here && edited.count == count)
@@ -187,25 +187,25 @@ impl Session {
     }
 
     /// Starts a branch with these commands in place of the current ones and seeks to the current time. It forks at the
-    /// first difference, or at `parts_us` if there is none.
-    fn revise(&mut self, commands: Vec<Stamped<Value>>, parts_us: u64) -> Result<(), InputError> {
+    /// first difference, or at `fork_us` if there is none.
+    fn revise(&mut self, commands: Vec<Stamped<Value>>, fork_us: u64) -> Result<(), InputError> {
         let now_us = self.time_us();
         // Validate them like a file's commands, so that the run can be shared and reopened.
         let mut run = Run { commands, ..self.run() };
         let data = run.to_json();
         run.set_commands(&data["commands"])?;
         let (here, _) = self.core.course(self.core.position().branch, &self.names);
-        let alike = here.iter().zip(&run.commands).take_while(|(one, other)| one == other).count();
-        let differ = [here.get(alike), run.commands.get(alike)].into_iter().flatten();
-        let parts_us = differ.map(|stamped| stamped.at_us).min().unwrap_or(parts_us);
+        let common_prefix = here.iter().zip(&run.commands).take_while(|(one, other)| one == other).count();
+        let differ = [here.get(common_prefix), run.commands.get(common_prefix)].into_iter().flatten();
+        let fork_us = differ.map(|stamped| stamped.at_us).min().unwrap_or(fork_us);
         let more =
             (self.initial + command::added(&run.commands, self.initial) as usize).saturating_sub(self.names.len());
         self.names = self.names.with_added(more as u32);
         let info = self.run.entry.info;
-        self.core.revise(&run.commands, parts_us, &self.names.with_added(ADDED_MAX), info)?;
+        self.core.revise(&run.commands, fork_us, &self.names.with_added(ADDED_MAX), info)?;
         self.core.spans().fork(self.step_count(), self.time_us());
         self.core.seek(now_us);
-        self.arrive();
+        self.sync_spans();
         Ok(())
     }
 
@@ -217,7 +217,7 @@ impl Session {
             let (commands, explored_us) = self.core.course(branch, &self.names.with_added(ADDED_MAX));
             (Run { commands, end: None, ..self.run() }.to_json(), explored_us)
         };
-        let kept = branches.iter().take(KEPT_MAX).map(|(id, parent, at_us)| {
+        let kept = branches.iter().take(SAVED_BRANCHES_MAX).map(|(id, parent, at_us)| {
             let (mut run, explored_us) = run(*id);
             json!({
                 "parent": parent.map(|parent| parent.0),
@@ -247,23 +247,25 @@ impl Session {
         let time_us = fields.whole("time_us", TIME_US_MAX)?.unwrap_or(0);
         fields.finish()?;
         let mut session = run.open()?;
-        let mut steps = KEPT_STEPS;
-        for (place, branch) in branches.iter().take(KEPT_MAX).enumerate() {
-            session.add_kept(place, branch, &mut steps).map_err(|error| error.within(&format!("branches[{place}]")))?;
+        let mut steps = RESTORE_STEPS_MAX;
+        for (index, branch) in branches.iter().take(SAVED_BRANCHES_MAX).enumerate() {
+            session
+                .restore_branch(index, branch, &mut steps)
+                .map_err(|error| error.within(&format!("branches[{index}]")))?;
         }
         session.set_branch(&branch_name(u32::try_from(shown).unwrap_or(u32::MAX)))?;
         session.seek(time_us);
         Ok(session)
     }
 
-    fn add_kept(&mut self, place: usize, branch: &Value, steps: &mut u32) -> Result<(), InputError> {
+    fn restore_branch(&mut self, index: usize, branch: &Value, steps: &mut u32) -> Result<(), InputError> {
         let mut fields = Fields::of(branch, "a branch")?;
         let parent = fields.get("parent").and_then(Value::as_u64);
         let at_us = fields.whole("at_us", TIME_US_MAX)?.unwrap_or(0);
         let explored_us = fields.whole("explored_us", TIME_US_MAX)?.unwrap_or(0);
         let commands = fields.need("commands")?;
         fields.finish()?;
-        if place > 0 {
+        if index > 0 {
             let parent = parent.and_then(|parent| u32::try_from(parent).ok());
             let parent = parent.ok_or_else(|| InputError::new("parent", "is the number of an earlier branch"))?;
             self.seek(0);

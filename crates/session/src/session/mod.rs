@@ -9,7 +9,7 @@ pub mod compare;
 pub mod diff;
 mod edits;
 mod handled;
-mod look;
+mod queries;
 
 pub use handled::Handled;
 
@@ -36,11 +36,11 @@ pub struct Session {
     names: Names,
     layout: Map<NodeId, Point>,
     /// The default positions of the initial machines.
-    first_layout: Vec<Point>,
+    initial_layout: Vec<Point>,
     opening_us: u64,
     /// The kinds of the messages that commands have targeted. The commands store only their ids.
     kinds: Map<MessageId, &'static str>,
-    edits: Vec<edits::Edited>,
+    edits: Vec<edits::EditedBranch>,
     core: Box<dyn Core>,
 }
 
@@ -62,13 +62,13 @@ impl Run {
 
 impl Session {
     fn open(run: &Run) -> Result<Self, InputError> {
-        let Opened { core, names, layout: first_layout, opening_us } =
+        let Opened { core, names, layout: initial_layout, opening_us } =
             (run.entry.open)(run.config(), run.seed, &run.commands)?;
         let initial = names.len();
         let names = names.with_added(command::added(&run.commands, initial));
         let (layout, kinds, edits) = (run.layout.clone(), Map::new(), Vec::new());
-        let this = Self { run: run.clone(), initial, names, layout, first_layout, opening_us, kinds, edits, core };
-        this.arrive();
+        let this = Self { run: run.clone(), initial, names, layout, initial_layout, opening_us, kinds, edits, core };
+        this.sync_spans();
         Ok(this)
     }
 
@@ -157,18 +157,18 @@ impl Session {
         for _ in 0..steps {
             if !self.core.step_until(until_us) {
                 self.core.settle(until_us);
-                self.arrive();
+                self.sync_spans();
                 return true;
             }
         }
-        self.arrive();
+        self.sync_spans();
         false
     }
 
     /// Executes the next step. Returns false if no events are left.
     pub fn step(&mut self) -> bool {
         let stepped = self.core.step_until(TIME_US_MAX);
-        self.arrive();
+        self.sync_spans();
         stepped
     }
 
@@ -179,13 +179,13 @@ impl Session {
             self.core.seek_step(step.min(explored));
         }
         while self.step_count() < step && self.core.step_until(TIME_US_MAX) {}
-        self.arrive();
+        self.sync_spans();
     }
 
     /// Seeks to a time, so that everything due at or before it has run.
     pub fn seek(&mut self, time_us: u64) {
         self.core.seek(time_us.min(TIME_US_MAX));
-        self.arrive();
+        self.sync_spans();
     }
 
     /// Executes a command now. In the past, this starts a branch.
@@ -199,7 +199,7 @@ impl Session {
     }
 
     fn execute_resolved(&mut self, command: Command<Value>) -> Result<(), InputError> {
-        self.check_room(1)?;
+        self.check_capacity(1)?;
         if let Command::AddNode(node) = command {
             let more = (node.index() + 1).saturating_sub(self.names.len());
             self.names = self.names.with_added(more as u32);
@@ -211,18 +211,18 @@ impl Session {
         if self.core.position().would_fork {
             self.core.spans().fork(self.step_count(), self.time_us());
         }
-        self.give(command)?;
-        self.arrive();
+        self.apply_now(command)?;
+        self.sync_spans();
         Ok(())
     }
 
     /// Pauses a node now and schedules it to resume `length_us` later, as two ordinary commands.
     pub fn pause_for(&mut self, node: &str, length_us: u64) -> Result<(), InputError> {
         let node = self.names.find(node)?;
-        self.check_room(2)?;
+        self.check_capacity(2)?;
         self.fork();
         self.core.pause_for(node, length_us.min(command::TIME_US_MAX.saturating_sub(self.time_us())));
-        self.arrive();
+        self.sync_spans();
         Ok(())
     }
 
@@ -243,7 +243,7 @@ impl Session {
         if self.core.position().would_fork {
             self.core.spans().fork(self.step_count(), self.time_us());
             self.core.fork();
-            self.arrive();
+            self.sync_spans();
         }
     }
 
@@ -262,7 +262,7 @@ impl Session {
             self.core.spans().undo(undone, self.core.command_times_us()[undone]);
         }
         let undone = self.core.undo();
-        self.arrive();
+        self.sync_spans();
         undone
     }
 
@@ -273,7 +273,7 @@ impl Session {
         let branch = found.ok_or_else(|| InputError::new("branch", format!("there is no branch \"{id}\"")))?;
         self.core.spans().switch(branch.0);
         self.core.switch(branch);
-        self.arrive();
+        self.sync_spans();
         Ok(())
     }
 
@@ -306,13 +306,13 @@ impl Session {
         let shown: Vec<(NodeId, Point)> = net.node_ids().map(|node| (node, self.position(node))).collect();
         let elsewhere = shown.iter().filter(|(node, at)| net.place(*node) != (at.x, at.y));
         let moves: Vec<_> = elsewhere.map(|&(node, Point { x, y })| Command::Move { node, x, y }).collect();
-        self.check_room(moves.len() + 1)?;
+        self.check_capacity(moves.len() + 1)?;
         if distance_us > 0 {
-            moves.into_iter().try_for_each(|command| self.give(command))?;
+            moves.into_iter().try_for_each(|command| self.apply_now(command))?;
         } else {
             self.layout.extend(shown);
         }
-        self.give(set)
+        self.apply_now(set)
     }
 
     /// Replays to the run's recorded end and checks that the result matches.
@@ -321,7 +321,7 @@ impl Session {
         self.seek_step(step.min(self.step_count()));
         // Stop at the recorded time, so that a corrupt end cannot make the replay run forever.
         while self.step_count() < step && self.core.step_until(time_us) {}
-        self.arrive();
+        self.sync_spans();
         let (reached, reached_us) = (self.step_count(), self.time_us());
         if reached != step {
             let what = format!("the replay has {reached} steps up to {time_us} µs, recorded were {step}");
@@ -344,7 +344,7 @@ impl Session {
             return Err(Divergence { step: step + 1, what });
         }
         self.core.settle(time_us);
-        self.arrive();
+        self.sync_spans();
         Ok(())
     }
 
@@ -374,7 +374,7 @@ impl Session {
     }
 
     /// Stores the open spans and violations in the timeline log, if this is the furthest simulated point.
-    fn arrive(&self) {
+    fn sync_spans(&self) {
         if !self.core.position().would_fork {
             let violated = |verdict: check::Verdict| {
                 if verdict.status != check::Status::Violated {
@@ -414,7 +414,7 @@ impl Session {
     }
 
     /// Applies a command now.
-    fn give(&mut self, command: Command<Value>) -> Result<(), InputError> {
+    fn apply_now(&mut self, command: Command<Value>) -> Result<(), InputError> {
         self.core.apply(command, &self.names.with_added(ADDED_MAX), self.run.entry.info)
     }
 
@@ -431,11 +431,11 @@ impl Session {
 
     /// Returns a machine's default position: from the lab's layout, or between the others if it was added later.
     fn default_position(&self, node: NodeId) -> Point {
-        self.first_layout.get(node.index()).copied().unwrap_or_else(|| layout::late(node.index() - self.initial))
+        self.initial_layout.get(node.index()).copied().unwrap_or_else(|| layout::late(node.index() - self.initial))
     }
 
     /// Fails if `more` additional commands would exceed the limit.
-    fn check_room(&self, more: usize) -> Result<(), InputError> {
+    fn check_capacity(&self, more: usize) -> Result<(), InputError> {
         if self.core.command_times_us().len() + more > command::COMMANDS_MAX {
             return Err(InputError::new("", format!("a run takes at most {} commands", command::COMMANDS_MAX)));
         }

@@ -16,7 +16,7 @@ use super::losses::{Losses, Lost};
 const TURNING_POINTS_MAX: usize = 32;
 
 /// Observes a run and maps the lab's notes to role changes.
-pub(super) struct Watch<L: Lab> {
+pub(super) struct Tracker<L: Lab> {
     spans: Spans,
     losses: Losses,
     progress: Progress,
@@ -25,7 +25,7 @@ pub(super) struct Watch<L: Lab> {
     turning_points: Vec<Rc<Record<L::Protocol>>>,
 }
 
-impl<L: Lab> Clone for Watch<L> {
+impl<L: Lab> Clone for Tracker<L> {
     fn clone(&self) -> Self {
         Self {
             spans: self.spans.clone(),
@@ -36,7 +36,7 @@ impl<L: Lab> Clone for Watch<L> {
     }
 }
 
-impl<L: Lab> Watch<L> {
+impl<L: Lab> Tracker<L> {
     pub(super) fn new(progress: Progress) -> Self {
         Self { spans: Spans::default(), progress, losses: Losses::default(), turning_points: Vec::new() }
     }
@@ -59,14 +59,14 @@ impl<L: Lab> Watch<L> {
     }
 
     /// Returns `Some` if this step fires the trigger, with the node responsible if there is one.
-    fn reached(
+    fn check_trigger(
         &self,
-        cue: Trigger,
+        trigger: Trigger,
         record: &Record<L::Protocol>,
         world: &World<L::Protocol>,
     ) -> Option<Option<NodeId>> {
         let [_, new] = self.spans.in_charge();
-        match cue {
+        match trigger {
             Trigger::Note(name) => record.noted().find(|(_, note)| note.name() == name).map(|(node, _)| Some(node)),
             Trigger::Given(name) => match &record.event {
                 Event::Command(command) if command::is_called(command, name) => Some(command.node()),
@@ -81,21 +81,21 @@ impl<L: Lab> Watch<L> {
     }
 
     /// Returns the server whose timer fires first, among those with no link from a node in charge.
-    fn next(&self, world: &World<L::Protocol>) -> Option<NodeId> {
+    fn next_to_time_out(&self, world: &World<L::Protocol>) -> Option<NodeId> {
         let waits = |node: &NodeId| node.0 < self.progress.servers && !self.spans.hears_holder(*node, world.net());
         let due = |node: NodeId| Some((world.timers(node).map(|running| running.due_us).min()?, node));
         world.node_ids().filter(waits).filter_map(due).min().map(|(_, node)| node)
     }
 }
 
-impl<L: Lab> Observer<L::Protocol> for Watch<L> {
+impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
     fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         if let Event::Vanish { id, msg } = &record.event {
-            self.losses.enter(world.net(), *id, L::message_look(msg), Some(1_000_000));
+            self.losses.record(world.net(), *id, L::message_look(msg), Some(1_000_000));
         }
         for outcome in &record.outcomes {
             if let Outcome::Lost { id, msg, passed_ppm, .. } = outcome {
-                self.losses.enter(world.net(), *id, L::message_look(msg), *passed_ppm);
+                self.losses.record(world.net(), *id, L::message_look(msg), *passed_ppm);
             }
         }
         let command = matches!(record.event, Event::Command(_));
@@ -106,8 +106,8 @@ impl<L: Lab> Observer<L::Protocol> for Watch<L> {
             Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => Some((*node, RoleChange::Ends)),
             _ => None,
         };
-        let said = record.noted().filter_map(|(node, note)| Some((node, L::role_change(note)?)));
-        let changes: Vec<_> = ends.into_iter().chain(said).collect();
+        let noted_changes = record.noted().filter_map(|(node, note)| Some((node, L::role_change(note)?)));
+        let changes: Vec<_> = ends.into_iter().chain(noted_changes).collect();
         if command || !changes.is_empty() {
             if self.turning_points.len() == TURNING_POINTS_MAX {
                 self.turning_points.remove(0);
@@ -116,10 +116,10 @@ impl<L: Lab> Observer<L::Protocol> for Watch<L> {
         }
         self.spans.enter((record.step, record.time_us), changes, command);
         self.spans.noted = record.noted().last().map(|(node, note)| (record.step, node, note.name()));
-        let cue = self.progress.awaits();
-        if let Some(who) = cue.and_then(|cue| self.reached(cue, record, world)) {
+        let trigger = self.progress.awaits();
+        if let Some(who) = trigger.and_then(|trigger| self.check_trigger(trigger, record, world)) {
             let [old, new] = self.spans.in_charge();
-            let next = self.next(world);
+            let next = self.next_to_time_out(world);
             self.progress.reach(Cast { who, old, new, next });
         }
     }

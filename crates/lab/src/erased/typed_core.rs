@@ -14,7 +14,7 @@ use view::stage::Stage;
 
 use super::losses::Lost;
 use super::operations::{read_op, read_ops, write_ops};
-use super::watch::Watch;
+use super::tracker::Tracker;
 use super::{Core, InFlightMessage, NodeSnapshot, Opened, Position, records};
 use crate::bands::Spans;
 use crate::command::ADDED_MAX;
@@ -26,8 +26,8 @@ use crate::names::Names;
 use crate::plain::PlainRecord;
 
 /// A run of one lab.
-struct OfLab<L: Lab> {
-    timeline: Timeline<L::Protocol, (L::Oracle, Watch<L>)>,
+struct TypedCore<L: Lab> {
+    timeline: Timeline<L::Protocol, (L::Oracle, Tracker<L>)>,
 }
 
 /// Opens a run at time 0.
@@ -37,10 +37,10 @@ pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Va
     let commands = read_ops::<L>(commands, &names.with_added(ADDED_MAX), run.info.ops)?;
     // Hints describe the correct variant, so the other variants get none.
     let hints = if run.variant.kind == VariantKind::Correct { run.info.hints } else { &[] };
-    let watch = Watch::new(Progress::new(hints, setup.fault_model.servers));
-    let timeline = Timeline::new(seed, setup.config, setup.cluster, (setup.oracle, watch), commands);
+    let tracker = Tracker::new(Progress::new(hints, setup.fault_model.servers));
+    let timeline = Timeline::new(seed, setup.config, setup.cluster, (setup.oracle, tracker), commands);
     let opening_us = L::opening_us(timeline.world());
-    Ok(Opened { core: Box::new(OfLab::<L> { timeline }), names, layout: setup.layout, opening_us })
+    Ok(Opened { core: Box::new(TypedCore::<L> { timeline }), names, layout: setup.layout, opening_us })
 }
 
 /// Returns the fault model, the node count and the requests planned for a seed.
@@ -51,33 +51,33 @@ pub(crate) fn workload<L: Lab>(run: RunConfig<'_>, seed: u64) -> (FaultModel, u3
     (setup.fault_model, setup.cluster.nodes, requests)
 }
 
-impl<L: Lab> OfLab<L> {
+impl<L: Lab> TypedCore<L> {
     fn of(core: &dyn Core) -> &Self {
         core.as_any().downcast_ref().expect("a lab's panes are asked about its own runs")
     }
 
     /// Returns the lab's view of the current state.
-    fn now<'a>(&'a self, names: &'a Names) -> LabContext<'a, L> {
+    fn context<'a>(&'a self, names: &'a Names) -> LabContext<'a, L> {
         LabContext { world: self.timeline.world(), oracle: &self.timeline.observer().0, names }
     }
 }
 
 /// Builds one of the lab's panes.
 pub(crate) fn pane<L: Lab>(core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
-    L::pane(id, OfLab::<L>::of(core).now(names), ask)
+    L::pane(id, TypedCore::<L>::of(core).context(names), ask)
 }
 
 /// Returns the client history.
 pub(crate) fn transcript<L: Lab>(core: &dyn Core, names: &Names) -> Option<Transcript> {
-    let look = OfLab::<L>::of(core).now(names);
-    let mut transcript = L::transcript(look)?;
-    transcript.whole &= transcript.calls.iter().all(|call| look.world.incarnation(call.client) == 0);
+    let context = TypedCore::<L>::of(core).context(names);
+    let mut transcript = L::transcript(context)?;
+    transcript.whole &= transcript.calls.iter().all(|call| context.world.incarnation(call.client) == 0);
     Some(transcript)
 }
 
 /// Returns a node's state as JSON, or null while it is down.
 pub(crate) fn detail<L: Lab>(core: &dyn Core, node: NodeId, names: &Names) -> Value {
-    OfLab::<L>::of(core).timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
+    TypedCore::<L>::of(core).timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
 }
 
 /// Returns a node's snapshot, now or right after `step` on this branch. Returns `None` if the step has not been
@@ -88,20 +88,20 @@ pub(crate) fn snapshot<L: Lab>(
     node: NodeId,
     names: &Names,
 ) -> Option<NodeSnapshot> {
-    let timeline = &OfLab::<L>::of(core).timeline;
+    let timeline = &TypedCore::<L>::of(core).timeline;
     let world = match step {
         Some(step) => &timeline.world_after(step)?,
         None => timeline.world(),
     };
-    (node.index() < world.net().machine_count()).then(|| inside_of::<L>(world, node, names))
+    (node.index() < world.net().machine_count()).then(|| snapshot_of::<L>(world, node, names))
 }
 
 /// Returns the engine's statistics for a run.
 pub(crate) fn facts<L: Lab>(core: &dyn Core) -> Facts {
-    OfLab::<L>::of(core).timeline.facts()
+    TypedCore::<L>::of(core).timeline.facts()
 }
 
-fn inside_of<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> NodeSnapshot {
+fn snapshot_of<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> NodeSnapshot {
     let (clock, stored) = (world.clock(node), world.disk(node));
     let left_us = |due_us: u64| due_us.saturating_sub(world.time_us());
     NodeSnapshot {
@@ -121,7 +121,7 @@ fn inside_of<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) ->
     }
 }
 
-impl<L: Lab> Core for OfLab<L> {
+impl<L: Lab> Core for TypedCore<L> {
     fn net(&self) -> &Net {
         self.timeline.world().net()
     }
@@ -205,11 +205,11 @@ impl<L: Lab> Core for OfLab<L> {
     fn revise(
         &mut self,
         commands: &[Stamped<Value>],
-        parts_us: u64,
+        fork_us: u64,
         names: &Names,
         info: &LabInfo,
     ) -> Result<(), InputError> {
-        self.timeline.revise(read_ops::<L>(commands, names, info.ops)?, parts_us);
+        self.timeline.revise(read_ops::<L>(commands, names, info.ops)?, fork_us);
         Ok(())
     }
 
@@ -265,10 +265,10 @@ impl<L: Lab> Core for OfLab<L> {
     }
 
     fn decorate_stage(&self, names: &Names, stage: &mut Stage) {
-        let look = self.now(names);
-        L::decorate_stage(look.world, names, stage);
-        for (id, node) in look.world.node_ids().zip(&mut stage.nodes) {
-            node.work.busy_ppm = node.work.busy_ppm.or_else(|| L::busy_ppm(look, id));
+        let context = self.context(names);
+        L::decorate_stage(context.world, names, stage);
+        for (id, node) in context.world.node_ids().zip(&mut stage.nodes) {
+            node.work.busy_ppm = node.work.busy_ppm.or_else(|| L::busy_ppm(context, id));
         }
     }
 
@@ -277,7 +277,7 @@ impl<L: Lab> Core for OfLab<L> {
     }
 
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>> {
-        L::answer(question, self.now(names))
+        L::answer(question, self.context(names))
     }
 
     fn forgets(&self) -> bool {
