@@ -130,7 +130,8 @@ class CodeLens extends HTMLElement {
     this.replaceChildren(...content);
     // The page passes over these events when it looks for the last step.
     this.dataset.workload = indexes.get(lab)?.workload.join(" ") ?? "";
-    this.dispatchEvent(new Event("indexed"));
+    // With a cached index this runs while the page is still making the element, before it listens.
+    queueMicrotask(() => this.dispatchEvent(new Event("indexed")));
     this.#draw();
     if (hadFocus) content.at(-1).focus();
     // Other lenses may fill the panel above it.

@@ -111,6 +111,11 @@ pub(super) fn target_element(event: &web_sys::Event) -> Option<web_sys::Element>
     event.target().and_then(|target| target.dyn_into().ok())
 }
 
+/// Returns an attribute of an event's target.
+pub fn target_attribute(event: &web_sys::Event, name: &str) -> Option<String> {
+    target_element(event)?.get_attribute(name)
+}
+
 /// Whether an event's target is `element` or one of its descendants.
 pub fn is_within(event: &web_sys::Event, element: &web_sys::Element) -> bool {
     target_element(event).is_some_and(|target| element.contains(Some(&target)))

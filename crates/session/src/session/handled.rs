@@ -1,7 +1,7 @@
-//! Finds the protocol handler that ran last, for the Code lens.
+//! Finds the protocol handlers that ran last, for the Code lens.
 
 use serde_json::Value;
-use sim::Command;
+use sim::{Command, Map, NodeId};
 
 use super::Session;
 use lab::plain::{PlainEvent, PlainOutcome, PlainRecord};
@@ -21,28 +21,37 @@ pub struct Handled {
     pub sentence: String,
 }
 
-impl Session {
-    /// Searches the last `steps` steps for the most recent one in which `node`, or any node if
-    /// `None`, ran a handler.
+impl Handled {
+    /// Returns `ACTOR/HANDLER/EVENT`, the name of this kind of step in a lab's source index.
     #[must_use]
-    pub fn last_handled(&self, node: Option<&str>, steps: usize) -> Option<Handled> {
-        (1..=self.step_count()).rev().take(steps).find_map(|step| {
+    pub fn key(&self) -> String {
+        format!("{}/{}/{}", self.actor, self.handler, self.event)
+    }
+}
+
+impl Session {
+    /// Returns the steps among the last `steps` in which `node`, or any node if `None`, ran a
+    /// handler, newest first.
+    pub fn recently_handled(&self, node: Option<&str>, steps: usize) -> impl Iterator<Item = Handled> {
+        // A snapshot is costly, and a node's kind does not change, so each node needs only one.
+        let mut actors = Map::new();
+        (1..=self.step_count()).rev().take(steps).filter_map(move |step| {
             let record = self.look(step)?;
             let id = record.node().filter(|&id| node.is_none_or(|node| node == self.names.of(id)))?;
             let (handler, event) = handler(&record)?;
-            let is_up = self.core.net().is_up(id);
-            // A crashed node has no current state, so read its actor from the snapshot at that
-            // step.
-            let snapshot = self.node_snapshot((!is_up).then_some(step), id)?;
+            let actor = actors.get(&id).copied().or_else(|| self.actor_at(step, id))?;
+            actors.insert(id, actor);
             let (event, notes) = (event.to_owned(), record.notes().collect());
-            snapshot.up.then_some(Handled {
-                actor: snapshot.actor,
-                handler,
-                event,
-                notes,
-                sentence: record.narration.statement.text(),
-            })
+            Some(Handled { actor, handler, event, notes, sentence: record.narration.statement.text() })
         })
+    }
+
+    /// Returns the kind of a node. A crashed node has no current state, so its kind is read from
+    /// the snapshot at `step`.
+    fn actor_at(&self, step: u64, id: NodeId) -> Option<&'static str> {
+        let is_up = self.core.net().is_up(id);
+        let snapshot = self.node_snapshot((!is_up).then_some(step), id)?;
+        snapshot.up.then_some(snapshot.actor)
     }
 }
 
