@@ -2,8 +2,9 @@
 // violation of the content security policy, or a request to another origin, whatever the test itself looks at.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { test as base, expect } from "@playwright/test";
+import { expect } from "@playwright/test";
 import { open as openUntilReady } from "./browser.mjs";
+import { testWithTabReuse } from "./tab-reuse.mjs";
 
 export { expect };
 
@@ -27,7 +28,21 @@ function countUnderWay() {
   }
 }
 
-export const test = base.extend({
+const withInitScripts = new WeakSet();
+
+async function addInitScripts(context) {
+  if (withInitScripts.has(context)) return;
+  withInitScripts.add(context);
+  await context.addInitScript(countUnderWay);
+  await context.addInitScript(() => {
+    // In the console it meets the check for errors, also when the browser keeps quiet about a report-only policy.
+    addEventListener("securitypolicyviolation", (event) => {
+      console.error(`policy violation: ${event.violatedDirective} ${event.blockedURI}`);
+    });
+  });
+}
+
+export const test = testWithTabReuse(addInitScripts).extend({
   /** Patterns of complaints that a test causes on purpose: `complaints.allow(/Failed to load/)`. */
   complaints: [
     async ({ context, baseURL }, use) => {
@@ -47,13 +62,7 @@ export const test = base.extend({
         const local = address.protocol === "data:" || address.protocol === "blob:";
         if (!local && address.origin !== origin) seen.push(`request to another origin: ${request.url()}`);
       });
-      await context.addInitScript(countUnderWay);
-      await context.addInitScript(() => {
-        // In the console it meets the check for errors, also when the browser keeps quiet about a report-only policy.
-        addEventListener("securitypolicyviolation", (event) => {
-          console.error(`policy violation: ${event.violatedDirective} ${event.blockedURI}`);
-        });
-      });
+      await addInitScripts(context);
       await use({ seen, allow: (pattern) => allowed.push(pattern) });
       const unexpected = seen.filter((text) => !allowed.some((pattern) => pattern.test(text)));
       expect(unexpected, "the page complained").toEqual([]);
@@ -84,7 +93,7 @@ export const settled = (page, held = 0) =>
 /** Opens the page and waits until all of it is there: `ready` does not wait for lenses, pictures and the font. */
 export async function open(page, query) {
   // For a page in a context that the test has made itself.
-  await page.addInitScript(countUnderWay);
+  if (!withInitScripts.has(page.context())) await page.addInitScript(countUnderWay);
   await openUntilReady(page, query);
   await settled(page);
 }
@@ -93,11 +102,13 @@ export async function open(page, query) {
  * selector or a context of axe's, by default the page. */
 export async function expectAccessible(page, within) {
   // The source is evaluated by the debugger, which a content security policy does not stop.
-  await page.evaluate(axeSource);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axeSource);
   await settled(page);
   const violations = await page.evaluate(async (selector) => {
     const result = await window.axe.run(selector ?? document, {
       runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
+      // All rules still run, but axe does not describe each element that passes.
+      resultTypes: ["violations"],
     });
     return result.violations.map(({ id, help, nodes }) => ({ id, help, where: nodes.map((node) => node.html) }));
   }, within);

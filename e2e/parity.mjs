@@ -1,5 +1,6 @@
 // Compares runs between the native command line tool and the page in Chromium, digest by digest, and finds the first
-// step at which they differ. `cargo xtask parity` starts it; its last line is `N passed, N failed`.
+// step at which they differ. `cargo xtask parity` starts it; its last line is `N passed, N failed`. Arguments
+// name the labs to compare; the default is all.
 //
 // Digests are rolling: once two runs differ they differ for ever, so the first difference can be bisected.
 import { execFile } from "node:child_process";
@@ -35,7 +36,7 @@ async function cli(args) {
   return JSON.parse(stdout);
 }
 
-/** The page's digests at several steps of one run, in ascending order, and its end when `horizon` is given. */
+/** The page's digests at several steps of one run, in ascending order, and its end and link when `horizon` is given. */
 function inPage(page, data, steps, horizon = null) {
   return page.evaluate(
     async ([data, steps, horizon]) => {
@@ -44,15 +45,15 @@ function inPage(page, data, steps, horizon = null) {
       // The lab opens later than some of the steps in question.
       api.seek(0);
       const at = steps.map((wanted) => {
-        const ahead = wanted - api.getState().step;
+        // `run().end` has the step and digest of `getState()`, without describing every node, link and message.
+        const ahead = wanted - api.run().end.step;
         if (ahead > 0) api.step(ahead);
-        const { step, digest } = api.getState();
-        return { step, digest };
+        return api.run().end;
       });
       if (horizon === null) return { at };
       api.seek(horizon);
       const { step, time_us, digest } = api.getState();
-      return { at, end: { step, time_us, digest } };
+      return { at, end: { step, time_us, digest }, link: api.shareUrl() };
     },
     [data, steps, horizon],
   );
@@ -71,8 +72,8 @@ async function wander(page, data, known) {
         draw = (draw * 48_271) % 2_147_483_647;
         api.seek(draw % horizon);
         if (visit % 3 === 0) api.step(1 + (draw % 5));
-        const { step, time_us, digest } = api.getState();
-        if (digests[step] !== undefined && digests[step] !== digest) wrong.push({ step, time_us, digest });
+        const { step, digest } = api.run().end;
+        if (digests[step] !== undefined && digests[step] !== digest) wrong.push({ step, digest });
       }
       return wrong;
     },
@@ -82,15 +83,7 @@ async function wander(page, data, known) {
 }
 
 /** A link made on the page shows the command line the same moment. Answers with complaints. */
-async function replayLink(page, data) {
-  const { link, digest } = await page.evaluate(
-    async ([data, horizon]) => {
-      await window.netsplit.load(data);
-      window.netsplit.seek(horizon);
-      return { link: window.netsplit.shareUrl(), digest: window.netsplit.getState().digest };
-    },
-    [data, HORIZON_US],
-  );
+async function replayLink({ link, end: { digest } }) {
   const replayed = await cli(["replay", link, "--json"]);
   return replayed.digest === digest ? [] : [`the page's link replays to ${replayed.digest}, the page shows ${digest}`];
 }
@@ -139,7 +132,7 @@ async function compare(page, file) {
       return [`every step agrees, but the end does not: ${key} is ${end[key]} natively and ${found.end[key]} in the page`];
     }
   }
-  const later = [...(await wander(page, data, known)), ...(await replayLink(page, data))];
+  const later = [...(await wander(page, data, known)), ...(await replayLink(found))];
   if (later.length > 0) return later;
   console.log(`${file}: ${end.step} steps, ${checked.length} digests compared, end ${end.digest}`);
   return [];
@@ -170,7 +163,8 @@ async function judge(system) {
 }
 
 // Two at a time, from one list.
-const waiting = systems.values();
+const wanted = process.argv.slice(2);
+const waiting = systems.filter(({ id }) => wanted.length === 0 || wanted.includes(id)).values();
 const work = async () => {
   for (const system of waiting) await judge(system);
 };

@@ -14,9 +14,10 @@ export default defineConfig({
   reporter: "list",
   forbidOnly: true,
   retries: 0,
-  // Each page draws without a GPU, and two keep two cores busy. Limits are far away: a slow machine is no defect.
-  workers: 2,
+  // Each page draws without a GPU. Two would leave two cores idle whenever both wait for a frame or a poll.
+  workers: 3,
   fullyParallel: true,
+  // Limits are generous: a slow machine is no defect.
   timeout: 90_000,
   expect: { timeout: 20_000 },
   use: {

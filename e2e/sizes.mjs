@@ -1,7 +1,8 @@
 // What the published page weighs, after brotli, against the committed figures in `budgets.json`: `cargo xtask build` runs
 // it after each build, and fails when something has grown by more than a twentieth. `UPDATE_EXPECT=1` commits the figures
 // as they are now; the aims and the limits stay, and are somebody's decision.
-import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { brotliCompressSync } from "node:zlib";
 
@@ -30,10 +31,18 @@ const KINDS = {
   "largest tour": (file) => /^tour-.*\.toml$/.test(file),
 };
 
-const weights = new Map();
+/** Compressing the page takes 20 s, so sizes are cached by content, for `weight.spec.mjs` and for the next build. */
+const SIZES = new URL(`../node_modules/.cache/brotli-${process.versions.brotli}/`, import.meta.url);
+
 export function weight(file) {
-  if (!weights.has(file)) weights.set(file, brotliCompressSync(readFileSync(dist(file))).length);
-  return weights.get(file);
+  const content = readFileSync(dist(file));
+  const cached = new URL(createHash("sha256").update(content).digest("hex"), SIZES);
+  const known = existsSync(cached) && Number(readFileSync(cached, "utf8"));
+  if (known) return known;
+  const size = brotliCompressSync(content).length;
+  mkdirSync(SIZES, { recursive: true });
+  writeFileSync(cached, String(size));
+  return size;
 }
 
 /** Compares figures with the committed ones of the same group; returns what is wrong. */

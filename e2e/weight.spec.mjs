@@ -3,6 +3,8 @@ import { expect, open, settled, test } from "./fixtures.mjs";
 import { LIMITS, builtFile, builtFiles, held as budgeted, weight } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
+test.use({ freshContext: true });
+
 /** The screens whose figures are committed; the others only have their limit. */
 const COMMITTED = ["home, without its hero", "home", "raft-election", "hash-ring", "vector-clocks"];
 const stemOf = (file) => file.replace(/-[0-9a-f]{16}\.wasm$/, "");
@@ -29,7 +31,6 @@ async function visit(page, query, works, isWithheld = () => false) {
 }
 
 test("the first screen of the home page and of every lab keeps to its budget", async ({ page }) => {
-  // All files are weighed once, which takes its time.
   test.setTimeout(400_000);
   await page.addInitScript(() => (window.requestIdleCallback = () => {}));
   const plays = async () => {
