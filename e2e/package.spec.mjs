@@ -10,6 +10,8 @@ import serveStatic from "serve-static";
 import { built } from "../xtask/src/site/built.mjs";
 import { expect, test } from "./fixtures.mjs";
 
+test.use({ freshContext: true });
+
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const STALE = "stale-0123456789abcdef.wasm";
 const LEADER = { name: /^n\d, leader, term \d+$/ };
@@ -115,6 +117,10 @@ test.describe("installed from the packed file", () => {
     expect(hashed(filesIn(join(installed, "dist")))).toEqual(hashed(built(join(ROOT, "dist")).files));
     const expected = ["LICENSE-MIT", "LICENSE-APACHE", "assets/fonts/LICENSE-OFL.txt", "dist/embed.js", "dist/sw.js", "dist/labs/index.html"];
     expect(filesIn(installed)).toEqual(expect.arrayContaining(expected));
+    const notices = read(installed, "dist/THIRD-PARTY-NOTICES.txt");
+    for (const crate of ["leptos", "serde_json", "talc", "wasm-bindgen"]) expect(notices).toMatch(new RegExp(`^${crate} v\\S+: .*MIT`, "m"));
+    for (const text of ["Permission is hereby granted", "Apache License"]) expect(notices).toContain(text);
+    expect(notices, "crates that the page does not contain").not.toMatch(/^(clap|leptos_macro|netsplit-\w+) v/m);
     expect(read(installed, "README.md")).toBe(read(ROOT, "packages/netsplit/README.md"));
     const manifest = JSON.parse(read(installed, "package.json"));
     for (const field of ["private", "scripts", "devDependencies"]) expect(manifest).not.toHaveProperty(field);
@@ -170,6 +176,7 @@ test.describe("installed from the packed file", () => {
   test("Raft elects a leader in a copy below a site's root", async ({ page, complaints }) => {
     await succeed(home, ["npx", "netsplit", "copy", "public/netsplit"]);
     expect(read(home, "public/netsplit/LICENSE-OFL.txt")).toContain("SIL Open Font License");
+    expect(read(home, "public/netsplit/THIRD-PARTY-NOTICES.txt")).toContain("leptos");
     await withSite(join(home, "public"), { page, complaints }, async (site) => {
       await page.goto(`${site}netsplit/?lab=raft-election`);
       await expect(page.getByRole("button", LEADER)).toBeVisible();

@@ -29,6 +29,7 @@ const INPUTS: &[&str] = &[
     "xtask/src/build.rs",
     "xtask/src/bundle.rs",
     "xtask/src/embed.mjs",
+    "xtask/src/notices.mjs",
     "xtask/src/order.mjs",
     "xtask/src/shrink.mjs",
     "xtask/src/site",
@@ -41,26 +42,26 @@ const INPUTS: &[&str] = &[
 /// Variables of the environment that end up in the page.
 pub const SETTINGS: [&str; 2] = ["NETSPLIT_SITE_URL", "NETSPLIT_ISSUES_URL"];
 
-/// How much trouble a build takes.
+/// The kind of page to build.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Care {
-    /// As it is published: small and fast.
+pub enum BuildProfile {
+    /// The published page: split into chunks, small and fast.
     Publish,
-    /// To look at while working on it: one file, quick to build, large and slow.
+    /// For development: one file, quick to build, large and slow.
     Draft,
     /// A draft that is fast enough for all journeys.
     Unsplit,
 }
 
 /// Builds dist/ unless it is up to date. The tools have to be there already.
-pub fn page(care: Care) -> Result<(), String> {
+pub fn page(profile: BuildProfile) -> Result<(), String> {
     let started = Instant::now();
-    let inputs = inputs_of(care)?;
+    let inputs = inputs_of(profile)?;
     if is_made_of(&inputs) {
         println!("build: dist/ is up to date");
         return Ok(());
     }
-    swap(&bundle::make(care)?, &paths::dist())?;
+    swap(&bundle::make(profile)?, &paths::dist())?;
     let new = dist_stamp(&inputs).ok_or("dist/ was built but cannot be read")?;
     files::write(&stamp(), new.as_bytes())?;
     println!("build: done after {:.1} s", started.elapsed().as_secs_f64());
@@ -68,22 +69,22 @@ pub fn page(care: Care) -> Result<(), String> {
 }
 
 /// Whether dist/ is what a build would make.
-pub fn is_current(care: Care) -> Result<bool, String> {
-    Ok(is_made_of(&inputs_of(care)?))
+pub fn is_current(profile: BuildProfile) -> Result<bool, String> {
+    Ok(is_made_of(&inputs_of(profile)?))
 }
 
 /// Does what a build does first and needs no tools for.
-pub fn prepare(care: Care) -> Result<(), String> {
-    if is_current(care)? { Ok(()) } else { bundle::compile(care).map(drop) }
+pub fn prepare(profile: BuildProfile) -> Result<(), String> {
+    if is_current(profile)? { Ok(()) } else { bundle::compile(profile).map(drop) }
 }
 
 /// What a build is made of, as text.
-fn inputs_of(care: Care) -> Result<String, String> {
+fn inputs_of(profile: BuildProfile) -> Result<String, String> {
     let inputs = inputs_hash()?;
-    Ok(match care {
-        Care::Publish => inputs,
-        Care::Draft => format!("draft-{inputs}"),
-        Care::Unsplit => format!("unsplit-{inputs}"),
+    Ok(match profile {
+        BuildProfile::Publish => inputs,
+        BuildProfile::Draft => format!("draft-{inputs}"),
+        BuildProfile::Unsplit => format!("unsplit-{inputs}"),
     })
 }
 

@@ -7,9 +7,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::thread;
 
-use crate::build::Care;
+use crate::build::BuildProfile;
 use crate::hash::Fnv;
-use crate::{files, paths, proc, setup, symbols, systems, trim};
+use crate::{files, paths, proc, setup, stopwatch, symbols, systems, trim};
 
 /// What shrinks wasm.
 const SHRINKER: &str = "xtask/src/shrink.mjs";
@@ -22,15 +22,18 @@ const LOADER: &str = "./chunks.js";
 /// The list of what the newest builds are made of, beside the page.
 const BUILDS: &str = "builds.txt";
 
+/// The license notices of the Rust crates in the page.
+const NOTICES: &str = "THIRD-PARTY-NOTICES.txt";
+
 /// How many builds' files are kept: a page that is still open somewhere asks for chunks of the build that it is of.
 const BUILDS_KEPT: usize = 3;
 
 /// Makes the page's files in a fresh folder, and says where that is.
-pub fn make(care: Care) -> Result<PathBuf, String> {
-    let wasm = compile(care)?;
+pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
+    let wasm = compile(profile)?;
     let bound = paths::page_work().join("bound");
-    bind(&wasm, &bound, care)?;
-    if care == Care::Publish {
+    stopwatch::time("splitting and binding", || bind(&wasm, &bound, profile))?;
+    if profile == BuildProfile::Publish {
         check(&bound)?;
         let (glue, main) = (bound.join("netsplit.js"), bound.join("netsplit_bg.wasm"));
         let (smaller_glue, smaller_main) = trim::trim(&files::read_text(&glue)?, &files::read(&main)?)?;
@@ -39,41 +42,44 @@ pub fn make(care: Care) -> Result<PathBuf, String> {
     }
     let fresh = paths::page_work().join("dist");
     files::remove_dir(&fresh)?;
-    let mut page = Page { fresh, named: Vec::new(), care };
-    let code = page.code(&bound, care)?;
-    let first = match care {
-        Care::Publish => Some(page.first()?),
+    let mut page = Page { fresh, named: Vec::new(), profile };
+    let code = page.code(&bound, profile)?;
+    let first = match profile {
+        BuildProfile::Publish => Some(stopwatch::time("pictures", || page.first())?),
         // The pictures alone, as posters of embeds.
-        Care::Unsplit => page.first().map(|_| None)?,
-        Care::Draft => None,
+        BuildProfile::Unsplit => page.first().map(|_| None)?,
+        BuildProfile::Draft => None,
     };
     page.html(&code, first.as_deref())?;
     let mut embed = proc::command("node");
     embed.arg("xtask/src/embed.mjs").arg(&page.fresh);
     proc::show(embed, "making the embed loader and posters")?;
     systems::gather(&page.fresh)?;
-    page.keep_older_builds(&paths::dist(), care)?;
-    if care == Care::Publish {
+    page.keep_older_builds(&paths::dist(), profile)?;
+    if profile == BuildProfile::Publish {
+        let mut notices = proc::command("node");
+        notices.arg("xtask/src/notices.mjs").arg(page.fresh.join(NOTICES));
+        proc::show(notices, "collecting the crates' license notices")?;
         // Last, because the service worker knows the page's files by their content.
         let mut node = proc::command("node");
         node.arg("xtask/src/site.mjs").arg(&page.fresh).arg(paths::page_work().join("pictures/labs.json"));
-        proc::show(node, "writing the labs' pages and the service worker")?;
+        stopwatch::time("static pages", || proc::show(node, "writing the labs' pages and the service worker"))?;
     }
     Ok(page.fresh)
 }
 
 /// Compiles the page, and says where the result is. Needs no tools.
-pub fn compile(care: Care) -> Result<PathBuf, String> {
-    let profile = match care {
-        Care::Publish => "page",
-        Care::Draft => "draft",
-        Care::Unsplit => "unsplit",
+pub fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
+    let cargo_profile = match profile {
+        BuildProfile::Publish => "page",
+        BuildProfile::Draft => "draft",
+        BuildProfile::Unsplit => "unsplit",
     };
     let mut cargo = proc::cargo(&["build", "--locked", "--package", "netsplit-app", "--target", TARGET]);
-    cargo.args(["--profile", profile]);
+    cargo.args(["--profile", cargo_profile]);
     // Leptos then builds views from boxed parts instead of one type for each: a tenth less of wasm, and it compiles faster.
     let mut flags = vec!["--cfg".to_owned(), "erase_components".to_owned()];
-    if care == Care::Publish {
+    if profile == BuildProfile::Publish {
         // The splitter goes by what the linker knew; and symbols name the types that generic code is made for, so that
         // code in the wrong file is seen.
         let split = ["--cfg", "split", "-Clink-args=--emit-relocs", "-Csymbol-mangling-version=v0"];
@@ -88,10 +94,10 @@ pub fn compile(care: Care) -> Result<PathBuf, String> {
         }
     }
     cargo.env_remove("RUSTFLAGS").env("CARGO_ENCODED_RUSTFLAGS", flags.join("\u{1f}"));
-    if !proc::compile(cargo, "compiling the page", |line| println!("{line}"))?.ok {
+    if !stopwatch::time("compiling", || proc::compile(cargo, "compiling the page", |line| println!("{line}")))?.ok {
         return Err("compiling the page failed".into());
     }
-    Ok(paths::target().join(TARGET).join(profile).join("netsplit-app.wasm"))
+    Ok(paths::target().join(TARGET).join(cargo_profile).join("netsplit-app.wasm"))
 }
 
 fn cargo_home() -> Result<PathBuf, String> {
@@ -100,11 +106,11 @@ fn cargo_home() -> Result<PathBuf, String> {
     set.or_else(usual).ok_or("there is no home directory, and CARGO_HOME is not set".into())
 }
 
-fn bind(wasm: &Path, out: &Path, care: Care) -> Result<(), String> {
+fn bind(wasm: &Path, out: &Path, profile: BuildProfile) -> Result<(), String> {
     files::remove_dir(out)?;
     fs::create_dir_all(out).map_err(|error| format!("{} cannot be written: {error}", out.display()))?;
     // Only a draft asks for wasm-bindgen, because asking may fetch it.
-    let plain = if care == Care::Draft { setup::wasm_bindgen() } else { None };
+    let plain = if profile == BuildProfile::Draft { setup::wasm_bindgen() } else { None };
     let binder = match plain {
         Some(program) => {
             let mut binder = proc::command(program);
@@ -116,7 +122,7 @@ fn bind(wasm: &Path, out: &Path, care: Care) -> Result<(), String> {
         }
         None => {
             let mut binder = proc::command(setup::splitter()?);
-            binder.arg(wasm).arg(out).arg("netsplit").args((care == Care::Publish).then_some(LOADER));
+            binder.arg(wasm).arg(out).arg("netsplit").args((profile == BuildProfile::Publish).then_some(LOADER));
             binder
         }
     };
@@ -162,7 +168,7 @@ struct Page {
     fresh: PathBuf,
     /// The files that are named by what they hold.
     named: Vec<String>,
-    care: Care,
+    profile: BuildProfile,
 }
 
 impl Page {
@@ -177,15 +183,15 @@ impl Page {
 
     /// Scripts and styles as they are published: without what only their authors read.
     fn minified(&self, ending: &str, content: &[u8]) -> Result<Vec<u8>, String> {
-        match (self.care, ending) {
-            (Care::Publish, "js" | "css") => minify(ending, content),
+        match (self.profile, ending) {
+            (BuildProfile::Publish, "js" | "css") => minify(ending, content),
             _ => Ok(content.to_vec()),
         }
     }
 
-    fn code(&mut self, bound: &Path, care: Care) -> Result<Code, String> {
-        if care == Care::Publish {
-            shrink(bound)?;
+    fn code(&mut self, bound: &Path, profile: BuildProfile) -> Result<Code, String> {
+        if profile == BuildProfile::Publish {
+            stopwatch::time("wasm-opt", || shrink(bound))?;
         }
         let mut chunks = Vec::new();
         for file in files::below(bound)? {
@@ -200,8 +206,8 @@ impl Page {
         let main = files::read(&bound.join("netsplit_bg.wasm"))?;
         let wasm = self.named("netsplit", "wasm", &main)?;
         let mut glue = files::read_text(&bound.join("netsplit.js"))?.replace("netsplit_bg.wasm", &wasm);
-        let chunks = match care {
-            Care::Publish => {
+        let chunks = match profile {
+            BuildProfile::Publish => {
                 let tours = self.tours()?;
                 let text = loader(&files::read_text(&paths::root().join("assets/chunks.js"))?, &chunks, &tours)?;
                 let name = self.named("chunks", "js", text.as_bytes())?;
@@ -211,9 +217,10 @@ impl Page {
                 }
                 Some(name)
             }
-            Care::Draft | Care::Unsplit => None,
+            BuildProfile::Draft | BuildProfile::Unsplit => None,
         };
-        Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons: self.addons()? })
+        let addons = stopwatch::time("add-ons and sources", || self.addons())?;
+        Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons })
     }
 
     /// Bundles the add-ons, and says what their files are called.
@@ -270,9 +277,10 @@ impl Page {
     fn first(&mut self) -> Result<String, String> {
         let drawn = paths::page_work().join("pictures");
         files::remove_dir(&drawn)?;
-        let mut cargo =
-            proc::cargo(&["run", "--locked", "--package", "netsplit-catalog", "--example", "pictures", "--"]);
-        cargo.arg(&drawn);
+        // Where the native tests have been built, the labs are compiled already. Otherwise unoptimized code is ready much sooner.
+        let cargo_profile = if paths::cli("debug").is_file() { "dev" } else { "draft" };
+        let mut cargo = proc::cargo(&["run", "--locked", "--package", "netsplit-catalog", "--example", "pictures"]);
+        cargo.args(["--profile", cargo_profile, "--"]).arg(&drawn);
         if !proc::compile(cargo, "drawing the labs' pictures", |line| println!("{line}"))?.ok {
             return Err("drawing the labs' pictures failed".into());
         }
@@ -341,10 +349,10 @@ impl Page {
     }
 
     /// Takes over what the builds before consist of, as far as they are kept, from where the page is published.
-    fn keep_older_builds(&mut self, dist: &Path, care: Care) -> Result<(), String> {
+    fn keep_older_builds(&mut self, dist: &Path, profile: BuildProfile) -> Result<(), String> {
         let list = fs::read_to_string(dist.join(BUILDS)).unwrap_or_default();
         let mut builds = read_builds(&list);
-        if care == Care::Publish {
+        if profile == BuildProfile::Publish {
             self.named.sort();
             builds.retain(|build| *build != self.named);
             builds.insert(0, self.named.clone());
@@ -523,14 +531,14 @@ mod tests {
         files::remove_dir(&work).expect("a folder to work in");
         let dist = work.join("dist");
         for turn in 1..=5 {
-            let mut page = Page { fresh: work.join("fresh"), named: Vec::new(), care: Care::Draft };
+            let mut page = Page { fresh: work.join("fresh"), named: Vec::new(), profile: BuildProfile::Draft };
             files::remove_dir(&page.fresh).expect("it can be removed");
             // What does not change is the same file in each build.
             page.named("style", "css", b"same").expect("it can be written");
             page.named("code", "js", format!("turn {turn}").as_bytes()).expect("it can be written");
             // A draft leaves the list as it is.
-            let care = if turn == 4 { Care::Draft } else { Care::Publish };
-            page.keep_older_builds(&dist, care).expect("they can be kept");
+            let profile = if turn == 4 { BuildProfile::Draft } else { BuildProfile::Publish };
+            page.keep_older_builds(&dist, profile).expect("they can be kept");
             files::remove_dir(&dist).expect("it can be removed");
             files::copy_tree(&page.fresh, &dist).expect("it can be copied");
         }

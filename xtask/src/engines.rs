@@ -16,7 +16,7 @@ pub fn command() -> Result<(), String> {
         node.arg(engine.to_string()).arg(page.map_err(|problem| format!("engine {engine}: {problem}"))?);
     }
     setup::Tools::start(setup::Needs::BUILD)?.wait()?;
-    build::page(build::Care::Publish)?;
+    build::page(build::BuildProfile::Publish)?;
     proc::show(node, "publishing the earlier engines")
 }
 

@@ -21,6 +21,7 @@ mod serve;
 mod setup;
 mod shots;
 mod single;
+mod stopwatch;
 mod sweep;
 mod symbols;
 mod systems;
@@ -94,16 +95,17 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
         "sweep" => return sweep::command(rest),
         "run" => run(rest),
         "build" => {
-            let care = match rest {
-                [one] if one == "--draft" => build::Care::Draft,
+            let profile = match rest {
+                [one] if one == "--draft" => build::BuildProfile::Draft,
                 _ => {
                     takes_nothing(command, rest)?;
-                    build::Care::Publish
+                    build::BuildProfile::Publish
                 }
             };
-            let needs = if care == build::Care::Draft { setup::Needs::draft() } else { setup::Needs::BUILD };
+            let needs = if profile == build::BuildProfile::Draft { setup::Needs::draft() } else { setup::Needs::BUILD };
             setup::Tools::start(needs)?.wait()?;
-            build::page(care).and_then(|()| if care == build::Care::Publish { build::weigh() } else { Ok(()) })
+            build::page(profile)
+                .and_then(|()| if profile == build::BuildProfile::Publish { build::weigh() } else { Ok(()) })
         }
         "bench" => bench::command(rest),
         "bundle" => single::command(rest),
@@ -142,15 +144,15 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
 /// there yet, a draft is served first, because it is there minutes sooner.
 fn run(args: &[String]) -> Result<(), String> {
     let options = ServeOptions::parse("run", args, true)?;
-    let published = build::is_current(build::Care::Publish)?;
+    let published = build::is_current(build::BuildProfile::Publish)?;
     let tools = setup::Tools::start(if published { setup::Needs::BUILD } else { setup::Needs::draft() })?;
-    let care = if published { build::Care::Publish } else { build::Care::Draft };
+    let profile = if published { build::BuildProfile::Publish } else { build::BuildProfile::Draft };
     if !published {
         // The tools compile at the same time, and are not needed before this is done.
-        build::prepare(care)?;
+        build::prepare(profile)?;
     }
     tools.wait()?;
-    build::page(care)?;
+    build::page(profile)?;
     let serving = serve::Server::bind(&paths::dist(), options.port)?.announce().in_background();
     if !options.watch {
         if !published {
@@ -168,7 +170,7 @@ fn run(args: &[String]) -> Result<(), String> {
         }
         seen = now;
         // A mistake in a half-written source must not end the watch.
-        if let Err(message) = build::page(build::Care::Draft) {
+        if let Err(message) = build::page(build::BuildProfile::Draft) {
             eprintln!("xtask: {message}");
         }
     }
@@ -178,7 +180,7 @@ fn run(args: &[String]) -> Result<(), String> {
 fn publish_behind() {
     println!("this is a draft, large and slow; the page as it is published takes some minutes more");
     let tools = setup::Tools::start(setup::Needs::BUILD).and_then(setup::Tools::wait);
-    match tools.and_then(|()| build::page(build::Care::Publish)) {
+    match tools.and_then(|()| build::page(build::BuildProfile::Publish)) {
         Ok(()) => println!("the page as it is published is there now: reload to see it"),
         Err(message) => eprintln!("xtask: {message}; the draft stays"),
     }

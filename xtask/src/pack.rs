@@ -9,7 +9,7 @@ const DEFAULT_FILE: &str = concat!("netsplit-", env!("CARGO_PKG_VERSION"), ".tgz
 pub fn command(args: &[String]) -> Result<(), String> {
     let out = output_file(args)?;
     setup::Tools::start(setup::Needs::BUILD)?.wait()?;
-    build::page(build::Care::Publish)?;
+    build::page(build::BuildProfile::Publish)?;
     let mut node = proc::command("node");
     node.arg("xtask/src/pack.mjs").arg(paths::dist()).arg(out);
     proc::show(node, "making the npm package")

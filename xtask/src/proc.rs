@@ -38,6 +38,23 @@ pub fn cargo(args: &[&str]) -> Command {
     cargo
 }
 
+/// Wraps a command in `nice`, so that it only gets the CPU time that our other children leave. Without `nice` it is unchanged.
+pub fn at_low_priority(command: Command) -> Command {
+    let Some(nice) = crate::setup::on_path(&["nice"]).filter(|_| cfg!(unix)) else { return command };
+    let mut wrapped = self::command(nice);
+    wrapped.args(["-n", "19"]).arg(command.get_program()).args(command.get_args());
+    if let Some(folder) = command.get_current_dir() {
+        wrapped.current_dir(folder);
+    }
+    for (name, value) in command.get_envs() {
+        match value {
+            Some(value) => wrapped.env(name, value),
+            None => wrapped.env_remove(name),
+        };
+    }
+    wrapped
+}
+
 /// npm and npx are scripts with another name on Windows.
 pub fn npm_program(name: &str) -> String {
     if cfg!(windows) { format!("{name}.cmd") } else { name.into() }
@@ -213,7 +230,16 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 #[cfg(test)]
 mod tests {
-    use super::share_of;
+    use super::*;
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn a_command_keeps_its_arguments_and_environment_at_low_priority() {
+        let mut shell = command("sh");
+        shell.args(["-c", "echo $(nice) $1 $ADDED ${HOME-removed} ${PWD##*/}", "sh", "argument"]);
+        shell.env("ADDED", "added").env_remove("HOME").current_dir(crate::paths::root().join("xtask"));
+        assert_eq!(quiet(at_low_priority(shell)).as_deref(), Some("19 argument added removed xtask"));
+    }
 
     #[test]
     fn cargos_progress_bar_says_how_far_it_is() {

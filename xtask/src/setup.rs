@@ -66,8 +66,7 @@ impl Tools {
             browsers::chromium()?;
         }
         if needs.examples {
-            npm_packages(&paths::root().join("docs/examples"))?;
-            mdbook()?;
+            example_tools()?;
         }
         Ok(Self { build })
     }
@@ -76,6 +75,12 @@ impl Tools {
         self.build
             .map_or(Ok(()), |build| build.join().unwrap_or_else(|_| Err("a tool's build ended unexpectedly".into())))
     }
+}
+
+/// Installs the tools that build the sites in `docs/examples/`.
+pub fn example_tools() -> Result<(), String> {
+    npm_packages(&paths::root().join("docs/examples"))?;
+    mdbook().map(drop)
 }
 
 /// The program that binds the page's wasm, and cuts it into chunks.

@@ -6,7 +6,7 @@ use crate::{browser, build, proc, setup};
 /// `name` is that of the script.
 pub fn command(name: &str, args: &[String]) -> Result<(), String> {
     setup::Tools::start(setup::Needs::PAGE)?.wait()?;
-    build::page(build::Care::Publish)?;
+    build::page(build::BuildProfile::Publish)?;
     let mut script = browser::node(&[&format!("e2e/{name}.mjs")])?;
     script.args(args);
     proc::show(script, name)

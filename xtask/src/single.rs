@@ -8,7 +8,7 @@ use crate::{build, paths, proc, setup, systems};
 pub fn command(args: &[String]) -> Result<(), String> {
     let (out, contents) = parse(args)?;
     setup::Tools::start(setup::Needs::BUILD)?.wait()?;
-    build::page(build::Care::Publish)?;
+    build::page(build::BuildProfile::Publish)?;
     let mut node = proc::command("node");
     node.arg("xtask/src/single.mjs").arg(paths::dist()).arg(out).args(contents);
     proc::show(node, "packing the page into one file")

@@ -1,12 +1,14 @@
 //! `cargo xtask test`: chooses the suites and their order. docs/TESTING.md describes them.
 
+mod cargo;
 mod native;
 mod page;
 mod report;
+mod timing;
 
 use std::thread;
 
-use crate::build::{self, Care};
+use crate::build::{self, BuildProfile};
 use crate::setup::{self, Needs, Tools, system};
 use report::Report;
 
@@ -37,7 +39,7 @@ pub fn command(args: &[String]) -> Result<bool, String> {
         ["page"] => {
             Tools::start(Needs::TESTS)?.wait()?;
             page::script_checks(&mut report);
-            let built = report.act("page build", || build::page(Care::Publish));
+            let built = report.act("page build", || build::page(BuildProfile::Publish));
             page::wasm_lints(&mut report);
             if built && native::cli(&mut report) {
                 page::published(&mut report);
@@ -60,9 +62,9 @@ pub fn command(args: &[String]) -> Result<bool, String> {
 
 /// Lints, the short native tests and the core journeys. The page builds meanwhile, which keeps all cores busy.
 fn core(report: &mut Report) -> Result<(), String> {
-    let care = if build::is_current(Care::Publish)? { Care::Publish } else { Care::Draft };
+    let profile = if build::is_current(BuildProfile::Publish)? { BuildProfile::Publish } else { BuildProfile::Draft };
     let tools = Tools::start(Needs::draft().with_browser())?;
-    let page_build = in_background(tools, care);
+    let page_build = in_background(tools, profile);
     page::script_checks(report);
     native::lints(report);
     if native::build(report) {
@@ -74,18 +76,20 @@ fn core(report: &mut Report) -> Result<(), String> {
     Ok(())
 }
 
-/// Everything that `core` leaves out.
+/// Everything that `core` leaves out. Long stretches of the page's build use one core, so it starts first, and the downloads
+/// and native suites take the CPU time that it leaves.
 fn full(report: &mut Report) -> Result<(), String> {
-    let page_build = in_background(Tools::start(Needs::TESTS)?, Care::Publish);
+    let page_build = in_background(Tools::start(Needs::PAGE)?, BuildProfile::Publish);
+    report.act("setup", page::install_test_tools);
     let has_cli = native::build(report);
-    if has_cli {
-        native::long_tests(report);
-    }
-    native::api_docs(report);
     // The recipes are for a POSIX shell.
     if has_cli && cfg!(unix) {
         native::sweep_recipes(report);
     }
+    if has_cli {
+        native::long_tests(report);
+    }
+    native::api_docs(report);
     page::wasm_lints(report);
     if report.act("page build", page_build) && has_cli {
         page::published(report);
@@ -97,12 +101,12 @@ fn full(report: &mut Report) -> Result<(), String> {
 }
 
 /// Starts to build the page, and returns a function that waits for the result.
-fn in_background(tools: Tools, care: Care) -> impl FnOnce() -> Result<(), String> {
+fn in_background(tools: Tools, profile: BuildProfile) -> impl FnOnce() -> Result<(), String> {
     let builder = thread::spawn(move || {
         // Compiling needs no tools, so they are built at the same time.
-        build::prepare(care)?;
+        build::prepare(profile)?;
         tools.wait()?;
-        build::page(care)
+        build::page(profile)
     });
     || builder.join().unwrap_or_else(|_| Err("the page's build ended unexpectedly".into()))
 }

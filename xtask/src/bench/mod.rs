@@ -51,7 +51,7 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
             peers.env_remove("RUSTFLAGS");
             table.read(&output(peers, "the peers' benchmark")?)
         }
-        "load" if !build::is_current(build::Care::Publish)? => {
+        "load" if !build::is_current(build::BuildProfile::Publish)? => {
             table.note("The loading times are left out: run `cargo xtask build` first.");
             Ok(())
         }
@@ -69,7 +69,7 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
 
 fn page(part: &str, inputs: &Path, table: &mut Table) -> Result<(), String> {
     let url = env::var_os("NETSPLIT_URL");
-    if url.is_none() && !build::is_current(build::Care::Publish)? {
+    if url.is_none() && !build::is_current(build::BuildProfile::Publish)? {
         table.note("The wasm rows are left out: run `cargo xtask build` first.");
         return Ok(());
     }

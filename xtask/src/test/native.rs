@@ -1,13 +1,8 @@
 //! The suites that need no browser: lints, Rust tests, API docs and the sweep recipes.
 
-use std::process::Command;
-
+use super::cargo::{self, NATIVE};
 use super::report::{Report, count_cargo};
 use crate::{parity, proc, recipes, systems};
-
-/// All but the page's own crate, which takes its framework along and is tested in a browser. What can be computed without
-/// one is elsewhere.
-const NATIVE: [&str; 3] = ["--workspace", "--exclude", "netsplit-app"];
 
 /// The crates whose tests run many steps, besides the families.
 const ENGINE: [&str; 5] = ["sim", "check", "testkit", "algorithms", "catalog"];
@@ -46,29 +41,27 @@ pub fn lints(report: &mut Report) {
 }
 
 pub fn build(report: &mut Report) -> bool {
-    report.step("native build", tests(&["--no-run"]))
+    report.act("native build", || proc::show(cargo::workspace(&["--no-run"])?, "compiling the tests"))
+        && report.act("family build", || proc::show(cargo::families(&["--no-run"])?, "compiling the families' tests"))
 }
 
 pub fn short_tests(report: &mut Report) {
-    let mut short = tests(&["--"]);
-    short.args(LONG.iter().flat_map(|filter| ["--skip", filter]));
-    report.suite("native tests", Ok(short), count_cargo);
+    let args: Vec<&str> = ["--"].into_iter().chain(LONG.iter().flat_map(|filter| ["--skip", filter])).collect();
+    report.suite("native tests", cargo::workspace(&args), count_cargo);
+    report.suite("family tests", cargo::families(&[]), count_cargo);
 }
 
+/// Runs at low priority, as does [`api_docs`], because the page builds at the same time.
 pub fn long_tests(report: &mut Report) {
-    let mut long = tests(&["--tests", "--"]);
-    long.args(LONG);
-    report.suite("long tests", Ok(long), count_cargo);
-}
-
-fn tests(args: &[&str]) -> Command {
-    proc::cargo(&[&["test", "--locked", "--no-fail-fast"], &NATIVE[..], args].concat())
+    let long = cargo::workspace(&[&["--tests", "--"], LONG].concat());
+    report.suite("long tests", long.map(proc::at_low_priority), count_cargo);
 }
 
 pub fn api_docs(report: &mut Report) {
     let mut doc = proc::cargo(&["doc", "--locked", "--no-deps", "-p", "netsplit-sim", "-p", "netsplit-check"]);
     doc.env("RUSTDOCFLAGS", "-D warnings");
-    report.step("docs", doc);
+    report.step("docs", proc::at_low_priority(doc));
+    report.act("family docs", || proc::show(proc::at_low_priority(cargo::family_docs()?), "the families' doc tests"));
 }
 
 /// Builds the command line alone, for the suites that compare against it.
@@ -84,14 +77,8 @@ pub fn sweep_recipes(report: &mut Report) {
 
 /// The simulator, the families and what all labs have in common, without the commands.
 pub fn sim(report: &mut Report) {
-    let tests = systems::families(&systems::home()).map(|families| {
-        let mut tests = proc::cargo(&["test", "--locked", "--no-fail-fast"]);
-        for package in ENGINE.iter().map(ToString::to_string).chain(families) {
-            tests.arg("-p").arg(format!("netsplit-{package}"));
-        }
-        tests
-    });
-    report.suite("sim", tests, count_cargo);
+    report.suite("sim", Ok(cargo::crates(&ENGINE)), count_cargo);
+    report.suite("family tests", cargo::families(&[]), count_cargo);
 }
 
 /// One lab's own tests, those of its family's shared code, and its part of the tests of all labs, with fewer seeds.
@@ -102,19 +89,17 @@ pub fn lab(report: &mut Report, id: &str) -> Result<(), String> {
         format!("there is no lab `{id}`; there are {known}")
     })?;
     let family = system.family().file_name().unwrap_or_default().to_string_lossy();
-    let package = format!("netsplit-{family}");
-    let test = |what: &[&str]| proc::cargo(&[&["test", "-p", &package, "-p", "netsplit-catalog"], what].concat());
-    // Both at once, so that they compile side by side.
-    if !report.step("build", test(&["--lib", "--test", "it", "--no-run"])) {
+    let mut builds = cargo::family_and_catalog_builds(&family).into_iter();
+    if !report.act("build", || builds.try_for_each(|build| proc::show(build, "compiling the tests"))) {
         return Ok(());
     }
-    let mut own = test(&["--lib", "--"]);
+    let mut own = cargo::family(&family, &["--"]);
     let others = all.iter().filter(|other| other.family() == system.family() && !id.ends_with(&other.id));
     for other in others {
         own.arg("--skip").arg(other.id.replace('-', "_") + "::");
     }
     report.suite("family", Ok(own), count_cargo);
-    let mut tests = test(&["--test", "it", "--"]);
+    let mut tests = cargo::catalog(&["--"]);
     tests.args(OF_ONE_LAB).env("NETSPLIT_LAB", id);
     report.suite("lab", Ok(tests), count_cargo);
     Ok(())

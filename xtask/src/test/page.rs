@@ -5,7 +5,7 @@ use std::process::Command;
 
 use super::native;
 use super::report::{Report, count_plain, count_playwright};
-use crate::build::{self, Care};
+use crate::build::{self, BuildProfile};
 use crate::setup::{self, browsers, system};
 use crate::{browser, parity, paths, proc};
 
@@ -23,11 +23,18 @@ pub fn script_checks(report: &mut Report) {
     }
 }
 
+/// Installs the tools that [`published`] needs besides Chromium. A missing browser is reported with its suite.
+pub fn install_test_tools() -> Result<(), String> {
+    browsers::firefox();
+    browsers::has_webkit();
+    setup::example_tools()
+}
+
 /// Uses the published page's profile, so that the two share their macros and build scripts.
 pub fn wasm_lints(report: &mut Report) {
     let target = ["--profile", "page", "--target", "wasm32-unknown-unknown"];
     let clippy = [&["clippy", "--locked", "-p", "netsplit-app"], &target[..], &["--", "-D", "warnings"]].concat();
-    report.step("lints, wasm", proc::cargo(&clippy));
+    report.step("lints, wasm", proc::at_low_priority(proc::cargo(&clippy)));
 }
 
 /// Runs the core journeys on the page in dist/, which may be a draft.
@@ -46,7 +53,7 @@ pub fn published(report: &mut Report) {
 
 /// The journeys and parity once more, on a page that is one wasm file.
 pub fn unsplit(report: &mut Report) {
-    if report.act("unsplit build", || build::page(Care::Unsplit)) && native::cli(report) {
+    if report.act("unsplit build", || build::page(BuildProfile::Unsplit)) && native::cli(report) {
         report.suite("page tests", all_journeys(UNSPLIT), count_playwright);
         report.suite("parity", parity::compare(), count_plain);
     }

@@ -1,17 +1,20 @@
 //! Runs test programs, shows their output as it comes, counts their results, and prints a table.
 
-use std::collections::BTreeMap;
 use std::process::Command;
 use std::time::Instant;
 
-use crate::proc;
+use super::timing::{self, CpuTicks, Timings};
+use crate::{proc, stopwatch};
+
+/// How many of the slowest entries a breakdown lists.
+const SLOWEST: usize = 12;
 
 #[derive(Default)]
 pub struct Report {
     rows: Vec<Row>,
-    /// How long sweeps took, by lab, in ms: of the suite that came last.
-    swept: BTreeMap<String, u64>,
-    /// What the suites said about the tests that failed.
+    /// Where the suites' time went, each with a heading.
+    breakdowns: Vec<(String, Timings)>,
+    /// The first lines of each failed test's error message.
     failures: Vec<String>,
 }
 
@@ -19,7 +22,20 @@ struct Row {
     name: &'static str,
     count: Count,
     seconds: f64,
+    idle_percent: Option<u64>,
     note: String,
+}
+
+/// The clocks at the start of a suite.
+struct Start {
+    time: Instant,
+    cpu: Option<CpuTicks>,
+}
+
+impl Start {
+    fn now() -> Self {
+        Self { time: Instant::now(), cpu: CpuTicks::now() }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -39,7 +55,7 @@ impl Report {
 
     pub fn act(&mut self, name: &'static str, action: impl FnOnce() -> Result<(), String>) -> bool {
         println!("\n== {name}");
-        let started = Instant::now();
+        let started = Start::now();
         let result = action();
         let count = Count { passed: u32::from(result.is_ok()), failed: u32::from(result.is_err()) };
         let ok = result.is_ok();
@@ -50,11 +66,13 @@ impl Report {
     /// A program that runs many tests and prints how many. One that runs none has failed.
     pub fn suite(&mut self, name: &'static str, command: Result<Command, String>, count: fn(&str) -> Count) {
         println!("\n== {name}");
-        let started = Instant::now();
+        let started = Start::now();
         let finished = command.and_then(|command| proc::stream(command, name, |line| println!("{line}")));
         let (count, note) = match finished {
             Ok(finished) => {
-                self.swept.extend(swept(&finished.text));
+                for (kind, timings) in timing::breakdowns(&finished.text) {
+                    self.breakdowns.push((format!("{name}, slowest {kind}"), timings));
+                }
                 self.failures.extend(failures(&finished.text).map(str::to_owned));
                 verdict(count(&finished.text), finished.ok)
             }
@@ -65,14 +83,15 @@ impl Report {
 
     /// Records that a suite did not run, and why. That is neither a pass nor a failure.
     pub fn not_run(&mut self, name: &'static str, reason: &str) {
-        self.push(name, Instant::now(), Count::default(), format!("not run: {reason}"));
+        self.push(name, Start::now(), Count::default(), format!("not run: {reason}"));
     }
 
-    fn push(&mut self, name: &'static str, started: Instant, count: Count, note: String) {
+    fn push(&mut self, name: &'static str, started: Start, count: Count, note: String) {
         if !note.is_empty() {
             println!("{name}: {note}");
         }
-        self.rows.push(Row { name, count, seconds: started.elapsed().as_secs_f64(), note });
+        let idle_percent = CpuTicks::now().zip(started.cpu).and_then(|(now, before)| now.idle_percent_since(before));
+        self.rows.push(Row { name, count, seconds: started.time.elapsed().as_secs_f64(), idle_percent, note });
     }
 
     pub fn failed(&self) -> u32 {
@@ -80,17 +99,20 @@ impl Report {
     }
 
     pub fn print(&self) {
-        println!("\n{:<14}{:>8}{:>8}{:>9}", "suite", "passed", "failed", "seconds");
-        for Row { name, count, seconds, note } in &self.rows {
-            println!("{name:<14}{:>8}{:>8}{seconds:>9.1}  {note}", count.passed, count.failed);
-        }
-        if !self.swept.is_empty() {
-            println!("\nsweeps, by lab, in seconds");
-            for (lab, &ms) in &self.swept {
-                println!("{lab:<24}{:>6}.{}", ms / 1_000, ms / 100 % 10);
+        let page_build = ("page build, steps".to_owned(), timing::totals(stopwatch::steps()));
+        for (heading, timings) in self.breakdowns.iter().chain([&page_build]).filter(|(_, all)| !all.is_empty()) {
+            println!("\n{heading}, in seconds");
+            for (name, seconds) in timings.iter().take(SLOWEST) {
+                println!("{seconds:>8.1}  {name}");
             }
         }
-        // Of a long log often only the end is kept.
+        println!("\n{:<14}{:>8}{:>8}{:>9}{:>10}", "suite", "passed", "failed", "seconds", "CPU idle");
+        for Row { name, count, seconds, idle_percent, note } in &self.rows {
+            let idle = idle_percent.map(|percent| format!("{percent} %")).unwrap_or_default();
+            println!("{name:<14}{:>8}{:>8}{seconds:>9.1}{idle:>10}  {note}", count.passed, count.failed);
+        }
+        println!("{:<30}{:>9.1}", "total", self.rows.iter().map(|row| row.seconds).sum::<f64>());
+        // Failures are repeated here, because CI often keeps only the end of a log.
         if !self.failures.is_empty() {
             println!("\nwhat failed\n{}", self.failures.join("\n"));
         }
@@ -129,18 +151,6 @@ fn failures(text: &str) -> impl Iterator<Item = &str> {
         left > 0
     });
     lines.take(80)
-}
-
-/// Adds up the lines `swept LAB in 1234 ms`.
-fn swept(text: &str) -> BTreeMap<String, u64> {
-    let mut times = BTreeMap::new();
-    for line in text.lines() {
-        let parts = line.strip_prefix("swept ").and_then(|rest| rest.strip_suffix(" ms")?.split_once(" in "));
-        if let Some((lab, Ok(ms))) = parts.map(|(lab, ms)| (lab, ms.parse::<u64>())) {
-            *times.entry(lab.to_owned()).or_default() += ms;
-        }
-    }
-    times
 }
 
 /// Reads Playwright's closing lines `  2 failed`, `  5 passed (3.1s)`. What did not run or passed only at the second
@@ -182,13 +192,6 @@ mod tests {
                     test result: FAILED. 2 passed; 1 failed; 0 ignored\n";
         assert_eq!(count_cargo(text), Count { passed: 7, failed: 1 });
         assert_eq!(count_cargo("error: could not compile"), Count::default());
-    }
-
-    #[test]
-    fn what_sweeps_took_adds_up_by_lab() {
-        let text =
-            "swept raft-log in 1200 ms\ntest a ... ok\nswept clocks in 5 ms\nswept raft-log in 30 ms\nswept up\n";
-        assert_eq!(swept(text), BTreeMap::from([("clocks".to_owned(), 5), ("raft-log".to_owned(), 1_230)]));
     }
 
     #[test]
