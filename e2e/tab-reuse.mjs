@@ -80,6 +80,7 @@ export const testWithTabReuse = (prepare) =>
     /** `test.use({ freshContext: true })` is for tests that need an empty HTTP cache or a renderer process of their own. */
     freshContext: [false, { option: true }],
 
+    // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
     spare: [({}, use) => use({ tab: undefined }), { scope: "worker" }],
 
     // `_combinedContextOptions` is Playwright's own fixture with all context options that apply to this test.

@@ -587,13 +587,16 @@ mod tests {
     }
 
     #[test]
-    fn a_link_keeps_the_same_looks_before_the_page_is_there_and_after() {
-        let looks = |path: &str| {
+    fn the_first_frame_and_the_page_keep_the_same_display_params() {
+        let params = |path: &str, constant: &str| {
             let text = files::read_text(&paths::root().join(path)).expect("a source");
-            let list = text.split_once("const LOOKS").and_then(|(_, rest)| rest.split_once("= [")).expect("the list").1;
+            let list = text.split_once(constant).and_then(|(_, rest)| rest.split_once("= [")).expect("the list").1;
             list.split_once(']').expect("its end").0.to_owned()
         };
-        assert_eq!(looks("assets/first.js"), looks("crates/catalog/src/address.rs"));
+        assert_eq!(
+            params("assets/first.js", "const LOOKS"),
+            params("crates/catalog/src/address.rs", "const DISPLAY_PARAMS")
+        );
     }
 
     #[test]

@@ -38,11 +38,11 @@ pub fn cargo(args: &[&str]) -> Command {
     cargo
 }
 
-/// Wraps a command in `nice`, so that it only gets the CPU time that our other children leave. Without `nice` it is unchanged.
+/// Wraps a command in `nice`, so that our other children get the CPU first. Without `nice` it is unchanged.
 pub fn at_low_priority(command: Command) -> Command {
     let Some(nice) = crate::setup::on_path(&["nice"]).filter(|_| cfg!(unix)) else { return command };
     let mut wrapped = self::command(nice);
-    wrapped.args(["-n", "19"]).arg(command.get_program()).args(command.get_args());
+    wrapped.args(["-n", "10"]).arg(command.get_program()).args(command.get_args());
     if let Some(folder) = command.get_current_dir() {
         wrapped.current_dir(folder);
     }
@@ -236,9 +236,9 @@ mod tests {
     #[cfg(target_os = "linux")]
     fn a_command_keeps_its_arguments_and_environment_at_low_priority() {
         let mut shell = command("sh");
-        shell.args(["-c", "echo $(nice) $1 $ADDED ${HOME-removed} ${PWD##*/}", "sh", "argument"]);
+        shell.args(["-c", "echo $(($(nice) >= 10)) $1 $ADDED ${HOME-removed} ${PWD##*/}", "sh", "argument"]);
         shell.env("ADDED", "added").env_remove("HOME").current_dir(crate::paths::root().join("xtask"));
-        assert_eq!(quiet(at_low_priority(shell)).as_deref(), Some("19 argument added removed xtask"));
+        assert_eq!(quiet(at_low_priority(shell)).as_deref(), Some("1 argument added removed xtask"));
     }
 
     #[test]
