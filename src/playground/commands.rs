@@ -33,13 +33,6 @@ impl Playground {
         self.read(|session| session.has_effect(command))
     }
 
-    /// Like [`Playground::execute`], for a command in JSON.
-    pub fn command(self, command: &Value) {
-        if let Err(error) = self.apply(command) {
-            self.report(error.to_string());
-        }
-    }
-
     /// Executes a command in JSON, as scripts and pane data supply it.
     pub fn apply(self, command: &Value) -> Result<(), InputError> {
         self.acting().change(&|session| session.apply(command))

@@ -30,10 +30,13 @@ pub fn selection(id: &Id) -> Option<Selection> {
 /// Does what an act says.
 pub fn perform(playground: Playground, pane: &'static str, does: &Does) {
     match does {
-        Does::Run(command) => match lab::json::parse(command.as_bytes(), "command") {
-            Ok(command) => playground.command(&command),
-            Err(error) => playground.report(error.to_string()),
-        },
+        // Panes are public data, so their commands are JSON.
+        Does::Run(command) => {
+            if let Err(error) = lab::json::parse(command.as_bytes(), "command").and_then(|json| playground.apply(&json))
+            {
+                playground.report(error.to_string());
+            }
+        }
         Does::Open(moment) => use_app().open_at(*moment),
         Does::Seek(time_us) => playground.seek(*time_us),
         Does::Select(Id::Step(step)) => playground.seek_step(*step),
