@@ -18,3 +18,16 @@ pub mod cache;
 pub mod gateway;
 
 pub mod canary;
+
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[
+        &service_discovery::ENTRY,
+        &load_balancing::ENTRY,
+        &rpc::ENTRY,
+        &capacity::ENTRY,
+        &cache::ENTRY,
+        &gateway::ENTRY,
+        &canary::ENTRY,
+    ]);
+}

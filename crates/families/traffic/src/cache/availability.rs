@@ -1,10 +1,10 @@
 //! The liveness check of a cache: reads stop failing once the faults have ended and the database can refill it.
 
 use check::works::Bounds;
-use check::{At, Board, Property};
+use check::{At, Board, Property, Reason};
 use sim::{Event, NodeId, Outcome, Record, World};
 
-use super::{Config, Node, SERVERS};
+use super::{CACHE, Config, DATABASE, Node, SERVERS};
 use crate::serving::CLIENTS;
 
 pub(super) const AVAILABILITY: Property = Property::eventually(
@@ -28,6 +28,8 @@ pub(super) struct Availability {
     excuse: Option<&'static str>,
     /// The last command, or the end of the last message or write that a fault has delayed, in µs.
     disturbed_us: u64,
+    /// The step of the last command or boot.
+    command_step: u64,
     /// The last failed read, unless reads are available again, in µs.
     failed_us: Option<u64>,
 }
@@ -37,6 +39,7 @@ impl Availability {
     pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>, board: &mut Board) {
         if matches!(record.event, Event::Command(_) | Event::Boot(_)) {
             self.excuse = fault(world).or_else(|| overload(world.config()));
+            self.command_step = record.step;
             self.disturbed_us = self.disturbed_us.max(record.time_us);
         }
         if self.excuse.is_some() {
@@ -53,15 +56,18 @@ impl Availability {
         }
     }
 
-    /// A client has given up on a read.
-    pub fn read_fails(&mut self, at: At, client: NodeId, board: &mut Board) {
+    /// A client has given up on the read that began in `read_step`.
+    pub fn read_fails(&mut self, at: At, client: NodeId, read_step: u64, board: &mut Board) {
         self.failed_us = Some(at.time_us);
         let calm_us = at.time_us.saturating_sub(self.disturbed_us);
         match self.excuse {
             Some(why) => board.excuse(&AVAILABILITY, why),
             None if calm_us <= RECOVERY_US => board.lack(&AVAILABILITY),
-            None => board.miss(&AVAILABILITY, at, |names| {
-                format!("a read of {} fails, and everything has worked for {} ms", names.of(client), calm_us / 1_000)
+            None => board.miss_with(&AVAILABILITY, at, |names| {
+                let (who, calm_ms) = (names.of(client), calm_us / 1_000);
+                Reason::new(format!("a read of {who} fails, and everything has worked for {calm_ms} ms"))
+                    .involves([client, CACHE, DATABASE])
+                    .cites([self.command_step, read_step])
             }),
         }
     }

@@ -1,7 +1,7 @@
 //! The database: what it has on disk, and the calls that wait for its workers.
 
 use algorithms::traffic::{Call, Discipline, Pool};
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Cell, Msg, Node, Op, TIMEOUT_US, Timer};
 
@@ -60,7 +60,7 @@ impl Database {
 
 impl Actor<Node> for Database {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let table = disk.cell("table").map_or_else(Table::default, |Cell::Table(table)| table.clone());
+        let table = cell!(disk, Cell::Table).cloned().unwrap_or_default();
         let pool = Pool::new(fx.config().workers as usize, Discipline::Fifo, ROOM);
         Self { table, pool, number: 0 }
     }

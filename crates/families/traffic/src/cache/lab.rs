@@ -8,8 +8,8 @@ use lab::prelude::*;
 use view::pane::{Block, Chart, Column, Fact, Facts, Group, Item, Mark, Row, Series, Table};
 use view::stage::{Pool, Running, Waiting};
 
-use super::oracle::{CacheOracle, Load, METRICS, PART_US};
-use super::{Bugs, CACHE, Cache, Config, DATABASE, Database, Msg, Node, Note, Op, SERVERS, Slot, Timer, Way};
+use super::oracle::{CacheMetrics, CacheOracle, Load, PART_US};
+use super::{Bugs, CACHE, Cache, Config, DATABASE, Database, Msg, Node, Note, Op, SERVERS, Slot, Timer, WritePolicy};
 use crate::serving::{CLIENTS, Times, lab as serving};
 
 /// The lab's line in the catalogue.
@@ -20,9 +20,6 @@ pub static PANES: Panes = Panes::of::<CacheLab>(&INFO);
 
 const LOAD: PaneInfo = PaneInfo { id: "load", title: "Load", heading: "What reaches the database" };
 const VALUES: PaneInfo = PaneInfo { id: "values", title: "Values", heading: "What is in the cache" };
-
-/// As [`Way`] has them.
-const WAYS: [(&str, &str); 2] = [("aside", "Cache-aside"), ("write-through", "Write-through")];
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -50,7 +47,7 @@ static INFO: LabInfo = LabInfo {
         "Everybody at once.",
         "Each time the value at n1 expires, all clients read n2. Let one fetch it, and the others wait.",
     ),
-    actions: &[action("Let one fetch it", || vec![cmd::set_text("single-flight", "on")])],
+    actions: &[action("Let one fetch it", || vec![cmd::set(Config::SINGLE_FLIGHT, true)])],
     hints: &[
         hint(
             Trigger::Given("single-flight"),
@@ -80,15 +77,15 @@ static INFO: LabInfo = LabInfo {
         },
     ],
     params: &[
-        choice("policy", "Writes", &WAYS),
-        live(switch("single-flight", "Single-flight", true)),
-        live(switch("etag", "Revalidate by ETag", false)),
-        params::number("ttl-ms", "TTL", 2_000, (1, 600_000), "ms"),
-        params::number("keys", "Keys", 1, (1, 100), ""),
-        serving::ARRIVALS_PER_S,
-        params::number("write-every-ms", "Interval of writes (0 = off)", 5_000, (0, 600_000), "ms"),
-        live(params::number("service-ms", "Time of a read at n2", 200, (1, 1_000), "ms")),
-        params::number("workers", "Workers of n2", 4, (1, 1_000), ""),
+        param(Config::POLICY),
+        param(Config::SINGLE_FLIGHT),
+        param(Config::ETAG),
+        param(Config::TTL_MS),
+        param(Config::KEYS),
+        param(Config::ARRIVALS_PER_S),
+        param(Config::WRITE_EVERY_MS),
+        param(Config::SERVICE_MS),
+        param(Config::WORKERS),
         LATENCY,
         DISTANCE,
     ],
@@ -97,10 +94,10 @@ static INFO: LabInfo = LabInfo {
         op("read", "Read", "A client reads the value of a key.").with(&[ops::number("Key", 1, (1, 100))]).of_anybody(),
         op("write", "Write", "A client writes a new value.").with(&[ops::number("Key", 1, (1, 100))]).of_anybody(),
     ],
-    metrics: &METRICS,
+    metrics: CacheMetrics::IDS,
     speed: 0.15,
     showcase: Showcase {
-        commands: || vec![cmd::set_text("single-flight", "off").at_ms(0)],
+        commands: || vec![cmd::set(Config::SINGLE_FLIGHT, false).at_ms(0)],
         from_us: 2_100_000,
         until_us: 4_100_000,
         still_us: 2_400_000,
@@ -192,7 +189,7 @@ impl Lab for CacheLab {
             }
         }
         // Clients do not talk to each other, and n1 hands on writes only where they go through it.
-        let (cache, database, through) = (CACHE.index(), DATABASE.index(), config.policy == Way::WriteThrough);
+        let (cache, database, through) = (CACHE.index(), DATABASE.index(), config.policy == WritePolicy::WriteThrough);
         stage.links.retain(|link| {
             let (low, high) = (link.a.min(link.b), link.a.max(link.b));
             low <= database && (high > database || through && low == cache)
@@ -232,24 +229,13 @@ impl Lab for CacheLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Lease(key), .. } => format!("{me} waits no longer for key {key}"),
-            Event::Timer { timer: Timer::Serve { .. }, .. } => format!("{me} answers a call"),
-            Event::Timer { .. } => format!("{me} writes"),
-            Event::Command(sim::Command::Request { node, op: Op::Write(key), .. }) if node.0 >= SERVERS => {
-                format!("{me} starts to write key {key}")
-            }
-            _ => format!("{me} cannot do that"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, narrate_note)
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &CacheOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {
@@ -266,7 +252,7 @@ fn readers(world: &World<Node>, cache: &Cache) -> Pool {
     let clock = world.clock(CACHE);
     let waiting = cache.slots.iter().flat_map(|slot| &slot.waiting);
     let wait = |since_us| Waiting { hue: None, since_us: clock.true_time_of(since_us, 0) };
-    Pool { workers: Some(0), waiting: waiting.map(|waits| wait(waits.since_us)).collect(), ..Pool::default() }
+    Pool { workers: Some(0), waiting: waiting.map(|waiter| wait(waiter.since_us)).collect(), ..Pool::default() }
 }
 
 /// The calls at n2.
@@ -282,16 +268,31 @@ fn calls(world: &World<Node>, database: &Database) -> Pool {
     }
 }
 
-fn tell_note(note: &Note, me: &str) -> (String, Weight) {
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Lease(key), .. } => routine(format!("waits no longer for key {key}")),
+        Event::Timer { timer: Timer::Serve { .. }, .. } => routine("answers a call"),
+        Event::Timer { .. } => routine("writes"),
+        Event::Command(Command::Request { node, op: Op::Write(key), .. }) if node.0 >= SERVERS => {
+            routine(format!("starts to write key {key}"))
+        }
+        _ => routine("cannot do that"),
+    }
+}
+
+fn narrate_note(note: &Note) -> Narration {
     match note {
-        Note::Reads { key, .. } => (format!("{me} asks n1 for key {key}"), Weight::Routine),
-        Note::Fetches(key) => (format!("{me} reads key {key} from n2"), Weight::Routine),
-        Note::Got { key, version, .. } => (format!("{me} has read version {version} of key {key}"), Weight::Routine),
-        Note::Failed(_) => (format!("{me} gives up on a read"), Weight::Event),
-        Note::Wrote { key, version } => (format!("{me} has written version {version} of key {key}"), Weight::Event),
-        Note::Filled { key, readers: 0 } => (format!("{me} has a value for key {key}"), Weight::Event),
+        Note::Reads { key, .. } => routine(format!("asks n1 for key {key}")),
+        Note::Fetches(key) => routine(format!("reads key {key} from n2")),
+        Note::Got { key, version, .. } => routine(format!("has read version {version} of key {key}")),
+        Note::Failed(_) => event("gives up on a read").plural("give up on a read"),
+        Note::Wrote { key, version } => event(format!("has written version {version} of key {key}")),
+        Note::Filled { key, readers: 0 } => event(format!("has a value for key {key}")),
         Note::Filled { key, readers } => {
-            (format!("{me} has a value for key {key}, which answers {readers} reads that wait"), Weight::Event)
+            event(format!("has a value for key {key}, which answers {readers} reads that wait"))
         }
     }
 }
@@ -316,9 +317,7 @@ fn load(look: LabContext<'_, CacheLab>) -> Pane {
         series: vec![series("reads", None, |load| load.reads), series("reach n2", hue(2), |load| load.calls)],
         ..Chart::default()
     };
-    let [origin_calls, hit_ppm, stale_ms, answered, p50_ms, p99_ms, failed, waiting] = oracle.metrics()[..] else {
-        unreachable!("there are so many metrics")
-    };
+    let CacheMetrics { origin_calls, hit_ppm, stale_max_ms, reads, p50_ms, p99_ms, failed, waiting } = oracle.metrics();
     let fact = |name: &str, value: String| Fact::new(name, Item::new(value));
     let percent = |ppm: u64| format!("{}.{} %", ppm / 10_000, ppm / 1_000 % 10);
     let since_us = (now_us / 1_000_000 + 1).saturating_sub(Times::RECENT_S) * 1_000_000;
@@ -333,9 +332,9 @@ fn load(look: LabContext<'_, CacheLab>) -> Pane {
         fact("Failed", failed.to_string()),
         fact("Calls to n2", origin_calls.to_string()),
         fact("Median, p99", format!("{p50_ms} ms, {p99_ms} ms")),
-        fact("Oldest value", format!("{stale_ms} ms out of date")),
+        fact("Oldest value", format!("{stale_max_ms} ms out of date")),
     ];
-    let all = Group { title: format!("All {} reads", answered + failed + waiting), facts };
+    let all = Group { title: format!("All {} reads", reads + failed + waiting), facts };
     Pane::of([Block::Chart(chart), Block::Facts(Facts { groups: vec![recent, all] })])
 }
 

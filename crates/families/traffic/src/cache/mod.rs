@@ -20,14 +20,14 @@ mod availability;
 mod database;
 mod lab;
 mod oracle;
+mod workload;
 
 use std::collections::VecDeque;
 
-use algorithms::client::{self, Origin, Workload};
-use algorithms::traffic::Arrivals;
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants};
+use algorithms::client::{self, Origin};
+use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants, bug};
 
-use crate::serving::{CLIENTS, Source};
+use crate::serving::Source;
 use database::{Database, Table};
 
 pub use lab::{ENTRY, PANES};
@@ -44,44 +44,46 @@ const TIMEOUT_US: u64 = 2_000_000;
 /// A step of a write that is not answered is tried again after so long, in µs.
 const AGAIN_US: u64 = 500_000;
 
-/// What draws are for.
+/// RNG stream ids.
 const DRAW_KEY: u32 = 10;
 const DRAW_WRITE: u32 = 11;
 const DRAW_SESSION: u32 = 12;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
-    policy: Way,
-    #[param]
+    #[param(title = "Writes")]
+    policy: WritePolicy,
+    #[param(title = "Single-flight", default = true, live)]
     single_flight: bool,
-    #[param]
+    #[param(title = "Revalidate by ETag", default = false, live)]
     etag: bool,
-    #[param("ttl-ms")]
+    #[param("ttl-ms", title = "TTL", default = 2_000, bounds = 1..=600_000)]
     ttl_us: u64,
-    #[param]
+    #[param(title = "Keys", default = 1, bounds = 1..=100)]
     keys: u64,
-    #[param]
+    #[param(title = "Requests per second", default = 100, bounds = 1..=100_000, live)]
     arrivals_per_s: u64,
     /// From write to write, of all clients together, in µs; 0 for none.
-    #[param("write-every-ms")]
+    #[param("write-every-ms", title = "Interval of writes (0 = off)", default = 5_000, bounds = 0..=600_000)]
     write_us: u64,
-    #[param("service-ms")]
+    #[param("service-ms", title = "Time of a read at n2", default = 200, bounds = 1..=1_000, live)]
     service_us: u64,
-    #[param]
+    #[param(title = "Workers of n2", default = 4, bounds = 1..=1_000)]
     workers: u32,
     bugs: Bugs,
 }
 
 /// Where writes go.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
-enum Way {
+enum WritePolicy {
     #[default]
+    #[choice("Cache-aside")]
     Aside,
+    #[choice("Write-through")]
     WriteThrough,
 }
 
-/// Known mistakes. All off is as published.
+/// Bug flags. All off is the correct algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// A writer deletes the value at n1 first. Somebody reads the old one from n2 before the write is there, and fills it
@@ -206,12 +208,12 @@ struct Slot {
     changed_us: u64,
     /// The lease of whoever fetches it, 0 for none, and who waits for that.
     lease_us: u64,
-    waiting: VecDeque<Waits>,
+    waiting: VecDeque<Waiter>,
 }
 
-/// Who waits at n1: a client, its read, and since when.
+/// A read that waits at the cache for another client's fill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Waits {
+struct Waiter {
     client: NodeId,
     read: u64,
     since_us: u64,
@@ -238,7 +240,7 @@ impl Cache {
     }
 
     /// Lets a client fetch a key.
-    fn lend(&mut self, key: u64, client: NodeId, read: u64, fx: &mut Fx<'_, Node>) {
+    fn grant_lease(&mut self, key: u64, client: NodeId, read: u64, fx: &mut Fx<'_, Node>) {
         let lease_us = self.stamp(fx);
         let slot = self.slot(key);
         slot.lease_us = lease_us;
@@ -247,22 +249,22 @@ impl Cache {
         fx.set_timer(Timer::Lease(key), TIMEOUT_US);
     }
 
-    /// Answers all who wait for a key, if there is a value that counts; otherwise lets the next one fetch it.
-    fn go_on(&mut self, key: u64, fx: &mut Fx<'_, Node>) {
+    /// Answers the waiters of a key if its value is fresh; otherwise grants the next one a lease.
+    fn serve_waiters(&mut self, key: u64, fx: &mut Fx<'_, Node>) {
         let now_us = fx.monotonic_us();
         let slot = self.slot(key);
         slot.lease_us = 0;
         fx.cancel_timer(Timer::Lease(key));
         if slot.until_us > now_us {
-            for Waits { client, read, .. } in slot.waiting.drain(..) {
+            for Waiter { client, read, .. } in slot.waiting.drain(..) {
                 fx.send(client, Msg::Hit { read, version: slot.version });
             }
             return;
         }
         // Readers that have waited too long have given up.
-        slot.waiting.retain(|waits| waits.since_us + TIMEOUT_US > now_us);
-        if let Some(Waits { client, read, .. }) = slot.waiting.pop_front() {
-            self.lend(key, client, read, fx);
+        slot.waiting.retain(|waiter| waiter.since_us + TIMEOUT_US > now_us);
+        if let Some(Waiter { client, read, .. }) = slot.waiting.pop_front() {
+            self.grant_lease(key, client, read, fx);
         }
     }
 }
@@ -282,30 +284,30 @@ impl Actor<Node> for Cache {
                 if slot.until_us > now_us {
                     fx.send(from, Msg::Hit { read, version: slot.version });
                 } else if config.single_flight && slot.lease_us > 0 {
-                    slot.waiting.push_back(Waits { client: from, read, since_us: now_us });
+                    slot.waiting.push_back(Waiter { client: from, read, since_us: now_us });
                     fx.send(from, Msg::Wait(read));
                 } else {
-                    self.lend(key, from, read, fx);
+                    self.grant_lease(key, from, read, fx);
                 }
             }
             Msg::Fill { key, lease_us, version } => {
                 let slot = self.slot(key);
                 let until_us = lease_us + config.ttl_us;
-                let counts = lease_us >= slot.changed_us || config.bugs.stale_refill;
-                if counts && until_us > slot.until_us.max(now_us) {
+                let lease_valid = lease_us >= slot.changed_us || bug!(fx, stale_refill);
+                if lease_valid && until_us > slot.until_us.max(now_us) {
                     (slot.version, slot.until_us) = (version, until_us);
                     fx.note(Note::Filled { key, readers: slot.waiting.len() as u64 });
-                } else if counts && until_us > slot.until_us {
+                } else if lease_valid && until_us > slot.until_us {
                     // The value has expired on its way, but it is fresh enough for readers that asked before then.
-                    while let Some(Waits { client, read, .. }) =
-                        slot.waiting.pop_front_if(|waits| waits.since_us < until_us)
+                    while let Some(Waiter { client, read, .. }) =
+                        slot.waiting.pop_front_if(|waiter| waiter.since_us < until_us)
                     {
                         fx.send(client, Msg::Hit { read, version });
                     }
                 }
                 // An old one brings nothing, and says nothing of who fetches it now.
                 if slot.until_us > now_us || lease_us == slot.lease_us {
-                    self.go_on(key, fx);
+                    self.serve_waiters(key, fx);
                 }
             }
             Msg::Delete { origin, key } => {
@@ -313,7 +315,7 @@ impl Actor<Node> for Cache {
                 let slot = self.slot(key);
                 (slot.changed_us, slot.until_us) = (changed_us, 0);
                 fx.send(from, Msg::Deleted(origin));
-                self.go_on(key, fx);
+                self.serve_waiters(key, fx);
             }
             Msg::Write { origin, key, .. } => fx.send(DATABASE, Msg::Write { origin, key, sent_us: self.stamp(fx) }),
             // What was sent before a crash may be older than what others have been told since.
@@ -323,7 +325,7 @@ impl Actor<Node> for Cache {
                 if version >= slot.version {
                     let until_us = sent_us + config.ttl_us;
                     (slot.version, slot.until_us, slot.changed_us) = (version, until_us, changed_us);
-                    self.go_on(key, fx);
+                    self.serve_waiters(key, fx);
                 }
                 fx.send(origin.client, Msg::Written { origin, key, sent_us, version });
             }
@@ -333,7 +335,7 @@ impl Actor<Node> for Cache {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         let Timer::Lease(key) = timer else { return };
-        self.go_on(key, fx);
+        self.serve_waiters(key, fx);
     }
 
     fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
@@ -387,38 +389,35 @@ impl Client {
         fx.note(Note::Got { read, key, version, hit });
     }
 
-    /// Takes the next step of a write: as published, n2 has it before n1 deletes what it had.
+    /// Takes the next step of a write: update the database, then invalidate the cache.
     fn write(&mut self, fx: &mut Fx<'_, Node>) {
         if self.writes.start().is_some() {
             (self.stored, self.deleted) = (None, false);
         }
         let Some(&client::Job { op: key, .. }) = self.writes.current.as_ref() else { return };
-        let (origin, aside) = (self.writes.origin(), fx.config().policy == Way::Aside);
-        let delete_first = aside && fx.config().bugs.invalidate_before_commit;
+        let (origin, aside) = (self.writes.origin(), fx.config().policy == WritePolicy::Aside);
+        if bug!(fx, invalidate_before_commit) && aside && self.stored.is_none() && !self.deleted {
+            // Until the write commits, a reader can refill the cache with the old value.
+            fx.send(CACHE, Msg::Delete { origin, key });
+            fx.set_timer(Timer::Again, AGAIN_US);
+            return;
+        }
         match self.stored {
-            None if self.deleted || !delete_first => {
+            None => {
                 fx.send(if aside { DATABASE } else { CACHE }, Msg::Write { origin, key, sent_us: 0 });
             }
             Some(version) if self.deleted || !aside => {
                 let request = self.writes.finish(origin).and_then(|job| job.request);
                 fx.note(Note::Wrote { key, version });
-                request.into_iter().for_each(|id| fx.reply(id, ()));
+                if let Some(id) = request {
+                    fx.reply(id, ());
+                }
                 fx.cancel_timer(Timer::Again);
                 return self.write(fx);
             }
-            _ => fx.send(CACHE, Msg::Delete { origin, key }),
+            Some(_) => fx.send(CACHE, Msg::Delete { origin, key }),
         }
         fx.set_timer(Timer::Again, AGAIN_US);
-    }
-
-    /// Its own writes. Clients share them.
-    fn workload(config: &Config) -> Workload {
-        Workload::Closed { every_us: config.write_us * u64::from(CLIENTS) }
-    }
-
-    fn schedule_next_request(&mut self, fx: &mut Fx<'_, Node>) {
-        let gap_us = self.source.gap_us(Arrivals::Poisson, fx.config().arrivals_per_s, 0, fx);
-        fx.set_timer(Timer::Request, gap_us);
     }
 }
 
@@ -433,11 +432,7 @@ impl Actor<Node> for Client {
             stored: None,
             deleted: false,
         };
-        // Machines that come later are idle.
-        if fx.me().0 < SERVERS + CLIENTS {
-            client.schedule_next_request(fx);
-            Self::workload(fx.config()).arm(Timer::Write, DRAW_WRITE, fx);
-        }
+        client.start_workload(fx);
         client
     }
 
@@ -466,19 +461,8 @@ impl Actor<Node> for Client {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match timer {
-            Timer::Request => {
-                let key = fx.draw(DRAW_KEY, 1, fx.config().keys);
-                self.read(key, fx);
-                self.schedule_next_request(fx);
-            }
-            Timer::Write => {
-                let workload = Self::workload(fx.config());
-                let key = fx.draw(DRAW_KEY, 1, fx.config().keys);
-                if workload.asks(&self.writes) && self.writes.submit(None, key) {
-                    self.write(fx);
-                }
-                workload.arm(Timer::Write, DRAW_WRITE, fx);
-            }
+            Timer::Request => self.on_read_arrival(fx),
+            Timer::Write => self.on_write_arrival(fx),
             Timer::TimeOut(read) => match self.reads.get(&read) {
                 Some(&(key, false)) => self.fetch(read, key, 0, 0, fx),
                 Some(_) => {

@@ -1,10 +1,9 @@
 //! What a cache promises: how old a value may be that somebody reads. A value is replaced once a newer version is on n2's
 //! disk, where this looks by itself; of clients it hears what they read, and when a write is done.
 
-use std::collections::VecDeque;
-
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, World};
+use algorithms::bounded::LastN;
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World, cell};
 
 use super::availability::{AVAILABILITY, Availability};
 use super::{CACHE, Cell, DATABASE, Msg, Node, Note};
@@ -23,9 +22,17 @@ const COALESCING: Property =
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 4] = [INVALIDATION, STALENESS, AVAILABILITY, COALESCING];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 8] =
-    ["origin-calls", "hit-ppm", "stale-max-ms", "reads", "p50-ms", "p99-ms", "failed", "waiting"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct CacheMetrics {
+    pub origin_calls: u64,
+    pub hit_ppm: u64,
+    pub stale_max_ms: u64,
+    pub reads: u64,
+    pub p50_ms: u64,
+    pub p99_ms: u64,
+    pub failed: u64,
+    pub waiting: u64,
+}
 
 /// So many versions of a key are remembered that were replaced.
 const KEPT: usize = 64;
@@ -45,28 +52,39 @@ pub(super) struct Load {
     pub failed: u32,
 }
 
-/// A moment: in µs, and by n1's clock, which minds TTLs.
+/// A step, with its true time and its time by the cache's clock, which measures TTLs.
 #[derive(Clone, Copy, Debug, Default)]
 struct When {
+    step: u64,
     time_us: u64,
     clock_us: u64,
+}
+
+/// A version of a key, and the client and step that wrote it or filled it in.
+#[derive(Clone, Copy, Debug)]
+struct Update {
+    version: u64,
+    client: NodeId,
+    step: u64,
 }
 
 /// What is known of a key.
 #[derive(Clone, Debug)]
 struct Known {
-    /// The newest version that is on n2's disk, and the newest one of a write that is done.
+    /// The newest version on the database's disk.
     stored: u64,
-    done: u64,
-    /// The versions before it, each with when it was replaced.
-    replaced: VecDeque<(u64, When)>,
+    /// The newest completed write, and the last fill that the cache accepted.
+    written: Option<Update>,
+    filled: Option<Update>,
+    /// The older versions, each with when it was replaced.
+    replaced: LastN<(u64, When), KEPT>,
 }
 
-/// A read that has not ended: when it began, and the version that was done then.
+/// A read that has not ended: when it began, and the newest write that had completed by then.
 #[derive(Clone, Copy, Debug)]
 struct Began {
     when: When,
-    done: u64,
+    written: Option<Update>,
 }
 
 #[derive(Clone, Debug)]
@@ -87,7 +105,7 @@ pub(super) struct CacheOracle {
     pub stale_us: u64,
     pub failed: u64,
     /// The last parts of time, by their beginnings.
-    pub load: VecDeque<(u64, Load)>,
+    pub load: LastN<(u64, Load), PARTS>,
 }
 
 impl CacheOracle {
@@ -95,7 +113,7 @@ impl CacheOracle {
         Self {
             board: Board::new(&PROPERTIES, names),
             ttl_us,
-            keys: vec![Known { stored: 1, done: 1, replaced: VecDeque::new() }; keys as usize],
+            keys: vec![Known { stored: 1, written: None, filled: None, replaced: LastN::new() }; keys as usize],
             reads: Map::new(),
             availability: Availability::default(),
             now_us: 0,
@@ -105,7 +123,7 @@ impl CacheOracle {
             hits: 0,
             stale_us: 0,
             failed: 0,
-            load: VecDeque::new(),
+            load: LastN::new(),
         }
     }
 
@@ -113,27 +131,39 @@ impl CacheOracle {
     fn stores(&mut self, when: When, key: u64, version: u64) {
         let known = &mut self.keys[key as usize - 1];
         if version > known.stored {
-            known.replaced.push_back((known.stored, when));
-            known.replaced.drain(..known.replaced.len().saturating_sub(KEPT));
+            known.replaced.push((known.stored, when));
             known.stored = version;
         }
     }
 
     /// A client begins to read.
     fn reads(&mut self, when: When, id: (NodeId, u64), key: u64) {
-        self.reads.insert(id, Began { when, done: self.keys[key as usize - 1].done });
+        self.reads.insert(id, Began { when, written: self.keys[key as usize - 1].written });
         self.load(when.time_us).reads += 1;
     }
 
-    /// It has read this version.
-    fn got(&mut self, at: At, id: (NodeId, u64), key: u64, version: u64) {
-        let Some(Began { when, done }) = self.reads.remove(&id) else { return };
+    /// A read returns a version, which came from `server`.
+    fn got(&mut self, at: At, id: (NodeId, u64), server: NodeId, key: u64, version: u64) {
+        let Some(Began { when, written }) = self.reads.remove(&id) else { return };
         self.times.record(at.time_us - when.time_us, at.time_us);
         self.answered += 1;
-        if version < done {
-            self.board.violate(&INVALIDATION, at, |names| {
-                let who = names.of(id.0);
-                format!("{who} reads version {version} of key {key}, but version {done} was done before it asked")
+        let filled = self.keys[key as usize - 1].filled;
+        let reason = |text: String| {
+            let fill = filled.filter(|fill| server == CACHE && fill.version == version);
+            Reason::new(text)
+                .involves([id.0, server])
+                .involves(fill.map(|fill| fill.client))
+                .cites([when.step])
+                .cites(fill.map(|fill| fill.step))
+        };
+        if let Some(write) = written
+            && version < write.version
+        {
+            self.board.violate_with(&INVALIDATION, at, |names| {
+                let (who, done) = (names.of(id.0), write.version);
+                let text =
+                    format!("{who} reads version {version} of key {key}, but version {done} was done before it asked");
+                reason(text).involves([write.client]).cites([write.step])
             });
         }
         // What is older than the versions that are kept was replaced even earlier.
@@ -142,9 +172,12 @@ impl CacheOracle {
         self.stale_us = self.stale_us.max(when.time_us.saturating_sub(replaced.time_us));
         let stale_us = when.clock_us.saturating_sub(replaced.clock_us);
         if stale_us > self.ttl_us {
-            self.board.violate(&STALENESS, at, |names| {
+            self.board.violate_with(&STALENESS, at, |names| {
                 let (who, stale_ms) = (names.of(id.0), stale_us / 1_000);
-                format!("{who} reads version {version} of key {key}, which was replaced {stale_ms} ms before it asked")
+                let text = format!(
+                    "{who} reads version {version} of key {key}, which was replaced {stale_ms} ms before it asked"
+                );
+                reason(text).blames([server]).involves([DATABASE]).cites([replaced.step])
             });
         }
     }
@@ -156,7 +189,7 @@ impl CacheOracle {
         self.failed += 1;
         let load = self.load(at.time_us);
         (load.ended, load.failed) = (load.ended + 1, load.failed + 1);
-        self.availability.read_fails(at, id.0, &mut self.board);
+        self.availability.read_fails(at, id.0, when.step, &mut self.board);
     }
 
     /// The counts of the current part of time.
@@ -166,7 +199,6 @@ impl CacheOracle {
         let kept_us = part_us.saturating_sub(PARTS as u64 * PART_US);
         let next_us = self.load.back().map_or(part_us, |(last_us, _)| (last_us + PART_US).max(kept_us));
         self.load.extend((next_us..=part_us).step_by(PART_US as usize).map(|part_us| (part_us, Load::default())));
-        self.load.drain(..self.load.len().saturating_sub(PARTS));
         &mut self.load.back_mut().expect("the current part is there").1
     }
 
@@ -175,13 +207,22 @@ impl CacheOracle {
         self.reads.values().map(|began| self.now_us - began.when.time_us)
     }
 
-    /// [`METRICS`]. The hit rate and the percentiles are of all reads: answered, failed and still waiting.
-    pub fn metrics(&self) -> Vec<u64> {
+    /// The hit rate and the percentiles are of all reads: answered, failed and still waiting.
+    pub fn metrics(&self) -> CacheMetrics {
         let mut took = self.times.all.clone();
         self.ages_us().for_each(|age_us| took.record(age_us));
         let [p50_ms, _, p99_ms] = quantiles(&took).map(|time_us| time_us / 1_000);
         let (hit_ppm, waiting) = (self.hits * 1_000_000 / took.count().max(1), self.reads.len() as u64);
-        vec![self.origin_calls, hit_ppm, self.stale_us / 1_000, self.answered, p50_ms, p99_ms, self.failed, waiting]
+        CacheMetrics {
+            origin_calls: self.origin_calls,
+            hit_ppm,
+            stale_max_ms: self.stale_us / 1_000,
+            reads: self.answered,
+            p50_ms,
+            p99_ms,
+            failed: self.failed,
+            waiting,
+        }
     }
 }
 
@@ -191,17 +232,20 @@ impl Observer<Node> for CacheOracle {
         self.board.observe(at);
         self.now_us = at.time_us;
         self.availability.observe(record, world, &mut self.board);
-        let when = When { time_us: at.time_us, clock_us: world.clock(CACHE).monotonic_us(at.time_us) };
+        let when = When { step: at.step, time_us: at.time_us, clock_us: world.clock(CACHE).monotonic_us(at.time_us) };
         match record.event {
             Event::Synced(DATABASE) => {
-                if let Some(Cell::Table(table)) = world.disk(DATABASE).cell("table") {
+                if let Some(table) = cell!(world.disk(DATABASE), Cell::Table) {
                     table.versions.iter().for_each(|(&key, &version)| self.stores(when, key, version));
                 }
             }
             Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => {
                 self.reads.retain(|(client, _), _| *client != node);
             }
-            Event::Deliver { msg: Msg::Fill { key, .. }, .. } => {
+            Event::Deliver { id, msg: Msg::Fill { key, version, .. } } => {
+                if record.notes().any(|note| matches!(note, Note::Filled { .. })) {
+                    self.keys[key as usize - 1].filled = Some(Update { version, client: id.from, step: at.step });
+                }
                 let readers = sent(record, world).filter(|(_, msg)| matches!(msg, Msg::Hit { .. })).count();
                 if readers > 0 {
                     self.board.see(&COALESCING, at, |_| {
@@ -222,12 +266,14 @@ impl Observer<Node> for CacheOracle {
                     self.hits += u64::from(hit);
                     let load = self.load(at.time_us);
                     (load.ended, load.hits) = (load.ended + 1, load.hits + u32::from(hit));
-                    self.got(at, (node, read), key, version);
+                    self.got(at, (node, read), if hit { CACHE } else { DATABASE }, key, version);
                 }
                 Note::Failed(read) => self.fails(at, (node, read)),
                 Note::Wrote { key, version } => {
-                    let done = &mut self.keys[key as usize - 1].done;
-                    *done = version.max(*done);
+                    let written = &mut self.keys[key as usize - 1].written;
+                    if written.is_none_or(|write| write.version < version) {
+                        *written = Some(Update { version, client: node, step: at.step });
+                    }
                 }
                 Note::Filled { .. } => {}
             }
@@ -244,42 +290,37 @@ impl Oracle<Node> for CacheOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use check::testing::at;
-    use sim::Outcome;
 
-    use super::super::{ENTRY, Op, lab::CacheLab};
     use super::*;
-    use crate::serving::testing::violated_by;
 
     const C1: NodeId = NodeId(2);
+    const C2: NodeId = NodeId(3);
+    const WRITE: Update = Update { version: 2, client: C2, step: 1_000 };
 
     fn when(ms: u64) -> When {
-        When { time_us: ms * 1_000, clock_us: ms * 1_000 }
+        When { step: ms, time_us: ms * 1_000, clock_us: ms * 1_000 }
     }
 
     /// One key with a TTL of 2 s, whose second version is on disk after 1 s; the write is done then, or never.
     fn oracle(done: bool) -> CacheOracle {
         let mut oracle = CacheOracle::new(Names::servers_and_clients(2, 3), 2_000_000, 1);
         oracle.stores(when(1_000), 1, 2);
-        oracle.keys[0].done = if done { 2 } else { 1 };
+        oracle.keys[0].written = done.then_some(WRITE);
         oracle
     }
 
     /// Somebody reads a version, and begins at this moment.
     fn read(oracle: &mut CacheOracle, ms: u64, version: u64) {
         oracle.reads(when(ms), (C1, ms), 1);
-        oracle.got(at(ms * 1_000 + 5_000), (C1, ms), 1, version);
+        oracle.got(at(ms * 1_000 + 5_000), (C1, ms), CACHE, 1, version);
     }
 
     fn reason<'a>(oracle: &'a CacheOracle, property: &Property) -> &'a str {
@@ -300,8 +341,8 @@ mod tests {
     fn who_asks_before_a_write_is_done_may_read_either() {
         let mut oracle = oracle(false);
         oracle.reads(when(900), (C1, 1), 1);
-        oracle.keys[0].done = 2;
-        oracle.got(at(5_000_000), (C1, 1), 1, 1);
+        oracle.keys[0].written = Some(WRITE);
+        oracle.got(at(5_000_000), (C1, 1), CACHE, 1, 1);
         assert!(!oracle.violated() && oracle.stale_us == 0);
     }
 
@@ -318,28 +359,11 @@ mod tests {
     }
 
     #[test]
-    fn violates_bounded_staleness_by_keeping_a_value_beyond_its_ttl() {
-        // The writer crashes before it can delete the value, so only the TTL ends it.
-        let script = [(1_000, Command::Request { node: C1, op: Op::Write(1) }), (1_001, Command::Crash(C1))];
-        let violated = violated_by::<CacheLab>(&ENTRY, "write-every-ms=0", &script, 4_000, |record, _| {
-            for outcome in &mut record.outcomes {
-                if let Outcome::Noted(Note::Got { version, .. }) = outcome {
-                    *version = 1;
-                }
-            }
-        });
-        assert_eq!(violated, ["bounded-staleness"]);
-    }
-
-    #[test]
-    fn violates_availability_by_failing_every_cache_miss() {
-        let violated = violated_by::<CacheLab>(&ENTRY, "", &[], 14_000, |record, _| {
-            for outcome in &mut record.outcomes {
-                if let Outcome::Noted(Note::Got { read, hit: false, .. }) = *outcome {
-                    *outcome = Outcome::Noted(Note::Failed(read));
-                }
-            }
-        });
-        assert_eq!(violated, ["availability"]);
+    fn a_stale_read_cites_the_write_the_fill_and_its_own_start() {
+        let mut oracle = oracle(true);
+        oracle.keys[0].filled = Some(Update { version: 1, client: C1, step: 1_200 });
+        read(&mut oracle, 1_500, 1);
+        let cited = oracle.citations(&INVALIDATION, 2_000_000).unwrap();
+        assert_eq!((cited.involved, cited.steps), (vec![CACHE, C1, C2], vec![1_000, 1_200, 1_500]));
     }
 }

@@ -5,11 +5,11 @@ mod tests;
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use sim::ParamKey;
+use sim::ParamSpec;
 use view::pane::{Block, Cell, Column, Grid, Item, Line, Pattern, Row, Table};
 use view::stage::{Pool, Running};
 
-use super::oracle::{CanaryOracle, METRICS};
+use super::oracle::{CanaryMetrics, CanaryOracle};
 use super::{Bugs, Config, Msg, Node, Note, Op, ROUTER, SERVERS, Timer, USERS, failed_percent};
 use crate::serving::{CLIENTS, lab as serving};
 
@@ -21,14 +21,6 @@ pub static PANES: Panes = Panes::of::<CanaryLab>(&INFO);
 
 const PLACES: PaneInfo = PaneInfo { id: "users", title: "Users", heading: "Who has the new version" };
 const VERSIONS: PaneInfo = PaneInfo { id: "versions", title: "Versions", heading: "Versions and releases" };
-
-/// As [`Strategy`](super::Strategy) has them.
-const STRATEGIES: [(&str, &str); 3] =
-    [("canary", "Canary: 1, 5, 50, 100 %"), ("blue-green", "Blue-green: 100 % at once"), ("rolling", "Rolling update")];
-
-const FAILS: ParamInfo = live(params::number("new-fails-percent", "New version fails for", 0, (0, 100), "%"));
-const PERCENT: ParamInfo = live(params::number("percent", "Users with the new version", 0, (0, 100), "%"));
-const ROLLOUT: ParamInfo = live(switch("rollout", "Roll out step by step", false));
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -53,12 +45,12 @@ static INFO: LabInfo = LabInfo {
         "n1 gives it to more users step by step, unless its error rate is over 5 points above the old one’s.",
     ),
     actions: &[
-        action("Roll out", || vec![cmd::set_text("rollout", "on")]),
-        action("Half of the users", || vec![cmd::set_text("percent", "50")]),
+        action("Roll out", || vec![cmd::set(Config::ROLLOUT, true)]),
+        action("Half of the users", || vec![cmd::set(Config::PERCENT, 50)]),
     ],
     hints: &[
         hint(Trigger::Note("grows"), "More users have it.", "Whoever had it before keeps it. But what if it fails?")
-            .with_actions(&[action("Make it fail", || vec![cmd::set_text("new-fails-percent", "100")])]),
+            .with_actions(&[action("Make it fail", || vec![cmd::set(Config::NEW_FAILS_PERCENT, 100)])]),
         hint(
             Trigger::Note("rolled-back"),
             "Rolled back.",
@@ -74,12 +66,12 @@ static INFO: LabInfo = LabInfo {
         cost(Bugs::UNSALTED_HASH),
     ],
     params: &[
-        PERCENT,
-        choice("strategy", "Release", &STRATEGIES),
-        ROLLOUT,
-        live(params::number("step-ms", "Least time between steps", 2_000, (100, 3_600_000), "ms")),
-        FAILS,
-        serving::ARRIVALS_PER_S,
+        param(Config::PERCENT),
+        param(Config::STRATEGY),
+        param(Config::ROLLOUT),
+        param(Config::STEP_MS),
+        param(Config::NEW_FAILS_PERCENT),
+        param(Config::ARRIVALS_PER_S),
         LATENCY.by_default_range(20, 40),
         DISTANCE,
     ],
@@ -90,10 +82,10 @@ static INFO: LabInfo = LabInfo {
             .of_anybody(),
         op("release", "Next release", "n1 begins with the next version. The one that was new is the old one."),
     ],
-    metrics: &METRICS,
+    metrics: CanaryMetrics::IDS,
     speed: 0.2,
     showcase: Showcase {
-        commands: || vec![cmd::set_text("percent", "5").at_ms(0), cmd::set_text("percent", "50").at_ms(10_300)],
+        commands: || vec![cmd::set(Config::PERCENT, 5).at_ms(0), cmd::set(Config::PERCENT, 50).at_ms(10_300)],
         from_us: 10_000_000,
         until_us: 12_000_000,
         still_us: 11_000_000,
@@ -116,13 +108,13 @@ const CHANGES: PlannedOps<Op> = PlannedOps {
     until_us: CHAOS_US,
     swarm: false,
     next: |stream, _| {
-        let set = |param: &ParamInfo, value: u64| Command::Set { key: ParamKey::of(param.key), value: (value, value) };
+        let set = |param: ParamSpec, value: u64| Command::Set { key: param.into(), value: (value, value) };
         Some(match stream.range(0, 5) {
-            0 => set(&FAILS, 0),
-            1 => set(&FAILS, stream.range(0, 100)),
-            2 => set(&ROLLOUT, stream.range(0, 1)),
+            0 => set(Config::NEW_FAILS_PERCENT, 0),
+            1 => set(Config::NEW_FAILS_PERCENT, stream.range(0, 100)),
+            2 => set(Config::ROLLOUT, stream.range(0, 1)),
             3 => Command::Request { node: ROUTER, op: Op::Release },
-            _ => set(&PERCENT, stream.range(0, 100)),
+            _ => set(Config::PERCENT, stream.range(0, 100)),
         })
     },
 };
@@ -206,21 +198,13 @@ impl Lab for CanaryLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Request, .. } => format!("{me} sends a request"),
-            Event::Timer { timer: Timer::Look, .. } => format!("{me} looks how far the release is"),
-            Event::Timer { .. } => format!("{me} answers a call"),
-            _ => format!("{me} cannot do that"),
-        };
-        let text =
-            told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Narration::new(text).counted(("message", "messages"))
+        from_notes(record, |note| narrate_note(note, names))
+            .unwrap_or_else(|| narrate_event(record, names))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &CanaryOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {
@@ -236,22 +220,34 @@ impl Lab for CanaryLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Request, .. } => routine("sends a request"),
+        Event::Timer { timer: Timer::Look, .. } => routine("looks how far the release is"),
+        Event::Timer { .. } => routine("answers a call"),
+        _ => routine("cannot do that"),
+    }
+}
+
+fn narrate_note(note: &Note, names: &Names) -> Narration {
     match *note {
-        Note::Gets { user, new } => (format!("{me} gives user-{user} the {} version", version(new)), Weight::Routine),
-        Note::Ended { user, outcome: Outcome::Succeeded, .. } => (format!("{me} answers user-{user}"), Weight::Routine),
+        Note::Gets { user, new } => routine(format!("gives user-{user} the {} version", version(new))),
+        Note::Ended { user, outcome: Outcome::Succeeded, .. } => routine(format!("answers user-{user}")),
         Note::Ended { user, new, outcome } => {
-            (format!("A request of user-{user} to the {} version {}", version(new), outcome.name()), Weight::Event)
+            event(format!("A request of user-{user} to the {} version {}", version(new), outcome.name())).no_subject()
         }
-        Note::Set(share) => (format!("{share} % of the users have the new version from now on"), Weight::Milestone),
-        Note::Grows(share) => (format!("{me} goes on: {share} % of the users have the new version"), Weight::Milestone),
+        Note::Set(share) => milestone(format!("{share} % of the users have the new version from now on")).no_subject(),
+        Note::Grows(share) => milestone("goes on").because(format!("{share} % of the users have the new version")),
         Note::RolledBack => {
-            (format!("{me} rolls back: the new version fails too often, and nobody has it any more"), Weight::Milestone)
+            milestone("rolls back").because("the new version fails too often, and nobody has it any more")
         }
-        Note::Installed { server, new } => {
-            (format!("{} has installed the {} version", names.of(server), version(new)), Weight::Event)
-        }
-        Note::Released(release) => (format!("{me} begins with version {release}"), Weight::Milestone),
+        Note::Installed { server, new } => event(format!("has installed the {} version", version(new)))
+            .plural(format!("have installed the {} version", version(new)))
+            .by(names.of(server)),
+        Note::Released(release) => milestone(format!("begins with version {release}")),
     }
 }
 

@@ -14,12 +14,16 @@
 
 mod lab;
 mod oracle;
+mod workload;
 
 use algorithms::hashing::HashKind;
-use algorithms::traffic::{Arrivals, Outcome};
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants};
+use algorithms::traffic::Outcome;
+use sim::{
+    Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants, bug, cell,
+};
 
-use crate::serving::{CLIENTS, Client};
+use crate::serving::Client;
+use workload::Server;
 
 pub use lab::{ENTRY, PANES};
 
@@ -30,9 +34,6 @@ const SERVERS: usize = 4;
 /// So many users have requests, each as many as the others.
 const USERS: u64 = 1_000;
 
-/// How long a server needs for a request, and to install a version, in µs.
-const SERVICE_US: u64 = 20_000;
-const INSTALL_US: u64 = 1_000_000;
 /// After so long n1 gives up on a server, in µs.
 const TIMEOUT_US: u64 = 1_000_000;
 /// How often n1 looks at the results, and goes on or back, in µs.
@@ -44,26 +45,26 @@ const FAILURES: u32 = 3;
 /// It is rolled back when it fails for so many requests of 100 more than the old one.
 const TOLERATED: u32 = 5;
 
-/// What draws are for.
+/// RNG stream ids.
 const DRAW_VERSION: u32 = 10;
 const DRAW_FAILS: u32 = 11;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
     /// How many users of 100 have the new version, until n1 goes on by itself.
-    #[param]
+    #[param(title = "Users with the new version", default = 0, bounds = 0..=100, unit = "%", live)]
     percent: u32,
-    #[param]
+    #[param(title = "Release")]
     strategy: Strategy,
     /// Whether n1 goes from step to step by itself.
-    #[param]
+    #[param(title = "Roll out step by step", default = false, live)]
     rollout: bool,
-    #[param("step-ms")]
+    #[param("step-ms", title = "Least time between steps", default = 2_000, bounds = 100..=3_600_000, live)]
     step_us: u64,
-    #[param]
+    #[param(title = "Requests per second", default = 100, bounds = 1..=100_000, live)]
     arrivals_per_s: u64,
     /// For how many requests of 100 the new version fails.
-    #[param]
+    #[param(title = "New version fails for", default = 0, bounds = 0..=100, unit = "%", live)]
     new_fails_percent: u32,
     bugs: Bugs,
 }
@@ -72,8 +73,11 @@ struct Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Strategy {
     #[default]
+    #[choice("Canary: 1, 5, 50, 100 %")]
     Canary,
+    #[choice("Blue-green: 100 % at once")]
     BlueGreen,
+    #[choice("Rolling update")]
     Rolling,
 }
 
@@ -88,7 +92,7 @@ impl Strategy {
     }
 }
 
-/// Known mistakes. All off is as published.
+/// Bug flags. All off is the correct algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// The version is drawn anew for each request, so that a user has the new one, and then the old one again.
@@ -111,8 +115,11 @@ impl Config {
 
     /// The place of a user in a release, from 0 to 99.
     fn place(&self, release: u32, user: u64) -> u32 {
-        let text = if self.bugs.unsalted_hash { format!("user-{user}") } else { format!("v{release}:user-{user}") };
-        HashKind::Crc32.of(text.as_bytes()) % 100
+        if bug!(self, unsalted_hash) {
+            // Every release starts with the same users.
+            return HashKind::Crc32.of(format!("user-{user}").as_bytes()) % 100;
+        }
+        HashKind::Crc32.of(format!("v{release}:user-{user}").as_bytes()) % 100
     }
 
     /// Which servers have the new version while so many users of 100 do. In a canary or blue-green release that does not change.
@@ -290,7 +297,8 @@ impl Router {
     fn send(&mut self, client: NodeId, user: u64, fx: &mut Fx<'_, Node>) {
         let (config, plan) = (fx.config(), self.plan);
         self.number += 1;
-        let place = if config.bugs.random_per_request {
+        let place = if bug!(fx, random_per_request) {
+            // A user's version changes from one request to the next.
             fx.draw(DRAW_VERSION, 0, 99) as u32
         } else {
             config.place(plan.release, user)
@@ -353,7 +361,7 @@ impl Actor<Node> for Router {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         let (config, percent) = (fx.config(), fx.config().percent);
         let first = Plan { release: 2, share: percent, given: percent, stopped: false, new: config.at_first(percent) };
-        let plan = if let Some(Cell::Plan(plan)) = disk.cell("plan") { *plan } else { first };
+        let plan = cell!(disk, Cell::Plan).copied().unwrap_or(first);
         fx.set_timer(Timer::Look, LOOK_US);
         let (calls, results, since_us) = (Map::new(), [(0, 0); 2], fx.monotonic_us());
         Self { plan, number: 0, calls, results, since_us, installing: None }
@@ -388,84 +396,6 @@ impl Actor<Node> for Router {
             self.plan = Plan { release, share, given: config.percent, stopped: false, new: config.at_first(share) };
             self.installing = None;
             self.share(share, Note::Released(release), fx);
-            fx.reply(id, ());
-        }
-    }
-}
-
-/// What a server remembers: whether it installs another version.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Server {
-    installs: bool,
-}
-
-impl Actor<Node> for Server {
-    fn boot(_: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        Self { installs: false }
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        match msg {
-            Msg::Call { id, new } => {
-                let ok = !new || fx.draw(DRAW_FAILS, 1, 100) > u64::from(fx.config().new_fails_percent);
-                fx.set_timer(Timer::Serve { id, ok }, SERVICE_US);
-            }
-            Msg::Install if !self.installs => {
-                self.installs = true;
-                fx.set_timer(Timer::Install, INSTALL_US);
-            }
-            _ => {}
-        }
-    }
-
-    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if let Timer::Serve { id, ok } = timer {
-            fx.send(ROUTER, Msg::Result { id, ok });
-        } else {
-            self.installs = false;
-            fx.send(ROUTER, Msg::Installed);
-        }
-    }
-
-    fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
-}
-
-/// Sets the timer of a client’s next request.
-fn schedule_next_request(client: &mut Client, fx: &mut Fx<'_, Node>) {
-    // Machines that come later are idle.
-    if let Some(turn) = turn_of(fx.me()) {
-        let gap_us = client.source.gap_us(Arrivals::Poisson, fx.config().arrivals_per_s, turn, fx);
-        fx.set_timer(Timer::Request, gap_us);
-    }
-}
-
-/// Which client a node is, from 1.
-fn turn_of(node: NodeId) -> Option<u32> {
-    node.0.checked_sub(SERVERS as u32).filter(|turn| (1..=CLIENTS).contains(turn))
-}
-
-impl Actor<Node> for Client {
-    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut client = Self::default();
-        schedule_next_request(&mut client, fx);
-        client
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, _: &mut Fx<'_, Node>) {
-        self.answered += u64::from(matches!(msg, Msg::Response { .. }));
-    }
-
-    fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Node>) {
-        // Together clients go through all users before anybody comes again, in an order that looks like none.
-        let turn = self.sent * u64::from(CLIENTS) + u64::from(turn_of(fx.me()).unwrap_or(1));
-        self.sent += 1;
-        fx.send(ROUTER, Msg::Request(turn * 617 % USERS + 1));
-        schedule_next_request(self, fx);
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        if let Op::Call(user) = op {
-            fx.send(ROUTER, Msg::Request(user));
             fx.reply(id, ());
         }
     }

@@ -1,11 +1,10 @@
 //! The checks of a release. They go by the calls that n1 sends, the results that reach it, the plans that it writes to its
 //! disk, and the responses that reach the clients.
 
-use std::collections::VecDeque;
-
+use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Event, Map, NodeId, Observer, Record, World, Write};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Event, Map, Metrics, NodeId, Observer, Record, World, Write};
 
 use super::{CallId, Cell, Config, Msg, Node, Plan, ROUTER, SERVERS, Strategy, Timer, USERS};
 use crate::serving::{RequestKey, Requests, sent};
@@ -30,17 +29,17 @@ const ROLL_BACK: Property = Property::sometimes("roll-back", "Roll-back", "The n
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 4] = [STICKY, GUARDED, TIMELY, ROLL_BACK];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 8] = [
-    "share-percent",
-    "served-new-ppm",
-    "users-flipped-back",
-    "users-failed",
-    "failed",
-    "released",
-    "users-always-first",
-    "unanswered",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct CanaryMetrics {
+    pub share_percent: u64,
+    pub served_new_ppm: u64,
+    pub users_flipped_back: u64,
+    pub users_failed: u64,
+    pub failed: u64,
+    pub released: u64,
+    pub users_always_first: u64,
+    pub unanswered: u64,
+}
 
 /// The figures in the claims of [`GUARDED`] and [`TIMELY`]. Error rates are compared in whole percent.
 const TOLERANCE_POINTS: u64 = 5;
@@ -60,6 +59,8 @@ pub(super) struct User {
     pub new: Option<bool>,
     /// How often the share had become smaller when the user got the new version last.
     decreases: u32,
+    /// The step in which the user last got the new version.
+    new_step: u64,
     flipped: bool,
     failed: bool,
     /// Whether the user was among the first of this release, and of how many releases.
@@ -73,6 +74,23 @@ struct Call {
     request: RequestKey,
     user: u64,
     new: bool,
+    server: NodeId,
+}
+
+/// A failed call to the new version.
+#[derive(Clone, Copy, Debug)]
+struct Failure {
+    server: NodeId,
+    step: u64,
+}
+
+/// Blames the router for ignoring errors, and cites the start of the rollout step and the latest error.
+fn ignored_errors(text: String, share_step: u64, failure: Option<Failure>) -> Reason {
+    Reason::new(text)
+        .blames([ROUTER])
+        .involves(failure.map(|failure| failure.server))
+        .cites([share_step])
+        .cites(failure.map(|failure| failure.step))
 }
 
 #[derive(Clone, Debug)]
@@ -84,14 +102,17 @@ pub(super) struct CanaryOracle {
     decreases: u32,
     /// How many releases there were, and some of the first users of the latest.
     released: u32,
-    pub firsts: VecDeque<(u32, Vec<u64>)>,
+    pub firsts: LastN<(u32, Vec<u64>), RELEASES>,
     /// Results since the share was changed, of the old and of the new version: all, and those that have failed.
     pub results: [(u32, u32); 2],
     /// The plan that n1 wrote last, or started with.
     plan: Option<Plan>,
     down: bool,
-    /// Since when a rollback is due, by n1's clock, in µs.
-    failing_since_us: Option<u64>,
+    /// The step that last set the share.
+    share_step: u64,
+    last_failure: Option<Failure>,
+    /// Since when a rollback is due: the time by the router's clock in µs, and the step.
+    failing_since: Option<(u64, u64)>,
     calls: Map<CallId, Call>,
     /// Responses are tagged with their users.
     requests: Requests<u64>,
@@ -107,11 +128,13 @@ impl CanaryOracle {
             share: 0,
             decreases: 0,
             released: 1,
-            firsts: VecDeque::from([(2, Vec::new())]),
+            firsts: LastN::from_iter([(2, Vec::new())]),
             results: [(0, 0); 2],
             plan: None,
             down: true,
-            failing_since_us: None,
+            share_step: 0,
+            last_failure: None,
+            failing_since: None,
             calls: Map::new(),
             requests: Requests::new(NodeId(SERVERS as u32 + 1)),
             failed: 0,
@@ -138,8 +161,7 @@ impl CanaryOracle {
         for user in &mut self.users {
             *user = User { firsts: user.firsts, ..User::default() };
         }
-        self.firsts.push_back((release, Vec::new()));
-        self.firsts.drain(..self.firsts.len().saturating_sub(RELEASES));
+        self.firsts.push((release, Vec::new()));
     }
 
     /// A user’s request goes to a version.
@@ -149,7 +171,7 @@ impl CanaryOracle {
         let had_new = user.new == Some(true);
         user.new = Some(new);
         if new {
-            user.decreases = decreases;
+            (user.decreases, user.new_step) = (decreases, at.step);
             if share <= FIRST_PERCENT && !user.first {
                 (user.first, user.firsts) = (true, user.firsts + 1);
                 let named = self.firsts.back_mut().filter(|(_, named)| named.len() < NAMED);
@@ -158,11 +180,17 @@ impl CanaryOracle {
         } else if had_new {
             user.flipped = true;
             if user.decreases == decreases {
-                let said = |_: &Names| format!("user-{number} had the new version, and gets the old one at {share} %");
+                let said = |_: &Names| {
+                    let growth = (self.share_step > user.new_step).then_some(self.share_step);
+                    Reason::new(format!("user-{number} had the new version, and gets the old one at {share} %"))
+                        .blames([ROUTER])
+                        .cites([user.new_step])
+                        .cites(growth)
+                };
                 if config.strategy == Strategy::Rolling {
-                    self.board.concede(&STICKY, at, "a rolling update sends users to any server", said);
+                    self.board.concede_with(&STICKY, at, "a rolling update sends users to any server", said);
                 } else {
-                    self.board.violate(&STICKY, at, said);
+                    self.board.violate_with(&STICKY, at, said);
                 }
             }
         }
@@ -188,8 +216,9 @@ impl CanaryOracle {
     fn grows(&mut self, at: At, share: u32) {
         if self.exceeds_tolerance() {
             let [_, failed] = self.error_percent();
-            self.board.violate(&GUARDED, at, |names| {
-                format!("{} gives {share} % a version that fails for {failed} %", names.of(ROUTER))
+            self.board.violate_with(&GUARDED, at, |names| {
+                let text = format!("{} gives {share} % a version that fails for {failed} %", names.of(ROUTER));
+                ignored_errors(text, self.share_step, self.last_failure)
             });
         }
     }
@@ -211,6 +240,7 @@ impl CanaryOracle {
                 self.grows(at, plan.share);
             }
         }
+        self.share_step = at.step;
         self.steps(plan.share);
     }
 
@@ -226,13 +256,17 @@ impl CanaryOracle {
         let failing =
             world.config().rollout && self.share > 0 && self.results[1].1 >= ERRORS && self.exceeds_tolerance();
         if !failing || world.is_paused(ROUTER) {
-            self.failing_since_us = None;
+            self.failing_since = None;
             return;
         }
         let clock_us = world.clock(ROUTER).monotonic_us(at.time_us);
-        if clock_us > *self.failing_since_us.get_or_insert(clock_us) + ROLLBACK_US {
+        let (since_us, since_step) = *self.failing_since.get_or_insert((clock_us, at.step));
+        if clock_us > since_us + ROLLBACK_US {
             let ([_, failed], share) = (self.error_percent(), self.share);
-            self.board.violate(&TIMELY, at, |_| format!("{share} % still have a version that fails for {failed} %"));
+            self.board.violate_with(&TIMELY, at, |_| {
+                let text = format!("{share} % still have a version that fails for {failed} %");
+                ignored_errors(text, self.share_step, self.last_failure).cites([since_step])
+            });
         }
     }
 
@@ -257,7 +291,7 @@ impl CanaryOracle {
             (&Event::Deliver { id, msg: Msg::Request(user) }, Some((sent_id, msg))) => {
                 let request = RequestKey::delivered(record, id);
                 if let Msg::Call { id, new } = *msg {
-                    self.calls.insert(id, Call { request, user, new });
+                    self.calls.insert(id, Call { request, user, new, server: sent_id.to });
                     self.gets(at, user, new, config);
                 } else {
                     self.requests.reply(request, sent_id, user);
@@ -268,29 +302,31 @@ impl CanaryOracle {
             (&Event::Timer { timer: Timer::TimeOut(id), .. }, _) => (id, false),
             _ => return,
         };
-        if let Some(Call { request, user, new }) = self.calls.remove(&ended) {
+        if let Some(Call { request, user, new, server }) = self.calls.remove(&ended) {
             self.ends(new, succeeded);
+            if new && !succeeded {
+                self.last_failure = Some(Failure { server, step: at.step });
+            }
             for (id, _) in sent(record, world) {
                 self.requests.reply(request, id, user);
             }
         }
     }
 
-    /// The numbers of [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> CanaryMetrics {
         let count = |counts: fn(&User) -> bool| self.users.iter().filter(|user| counts(user)).count() as u64;
         let [old, new] = self.results.map(|(all, _)| u64::from(all));
         let always = self.users.iter().filter(|user| self.released > 1 && user.firsts == self.released).count() as u64;
-        vec![
-            self.share.into(),
-            new * 1_000_000 / (old + new).max(1),
-            count(|user| user.flipped),
-            count(|user| user.failed),
-            self.failed,
-            self.released.into(),
-            always,
-            self.requests.unanswered(),
-        ]
+        CanaryMetrics {
+            share_percent: self.share.into(),
+            served_new_ppm: new * 1_000_000 / (old + new).max(1),
+            users_flipped_back: count(|user| user.flipped),
+            users_failed: count(|user| user.failed),
+            failed: self.failed,
+            released: self.released.into(),
+            users_always_first: always,
+            unanswered: self.requests.unanswered(),
+        }
     }
 }
 
@@ -321,12 +357,8 @@ impl Oracle<Node> for CanaryOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
@@ -334,9 +366,7 @@ impl Oracle<Node> for CanaryOracle {
 mod tests {
     use check::testing::at;
 
-    use super::super::{ENTRY, lab::CanaryLab};
     use super::*;
-    use crate::serving::testing::violated_by;
 
     fn oracle() -> (CanaryOracle, Config) {
         (CanaryOracle::new(Names::servers(5)), Config::default())
@@ -354,7 +384,7 @@ mod tests {
             oracle.gets(at(0), 7, new, &config);
         }
         assert!(!oracle.violated(), "with a smaller share one may");
-        assert_eq!(oracle.metrics()[2], 1);
+        assert_eq!(oracle.metrics().users_flipped_back, 1);
         oracle.share(100);
         oracle.gets(at(0), 7, false, &config);
         assert_eq!(reason(&oracle, &STICKY), "user-7 had the new version, and gets the old one at 100 %");
@@ -366,7 +396,7 @@ mod tests {
         let config = Config { strategy: Strategy::Rolling, ..Config::default() };
         oracle.share(50);
         [true, false].into_iter().for_each(|new| oracle.gets(at(0), 7, new, &config));
-        assert!(!oracle.violated() && oracle.metrics()[2] == 1);
+        assert!(!oracle.violated() && oracle.metrics().users_flipped_back == 1);
     }
 
     #[test]
@@ -391,26 +421,7 @@ mod tests {
             oracle.releases(release as u32);
         }
         oracle.gets(at(0), 7, true, &config);
-        assert_eq!((oracle.metrics()[5], oracle.metrics()[6]), (4, 1));
+        assert_eq!((oracle.metrics().released, oracle.metrics().users_always_first), (4, 1));
         assert_eq!(oracle.firsts.back(), Some(&(5, vec![7])));
-    }
-
-    /// The servers of the new version fail every call, and n1 does not notice.
-    fn overlook_errors(record: &mut Record<Node>, _: &World<Node>) {
-        if let Event::Deliver { id, msg: Msg::Result { ok, .. } } = &mut record.event {
-            *ok = id.from.index() <= SERVERS / 2;
-        }
-    }
-
-    #[test]
-    fn violates_guarded_rollout_by_advancing_despite_errors() {
-        let settings = "rollout=on percent=50 step-ms=100";
-        assert_eq!(violated_by::<CanaryLab>(&ENTRY, settings, &[], 1_500, overlook_errors), ["guarded-rollout"]);
-    }
-
-    #[test]
-    fn violates_timely_rollback_by_keeping_a_failing_version() {
-        let settings = "rollout=on percent=100";
-        assert_eq!(violated_by::<CanaryLab>(&ENTRY, settings, &[], 3_000, overlook_errors), ["timely-rollback"]);
     }
 }

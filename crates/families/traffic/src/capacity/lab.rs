@@ -7,8 +7,8 @@ mod theory;
 use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Pattern, Row, Table};
 
-use super::oracle::{CapacityOracle, METRICS};
-use super::{Bugs, Config, Msg, Node, Note, Op, SERVER, Timer};
+use super::oracle::{CapacityMetrics, CapacityOracle};
+use super::{Bugs, Config, Node, Note, Op, SERVER, Timer};
 use crate::serving::{CLIENTS, lab as serving};
 
 /// The lab's line in the catalogue.
@@ -42,14 +42,14 @@ static INFO: LabInfo = LabInfo {
         "Busy for 70 % of the time.",
         "So n1 seems to have room. Let a few more requests come, until it is busy for 90 %.",
     ),
-    actions: &[action("Go to 90 %", || vec![cmd::set_text("arrivals-per-s", "90")])],
+    actions: &[action("Go to 90 %", || vec![cmd::set(Config::ARRIVALS_PER_S, 90)])],
     hints: &[
         hint(
             Trigger::Given("arrivals-per-s"),
             "29 % more requests.",
             "On average, each will take three times as long.",
         )
-        .with_actions(&[action("Go to 110 %", || vec![cmd::set_text("arrivals-per-s", "110")])]),
+        .with_actions(&[action("Go to 110 %", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])]),
         hint(
             Trigger::Given("arrivals-per-s"),
             "Watch the queue.",
@@ -63,11 +63,11 @@ static INFO: LabInfo = LabInfo {
         cost(Bugs::OWN_QUEUES).with(&[("servers", Setting::number(4)), ("arrivals-per-s", Setting::number(320))]),
     ],
     params: &[
-        serving::ARRIVALS_PER_S.by_default(70),
-        serving::ARRIVALS,
-        params::number("servers", "Workers", 1, (1, 1_000), ""),
-        serving::SERVICE_MS.by_default(10),
-        serving::SERVICE,
+        param(Config::ARRIVALS_PER_S),
+        param(Config::ARRIVALS),
+        param(Config::SERVERS),
+        param(Config::SERVICE_MS),
+        param(Config::SERVICE),
         LATENCY.by_default(0),
         DISTANCE,
     ],
@@ -75,10 +75,10 @@ static INFO: LabInfo = LabInfo {
     ops: &[op("burst", "Burst", "A client sends so many requests at once.")
         .with(&[ops::number("Requests", 10, (1, 1_000))])
         .of_anybody()],
-    metrics: &METRICS,
+    metrics: CapacityMetrics::IDS,
     speed: 0.05,
     showcase: Showcase {
-        commands: || vec![cmd::set(LATENCY, 2..=3).at_ms(0), cmd::set_text("arrivals-per-s", "100").at_ms(2_000)],
+        commands: || vec![cmd::set(LATENCY, 2..=3).at_ms(0), cmd::set(Config::ARRIVALS_PER_S, 100).at_ms(2_000)],
         from_us: 3_000_000,
         until_us: 3_500_000,
         still_us: 3_300_000,
@@ -144,12 +144,7 @@ impl Lab for CapacityLab {
         (node == SERVER).then(|| look.oracle.usage.ppm(look.world.config().servers, look.world.time_us()))
     }
 
-    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        match msg {
-            Msg::Request(_) => (MessageShape::Circle, None),
-            Msg::Response(_) => (MessageShape::Diamond, None),
-        }
-    }
+    lab::derived!(message_look);
 
     /// Of n1 how many requests are `waiting`, and how many are `served` at the moment; of a client how many it has
     /// `sent`, and how many were `answered`.
@@ -166,29 +161,13 @@ impl Lab for CapacityLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Request, .. } => format!("{me} sends a request"),
-            Event::Command(_) => format!("{me} sends requests"),
-            _ => format!("{me} ends a request"),
-        };
-        let note = |note: &Note, me: &str| {
-            let text = match note {
-                Note::Came { .. } => return None,
-                Note::Rejected => (format!("{me} has no room for a request"), Weight::Event),
-                Note::Served { took_us, .. } => {
-                    (format!("{me} answers a request after {} ms", took_us / 1_000), Weight::Routine)
-                }
-            };
-            Some(text)
-        };
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, narrate_note)
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &CapacityOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {
@@ -205,6 +184,25 @@ impl Lab for CapacityLab {
     }
 }
 
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Request, .. } => routine("sends a request"),
+        Event::Command(_) => routine("sends requests"),
+        _ => routine("ends a request"),
+    }
+}
+
+fn narrate_note(note: &Note) -> Option<Narration> {
+    match note {
+        Note::Came { .. } => None,
+        Note::Rejected => Some(event("has no room for a request")),
+        Note::Served { took_us, .. } => Some(routine(format!("answers a request after {} ms", took_us / 1_000))),
+    }
+}
+
 /// µs as ms with one decimal.
 fn ms(time_us: u64) -> String {
     format!("{}.{} ms", time_us / 1_000, time_us % 1_000 / 100)
@@ -212,7 +210,7 @@ fn ms(time_us: u64) -> String {
 
 fn theory(look: LabContext<'_, CapacityLab>) -> Pane {
     let (oracle, config) = (look.oracle, look.world.config());
-    let [wait_us, response_us, busy_ppm] = oracle.metrics()[..3] else { unreachable!("there are more metrics") };
+    let metrics = oracle.metrics();
     let load_ppm = theory::load_ppm(config);
     let unknown = if load_ppm < 1_000_000 { "no formula" } else { "no limit" };
     let known = |value: Option<String>| value.unwrap_or_else(|| unknown.to_owned());
@@ -222,9 +220,9 @@ fn theory(look: LabContext<'_, CapacityLab>) -> Pane {
     let response = wait.map(|wait_us| wait_us + config.service_us);
     let in_flight = response.map(|took_us| (took_us * config.arrivals_per_s + 50_000) / 100_000);
     let rows = [
-        ("Wait", ms(wait_us), known(wait.map(ms))),
-        ("Response time", ms(response_us), known(response.map(ms))),
-        ("Busy", percent(busy_ppm), percent(load_ppm)),
+        ("Wait", ms(metrics.mean_wait_us), known(wait.map(ms))),
+        ("Response time", ms(metrics.mean_response_us), known(response.map(ms))),
+        ("Busy", percent(metrics.utilisation_ppm), percent(load_ppm)),
         ("In flight", tenths(oracle.in_flight(10)), known(in_flight.map(tenths))),
     ];
     let row =

@@ -10,11 +10,12 @@
 
 mod lab;
 mod oracle;
+mod workload;
 
 use algorithms::traffic::{Arrivals, Service};
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, RequestId, Variants};
+use sim::{Actor, Disk, Flags, Fx, Message, Named, NodeId, Operation, Params, Protocol, RequestId, Variants, bug};
 
-use crate::serving::{CLIENTS, Client, Station, Visit};
+use crate::serving::{ARRIVAL_CHOICES, Client, SERVICE_CHOICES, Station, Visit};
 
 pub use lab::{ENTRY, PANES};
 
@@ -23,26 +24,26 @@ const SERVER: NodeId = NodeId(0);
 /// So many requests can wait.
 const ROOM: u32 = 10_000;
 
-/// What draws are for.
+/// RNG stream ids.
 const DRAW_QUEUE: u32 = 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Requests per second", default = 70, bounds = 1..=100_000, live)]
     arrivals_per_s: u64,
-    #[param]
+    #[param(title = "Requests come", default = Arrivals::Poisson, choices = ARRIVAL_CHOICES)]
     arrivals: Arrivals,
     /// Workers, which the field calls servers.
-    #[param]
+    #[param(title = "Workers", default = 1, bounds = 1..=1_000)]
     servers: u32,
-    #[param("service-ms")]
+    #[param("service-ms", title = "Mean service time", default = 10, bounds = 1..=60_000, live)]
     service_us: u64,
-    #[param]
+    #[param(title = "Service times", default = Service::Exponential, choices = SERVICE_CHOICES)]
     service: Service,
     bugs: Bugs,
 }
 
-/// Known mistakes. All off is as published.
+/// Bug flags. All off is the correct algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// The server takes the time from when a worker begins. What requests wait before is in no report, so it looks as
@@ -55,11 +56,12 @@ struct Bugs {
     own_queues: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Message)]
 enum Msg {
     /// By its number at its client.
     Request(u64),
     /// To the request with this number.
+    #[kind(Reply)]
     Response(u64),
 }
 
@@ -124,6 +126,11 @@ struct Server {
 }
 
 impl Server {
+    fn random_queue(&self, fx: &mut Fx<'_, Node>) -> u32 {
+        let last = self.queues.len() as u64 - 1;
+        if last == 0 { 0 } else { fx.draw(DRAW_QUEUE, 0, last) as u32 }
+    }
+
     fn begin(&mut self, queue: u32, fx: &mut Fx<'_, Node>) {
         let (config, began_us) = (fx.config(), fx.monotonic_us());
         let timer = |visit| Timer::Serve { queue, visit, began_us };
@@ -134,18 +141,16 @@ impl Server {
 impl Actor<Node> for Server {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         let workers = fx.config().servers;
-        let queues = if fx.config().bugs.own_queues {
-            vec![Station::new(1, ROOM); workers as usize]
-        } else {
-            vec![Station::new(workers, ROOM)]
-        };
-        Self { queues }
+        if bug!(fx, own_queues) {
+            // A request can wait behind one worker while another is idle.
+            return Self { queues: vec![Station::new(1, ROOM); workers as usize] };
+        }
+        Self { queues: vec![Station::new(workers, ROOM)] }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         let Msg::Request(request) = msg else { return };
-        let last = self.queues.len() as u64 - 1;
-        let queue = if last == 0 { 0 } else { fx.draw(DRAW_QUEUE, 0, last) as u32 };
+        let queue = if bug!(fx, own_queues) { self.random_queue(fx) } else { 0 };
         match self.queues[queue as usize].admit(from, request, fx) {
             Some(Visit { number, .. }) => fx.note(Note::Came { queue, number }),
             None => fx.note(Note::Rejected),
@@ -156,7 +161,12 @@ impl Actor<Node> for Server {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         let Timer::Serve { queue, visit, began_us } = timer else { return };
         if self.queues[queue as usize].pool.end(&visit).is_some() {
-            let since_us = if fx.config().bugs.late_clock { began_us } else { visit.came_us };
+            let since_us = if bug!(fx, late_clock) {
+                // The time in the queue goes unreported.
+                began_us
+            } else {
+                visit.came_us
+            };
             let took_us = fx.monotonic_us() - since_us;
             fx.note(Note::Served { queue, number: visit.number, waited_us: began_us - visit.came_us, took_us });
             fx.send(visit.from, Msg::Response(visit.request));
@@ -165,45 +175,4 @@ impl Actor<Node> for Server {
     }
 
     fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
-}
-
-/// Sends so many requests.
-fn send(client: &mut Client, requests: u64, fx: &mut Fx<'_, Node>) {
-    for _ in 0..requests {
-        client.sent += 1;
-        fx.send(SERVER, Msg::Request(client.sent));
-    }
-}
-
-/// Sets the timer of a client's next request.
-fn schedule_next_request(client: &mut Client, fx: &mut Fx<'_, Node>) {
-    let (config, me) = (fx.config(), fx.me().0);
-    // Machines that come later are idle.
-    if me <= CLIENTS {
-        let gap_us = client.source.gap_us(config.arrivals, config.arrivals_per_s, me, fx);
-        fx.set_timer(Timer::Request, gap_us);
-    }
-}
-
-impl Actor<Node> for Client {
-    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut client = Self::default();
-        schedule_next_request(&mut client, fx);
-        client
-    }
-
-    fn on_message(&mut self, _: NodeId, _: Msg, _: &mut Fx<'_, Node>) {
-        self.answered += 1;
-    }
-
-    fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Node>) {
-        send(self, 1, fx);
-        schedule_next_request(self, fx);
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        let Op::Burst(requests) = op;
-        send(self, requests, fx);
-        fx.reply(id, ());
-    }
 }

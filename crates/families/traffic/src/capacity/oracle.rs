@@ -2,8 +2,8 @@
 //! holds n1's reports against that. The `client-` metrics are measured at the clients.
 
 use algorithms::traffic::Usage;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Msg, Node, Note, SERVER, Timer};
 use crate::serving::{RequestKey, Requests, Times, mean_us, quantiles, sent};
@@ -20,26 +20,34 @@ const QUEUE: Property = Property::sometimes("queue", "Queueing", "A request wait
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 3] = [LITTLE, KEEPS_UP, QUEUE];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 11] = [
-    "mean-wait-us",
-    "mean-response-us",
-    "utilisation-ppm",
-    "mean-in-flight",
-    "p99-us",
-    "served",
-    "rejected",
-    "most-in-flight",
-    "client-mean-us",
-    "client-p99-us",
-    "unanswered",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct CapacityMetrics {
+    pub mean_wait_us: u64,
+    pub mean_response_us: u64,
+    pub utilisation_ppm: u64,
+    pub mean_in_flight: u64,
+    pub p99_us: u64,
+    pub served: u64,
+    pub rejected: u64,
+    pub most_in_flight: u64,
+    pub client_mean_us: u64,
+    pub client_p99_us: u64,
+    pub unanswered: u64,
+}
 
 /// The bound of [`KEEPS_UP`]. An exponential service time from 32 random bits is below 23 means.
 const SERVICE_TIMES: u64 = 25;
 
-/// A request at n1: its arrival by n1's clock, its client and number, and the step that delivered it.
-type Arrival = (u64, NodeId, u64, u64);
+/// A request at the server. The oldest sorts first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Arrival {
+    /// The arrival time, by the server's clock.
+    clock_us: u64,
+    client: NodeId,
+    number: u64,
+    /// The step that delivered it.
+    step: u64,
+}
 
 /// Something that is summed over time, such as how many requests are there.
 #[derive(Clone, Debug, Default)]
@@ -85,6 +93,8 @@ pub(super) struct CapacityOracle {
     /// When n1 last answered, was idle or was paused, and the longest mean service time since it was idle, in µs.
     progress_us: u64,
     service_us: u64,
+    /// The step of the last response.
+    response_step: u64,
     pub requests: Requests,
 }
 
@@ -106,13 +116,14 @@ impl CapacityOracle {
             workers,
             progress_us: 0,
             service_us: 0,
+            response_step: 0,
             requests: Requests::new(NodeId(1)),
         }
     }
 
     /// A request has come.
     fn comes(&mut self, arrival: Arrival, request: RequestKey) {
-        let (clock_us, ..) = arrival;
+        let clock_us = arrival.clock_us;
         self.present.insert(arrival, request);
         self.came += u128::from(clock_us);
         self.in_flight.set(self.present.len() as u64, clock_us);
@@ -122,17 +133,20 @@ impl CapacityOracle {
     /// A request has left, and n1 says how long it was there.
     fn leaves(&mut self, at: At, arrival: Arrival, took_us: u64, clock_us: u64) {
         self.present.remove(&arrival);
-        self.came -= u128::from(arrival.0);
-        self.progress_us = clock_us;
+        self.came -= u128::from(arrival.clock_us);
+        (self.progress_us, self.response_step) = (clock_us, at.step);
         self.in_flight.set(self.present.len() as u64, clock_us);
         self.reported += u128::from(took_us);
         // Those that are still there have been so since they came.
         let here = self.present.len() as u128 * u128::from(clock_us) - self.came;
         let (counted, reported) = (self.in_flight.sum, self.reported + here);
         if counted != reported {
-            self.board.violate(&LITTLE, at, |_| {
+            self.board.violate_with(&LITTLE, at, |_| {
                 let [counted, reported] = [counted, reported].map(|sum| sum / 1_000);
-                format!("requests were there for {counted} ms in all, and reports say {reported} ms")
+                Reason::new(format!("requests were there for {counted} ms in all, and reports say {reported} ms"))
+                    .blames([SERVER])
+                    .involves([arrival.client])
+                    .cites([arrival.step])
             });
         }
     }
@@ -141,9 +155,15 @@ impl CapacityOracle {
     fn answers(&mut self, record: &Record<Node>, world: &World<Node>, came_us: u64, clock_us: u64) {
         let at = At::of(record);
         let Some((id, &Msg::Response(number))) = sent(record, world).next() else { return };
-        let same = (came_us, id.to, number, 0)..=(came_us, id.to, number, u64::MAX);
+        let first = Arrival { clock_us: came_us, client: id.to, number, step: 0 };
+        let same = first..=Arrival { step: u64::MAX, ..first };
         let Some((&arrival, &request)) = self.present.range(same).next() else {
-            return self.board.violate(&LITTLE, at, |_| "n1 reports on a request that did not arrive then".into());
+            return self.board.violate_with(&LITTLE, at, |_| {
+                Reason::new("n1 reports on a request that did not arrive then")
+                    .blames([SERVER])
+                    .involves([id.to])
+                    .cites(record.cause)
+            });
         };
         self.requests.reply(request, id, ());
         let (waited_us, took_us) = match record.notes().next() {
@@ -170,8 +190,14 @@ impl CapacityOracle {
         self.service_us = self.service_us.max(config.service_us);
         let silent_us = clock_us - self.progress_us;
         if silent_us > SERVICE_TIMES * self.service_us {
-            let said = |_: &Names| format!("n1 has requests, and has answered none for {} ms", silent_us / 1_000);
-            self.board.miss(&KEEPS_UP, At::of(record), said);
+            self.board.miss_with(&KEEPS_UP, At::of(record), |_| {
+                let oldest = self.present.keys().next();
+                Reason::new(format!("n1 has requests, and has answered none for {} ms", silent_us / 1_000))
+                    .blames([SERVER])
+                    .involves(oldest.map(|arrival| arrival.client))
+                    .cites(oldest.map(|arrival| arrival.step))
+                    .cites([self.response_step])
+            });
         } else if paused || !world.is_up(SERVER) {
             self.board.excuse(&KEEPS_UP, if paused { "n1 is paused" } else { "n1 is down" });
         } else if config.arrivals_per_s * config.service_us > u64::from(config.servers) * 1_000_000 {
@@ -193,27 +219,27 @@ impl CapacityOracle {
         ((self.in_flight.sum * u128::from(parts) + spent_us / 2) / spent_us) as u64
     }
 
-    /// [`METRICS`], up to the last request that came or left.
-    pub fn metrics(&self) -> Vec<u64> {
+    /// The metrics, up to the last request that came or left.
+    pub fn metrics(&self) -> CapacityMetrics {
         let served = self.times.all.count();
         let mean_wait_us = (self.waits / u128::from(served.max(1))) as u64;
         let most_us = u128::from(self.busy.since_us.max(1)) * u128::from(self.workers);
         let utilisation_ppm = (self.busy.sum * 1_000_000 / most_us) as u64;
         let ([.., p99_us], at_clients) = (quantiles(&self.times.all), self.requests.latencies());
         let [.., client_p99_us] = quantiles(&at_clients);
-        vec![
+        CapacityMetrics {
             mean_wait_us,
-            mean_us(&self.times.all),
+            mean_response_us: mean_us(&self.times.all),
             utilisation_ppm,
-            self.in_flight(1),
+            mean_in_flight: self.in_flight(1),
             p99_us,
             served,
-            self.rejected,
-            self.most,
-            mean_us(&at_clients),
+            rejected: self.rejected,
+            most_in_flight: self.most,
+            client_mean_us: mean_us(&at_clients),
             client_p99_us,
-            self.requests.unanswered(),
-        ]
+            unanswered: self.requests.unanswered(),
+        }
     }
 }
 
@@ -231,7 +257,8 @@ impl Observer<Node> for CapacityOracle {
             Event::Command(Command::Crash(SERVER) | Command::RemoveNode(SERVER)) => self.forgets(clock_us),
             Event::Deliver { .. } if record.notes().any(|note| *note == Note::Rejected) => self.rejected += 1,
             Event::Deliver { id, msg: Msg::Request(number) } => {
-                self.comes((clock_us, id.from, number, at.step), RequestKey::delivered(record, id));
+                let arrival = Arrival { clock_us, client: id.from, number, step: at.step };
+                self.comes(arrival, RequestKey::delivered(record, id));
             }
             Event::Timer { timer: Timer::Serve { visit, .. }, .. } => {
                 self.answers(record, world, visit.came_us, clock_us)
@@ -253,53 +280,7 @@ impl Oracle<Node> for CapacityOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use sim::Outcome;
-
-    use super::super::{ENTRY, lab::CapacityLab};
-    use super::*;
-    use crate::serving::testing::{Mutation, violated_by};
-
-    /// An overloaded n1 crashes with a queue, and is paused with the next one.
-    fn violated(mutate: Mutation<Node>) -> Vec<&'static str> {
-        let script = [
-            (1_000, Command::Crash(SERVER)),
-            (1_100, Command::Restart(SERVER)),
-            (2_000, Command::Pause(SERVER)),
-            (3_000, Command::Resume(SERVER)),
-        ];
-        violated_by::<CapacityLab>(&ENTRY, "arrivals-per-s=120", &script, 4_000, mutate)
-    }
-
-    #[test]
-    fn violates_littles_law_by_reporting_a_microsecond_too_little() {
-        let violated = violated(|record, _| {
-            for outcome in &mut record.outcomes {
-                if let Outcome::Noted(Note::Served { took_us, .. }) = outcome {
-                    *took_us = took_us.saturating_sub(1);
-                }
-            }
-        });
-        assert_eq!(violated, ["littles-law"]);
-    }
-
-    #[test]
-    fn violates_keeps_up_by_not_working_after_a_pause() {
-        let violated = violated(|record, _| {
-            if record.time_us >= 3_000_000 && matches!(record.event, Event::Timer { node: SERVER, .. }) {
-                record.outcomes.clear();
-            }
-        });
-        assert_eq!(violated, ["keeps-up"]);
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }

@@ -7,7 +7,7 @@ use lab::prelude::*;
 use view::pane::{Block, Fact, Facts, Group, Item, Lane, Lanes, Pattern, Point, Span, time};
 use view::stage::{Pool, Running};
 
-use super::oracle::{GatewayOracle, METRICS, SLOW_US, Trace};
+use super::oracle::{GatewayMetrics, GatewayOracle, SLOW_US, Trace};
 use super::{Bugs, Config, GATEWAY, Msg, Node, Note, Op, Outcome, SERVERS, SERVICES, Timer, service_of};
 use crate::serving::{CLIENTS, lab as serving};
 
@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
         "One slow part is enough.",
         "One part of a hundred is slow, and yet one page of nine. Send pages without what is late.",
     ),
-    actions: &[action("Wait for 150 ms only", || vec![cmd::set_text("timeout-ms", "150")])],
+    actions: &[action("Wait for 150 ms only", || vec![cmd::set(Config::TIMEOUT_MS, 150)])],
     hints: &[
         hint(
             Trigger::Given("timeout-ms"),
@@ -62,12 +62,12 @@ static INFO: LabInfo = LabInfo {
         cost(Bugs::ALL_OR_NOTHING).with(&[("timeout-ms", Setting::number(150))]),
     ],
     params: &[
-        params::number("parts", "Parts of a page", 12, (1, 100), ""),
-        live(params::number("timeout-ms", "Timeout of a page", 2_000, (1, 60_000), "ms")),
-        serving::ARRIVALS_PER_S.by_default(10),
-        live(params::number("service-ms", "Time of a part", 20, (1, 60_000), "ms")),
-        live(params::number("slow-percent", "Slow parts of a hundred", 1, (0, 100), "")),
-        live(params::number("slow-ms", "Time of a slow part", 1_000, (1, 60_000), "ms")),
+        param(Config::PARTS),
+        param(Config::TIMEOUT_MS),
+        param(Config::ARRIVALS_PER_S),
+        param(Config::SERVICE_MS),
+        param(Config::SLOW_PERCENT),
+        param(Config::SLOW_MS),
         LATENCY,
         DISTANCE,
     ],
@@ -76,7 +76,7 @@ static INFO: LabInfo = LabInfo {
         op("slow", "Slow down", "All parts of a service are slow."),
         op("works", "Recover", "A service works as before."),
     ],
-    metrics: &METRICS,
+    metrics: GatewayMetrics::IDS,
     speed: 0.1,
     showcase: Showcase {
         from_us: 500_000,
@@ -180,20 +180,13 @@ impl Lab for GatewayLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Serve { .. }, .. } => format!("{me} has made a part"),
-            Event::Timer { .. } => format!("{me} asks for a page"),
-            _ => format!("{me} cannot do that"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, narrate_note)
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &GatewayOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -205,18 +198,27 @@ impl Lab for GatewayLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str) -> (String, Weight) {
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Serve { .. }, .. } => routine("has made a part"),
+        Event::Timer { .. } => routine("asks for a page"),
+        _ => routine("cannot do that"),
+    }
+}
+
+fn narrate_note(note: &Note) -> Narration {
     match note {
-        Note::Split { parts, .. } => (format!("{me} splits a request into {parts} parts"), Weight::Routine),
-        Note::Answered { outcome: Outcome::Complete, .. } => (format!("{me} sends a complete page"), Weight::Routine),
+        Note::Split { parts, .. } => routine(format!("splits a request into {parts} parts")),
+        Note::Answered { outcome: Outcome::Complete, .. } => routine("sends a complete page"),
         Note::Answered { outcome: Outcome::Partial, missing, .. } => {
-            (format!("{me} sends a page without {} of its parts", missing.len()), Weight::Event)
+            event(format!("sends a page without {} of its parts", missing.len()))
         }
-        Note::Answered { missing, .. } => {
-            (format!("{me} throws a page away, for want of {} parts", missing.len()), Weight::Event)
-        }
-        Note::Is { slow: true } => (format!("{me} is slow from now on"), Weight::Event),
-        Note::Is { .. } => (format!("{me} works from now on"), Weight::Event),
+        Note::Answered { missing, .. } => event(format!("throws a page away, for want of {} parts", missing.len())),
+        Note::Is { slow: true } => event("is slow from now on").plural("are slow from now on"),
+        Note::Is { .. } => event("works from now on").plural("work from now on"),
     }
 }
 
@@ -245,7 +247,8 @@ fn trace(look: LabContext<'_, GatewayLab>) -> Pane {
         let item = Item::new(said).pattern(pattern).hue(hue(service.0.into()).filter(|_| !late));
         Lane { head: Item::new(name), depth: 1, spans: vec![Span { item, from: 0, until: back_us }], ..Lane::default() }
     };
-    let mut parts: Vec<(u32, Option<u64>)> = (0..).zip(trace.parts.iter().copied()).collect();
+    let mut parts: Vec<(u32, Option<u64>)> =
+        (0..).zip(trace.parts.iter().map(|part| part.map(|part| part.after_us))).collect();
     // Of many parts only the slowest have room.
     let shown = parts.len().min(LANES);
     if parts.len() > LANES {

@@ -11,11 +11,12 @@
 
 mod lab;
 mod oracle;
+mod workload;
 
-use algorithms::traffic::Arrivals;
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, RequestId, Set, Variants};
+use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, RequestId, Set, Variants, bug};
 
-use crate::serving::{CLIENTS, Client};
+use crate::serving::Client;
+use workload::Service;
 
 pub use lab::{ENTRY, PANES};
 
@@ -24,29 +25,26 @@ const GATEWAY: NodeId = NodeId(0);
 const SERVICES: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 const SERVERS: u32 = 4;
 
-/// What draws are for.
-const DRAW_SLOW: u32 = 10;
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Requests per second", default = 10, bounds = 1..=100_000, live)]
     arrivals_per_s: u64,
     /// How many parts a page has.
-    #[param]
+    #[param(title = "Parts of a page", default = 12, bounds = 1..=100)]
     parts: u32,
-    #[param("service-ms")]
+    #[param("service-ms", title = "Time of a part", default = 20, bounds = 1..=60_000, live)]
     service_us: u64,
     /// How many parts of a hundred are slow, and how long these take, in µs.
-    #[param]
+    #[param(title = "Slow parts of a hundred", default = 1, bounds = 0..=100, live)]
     slow_percent: u64,
-    #[param("slow-ms")]
+    #[param("slow-ms", title = "Time of a slow part", default = 1_000, bounds = 1..=60_000, live)]
     slow_us: u64,
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Timeout of a page", default = 2_000, bounds = 1..=60_000, live)]
     timeout_us: u64,
     bugs: Bugs,
 }
 
-/// Known mistakes. All off is as published.
+/// Bug flags. All off is the correct algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// If one part is missing when the timeout has passed, the client gets an error, and all other parts were made for
@@ -162,10 +160,13 @@ impl Gateway {
     /// Sends a page as it is.
     fn answer(&mut self, page: u64, fx: &mut Fx<'_, Node>) {
         let Some((client, missing)) = self.pages.remove(&page) else { return };
-        let outcome = match missing.is_empty() {
-            true => Outcome::Complete,
-            false if fx.config().bugs.all_or_nothing => Outcome::Failed,
-            false => Outcome::Partial,
+        let outcome = if missing.is_empty() {
+            Outcome::Complete
+        } else if bug!(fx, all_or_nothing) {
+            // One late part wastes all the others.
+            Outcome::Failed
+        } else {
+            Outcome::Partial
         };
         fx.cancel_timer(Timer::TimeOut(page));
         fx.send(client, Msg::Page { outcome });
@@ -206,74 +207,4 @@ impl Actor<Node> for Gateway {
     }
 
     fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
-}
-
-/// A service, which makes any number of parts at a time. Now and then one is slow, or all are.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Service {
-    slow: bool,
-}
-
-impl Actor<Node> for Service {
-    fn boot(_: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        Self { slow: false }
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        let Msg::Call { page, part } = msg else { return };
-        let config = fx.config();
-        let slow = fx.draw(DRAW_SLOW, 1, 100) <= config.slow_percent || self.slow;
-        fx.set_timer(Timer::Serve { page, part }, if slow { config.slow_us } else { config.service_us });
-    }
-
-    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        let Timer::Serve { page, part } = timer else { return };
-        fx.send(GATEWAY, Msg::Part { page, part });
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        if op != Op::Request {
-            self.slow = op == Op::Slow;
-            fx.note(Note::Is { slow: self.slow });
-            fx.reply(id, ());
-        }
-    }
-}
-
-/// Sets the timer of a client's next request.
-fn schedule_next_request(client: &mut Client, fx: &mut Fx<'_, Node>) {
-    // Machines that come later are idle.
-    if fx.me().0 < SERVERS + CLIENTS {
-        let gap_us = client.source.gap_us(Arrivals::Poisson, fx.config().arrivals_per_s, 0, fx);
-        fx.set_timer(Timer::Request, gap_us);
-    }
-}
-
-fn send(client: &mut Client, fx: &mut Fx<'_, Node>) {
-    client.sent += 1;
-    fx.send(GATEWAY, Msg::Request);
-}
-
-impl Actor<Node> for Client {
-    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut client = Self::default();
-        schedule_next_request(&mut client, fx);
-        client
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, _: &mut Fx<'_, Node>) {
-        self.answered += u64::from(matches!(msg, Msg::Page { .. }));
-    }
-
-    fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Node>) {
-        send(self, fx);
-        schedule_next_request(self, fx);
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        if op == Op::Request {
-            send(self, fx);
-            fx.reply(id, ());
-        }
-    }
 }

@@ -1,12 +1,11 @@
 //! The checks of an aggregator. They go by messages: the requests and parts that reach n1, and the pages that it sends.
 //! A page's message says only whether it is complete; the list of its missing parts is in n1's note.
 
-use std::collections::VecDeque;
+use algorithms::bounded::LastN;
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, Set, World};
-
-use super::{GATEWAY, Msg, Node, Note, Outcome, SERVERS, Timer};
+use super::{GATEWAY, Msg, Node, Note, Outcome, SERVERS, Timer, service_of};
 use crate::serving::{RequestKey, Requests, quantiles, sent};
 
 const AGGREGATION: Property =
@@ -18,9 +17,17 @@ const PARTIAL: Property = Property::sometimes("partial-answer", "Partial Answer"
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 3] = [AGGREGATION, DEADLINE, PARTIAL];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 8] =
-    ["pages", "complete", "partial", "failed", "slow-ppm", "p50-ms", "p99-ms", "unanswered"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct GatewayMetrics {
+    pub pages: u64,
+    pub complete: u64,
+    pub partial: u64,
+    pub failed: u64,
+    pub slow_ppm: u64,
+    pub p50_ms: u64,
+    pub p99_ms: u64,
+    pub unanswered: u64,
+}
 
 /// A page that takes longer is slow, in µs.
 pub(super) const SLOW_US: u64 = 200_000;
@@ -29,19 +36,35 @@ const KEPT: usize = 12;
 /// Room for the rounding of a drifting clock, in µs.
 const ROUNDING_US: u64 = 1_000;
 
+/// A part that has reached the gateway.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Part {
+    /// The time since the page's request.
+    pub after_us: u64,
+    step: u64,
+}
+
 /// A page, from the request on.
 #[derive(Clone, Debug)]
 pub(super) struct Trace {
     page: u64,
     request: RequestKey,
-    came_us: u64,
+    client: NodeId,
+    /// The step that delivered the request.
+    came: At,
     /// When it came, and when it has to be answered, by n1's clock, in µs.
     clock_us: u64,
     due_us: u64,
-    /// After how long each part was back, in µs.
-    pub parts: Vec<Option<u64>>,
+    pub parts: Vec<Option<Part>>,
     /// After how long it was answered, and how.
     pub ended: Option<(u64, Outcome)>,
+}
+
+impl Trace {
+    /// Blames the gateway for this page, and cites its request.
+    fn reason(&self, text: String) -> Reason {
+        Reason::new(text).blames([GATEWAY]).involves([self.client]).cites([self.came.step])
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -50,12 +73,13 @@ pub(super) struct GatewayOracle {
     /// The pages that n1 is at, by their numbers.
     open: Map<u64, Trace>,
     /// The pages that were answered last.
-    pub recent: VecDeque<Trace>,
+    pub recent: LastN<Trace, KEPT>,
     /// No open page is due before this, by n1's clock, in µs.
     next_due_us: u64,
     pub requests: Requests<Outcome>,
-    /// How many pages have reached their clients with each outcome, and how many of them were slow.
-    outcomes: [u64; 3],
+    /// Counts the pages that have reached their clients.
+    counts: GatewayMetrics,
+    /// How many of those were slow.
     slow: u64,
 }
 
@@ -64,10 +88,10 @@ impl GatewayOracle {
         Self {
             board: Board::new(&PROPERTIES, names),
             open: Map::new(),
-            recent: VecDeque::new(),
+            recent: LastN::new(),
             next_due_us: u64::MAX,
             requests: Requests::new(NodeId(SERVERS)),
-            outcomes: [0; 3],
+            counts: GatewayMetrics::default(),
             slow: 0,
         }
     }
@@ -76,7 +100,7 @@ impl GatewayOracle {
     fn comes(&mut self, at: At, page: u64, part: u32) {
         let late = self.recent.iter_mut().find(|trace| trace.page == page);
         if let Some(trace) = self.open.get_mut(&page).or(late) {
-            trace.parts[part as usize].get_or_insert(at.time_us - trace.came_us);
+            trace.parts[part as usize].get_or_insert(Part { after_us: at.time_us - trace.came.time_us, step: at.step });
         }
     }
 
@@ -95,8 +119,11 @@ impl GatewayOracle {
         if let Some((part, back)) = wrong {
             let how = if back.is_some() { "without" } else { "with" };
             let it = if back.is_some() { "has come back" } else { "has not" };
-            self.board.violate(&AGGREGATION, at, |names| {
-                format!("{} sends a page {how} part {}, which {it}", names.of(GATEWAY), part + 1)
+            self.board.violate_with(&AGGREGATION, at, |names| {
+                trace
+                    .reason(format!("{} sends a page {how} part {}, which {it}", names.of(GATEWAY), part + 1))
+                    .involves([service_of(part)])
+                    .cites(back.map(|part| part.step))
             });
         }
         let back = trace.parts.iter().flatten().count();
@@ -105,24 +132,34 @@ impl GatewayOracle {
             self.board
                 .see(&PARTIAL, at, |names| format!("{} sends a page without {count} of its parts", names.of(GATEWAY)));
         } else if outcome == Outcome::Failed && back > 0 {
-            let said = |names: &Names| format!("{} throws away {back} parts that have come back", names.of(GATEWAY));
+            let said = |names: &Names| {
+                let last_part = trace.parts.iter().flatten().map(|part| part.step).max();
+                trace
+                    .reason(format!("{} throws away {back} parts that have come back", names.of(GATEWAY)))
+                    .cites(last_part)
+            };
             if count == 0 {
-                self.board.violate(&AGGREGATION, at, said);
+                self.board.violate_with(&AGGREGATION, at, said);
             } else {
-                self.board.concede(&AGGREGATION, at, "the gateway sends an error in place of an incomplete page", said);
+                self.board.concede_with(
+                    &AGGREGATION,
+                    at,
+                    "the gateway sends an error in place of an incomplete page",
+                    said,
+                );
             }
         }
-        trace.ended = Some((at.time_us - trace.came_us, outcome));
-        self.recent.push_back(trace);
-        self.recent.drain(..self.recent.len().saturating_sub(KEPT));
+        trace.ended = Some((at.time_us - trace.came.time_us, outcome));
+        self.recent.push(trace);
     }
 
     /// Reports the open pages that are overdue, and forgets them.
     fn check_deadlines(&mut self, at: At, clock_us: u64) {
         for (_, trace) in self.open.extract_if(.., |_, trace| clock_us > trace.due_us) {
             let waited_ms = (clock_us - trace.clock_us) / 1_000;
-            self.board.violate(&DEADLINE, at, |names| {
-                format!("{} has not answered a request after {waited_ms} ms, which is too late", names.of(GATEWAY))
+            self.board.violate_with(&DEADLINE, at, |names| {
+                let gateway = names.of(GATEWAY);
+                trace.reason(format!("{gateway} has not answered a request after {waited_ms} ms, which is too late"))
             });
         }
         self.next_due_us = self.open.values().map(|trace| trace.due_us).min().unwrap_or(u64::MAX);
@@ -132,18 +169,18 @@ impl GatewayOracle {
     /// counts once it is.
     pub fn slow_ppm(&self) -> u64 {
         let overdue = self.requests.lost() + self.requests.ages_us().filter(|&age_us| age_us > SLOW_US).count() as u64;
-        (self.slow + overdue) * 1_000_000 / (self.pages() + overdue).max(1)
+        (self.slow + overdue) * 1_000_000 / (self.counts.pages + overdue).max(1)
     }
 
-    fn pages(&self) -> u64 {
-        self.outcomes.iter().sum()
-    }
-
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> GatewayMetrics {
         let [p50_ms, _, p99_ms] = quantiles(&self.requests.latencies()).map(|time_us| time_us / 1_000);
-        let [complete, partial, failed] = self.outcomes;
-        vec![self.pages(), complete, partial, failed, self.slow_ppm(), p50_ms, p99_ms, self.requests.unanswered()]
+        GatewayMetrics {
+            slow_ppm: self.slow_ppm(),
+            p50_ms,
+            p99_ms,
+            unanswered: self.requests.unanswered(),
+            ..self.counts
+        }
     }
 }
 
@@ -152,7 +189,12 @@ impl Observer<Node> for GatewayOracle {
         let at = At::of(record);
         self.board.observe(at);
         if let Some(answer) = self.requests.observe(record, world) {
-            self.outcomes[answer.tag as usize] += 1;
+            self.counts.pages += 1;
+            match answer.tag {
+                Outcome::Complete => self.counts.complete += 1,
+                Outcome::Partial => self.counts.partial += 1,
+                Outcome::Failed => self.counts.failed += 1,
+            }
             self.slow += u64::from(answer.took_us > SLOW_US);
         }
         let clock_us = world.clock(GATEWAY).monotonic_us(at.time_us);
@@ -172,8 +214,10 @@ impl Observer<Node> for GatewayOracle {
                 let Some((_, &Msg::Call { page, .. })) = sent(record, world).next() else { return };
                 let (config, request) = (world.config(), RequestKey::delivered(record, id));
                 let (parts, due_us) = (vec![None; config.parts as usize], clock_us + config.timeout_us + ROUNDING_US);
-                self.open
-                    .insert(page, Trace { page, request, came_us: at.time_us, clock_us, due_us, parts, ended: None });
+                self.open.insert(
+                    page,
+                    Trace { page, request, client: id.from, came: at, clock_us, due_us, parts, ended: None },
+                );
                 self.next_due_us = self.next_due_us.min(due_us);
             }
             Event::Deliver { msg: Msg::Part { page, part }, .. } => {
@@ -189,60 +233,12 @@ impl Observer<Node> for GatewayOracle {
 impl Oracle<Node> for GatewayOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            AGGREGATION => format!("{} pages checked", self.pages()),
+            AGGREGATION => format!("{} pages checked", self.counts.pages),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::{ENTRY, lab::GatewayLab};
-    use super::*;
-    use crate::serving::testing::{Mutation, replace_sent, violated_by};
-
-    /// A tenth of all parts miss the timeout, and n1 is paused for longer than that.
-    fn violated(mutate: Mutation<Node>) -> Vec<&'static str> {
-        let pause = [(1_000, Command::Pause(GATEWAY)), (1_500, Command::Resume(GATEWAY))];
-        violated_by::<GatewayLab>(&ENTRY, "timeout-ms=150 slow-percent=10", &pause, 4_000, mutate)
-    }
-
-    #[test]
-    fn violates_aggregation_by_calling_a_partial_page_complete() {
-        let violated = violated(|record, world| {
-            let complete = Msg::Page { outcome: Outcome::Complete };
-            replace_sent(record, world, |msg| matches!(msg, Msg::Page { .. }).then(|| complete.clone()));
-        });
-        assert_eq!(violated, ["aggregation"]);
-    }
-
-    #[test]
-    fn violates_aggregation_by_leaving_out_a_part_that_came_back() {
-        let violated = violated(|record, _| {
-            for outcome in &mut record.outcomes {
-                if let sim::Outcome::Noted(Note::Answered { missing, .. }) = outcome {
-                    missing.insert(0);
-                }
-            }
-        });
-        assert_eq!(violated, ["aggregation"]);
-    }
-
-    #[test]
-    fn violates_deadline_by_ignoring_its_timeout() {
-        let violated = violated(|record, _| {
-            if matches!(record.event, Event::Timer { node: GATEWAY, .. }) {
-                record.outcomes.clear();
-            }
-        });
-        assert_eq!(violated, ["deadline"]);
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }

@@ -7,8 +7,8 @@ use algorithms::traffic::{Arrivals, Outcome, Service};
 use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Mark, Pattern, Row, Table};
 
-use super::oracle::{BalanceOracle, METRICS};
-use super::{BALANCER, Bugs, Config, HEALTHY_US, Health, Msg, Node, Note, Op, Timer, USERS, Way};
+use super::oracle::{BalanceMetrics, BalanceOracle};
+use super::{BALANCER, Bugs, Config, HEALTHY_US, Health, Msg, Node, Note, Op, Strategy, Timer, USERS};
 use crate::serving::{CLIENTS, lab as serving, mean_us, quantiles};
 
 /// The lab's line in the catalogue.
@@ -19,18 +19,6 @@ pub static PANES: Panes = Panes::of::<BalanceLab>(&INFO);
 
 const TIMES: PaneInfo = PaneInfo { id: "response-times", title: "Response times", heading: "Response times" };
 const SERVERS: PaneInfo = PaneInfo { id: "servers", title: "Servers", heading: "What servers have got" };
-
-/// As [`Way`] has them.
-const WAYS: [(&str, &str); 8] = [
-    ("random", "Random"),
-    ("round-robin", "Round robin"),
-    ("weighted", "Weighted round robin"),
-    ("smooth-weighted", "Smooth weighted round robin"),
-    ("least-connections", "Least connections"),
-    ("p2c", "Two random choices"),
-    ("hash", "Hash of the user"),
-    ("latency", "Latency-aware"),
-];
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -54,7 +42,7 @@ static INFO: LabInfo = LabInfo {
         "Some wait, others idle.",
         "n1 picks a server at random for each request. Let it look at two, and take the shorter queue.",
     ),
-    actions: &[action("Look at two", || vec![cmd::set_text("policy", "p2c")])],
+    actions: &[action("Look at two", || vec![cmd::set(Config::POLICY, Strategy::P2c)])],
     hints: &[
         hint(Trigger::Given("policy"), "One more look.", "The long queues drain, and soon hardly anybody waits.")
             .with_actions(&[action("Make n3 fail", || vec![cmd::request("n3", Op::Be(Health::Fails))])]),
@@ -65,19 +53,19 @@ static INFO: LabInfo = LabInfo {
     ],
     variants: &[
         correct("Only servers that pass a real health check get calls, as many as their weights say."),
-        bug(Bugs::SHALLOW_CHECK).with(&[("policy", Setting::number(Way::LeastConnections as u64))]),
+        bug(Bugs::SHALLOW_CHECK).with(&[("policy", Setting::number(Strategy::LeastConnections as u64))]),
         bug(Bugs::IGNORES_WEIGHTS)
-            .with(&[("policy", Setting::number(Way::Weighted as u64)), ("unequal", Setting::number(1))]),
+            .with(&[("policy", Setting::number(Strategy::Weighted as u64)), ("unequal", Setting::number(1))]),
     ],
     params: &[
-        live(choice("policy", "Policy", &WAYS)),
-        params::number("servers", "Servers", 6, (1, 100), ""),
-        serving::ARRIVALS_PER_S.by_default(108),
-        serving::SERVICE_MS,
-        serving::ARRIVALS,
-        serving::SERVICE,
-        switch("unequal", "Every third server is twice as fast", false),
-        params::number("counts-every-ms", "Age of the balancer’s counts, at most", 0, (0, 60_000), "ms"),
+        param(Config::POLICY),
+        param(Config::SERVERS),
+        param(Config::ARRIVALS_PER_S),
+        param(Config::SERVICE_MS),
+        param(Config::ARRIVALS),
+        param(Config::SERVICE),
+        param(Config::UNEQUAL),
+        param(Config::COUNTS_EVERY_MS),
         LATENCY.by_default(0),
         DISTANCE,
     ],
@@ -90,10 +78,10 @@ static INFO: LabInfo = LabInfo {
         op("slow", "Slow down", "A server needs so many times as long.").with(&[ops::number("Times", 4, (2, 100))]),
         op("works", "Recover", "A server works again."),
     ],
-    metrics: &METRICS,
+    metrics: BalanceMetrics::IDS,
     speed: 0.1,
     showcase: Showcase {
-        commands: || vec![cmd::set(LATENCY, 10..=15).at_ms(0), cmd::set_text("policy", "p2c").at_ms(20_700)],
+        commands: || vec![cmd::set(LATENCY, 10..=15).at_ms(0), cmd::set(Config::POLICY, Strategy::P2c).at_ms(20_700)],
         from_us: 20_200_000,
         until_us: 22_500_000,
         still_us: 20_400_000,
@@ -221,27 +209,13 @@ impl Lab for BalanceLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Request, .. } => format!("{me} sends a request"),
-            Event::Timer { timer: Timer::Check, .. } => format!("{me} asks all servers how they are"),
-            Event::Timer { timer: Timer::Look, .. } => format!("{me} learns how many calls each server has"),
-            _ => format!("{me} cannot do that"),
-        };
-        let text =
-            told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Narration::new(text).counted(("message", "messages"))
+        from_notes(record, |note| narrate_note(note, names))
+            .unwrap_or_else(|| narrate_event(record, names))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &BalanceOracle) -> Vec<u64> {
-        let latencies = oracle.requests.latencies();
-        let [p50, p95, p99] = quantiles(&latencies);
-        let calls = || oracle.servers.iter().map(|server| server.calls);
-        let (most, all, count) = (calls().max().unwrap_or(0), calls().sum::<u64>(), oracle.servers.len() as u64);
-        let over_mean_ppm = most * count * 1_000_000 / all.max(1);
-        let (mean_us, unanswered) = (mean_us(&latencies), oracle.requests.unanswered());
-        vec![p50, p95, p99, mean_us, over_mean_ppm, oracle.rejected, oracle.failed, oracle.served, unanswered]
+        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {
@@ -253,15 +227,29 @@ impl Lab for BalanceLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Request, .. } => routine("sends a request"),
+        Event::Timer { timer: Timer::Check, .. } => routine("asks all servers how they are"),
+        Event::Timer { timer: Timer::Look, .. } => routine("learns how many calls each server has"),
+        _ => routine("cannot do that"),
+    }
+}
+
+fn narrate_note(note: &Note, names: &Names) -> Narration {
     match note {
-        Note::Picked(server) => (format!("{me} gives the request to {}", names.of(*server)), Weight::Routine),
-        Note::Ended { outcome } => (format!("{me} answers a request: {}", outcome.name()), Weight::Event),
-        Note::Down(server) => (format!("{me} gives {} no calls any more", names.of(*server)), Weight::Milestone),
-        Note::Up(server) => (format!("{me} gives {} calls again", names.of(*server)), Weight::Milestone),
-        Note::Served(took_us) => (format!("{me} answers after {} ms", took_us / 1_000), Weight::Routine),
-        Note::Is(Health::Slow(times)) => (format!("{me} needs {times} times as long from now on"), Weight::Event),
-        Note::Is(health) => (format!("{me} {} from now on", health.name()), Weight::Event),
+        Note::Picked(server) => routine(format!("gives the request to {}", names.of(*server))),
+        Note::Ended { outcome } => event("answers a request").because(outcome.name()),
+        Note::Down(server) => milestone(format!("gives {} no calls any more", names.of(*server))),
+        Note::Up(server) => milestone(format!("gives {} calls again", names.of(*server))),
+        Note::Served(took_us) => routine(format!("answers after {} ms", took_us / 1_000)),
+        Note::Is(Health::Slow(times)) => event(format!("needs {times} times as long from now on"))
+            .plural(format!("need {times} times as long from now on")),
+        Note::Is(Health::Works) => event("works from now on").plural("work from now on"),
+        Note::Is(Health::Fails) => event("fails from now on").plural("fail from now on"),
     }
 }
 
@@ -278,9 +266,9 @@ fn theory_us(config: &Config) -> Option<u64> {
         return None;
     }
     let services = match config.policy {
-        Way::Random => ONE * ONE / (ONE - load),
+        Strategy::Random => ONE * ONE / (ONE - load),
         // The sum of load^(2^i − 2) for i from 1: each power is the square of the one before times load².
-        Way::P2c => {
+        Strategy::P2c => {
             let next = |power: &u128| Some(power * power / ONE * load / ONE * load / ONE).filter(|next| *next > 0);
             std::iter::successors(Some(ONE), next).sum()
         }

@@ -14,11 +14,12 @@
 
 mod lab;
 mod oracle;
+mod workload;
 
 use algorithms::traffic::{Arrivals, Balancer, Outcome, Policy, Service, random};
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants};
+use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants, bug};
 
-use crate::serving::{CLIENTS, Client, Station, Visit};
+use crate::serving::{ARRIVAL_CHOICES, Client, SERVICE_CHOICES, Station, Visit};
 
 pub use lab::{ENTRY, PANES};
 
@@ -35,47 +36,55 @@ const ROOM: u32 = 1_000;
 /// So many users have requests, each as many as the others.
 const USERS: u64 = 1_000;
 
-/// What draws are for.
+/// RNG stream ids.
 const DRAW_USER: u32 = 10;
 const DRAW_SERVER: u32 = 11;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
-    policy: Way,
-    #[param]
+    #[param(title = "Policy", live)]
+    policy: Strategy,
+    #[param(title = "Servers", default = 6, bounds = 1..=100)]
     servers: u32,
-    #[param]
+    #[param(title = "Requests per second", default = 108, bounds = 1..=100_000, live)]
     arrivals_per_s: u64,
-    #[param("service-ms")]
+    #[param("service-ms", title = "Mean service time", default = 50, bounds = 1..=60_000, live)]
     service_us: u64,
-    #[param]
+    #[param(title = "Requests come", default = Arrivals::Poisson, choices = ARRIVAL_CHOICES)]
     arrivals: Arrivals,
-    #[param]
+    #[param(title = "Service times", default = Service::Exponential, choices = SERVICE_CHOICES)]
     service: Service,
-    #[param]
+    #[param(title = "Every third server is twice as fast", default = false)]
     unequal: bool,
     /// How often the balancer learns how many calls servers have, in µs; 0 if it always knows.
-    #[param("counts-every-ms")]
+    #[param("counts-every-ms", title = "Age of the balancer’s counts, at most", default = 0, bounds = 0..=60_000)]
     counts_us: u64,
     bugs: Bugs,
 }
 
 /// How a server is chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
-enum Way {
+enum Strategy {
     #[default]
+    #[choice("Random")]
     Random,
+    #[choice("Round robin")]
     RoundRobin,
+    #[choice("Weighted round robin")]
     Weighted,
+    #[choice("Smooth weighted round robin")]
     SmoothWeighted,
+    #[choice("Least connections")]
     LeastConnections,
+    #[choice("p2c", "Two random choices")]
     P2c,
+    #[choice("Hash of the user")]
     Hash,
+    #[choice("Latency-aware")]
     Latency,
 }
 
-/// Known mistakes. All off is as published.
+/// Bug flags. All off is the correct algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// The check only asks whether the machine answers. One that has lost its database says yes, fails every call at
@@ -105,22 +114,25 @@ impl Config {
 
     /// How many calls a server should get compared with others.
     const fn weight(&self, number: usize) -> u32 {
-        if matches!(self.policy, Way::RoundRobin) { 1 } else { self.speed(number) }
+        if matches!(self.policy, Strategy::RoundRobin) { 1 } else { self.speed(number) }
     }
 
     /// How the balancer chooses, and the weights that it goes by.
     fn policy(&self) -> (Policy, Vec<u32>) {
         let policy = match self.policy {
-            Way::Random => Policy::Random,
-            Way::RoundRobin | Way::Weighted => Policy::RoundRobin,
-            Way::SmoothWeighted => Policy::SmoothRoundRobin,
-            Way::LeastConnections => Policy::LeastConnections,
-            Way::P2c => Policy::TwoChoices,
-            Way::Hash => Policy::Consistent,
-            Way::Latency => Policy::LatencyAware,
+            Strategy::Random => Policy::Random,
+            Strategy::RoundRobin | Strategy::Weighted => Policy::RoundRobin,
+            Strategy::SmoothWeighted => Policy::SmoothRoundRobin,
+            Strategy::LeastConnections => Policy::LeastConnections,
+            Strategy::P2c => Policy::TwoChoices,
+            Strategy::Hash => Policy::Consistent,
+            Strategy::Latency => Policy::LatencyAware,
         };
-        let weight = |number| if self.bugs.ignores_weights { 1 } else { self.weight(number) };
-        (policy, (0..self.servers as usize).map(weight).collect())
+        if bug!(self, ignores_weights) {
+            // A fast server gets no more calls than a slow one.
+            return (policy, vec![1; self.servers as usize]);
+        }
+        (policy, (0..self.servers as usize).map(|number| self.weight(number)).collect())
     }
 }
 
@@ -217,7 +229,7 @@ impl Protocol for Node {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Dispatcher {
     balancer: Balancer,
-    way: Way,
+    strategy: Strategy,
     /// The number of the next call. The first is the time of its boot in µs, so that none is used twice.
     next: u64,
     under_way: Map<u64, Sent>,
@@ -301,7 +313,7 @@ impl Actor<Node> for Dispatcher {
         let now_us = fx.monotonic_us();
         let mut dispatcher = Self {
             balancer: Balancer::new(policy, &weights),
-            way: fx.config().policy,
+            strategy: fx.config().policy,
             next: now_us,
             under_way: Map::new(),
             checked_us: now_us,
@@ -321,10 +333,10 @@ impl Actor<Node> for Dispatcher {
                 }
                 // After a pause the checks are out of step, so an answer can expire between two of them.
                 (0..self.healthy_until_us.len()).for_each(|number| self.expire(number, fx));
-                if self.way != fx.config().policy {
+                if self.strategy != fx.config().policy {
                     let (policy, weights) = fx.config().policy();
                     self.balancer.change(policy, &weights);
-                    self.way = fx.config().policy;
+                    self.strategy = fx.config().policy;
                 }
                 let draw = random(DRAW_SERVER, fx);
                 let Some(server) = self.balancer.pick(&user.to_be_bytes(), draw) else {
@@ -393,10 +405,11 @@ impl Actor<Node> for Server {
                 fx.send(from, Msg::Result { call, outcome: Outcome::Rejected });
             }
             Msg::Call(_) => self.begin(fx),
-            Msg::Check(check) => {
-                let healthy = self.is != Health::Fails || fx.config().bugs.shallow_check;
-                fx.send(from, Msg::Health { check, healthy });
+            Msg::Check(check) if bug!(fx, shallow_check) => {
+                // The check passes even if every real call fails.
+                fx.send(from, Msg::Health { check, healthy: true });
             }
+            Msg::Check(check) => fx.send(from, Msg::Health { check, healthy: self.is != Health::Fails }),
             _ => {}
         }
     }
@@ -414,42 +427,6 @@ impl Actor<Node> for Server {
         let Op::Be(so) = op else { return };
         self.is = so;
         fx.note(Note::Is(so));
-        fx.reply(id, ());
-    }
-}
-
-/// Sets the timer of a client's next request.
-fn schedule_next_request(client: &mut Client, fx: &mut Fx<'_, Node>) {
-    let (config, me) = (fx.config(), fx.me().0);
-    // Machines that come later are idle.
-    if me <= config.servers + CLIENTS {
-        let gap_us = client.source.gap_us(config.arrivals, config.arrivals_per_s, me - config.servers, fx);
-        fx.set_timer(Timer::Request, gap_us);
-    }
-}
-
-impl Actor<Node> for Client {
-    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut client = Self::default();
-        schedule_next_request(&mut client, fx);
-        client
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, _: &mut Fx<'_, Node>) {
-        self.answered += u64::from(matches!(msg, Msg::Response { .. }));
-    }
-
-    fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Node>) {
-        self.sent += 1;
-        let user = fx.draw(DRAW_USER, 1, USERS);
-        fx.send(BALANCER, Msg::Request(user));
-        schedule_next_request(self, fx);
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        let Op::Call(user) = op else { return };
-        self.sent += 1;
-        fx.send(BALANCER, Msg::Request(user));
         fx.reply(id, ());
     }
 }

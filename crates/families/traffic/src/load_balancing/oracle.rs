@@ -2,11 +2,11 @@
 //! it, and the responses that reach the clients.
 
 use algorithms::traffic::{Outcome, Usage};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Event, Map, MessageId, NodeId, Observer, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Event, Map, MessageId, Metrics, NodeId, Observer, Record, World};
 
-use super::{BALANCER, Config, Health, Msg, Node, Way};
-use crate::serving::{RequestKey, Requests, sent};
+use super::{BALANCER, Config, Health, Msg, Node, Strategy};
+use crate::serving::{RequestKey, Requests, mean_us, quantiles, sent};
 
 const HEALTH: Property =
     Property::always("health-checks", "Health Checks", "A server that fails gets no calls after two seconds");
@@ -25,18 +25,18 @@ const AVAILABILITY: Property = Property::always(
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 4] = [HEALTH, SHARES, AVAILABILITY, RECOVERY];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 9] = [
-    "p50-us",
-    "p95-us",
-    "p99-us",
-    "mean-response-us",
-    "max-over-mean-ppm",
-    "rejected",
-    "failed",
-    "served",
-    "unanswered",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct BalanceMetrics {
+    pub p50_us: u64,
+    pub p95_us: u64,
+    pub p99_us: u64,
+    pub mean_response_us: u64,
+    pub max_over_mean_ppm: u64,
+    pub rejected: u64,
+    pub failed: u64,
+    pub served: u64,
+    pub unanswered: u64,
+}
 
 /// The two seconds of [`HEALTH`], in µs: a passed health check vouches for a server for so long.
 const DETECTION_US: u64 = 2_000_000;
@@ -46,6 +46,12 @@ const DETECTION_US: u64 = 2_000_000;
 pub(super) struct Seen {
     /// Since when it fails or is down, by n1's clock, in µs.
     failing_since_us: Option<u64>,
+    /// The steps in which it began to fail, the balancer last received its health, and it last got a call; 0 for never.
+    failing_step: u64,
+    health_step: u64,
+    call_step: u64,
+    /// Whether it has reported itself healthy since it began to fail.
+    hides_failure: bool,
     /// Whether its health checks entitle it to calls, until when by n1's clock, and whether they ever did not.
     pub up: bool,
     up_until_us: u64,
@@ -63,8 +69,10 @@ pub(super) struct BalanceOracle {
     board: Board,
     pub servers: Vec<Seen>,
     /// How servers are chosen, and how many were since that or who is up has changed.
-    way: Way,
+    strategy: Strategy,
     turns: u64,
+    /// The step of the first of those turns.
+    first_turn_step: u64,
     /// How often n1 was started before, and when it was last, by its clock, in µs.
     incarnation: u32,
     since_us: u64,
@@ -84,8 +92,9 @@ impl BalanceOracle {
         let mut oracle = Self {
             board: Board::new(&PROPERTIES, names),
             servers: vec![Seen::default(); config.servers as usize],
-            way: config.policy,
+            strategy: config.policy,
             turns: 0,
+            first_turn_step: 0,
             incarnation: 0,
             since_us: 0,
             check: 0,
@@ -97,6 +106,24 @@ impl BalanceOracle {
         };
         oracle.starts(0);
         oracle
+    }
+
+    pub fn metrics(&self) -> BalanceMetrics {
+        let latencies = self.requests.latencies();
+        let [p50_us, p95_us, p99_us] = quantiles(&latencies);
+        let calls = || self.servers.iter().map(|server| server.calls);
+        let (most, all, count) = (calls().max().unwrap_or(0), calls().sum::<u64>(), self.servers.len() as u64);
+        BalanceMetrics {
+            p50_us,
+            p95_us,
+            p99_us,
+            mean_response_us: mean_us(&latencies),
+            max_over_mean_ppm: most * count * 1_000_000 / all.max(1),
+            rejected: self.rejected,
+            failed: self.failed,
+            served: self.served,
+            unanswered: self.requests.unanswered(),
+        }
     }
 
     /// Turns begin anew.
@@ -115,10 +142,14 @@ impl BalanceOracle {
         self.begin_turns();
     }
 
-    /// A server fails from now on, or works.
-    fn is(&mut self, number: usize, fails: bool, clock_us: u64) {
-        let since_us = &mut self.servers[number].failing_since_us;
-        *since_us = fails.then(|| since_us.unwrap_or(clock_us));
+    /// Records whether a server fails or is down.
+    fn set_failing(&mut self, at: At, number: usize, fails: bool, clock_us: u64) {
+        let server = &mut self.servers[number];
+        if !fails {
+            (server.failing_since_us, server.hides_failure) = (None, false);
+        } else if server.failing_since_us.is_none() {
+            (server.failing_since_us, server.failing_step) = (Some(clock_us), at.step);
+        }
     }
 
     /// A server is entitled to calls from now on, or to none.
@@ -141,6 +172,9 @@ impl BalanceOracle {
 
     /// A server gets a call.
     fn picks(&mut self, at: At, clock_us: u64, number: usize, config: &Config) {
+        if self.turns == 0 {
+            self.first_turn_step = at.step;
+        }
         self.turns += 1;
         let server = &mut self.servers[number];
         server.calls += 1;
@@ -153,14 +187,18 @@ impl BalanceOracle {
             && clock_us >= since_us.max(self.since_us) + DETECTION_US
         {
             let failing_ms = (clock_us - since_us) / 1_000;
-            self.board.violate(&HEALTH, at, |names| {
+            self.board.violate_with(&HEALTH, at, |names| {
                 let (who, whom) = (names.of(BALANCER), names.of(node));
-                format!("{who} gives {whom} a call, which has failed for {failing_ms} ms")
+                Reason::new(format!("{who} gives {whom} a call, which has failed for {failing_ms} ms"))
+                    .blames([if server.hides_failure { node } else { BALANCER }])
+                    .involves([BALANCER, node])
+                    .cites([server.failing_step, server.health_step])
             });
         }
-        if matches!(config.policy, Way::RoundRobin | Way::Weighted | Way::SmoothWeighted) {
+        if matches!(config.policy, Strategy::RoundRobin | Strategy::Weighted | Strategy::SmoothWeighted) {
             self.check_share(at, number, config);
         }
+        self.servers[number].call_step = at.step;
     }
 
     /// Checks that the server which has just got a call is not ahead of its weight.
@@ -173,34 +211,39 @@ impl BalanceOracle {
         }
         let server = &mut self.servers[number];
         // Smooth round robin carries credit over when servers come and go, and pays it off with extra calls.
-        let catches_up = config.policy == Way::SmoothWeighted && server.owed * up >= all_owed;
+        let catches_up = config.policy == Strategy::SmoothWeighted && server.owed * up >= all_owed;
         server.owed -= all as i64;
         let (got, turns, weight) = (server.turns, self.turns, u64::from(config.weight(number)));
         // Counting may begin in the middle of a round.
         if got * all > turns * weight + (weight + 2) * all && !catches_up {
-            self.board.violate(&SHARES, at, |names| {
+            self.board.violate_with(&SHARES, at, |names| {
                 let whom = names.of(Config::server(number));
-                format!("{whom} has got {got} of {turns} calls, and its weight is {weight} of {all}")
+                Reason::new(format!("{whom} has got {got} of {turns} calls, and its weight is {weight} of {all}"))
+                    .blames([BALANCER])
+                    .involves([Config::server(number)])
+                    .cites([self.first_turn_step, server.call_step])
             });
         }
     }
 
     /// n1 answers a request without calling a server.
-    fn turns_away(&mut self, at: At) {
-        let said = |number: usize| {
-            move |names: &Names| {
-                format!(
-                    "{} turns a request away, although {} works",
-                    names.of(BALANCER),
-                    names.of(Config::server(number))
-                )
-            }
+    fn turns_away(&mut self, at: At, client: NodeId) {
+        let reason = |names: &Names, number: usize| {
+            let node = Config::server(number);
+            Reason::new(format!("{} turns a request away, although {} works", names.of(BALANCER), names.of(node)))
+                .involves([BALANCER, node, client])
+                .cites([self.servers[number].health_step])
         };
         let works = |server: &Seen| server.failing_since_us.is_none();
         if let Some(number) = self.servers.iter().position(|server| works(server) && server.up) {
-            self.board.violate(&AVAILABILITY, at, said(number));
+            self.board.violate_with(&AVAILABILITY, at, |names| reason(names, number).blames([BALANCER]));
         } else if let Some(number) = self.servers.iter().position(works) {
-            self.board.concede(&AVAILABILITY, at, "no working server has passed a health check in time", said(number));
+            self.board.concede_with(
+                &AVAILABILITY,
+                at,
+                "no working server has passed a health check in time",
+                |names| reason(names, number),
+            );
         }
     }
 
@@ -220,8 +263,8 @@ impl BalanceOracle {
         match record.event {
             Event::Deliver { id, msg: Msg::Request(_) } => {
                 self.expire(clock_us);
-                if self.way != config.policy {
-                    self.way = config.policy;
+                if self.strategy != config.policy {
+                    self.strategy = config.policy;
                     self.servers.iter_mut().for_each(|server| server.owed = 0);
                     self.begin_turns();
                 }
@@ -230,7 +273,7 @@ impl BalanceOracle {
                     self.calls.insert(call, (id.from, request));
                     self.picks(at, clock_us, server, config);
                 } else {
-                    self.turns_away(at);
+                    self.turns_away(at, id.from);
                     if let Some((id, outcome)) = responses.pop() {
                         self.requests.reply(request, id, outcome);
                     }
@@ -239,6 +282,7 @@ impl BalanceOracle {
             Event::Deliver { id, msg: Msg::Health { check, healthy } } if check == self.check => {
                 if let Some(number) = config.number_of(id.from) {
                     self.servers[number].up_until_us = if healthy { check + DETECTION_US } else { 0 };
+                    self.servers[number].health_step = at.step;
                     self.turns(number, healthy);
                 }
             }
@@ -290,15 +334,20 @@ impl Observer<Node> for BalanceOracle {
             }
             for number in 0..self.servers.len() {
                 let server = world.node(Config::server(number)).and_then(Node::server);
-                self.is(number, server.is_none_or(|server| server.is == Health::Fails), clock_us);
+                self.set_failing(at, number, server.is_none_or(|server| server.is == Health::Fails), clock_us);
             }
         }
         if record.event.node() == Some(BALANCER) {
             self.observe_balancer(record, world, clock_us);
         } else if let Some(number) = record.event.node().and_then(|node| config.number_of(node)) {
+            let seen = &mut self.servers[number];
+            if seen.failing_since_us.is_some() {
+                seen.hides_failure |=
+                    sent(record, world).any(|(_, msg)| matches!(msg, Msg::Health { healthy: true, .. }));
+            }
             let server = world.node(Config::server(number)).and_then(Node::server);
             let busy = server.map_or(0, |server| server.station.pool.running().len());
-            self.servers[number].usage.set(busy as u32, at.time_us);
+            seen.usage.set(busy as u32, at.time_us);
         }
     }
 }
@@ -311,12 +360,8 @@ impl Oracle<Node> for BalanceOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
@@ -324,12 +369,10 @@ impl Oracle<Node> for BalanceOracle {
 mod tests {
     use check::testing::at;
 
-    use super::super::{ENTRY, lab::BalanceLab};
     use super::*;
-    use crate::serving::testing::{replace_sent, violated_by};
 
     /// Three servers, of which the second has the weight 2, and calls for them in turn.
-    fn oracle(policy: Way, calls: &[usize]) -> (BalanceOracle, Config) {
+    fn oracle(policy: Strategy, calls: &[usize]) -> (BalanceOracle, Config) {
         let config = Config { policy, servers: 3, unequal: true, ..Config::default() };
         let mut oracle = BalanceOracle::new(Names::servers(4), &config);
         calls.iter().for_each(|&number| oracle.picks(at(0), 0, number, &config));
@@ -342,9 +385,9 @@ mod tests {
 
     #[test]
     fn a_call_for_a_server_that_has_long_failed_is_rejected() {
-        let (mut oracle, config) = oracle(Way::Random, &[]);
-        oracle.is(1, true, 500_000);
-        oracle.is(1, true, 900_000);
+        let (mut oracle, config) = oracle(Strategy::Random, &[]);
+        oracle.set_failing(at(0), 1, true, 500_000);
+        oracle.set_failing(at(0), 1, true, 900_000);
         oracle.picks(at(0), 2_499_999, 1, &config);
         oracle.picks(at(0), 2_500_000, 0, &config);
         assert!(!oracle.violated());
@@ -354,8 +397,8 @@ mod tests {
 
     #[test]
     fn a_balancer_that_has_just_started_may_not_know_it_yet() {
-        let (mut oracle, config) = oracle(Way::Random, &[]);
-        oracle.is(1, true, 0);
+        let (mut oracle, config) = oracle(Strategy::Random, &[]);
+        oracle.set_failing(at(0), 1, true, 0);
         oracle.starts(5_000_000);
         oracle.picks(at(0), 6_999_999, 1, &config);
         assert!(!oracle.violated());
@@ -366,32 +409,23 @@ mod tests {
     #[test]
     fn equal_shares_for_unequal_weights_are_rejected() {
         let rounds = |round: &[usize]| round.repeat(20);
-        assert!(!oracle(Way::Weighted, &rounds(&[1, 1, 2, 0])).0.violated());
-        assert!(!oracle(Way::Random, &rounds(&[0])).0.violated(), "only turns have shares");
-        assert!(!oracle(Way::RoundRobin, &rounds(&[0, 1, 2])).0.violated(), "it has no weights");
-        assert!(!oracle(Way::SmoothWeighted, &rounds(&[1, 0, 2, 1])).0.violated());
-        assert!(oracle(Way::SmoothWeighted, &rounds(&[0, 1, 2])).0.violated());
-        let (oracle, _) = oracle(Way::Weighted, &rounds(&[0, 1, 2]));
+        assert!(!oracle(Strategy::Weighted, &rounds(&[1, 1, 2, 0])).0.violated());
+        assert!(!oracle(Strategy::Random, &rounds(&[0])).0.violated(), "only turns have shares");
+        assert!(!oracle(Strategy::RoundRobin, &rounds(&[0, 1, 2])).0.violated(), "it has no weights");
+        assert!(!oracle(Strategy::SmoothWeighted, &rounds(&[1, 0, 2, 1])).0.violated());
+        assert!(oracle(Strategy::SmoothWeighted, &rounds(&[0, 1, 2])).0.violated());
+        let (oracle, _) = oracle(Strategy::Weighted, &rounds(&[0, 1, 2]));
         assert_eq!(reason(&oracle, &SHARES), "n2 has got 11 of 31 calls, and its weight is 1 of 4");
     }
 
     #[test]
     fn turns_begin_anew_when_a_server_is_given_up() {
-        let (mut oracle, config) = oracle(Way::RoundRobin, &[0, 1, 2, 0, 1, 2]);
+        let (mut oracle, config) = oracle(Strategy::RoundRobin, &[0, 1, 2, 0, 1, 2]);
         oracle.turns(2, false);
         (0..40).for_each(|turn| oracle.picks(at(0), 0, turn % 2, &config));
         assert!(!oracle.violated() && oracle.board.evidence(&RECOVERY).is_none());
         oracle.turns(2, true);
         oracle.picks(at(0), 0, 2, &config);
         assert_eq!(reason(&oracle, &RECOVERY), "n4 gets a call again");
-    }
-
-    #[test]
-    fn violates_availability_by_rejecting_requests_beside_healthy_servers() {
-        let violated = violated_by::<BalanceLab>(&ENTRY, "", &[], 1_000, |record, world| {
-            let rejection = Msg::Response { outcome: Outcome::Rejected };
-            replace_sent(record, world, |msg| matches!(msg, Msg::Call(_)).then(|| rejection.clone()));
-        });
-        assert_eq!(violated, ["availability"]);
     }
 }

@@ -8,8 +8,9 @@ use lab::prelude::*;
 use view::pane::{Block, Column, Item, Mark, Pattern, Row, Table};
 use view::stage::{Pool, Running, Waiting};
 
-use super::oracle::{METRICS, RpcOracle, Seen};
+use super::oracle::{RpcMetrics, RpcOracle, Seen};
 use super::{Bugs, CLIENTS, Config, Msg, Node, Note, Numbers, Op, Phase, SERVER, Timer};
+use crate::serving::lab as serving;
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<RpcLab>(&INFO);
@@ -18,9 +19,6 @@ pub static ENTRY: Entry = Entry::of::<RpcLab>(&INFO);
 pub static PANES: Panes = Panes::of::<RpcLab>(&INFO);
 
 const CALLS: PaneInfo = PaneInfo { id: "calls", title: "Calls", heading: "The latest calls" };
-
-/// As [`Mode`](super::Mode) has them.
-const MODES: [(&str, &str); 2] = [("at-least-once", "At least once"), ("at-most-once", "At most once")];
 
 /// How many messages are lost, of those on links that no command has changed.
 pub(super) const LOSS: ParamInfo = live(params::number("loss-ppm", "Message loss", 100_000, (0, 1_000_000), "ppm"));
@@ -47,7 +45,7 @@ static INFO: LabInfo = LabInfo {
         "Sun RPC",
     ],
     prompt: ("Was it executed?", "Clients have n1 add numbers. When no answer comes, they cannot know."),
-    actions: &[action("Lose half of all messages", || vec![cmd::set_text("loss-ppm", "500000")])],
+    actions: &[action("Lose half of all messages", || vec![cmd::set(LOSS, 500_000)])],
     hints: &[
         hint(
             Trigger::Given("loss-ppm"),
@@ -75,11 +73,11 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::CACHE_LOST_ON_RESTART),
     ],
     params: &[
-        choice("mode", "Calls are executed", &MODES).by_default(1),
+        param(Config::MODE),
         LOSS,
-        params::number("timeout-ms", "Timeout of a try", 200, (1, 60_000), "ms"),
-        live(params::number("call-every-ms", "Interval of calls (0 = off)", 100, (0, 60_000), "ms")),
-        params::number("window", "Items that may wait", 8, (1, 100), ""),
+        param(Config::TIMEOUT_MS),
+        param(Config::CALL_EVERY_MS),
+        param(Config::WINDOW),
         LATENCY.by_default_range(20, 30),
         DISK_SYNC,
         DISTANCE,
@@ -93,7 +91,7 @@ static INFO: LabInfo = LabInfo {
             .of_anybody(),
         op("shut-down", "Shut down", "The server refuses new calls, ends those that it has begun, and stops."),
     ],
-    metrics: &METRICS,
+    metrics: RpcMetrics::IDS,
     speed: 0.15,
     showcase: Showcase {
         from_us: 60_000,
@@ -181,16 +179,7 @@ impl Lab for RpcLab {
         stage.links.retain(|link| link.a == SERVER.index());
     }
 
-    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        let shape = match msg {
-            Msg::Call { .. } => MessageShape::Triangle,
-            Msg::Result { .. } => MessageShape::Diamond,
-            Msg::Refused { .. } => MessageShape::Square,
-            Msg::Pull { .. } => MessageShape::Ring,
-            Msg::Item { .. } => MessageShape::Circle,
-        };
-        (shape, None)
-    }
+    lab::derived!(message_look);
 
     /// Of n1 how it `is`, how many calls it has `executed`, and how many are `running`; of a client whether it `waits` for
     /// an answer, the `outcome` of its last call, and what that `returned`.
@@ -208,25 +197,13 @@ impl Lab for RpcLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg: Msg::Call { numbers, .. } } => {
-                format!("{me} is to add {} for {}", equation(*numbers, "?"), names.of(id.from))
-            }
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Request, .. } => format!("{me} has n1 add something"),
-            Event::Timer { timer: Timer::TimeOut, .. } => format!("{me} has no answer, and calls again"),
-            Event::Timer { timer: Timer::Consume, .. } => format!("{me} has consumed an item"),
-            Event::Timer { timer: Timer::Pull, .. } => format!("{me} asks for the items that are missing"),
-            _ => format!("{me} cannot do that now"),
-        };
-        let text =
-            told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Narration::new(text).counted(("message", "messages"))
+        from_notes(record, |note| narrate_note(note, names))
+            .unwrap_or_else(|| narrate_event(record, names))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &RpcOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -270,27 +247,40 @@ fn row(seen: &Seen, names: &Names) -> Row {
     Row::new(Item::new(format!("{a} + {b}")), cells.map(|item| vec![item]).into())
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg: Msg::Call { numbers, .. } } => {
+            routine(format!("is to add {} for {}", equation(*numbers, "?"), names.of(id.from)))
+        }
+        Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Request, .. } => routine("has n1 add something"),
+        Event::Timer { timer: Timer::TimeOut, .. } => routine("has no answer, and calls again"),
+        Event::Timer { timer: Timer::Consume, .. } => routine("has consumed an item"),
+        Event::Timer { timer: Timer::Pull, .. } => routine("asks for the items that are missing"),
+        _ => routine("cannot do that now"),
+    }
+}
+
+fn narrate_note(note: &Note, names: &Names) -> Narration {
     match note {
-        Note::Executed { client, .. } => {
-            (format!("{me} has executed a call of {}", names.of(*client)), Weight::Routine)
+        Note::Executed { client, .. } => routine(format!("has executed a call of {}", names.of(*client))),
+        Note::Repeated { client, .. } => {
+            event(format!("has executed this call before, and answers {} as it did then", names.of(*client)))
         }
-        Note::Repeated { client, .. } => (
-            format!("{me} has executed this call before, and answers {} as it did then", names.of(*client)),
-            Weight::Event,
-        ),
-        Note::ShuttingDown => (format!("{me} shuts down: it refuses new calls"), Weight::Milestone),
-        Note::Stopped => (format!("{me} has ended its calls, and stops"), Weight::Milestone),
-        Note::Started => (format!("{me} starts again"), Weight::Milestone),
+        Note::ShuttingDown => milestone("shuts down").because("it refuses new calls"),
+        Note::Stopped => milestone("has ended its calls, and stops"),
+        Note::Started => milestone("starts again"),
         Note::Ended { numbers, sum: Some(sum), .. } => {
-            (format!("{me} has its answer: {}", equation(*numbers, &sum.to_string())), Weight::Routine)
+            routine("has its answer").because(equation(*numbers, &sum.to_string()))
         }
-        Note::Ended { numbers: (a, b), outcome: Outcome::TimedOut, .. } => {
-            (format!("{me} gives up on {a} + {b}: no result has come, and it may have been executed"), Weight::Event)
-        }
+        Note::Ended { numbers: (a, b), outcome: Outcome::TimedOut, .. } => event(format!("gives up on {a} + {b}"))
+            .plural(format!("give up on {a} + {b}"))
+            .because("no result has come, and it may have been executed"),
         Note::Ended { numbers: (a, b), .. } => {
-            (format!("{me}’s call {a} + {b} is refused: n1 is shutting down or stopped"), Weight::Event)
+            event(format!("call {a} + {b} is refused")).possessive_curly().because("n1 is shutting down or stopped")
         }
-        Note::Streamed => (format!("{me} has all items of its stream"), Weight::Event),
+        Note::Streamed => event("has all items of its stream").plural("have all items of their streams"),
     }
 }

@@ -15,11 +15,12 @@
 
 mod lab;
 mod oracle;
+mod workload;
 
 use algorithms::traffic::Outcome;
 use sim::{
-    Actor, Disk, Flags, Fx, LinkProfile, Map, Named, NodeId, Operation, Param, ParamKey, Params, Protocol, RequestId,
-    Variants,
+    Actor, Disk, Flags, Fx, LinkProfile, Map, Message, Named, NodeId, Operation, Param, ParamKey, Params, Protocol,
+    RequestId, Variants, bug, cell,
 };
 
 pub use lab::{ENTRY, PANES};
@@ -36,20 +37,17 @@ const RESTART_US: u64 = 2_000_000;
 /// Clients try so often.
 const TRIES: u32 = 4;
 
-/// What draws are for.
-const DRAW_NUMBER: u32 = 1;
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Calls are executed", default = Mode::AtMostOnce)]
     mode: Mode,
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Timeout of a try", default = 200, bounds = 1..=60_000)]
     timeout_us: u64,
     /// From call to call of all clients together, in µs.
-    #[param("call-every-ms")]
+    #[param("call-every-ms", title = "Interval of calls (0 = off)", default = 100, bounds = 0..=60_000, live)]
     call_us: u64,
     /// How many items of a stream may wait at a client.
-    #[param]
+    #[param(title = "Items that may wait", default = 8, bounds = 1..=100)]
     window: u64,
     bugs: Bugs,
 }
@@ -58,11 +56,13 @@ struct Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Mode {
     #[default]
+    #[choice("At least once")]
     AtLeastOnce,
+    #[choice("At most once")]
     AtMostOnce,
 }
 
-/// Known mistakes. All off is as published.
+/// Bug flags. All off is the correct algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// A client waits for its answer without a timeout. One message is lost, and it waits for ever.
@@ -86,23 +86,27 @@ type CallId = (u32, u64);
 /// What is added.
 type Numbers = (u32, u32);
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Message)]
 enum Msg {
     #[named("add")]
+    #[kind(Request)]
     Call {
         id: CallId,
         numbers: Numbers,
     },
+    #[kind(Reply)]
     Result {
         id: CallId,
         sum: u32,
     },
     /// The server is shutting down or has stopped, and has not begun this try of the call.
     #[named("refused")]
+    #[kind(Refusal)]
     Refused {
         id: CallId,
     },
     /// A client has room for these items of its stream.
+    #[kind(Ack)]
     Pull {
         stream: u64,
         from: u64,
@@ -246,8 +250,8 @@ struct Server {
 }
 
 impl Server {
-    /// Whether a call needs no execution, because it has been answered, is being executed, or nobody waits for it any more.
-    fn knows(&self, client: NodeId, id: CallId, fx: &mut Fx<'_, Node>) -> bool {
+    /// Returns whether a call is a duplicate: answered, in progress, or superseded. Resends the reply if it has one.
+    fn deduplicate(&self, client: NodeId, id: CallId, fx: &mut Fx<'_, Node>) -> bool {
         let known = self.ledger.replies.get(&client);
         if let Some(&(_, sum)) = known.filter(|(newest, _)| *newest == id) {
             fx.note(Note::Repeated { client, id });
@@ -269,11 +273,9 @@ impl Server {
 
 impl Actor<Node> for Server {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut ledger = match disk.cell("ledger") {
-            Some(Cell::Ledger(ledger)) => ledger.clone(),
-            None => Ledger::default(),
-        };
-        if fx.config().bugs.cache_lost_on_restart {
+        let mut ledger = cell!(disk, Cell::Ledger).cloned().unwrap_or_default();
+        if bug!(fx, cache_lost_on_restart) {
+            // A retry of an executed call now looks like a new call.
             ledger.replies.clear();
         }
         Self { phase: Phase::Runs, ledger, running: Map::new(), came: 0 }
@@ -283,8 +285,8 @@ impl Actor<Node> for Server {
         let config = fx.config();
         match msg {
             Msg::Call { id, numbers } => {
-                let dedups = config.mode == Mode::AtMostOnce && !config.bugs.retry_without_dedup;
-                if dedups && self.knows(client, id, fx) {
+                if config.mode == Mode::AtMostOnce && !bug!(fx, retry_without_dedup) && self.deduplicate(client, id, fx)
+                {
                     return;
                 }
                 // Also once it has stopped: then whoever listens at its address does so.
@@ -305,7 +307,8 @@ impl Actor<Node> for Server {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         let Timer::Execute(number) = timer else {
             self.phase = Phase::Runs;
-            if fx.config().bugs.cache_lost_on_restart {
+            if bug!(fx, cache_lost_on_restart) {
+                // A graceful restart loses the replies too.
                 self.ledger.replies.clear();
             }
             return fx.note(Note::Started);
@@ -377,15 +380,17 @@ impl Client {
     fn attempt(&mut self, call: Waiting, fx: &mut Fx<'_, Node>) {
         self.call = Some(Waiting { tries: call.tries + 1, ..call });
         fx.send(SERVER, Msg::Call { id: call.id, numbers: call.numbers });
-        if !fx.config().bugs.no_timeout {
+        if !bug!(fx, no_timeout) {
             fx.set_timer(Timer::TimeOut, fx.config().timeout_us);
         }
     }
 
     fn end(&mut self, outcome: Outcome, sum: Option<u32>, fx: &mut Fx<'_, Node>) {
+        if bug!(fx, error_swallowed) && sum.is_none() {
+            // The caller cannot tell this from a real sum.
+            return self.end(Outcome::Succeeded, Some(0), fx);
+        }
         let Some(Waiting { id, numbers, .. }) = self.call.take() else { return };
-        let swallows = fx.config().bugs.error_swallowed && sum.is_none();
-        let (outcome, sum) = if swallows { (Outcome::Succeeded, Some(0)) } else { (outcome, sum) };
         self.last = Some((numbers, outcome, sum));
         fx.cancel_timer(Timer::TimeOut);
         fx.note(Note::Ended { id, numbers, outcome, sum });
@@ -428,10 +433,10 @@ impl Client {
         }
     }
 
-    /// Clients take turns: this one calls after so many intervals.
-    fn schedule_next_call(turns: u32, fx: &mut Fx<'_, Node>) {
-        if fx.me().0 <= CLIENTS && fx.config().call_us > 0 {
-            fx.set_timer(Timer::Request, fx.config().call_us * u64::from(turns));
+    /// Ends a call whose deadline has passed during a pause.
+    fn check_deadline(&mut self, fx: &mut Fx<'_, Node>) {
+        if self.call.is_some_and(|call| fx.monotonic_us() >= call.deadline_us) && !bug!(fx, no_timeout) {
+            self.time_out(fx);
         }
     }
 }
@@ -467,15 +472,7 @@ impl Actor<Node> for Client {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match (timer, &mut self.stream) {
-            (Timer::Request, _) => {
-                Self::schedule_next_call(CLIENTS, fx);
-                // After a pause the deadline may have passed.
-                if self.call.is_some_and(|call| fx.monotonic_us() >= call.deadline_us) && !fx.config().bugs.no_timeout {
-                    self.time_out(fx);
-                }
-                let numbers = (fx.draw(DRAW_NUMBER, 1, 9) as u32, fx.draw(DRAW_NUMBER, 1, 9) as u32);
-                self.add(numbers, fx);
-            }
+            (Timer::Request, _) => self.on_arrival(fx),
             (Timer::Consume, _) => self.consume(fx),
             // Something was lost: from the first item that is missing.
             (Timer::Pull, Some(stream)) => {

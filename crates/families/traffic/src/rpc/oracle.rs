@@ -2,9 +2,10 @@
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, World, Write};
+use check::{At, Board, Citations, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World, Write, cell};
 
 use super::{CallId, Cell, Mode, Msg, Node, Note, Numbers, SERVER, Timer};
 use crate::serving::sent;
@@ -21,18 +22,18 @@ const UNKNOWN: Property =
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 5] = [AT_MOST_ONCE, RESULTS, TERMINATION, REFUSAL, UNKNOWN];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 9] = [
-    "answered",
-    "timed-out",
-    "refused",
-    "executed",
-    "executed-twice",
-    "failed-but-executed",
-    "answered-from-cache",
-    "most-items-waiting",
-    "waiting",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct RpcMetrics {
+    pub answered: u64,
+    pub timed_out: u64,
+    pub refused: u64,
+    pub executed: u64,
+    pub executed_twice: u64,
+    pub failed_but_executed: u64,
+    pub answered_from_cache: u64,
+    pub most_items_waiting: u64,
+    pub waiting: u64,
+}
 
 /// So many calls are remembered.
 const KEPT: usize = 200;
@@ -45,6 +46,8 @@ const ROUNDING_US: u64 = 1_000;
 #[derive(Clone, Copy, Debug)]
 struct Pending {
     numbers: Numbers,
+    /// The step that sent its first try.
+    sent_step: u64,
     /// Its deadline by the client's clock, and in true time, in µs. There is none while the client is paused.
     deadline_us: u64,
     due_us: u64,
@@ -62,39 +65,53 @@ pub(super) struct Seen {
     duplicated: bool,
     /// What its client was told.
     pub ended: Option<(Outcome, Option<u32>)>,
+    /// The steps of its first try, its first execution and its end; 0 until then.
+    sent_step: u64,
+    executed_step: u64,
+    ended_step: u64,
+}
+
+/// One execution of a call.
+#[derive(Clone, Copy, Debug)]
+struct Execution {
+    client: NodeId,
+    id: CallId,
+    step: u64,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct RpcOracle {
     board: Board,
     /// The latest calls, the newest last.
-    pub calls: VecDeque<Seen>,
+    pub calls: LastN<Seen, KEPT>,
     /// The call that each client waits for.
     pending: Map<NodeId, Pending>,
     /// The calls that the server is executing, by their timers.
     running: Map<u64, (NodeId, CallId)>,
     /// Executions that are not on disk yet, and how many are.
-    fresh: VecDeque<(NodeId, CallId)>,
+    fresh: VecDeque<Execution>,
     durable: u64,
-    /// All metrics but the last.
-    counts: [u64; METRICS.len() - 1],
+    /// The last step in which the server crashed or shut down.
+    stop_step: u64,
+    counts: RpcMetrics,
 }
 
 impl RpcOracle {
     pub fn new(names: Names) -> Self {
         Self {
             board: Board::new(&PROPERTIES, names),
-            calls: VecDeque::new(),
+            calls: LastN::new(),
             pending: Map::new(),
             running: Map::new(),
             fresh: VecDeque::new(),
             durable: 0,
-            counts: [0; METRICS.len() - 1],
+            stop_step: 0,
+            counts: RpcMetrics::default(),
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
-        self.counts.into_iter().chain([self.pending.len() as u64]).collect()
+    pub fn metrics(&self) -> RpcMetrics {
+        RpcMetrics { waiting: self.pending.len() as u64, ..self.counts }
     }
 
     fn find(&mut self, client: NodeId, id: CallId) -> Option<&mut Seen> {
@@ -102,27 +119,49 @@ impl RpcOracle {
     }
 
     /// A client sends a call.
-    fn tries(&mut self, client: NodeId, id: CallId, numbers: Numbers) {
+    fn tries(&mut self, at: At, client: NodeId, id: CallId, numbers: Numbers) {
         if let Some(seen) = self.find(client, id) {
             seen.tries += 1;
             return;
         }
-        self.calls.push_back(Seen { client, id, numbers, tries: 1, executed: 0, duplicated: false, ended: None });
-        self.calls.drain(..self.calls.len().saturating_sub(KEPT));
+        self.calls.push(Seen {
+            client,
+            id,
+            numbers,
+            tries: 1,
+            executed: 0,
+            duplicated: false,
+            ended: None,
+            sent_step: at.step,
+            executed_step: 0,
+            ended_step: 0,
+        });
     }
 
     /// The server has executed a call, for good.
-    fn executes(&mut self, at: At, client: NodeId, id: CallId, mode: Mode) {
-        self.counts[3] += 1;
+    fn executes(&mut self, at: At, Execution { client, id, step }: Execution, mode: Mode) {
+        self.counts.executed += 1;
         let Some(seen) = self.find(client, id) else { return };
         seen.executed += 1;
-        let Seen { numbers: (a, b), executed, .. } = *seen;
+        if seen.executed == 1 {
+            seen.executed_step = step;
+        }
+        let Seen { numbers: (a, b), executed, executed_step, .. } = *seen;
         if executed == 2 {
-            self.counts[4] += 1;
-            let said = |names: &Names| format!("{} executes {a} + {b} of {} twice", names.of(SERVER), names.of(client));
+            self.counts.executed_twice += 1;
+            let said = |names: &Names| {
+                let stop_between = (executed_step..step).contains(&self.stop_step).then_some(self.stop_step);
+                Reason::new(format!("{} executes {a} + {b} of {} twice", names.of(SERVER), names.of(client)))
+                    .blames([SERVER])
+                    .involves([client])
+                    .cites([executed_step, step])
+                    .cites(stop_between)
+            };
             match mode {
-                Mode::AtMostOnce => self.board.violate(&AT_MOST_ONCE, at, said),
-                Mode::AtLeastOnce => self.board.concede(&AT_MOST_ONCE, at, "calls are executed at least once", said),
+                Mode::AtMostOnce => self.board.violate_with(&AT_MOST_ONCE, at, said),
+                Mode::AtLeastOnce => {
+                    self.board.concede_with(&AT_MOST_ONCE, at, "calls are executed at least once", said)
+                }
             }
         }
         if executed == 1 {
@@ -130,55 +169,74 @@ impl RpcOracle {
         }
     }
 
-    /// A call has ended for its client.
-    fn ends(&mut self, at: At, client: NodeId, id: CallId, (outcome, sum): (Outcome, Option<u32>)) {
+    /// A call has ended for its client. `source` is the node that produced the result.
+    fn ends(&mut self, at: At, client: NodeId, id: CallId, source: NodeId, (outcome, sum): (Outcome, Option<u32>)) {
         self.pending.remove(&client);
-        self.counts[match outcome {
-            Outcome::Succeeded => 0,
-            Outcome::TimedOut => 1,
-            _ => 2,
-        }] += 1;
+        match outcome {
+            Outcome::Succeeded => self.counts.answered += 1,
+            Outcome::TimedOut => self.counts.timed_out += 1,
+            _ => self.counts.refused += 1,
+        }
         let Some(seen) = self.find(client, id) else { return };
-        seen.ended = Some((outcome, sum));
-        let (a, b) = seen.numbers;
+        (seen.ended, seen.ended_step) = (Some((outcome, sum)), at.step);
+        let Seen { numbers: (a, b), sent_step, .. } = *seen;
         if let Some(sum) = sum.filter(|sum| *sum != a + b) {
-            self.board.violate(&RESULTS, at, |names| format!("{} gets {sum} for {a} + {b}", names.of(client)));
+            self.board.violate_with(&RESULTS, at, |names| {
+                Reason::new(format!("{} gets {sum} for {a} + {b}", names.of(client)))
+                    .blames([source])
+                    .involves([client, SERVER])
+                    .cites([sent_step])
+            });
         }
         self.find_unknown(at, client, id);
     }
 
     /// Whether a call that has failed was executed, which its client cannot know.
     fn find_unknown(&mut self, at: At, client: NodeId, id: CallId) {
-        let Some(&mut Seen { numbers: (a, b), executed: 1.., duplicated, ended: Some((outcome, None)), .. }) =
-            self.find(client, id)
-        else {
+        let Some(&mut seen) = self.find(client, id) else { return };
+        let Seen { numbers: (a, b), executed: 1.., duplicated, ended: Some((outcome, None)), .. } = seen else {
             return;
         };
-        self.counts[5] += 1;
+        self.counts.failed_but_executed += 1;
         let said = |names: &Names| {
             let (client, server) = (names.of(client), names.of(SERVER));
             let heard = if outcome == Outcome::Rejected { "was refused" } else { "got no answer to" };
             format!("{client} {heard} {a} + {b}, which {server} has executed")
         };
+        let steps = [seen.sent_step, seen.executed_step, seen.ended_step];
+        let reason = |names: &Names| Reason::new(said(names)).involves([client, SERVER]).cites(steps);
         if outcome != Outcome::Rejected {
             self.board.see(&UNKNOWN, at, said);
         } else if duplicated {
-            self.board.concede(
+            self.board.concede_with(
                 &REFUSAL,
                 at,
                 "the network has duplicated the call, and only one copy was refused",
-                said,
+                reason,
             );
         } else {
-            self.board.violate(&REFUSAL, at, said);
+            self.board.violate_with(&REFUSAL, at, reason);
         }
     }
 
     /// Reports on `board` the calls that are overdue.
     fn check_deadlines(pending: &Map<NodeId, Pending>, board: &mut Board, at: At) {
-        for (&client, &Pending { numbers: (a, b), .. }) in pending.iter().filter(|(_, call)| at.time_us > call.due_us) {
-            board.violate(&TERMINATION, at, |names| format!("{} still waits for {a} + {b}", names.of(client)));
+        for (&client, call) in pending.iter().filter(|(_, call)| at.time_us > call.due_us) {
+            let (a, b) = call.numbers;
+            board.violate_with(&TERMINATION, at, |names| {
+                Reason::new(format!("{} still waits for {a} + {b}", names.of(client)))
+                    .blames([client])
+                    .involves([SERVER])
+                    .cites([call.sent_step])
+            });
         }
+    }
+
+    /// The board at a given time. A deadline also passes when no step follows.
+    fn board_at(&self, now_us: u64) -> Board {
+        let mut board = self.board.clone();
+        Self::check_deadlines(&self.pending, &mut board, self.board.moment(now_us));
+        board
     }
 
     fn observe_server(&mut self, record: &Record<Node>, world: &World<Node>) {
@@ -200,19 +258,25 @@ impl RpcOracle {
                     Event::Timer { timer: Timer::Execute(number), .. },
                     sim::Outcome::Wrote { write: Write::Save(_), .. },
                 ) => {
-                    self.fresh.extend(self.running.remove(number));
+                    if let Some((client, id)) = self.running.remove(number) {
+                        self.fresh.push_back(Execution { client, id, step: record.step });
+                    }
                 }
-                (_, sim::Outcome::Noted(Note::Repeated { .. })) => self.counts[6] += 1,
+                (_, sim::Outcome::Noted(Note::Repeated { .. })) => self.counts.answered_from_cache += 1,
+                (_, sim::Outcome::Noted(Note::Stopped)) => self.stop_step = record.step,
                 _ => {}
             }
         }
-        let on_disk = world.disk(SERVER).cell("ledger").map_or(0, |Cell::Ledger(ledger)| ledger.executed);
+        let on_disk = cell!(world.disk(SERVER), Cell::Ledger).map_or(0, |ledger| ledger.executed);
         for _ in self.durable..on_disk {
-            if let Some((client, id)) = self.fresh.pop_front() {
-                self.executes(At::of(record), client, id, world.config().mode);
+            if let Some(execution) = self.fresh.pop_front() {
+                self.executes(At::of(record), execution, world.config().mode);
             }
         }
         self.durable = on_disk;
+        if matches!(record.event, Event::Command(Command::Crash(_))) {
+            self.stop_step = record.step;
+        }
         if !world.is_up(SERVER) {
             self.running.clear();
             self.fresh.clear();
@@ -225,18 +289,27 @@ impl RpcOracle {
             return;
         };
         let items = client.stream.map_or(0, |stream| stream.came.count_ones());
-        self.counts[7] = self.counts[7].max(items.into());
+        self.counts.most_items_waiting = self.counts.most_items_waiting.max(items.into());
         for note in record.notes() {
             if let Note::Ended { id, outcome, sum, .. } = *note {
-                self.ends(At::of(record), node, id, (outcome, sum));
+                let from_server = match record.event {
+                    Event::Deliver { msg: Msg::Result { sum: result, .. }, .. } => sum == Some(result),
+                    _ => false,
+                };
+                self.ends(At::of(record), node, id, if from_server { SERVER } else { node }, (outcome, sum));
             }
         }
         let clock = world.clock(node);
         let deadline_us = clock.monotonic_us(record.time_us) + TIMEOUTS * world.config().timeout_us + ROUNDING_US;
         for (_, msg) in sent(record, world) {
             if let Msg::Call { id, numbers } = *msg {
-                self.tries(node, id, numbers);
-                self.pending.entry(node).or_insert(Pending { numbers, deadline_us, due_us: u64::MAX });
+                self.tries(At::of(record), node, id, numbers);
+                self.pending.entry(node).or_insert(Pending {
+                    numbers,
+                    sent_step: record.step,
+                    deadline_us,
+                    due_us: u64::MAX,
+                });
             }
         }
         if let Some(call) = self.pending.get_mut(&node) {
@@ -265,42 +338,37 @@ impl Observer<Node> for RpcOracle {
 
 impl Oracle<Node> for RpcOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        // A deadline also passes when no step follows.
-        let mut board = self.board.clone();
-        Self::check_deadlines(&self.pending, &mut board, self.board.moment(now_us));
-        board.verdicts(now_us, |property| match *property {
-            AT_MOST_ONCE => format!("{} executions checked", self.counts[3]),
-            RESULTS => format!("{} results checked", self.counts[0]),
+        self.board_at(now_us).verdicts(now_us, |property| match *property {
+            AT_MOST_ONCE => format!("{} executions checked", self.counts.executed),
+            RESULTS => format!("{} results checked", self.counts.answered),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn citations(&self, property: &Property, now_us: u64) -> Option<Citations> {
+        self.board_at(now_us).citations(property, now_us)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use check::testing::at;
-    use sim::LinkChange;
 
-    use super::super::{ENTRY, Op, lab::RpcLab};
     use super::*;
-    use crate::serving::testing::violated_by;
 
     const C1: NodeId = NodeId(1);
     const FIRST: CallId = (0, 1);
+    const EXECUTION: Execution = Execution { client: C1, id: FIRST, step: 1 };
 
     /// c1 wants 2 + 3, and calls twice.
     fn oracle() -> RpcOracle {
         let mut oracle = RpcOracle::new(Names::servers_and_clients(1, 3));
-        oracle.tries(C1, FIRST, (2, 3));
-        oracle.tries(C1, FIRST, (2, 3));
+        oracle.tries(at(0), C1, FIRST, (2, 3));
+        oracle.tries(at(0), C1, FIRST, (2, 3));
         oracle
     }
 
@@ -311,49 +379,43 @@ mod tests {
     #[test]
     fn a_call_that_is_executed_twice_is_rejected() {
         let mut once = oracle();
-        once.executes(at(0), C1, FIRST, Mode::AtMostOnce);
-        once.executes(at(0), NodeId(2), FIRST, Mode::AtMostOnce);
+        once.executes(at(0), EXECUTION, Mode::AtMostOnce);
+        once.executes(at(0), Execution { client: NodeId(2), ..EXECUTION }, Mode::AtMostOnce);
         assert!(!once.violated());
-        once.executes(at(0), C1, FIRST, Mode::AtMostOnce);
+        once.executes(at(0), EXECUTION, Mode::AtMostOnce);
         assert_eq!(reason(&once, &AT_MOST_ONCE), "n1 executes 2 + 3 of c1 twice");
         // Where it was not promised, it is counted.
         let mut least = oracle();
-        (0..3).for_each(|_| least.executes(at(0), C1, FIRST, Mode::AtLeastOnce));
-        assert_eq!((least.violated(), least.metrics()[3], least.metrics()[4]), (false, 3, 1));
+        (0..3).for_each(|_| least.executes(at(0), EXECUTION, Mode::AtLeastOnce));
+        assert_eq!((least.violated(), least.metrics().executed, least.metrics().executed_twice), (false, 3, 1));
     }
 
     #[test]
     fn a_wrong_sum_is_rejected_and_an_error_is_not() {
         let mut oracle = oracle();
-        oracle.ends(at(0), C1, FIRST, (Outcome::TimedOut, None));
-        oracle.ends(at(0), C1, FIRST, (Outcome::Succeeded, Some(5)));
+        oracle.ends(at(0), C1, FIRST, C1, (Outcome::TimedOut, None));
+        oracle.ends(at(0), C1, FIRST, C1, (Outcome::Succeeded, Some(5)));
         assert!(!oracle.violated());
-        oracle.ends(at(0), C1, FIRST, (Outcome::Succeeded, Some(0)));
+        oracle.ends(at(0), C1, FIRST, C1, (Outcome::Succeeded, Some(0)));
         assert_eq!(reason(&oracle, &RESULTS), "c1 gets 0 for 2 + 3");
     }
 
     #[test]
-    fn violates_refusal_by_reporting_a_refused_retry_as_refused() {
-        // The first try is on its way until n1 has started again.
-        let latency = |us| {
-            let change = LinkChange { latency_us: Some((us, us)), ..LinkChange::default() };
-            Command::Link { from: C1, to: SERVER, both: false, change }
-        };
-        let script = [
-            (50, latency(2_500_000)),
-            (100, Command::Request { node: C1, op: Op::Add(2, 3) }),
-            (150, latency(25_000)),
-            (200, Command::Request { node: SERVER, op: Op::ShutDown }),
-        ];
-        let violated = violated_by::<RpcLab>(&ENTRY, "loss-ppm=0 call-every-ms=0", &script, 4_000, |record, _| {
-            if let Event::Deliver { msg: Msg::Refused { id }, .. } = record.event {
-                let ended = Note::Ended { id, numbers: (2, 3), outcome: Outcome::Rejected, sum: None };
-                record.outcomes.push(sim::Outcome::Noted(ended));
-            } else {
-                record.outcomes.retain(|outcome| !matches!(outcome, sim::Outcome::Noted(Note::Ended { .. })));
-            }
-        });
-        assert_eq!(violated, ["refusal"]);
+    fn a_second_execution_cites_the_first_and_the_crash_between_them() {
+        let mut oracle = oracle();
+        oracle.executes(at(2_000), EXECUTION, Mode::AtMostOnce);
+        oracle.stop_step = 3;
+        oracle.executes(at(6_000), Execution { step: 5, ..EXECUTION }, Mode::AtMostOnce);
+        let cited = oracle.citations(&AT_MOST_ONCE, 6_000).unwrap();
+        assert_eq!((cited.at_fault, cited.involved, cited.steps), (vec![SERVER], vec![C1], vec![1, 3, 5]));
+    }
+
+    #[test]
+    fn a_deadline_that_passes_between_steps_has_citations() {
+        let mut oracle = oracle();
+        oracle.pending.insert(C1, Pending { numbers: (2, 3), sent_step: 4, deadline_us: 9_000, due_us: 9_000 });
+        let cited = oracle.citations(&TERMINATION, 9_001).unwrap();
+        assert_eq!((cited.at_fault, cited.steps), (vec![C1], vec![4]));
     }
 
     #[test]
@@ -363,13 +425,13 @@ mod tests {
             for step in [executed_first, !executed_first] {
                 assert!(oracle.board.evidence(&UNKNOWN).is_none());
                 if step {
-                    oracle.executes(at(0), C1, FIRST, Mode::AtMostOnce);
+                    oracle.executes(at(0), EXECUTION, Mode::AtMostOnce);
                 } else {
-                    oracle.ends(at(0), C1, FIRST, (Outcome::TimedOut, None));
+                    oracle.ends(at(0), C1, FIRST, C1, (Outcome::TimedOut, None));
                 }
             }
             assert_eq!(reason(&oracle, &UNKNOWN), "c1 got no answer to 2 + 3, which n1 has executed");
-            assert_eq!(oracle.metrics()[5], 1);
+            assert_eq!(oracle.metrics().failed_but_executed, 1);
         }
     }
 }

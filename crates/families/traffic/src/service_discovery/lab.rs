@@ -7,7 +7,7 @@ use algorithms::traffic::Outcome;
 use lab::prelude::*;
 use view::pane::{Block, Column, Item, Lane, Lanes, Pattern, Row, Span, Table};
 
-use super::oracle::{DiscoveryOracle, METRICS, Standing};
+use super::oracle::{DiscoveryMetrics, DiscoveryOracle, InstanceState};
 use super::{Bugs, CLIENTS, Config, Msg, Node, Note, Op, Phase, REGISTRY, Registry, Timer};
 use crate::serving::lab as serving;
 
@@ -62,13 +62,13 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::DUPLICATE_REGISTRATION),
     ],
     params: &[
-        params::number("instances", "Instances", 4, (1, 100), ""),
-        params::number("heartbeat-ms", "Heartbeat", 2_000, (10, 60_000), "ms"),
-        params::number("expiry-ms", "Expiry", 5_000, (10, 600_000), "ms"),
-        switch("jitter", "Jitter of registrations", true),
-        params::number("crash-every-ms", "Interval of crashes (0 = off)", 12_000, (0, 600_000), "ms"),
-        live(params::number("cache-ms", "Clients keep lists for", 0, (0, 600_000), "ms")),
-        live(params::number("request-every-ms", "Interval of calls", 400, (10, 60_000), "ms")),
+        param(Config::INSTANCES),
+        param(Config::HEARTBEAT_MS),
+        param(Config::EXPIRY_MS),
+        param(Config::JITTER),
+        param(Config::CRASH_EVERY_MS),
+        param(Config::CACHE_MS),
+        param(Config::REQUEST_EVERY_MS),
         LATENCY,
         DISTANCE,
     ],
@@ -77,7 +77,7 @@ static INFO: LabInfo = LabInfo {
         op("stop", "Stop gracefully", "An instance deregisters, serves a little longer, and ends."),
         op("call", "Call", "A client calls one of the instances that are listed.").of_anybody(),
     ],
-    metrics: &METRICS,
+    metrics: DiscoveryMetrics::IDS,
     speed: 1.0,
     showcase: Showcase {
         commands: || vec![cmd::set(LATENCY, 120..=200).at_ms(0)],
@@ -183,16 +183,7 @@ impl Lab for DiscoveryLab {
         stage.links.retain(|link| link.a == REGISTRY.index() || is_instance(link.a) != is_instance(link.b));
     }
 
-    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        let shape = match msg {
-            Msg::Heartbeat => MessageShape::Circle,
-            Msg::Registered => MessageShape::Ring,
-            Msg::Register | Msg::Lookup(_) | Msg::Call(_) => MessageShape::Triangle,
-            Msg::Listed { .. } | Msg::Result(_) => MessageShape::Diamond,
-            Msg::Unknown | Msg::Deregister => MessageShape::Square,
-        };
-        (shape, None)
-    }
+    lab::derived!(message_look);
 
     fn carries(msg: &Msg) -> Option<u32> {
         if let Msg::Listed { instances, .. } = msg { Some(instances.len() as u32) } else { None }
@@ -212,25 +203,13 @@ impl Lab for DiscoveryLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Handle(visit), .. } => {
-                format!("{me} has handled a message from {}", names.of(visit.from))
-            }
-            Event::Timer { timer: Timer::Sweep, .. } => format!("{me} looks who has been silent for too long"),
-            Event::Timer { timer: Timer::Heartbeat, .. } => format!("{me} says that it is there"),
-            Event::Timer { timer: Timer::Request, .. } => format!("{me} wants to call an instance"),
-            Event::Timer { timer: Timer::TimeOut, .. } => format!("{me} gets no list, and goes by its last one"),
-            _ => format!("{me} cannot do that now"),
-        };
-        let text =
-            told(record, names, |note, me| Some(tell_note(note, me, names)), |me| (otherwise(me), Weight::Routine));
-        Narration::new(text).counted(("message", "messages"))
+        from_notes(record, |note| narrate_note(note, names))
+            .unwrap_or_else(|| narrate_event(record, names))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &DiscoveryOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -245,53 +224,64 @@ impl Lab for DiscoveryLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
-    match note {
-        Note::Registered(node) => (format!("{me} lists {} from now on", names.of(*node)), Weight::Event),
-        Note::Expired(node) => {
-            (format!("{me} removes {}: its heartbeats are missing", names.of(*node)), Weight::Milestone)
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Handle(visit), .. } => {
+            routine(format!("has handled a message from {}", names.of(visit.from)))
         }
-        Note::Deregistered(node) => (format!("{me} removes {}, which stops", names.of(*node)), Weight::Milestone),
-        Note::Is { phase } => {
-            let what = match phase {
-                Phase::Runs => "starts again",
-                Phase::Drains => "is about to stop, and deregisters",
-                Phase::Stopped => "has stopped",
-                Phase::Crashed => "crashes",
-            };
-            (format!("{me} {what}"), if phase.is_up() { Weight::Event } else { Weight::Milestone })
-        }
-        Note::Ended { instance, outcome } => match (instance, outcome) {
-            (Some(instance), Outcome::Succeeded) => {
-                (format!("{me} has its answer from {}", names.of(*instance)), Weight::Routine)
-            }
-            (Some(instance), _) => (format!("{me} gets no answer from {}", names.of(*instance)), Weight::Event),
-            (None, _) => (format!("{me} knows nobody whom it could call"), Weight::Event),
-        },
+        Event::Timer { timer: Timer::Sweep, .. } => routine("looks who has been silent for too long"),
+        Event::Timer { timer: Timer::Heartbeat, .. } => routine("says that it is there"),
+        Event::Timer { timer: Timer::Request, .. } => routine("wants to call an instance"),
+        Event::Timer { timer: Timer::TimeOut, .. } => routine("gets no list, and goes by its last one"),
+        _ => routine("cannot do that now"),
     }
 }
 
-/// How somebody who knows everything would mark it.
-const fn pattern(standing: Standing) -> Pattern {
-    match standing {
-        Standing::Listed => Pattern::Plain,
-        Standing::Stale => Pattern::Fault,
-        Standing::Missing => Pattern::Tentative,
-        Standing::Dead => Pattern::Down,
+fn narrate_note(note: &Note, names: &Names) -> Narration {
+    match *note {
+        Note::Registered(node) => event(format!("lists {} from now on", names.of(node))),
+        Note::Expired(node) => milestone(format!("removes {}", names.of(node))).because("its heartbeats are missing"),
+        Note::Deregistered(node) => milestone(format!("removes {}, which stops", names.of(node))),
+        Note::Is { phase: Phase::Runs } => event("starts again").plural("start again"),
+        Note::Is { phase: Phase::Drains } => {
+            event("is about to stop, and deregisters").plural("are about to stop, and deregister")
+        }
+        Note::Is { phase: Phase::Stopped } => milestone("has stopped"),
+        Note::Is { phase: Phase::Crashed } => milestone("crashes"),
+        Note::Ended { instance: Some(node), outcome: Outcome::Succeeded } => {
+            routine(format!("has its answer from {}", names.of(node)))
+        }
+        Note::Ended { instance: Some(node), .. } => event(format!("gets no answer from {}", names.of(node)))
+            .plural(format!("get no answer from {}", names.of(node))),
+        Note::Ended { instance: None, .. } => {
+            event("knows nobody whom it could call").plural("know nobody whom they could call")
+        }
     }
 }
 
-fn standing_item(standing: Standing) -> Item {
-    Item::new(standing.name()).pattern(pattern(standing))
+const fn pattern(state: InstanceState) -> Pattern {
+    match state {
+        InstanceState::Listed => Pattern::Plain,
+        InstanceState::Stale => Pattern::Fault,
+        InstanceState::Missing => Pattern::Tentative,
+        InstanceState::Dead => Pattern::Down,
+    }
 }
 
-/// How an instance stood over time.
+fn state_item(state: InstanceState) -> Item {
+    Item::new(state.name()).pattern(pattern(state))
+}
+
+/// An instance's state over time.
 fn lane(look: LabContext<'_, DiscoveryLab>, number: usize) -> Lane {
     let turns = look.oracle.turns.iter().filter(|turn| turn.1 == number);
     let mut spans: Vec<Span> = Vec::new();
-    for &(from, _, standing) in turns {
+    for &(from, _, state) in turns {
         spans.last_mut().into_iter().for_each(|last| last.until = Some(from));
-        spans.push(Span { item: standing_item(standing), from, until: None });
+        spans.push(Span { item: state_item(state), from, until: None });
     }
     spans.retain(|span| span.until.is_none_or(|until| until + WINDOW_US > look.world.time_us()));
     Lane { head: Item::node(look.names.of(Config::instance(number))), spans, ..Lane::default() }
@@ -314,10 +304,7 @@ fn heartbeats(look: LabContext<'_, DiscoveryLab>, shown: usize) -> Table {
     let row = |number: usize| {
         let node = Config::instance(number);
         let heard = registry.and_then(|registry| heard(registry, node));
-        Row::new(
-            Item::node(names.of(node)),
-            vec![vec![standing_item(oracle.standing(number))], heard.into_iter().collect()],
-        )
+        Row::new(Item::node(names.of(node)), vec![vec![state_item(oracle.state(number))], heard.into_iter().collect()])
     };
     Table {
         caption: "Whoever is silent beyond the dashed line is removed by the next sweep".into(),

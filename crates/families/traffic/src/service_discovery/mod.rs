@@ -14,9 +14,10 @@
 
 mod lab;
 mod oracle;
+mod workload;
 
 use algorithms::traffic::{Outcome, Service};
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, RequestId, Variants};
+use sim::{Actor, Disk, Flags, Fx, Map, Message, Named, NodeId, Operation, Params, Protocol, RequestId, Variants, bug};
 
 use crate::serving::{Station, Visit};
 
@@ -36,34 +37,34 @@ const RESTART_US: u64 = 10_000_000;
 /// An instance that stops serves for so much longer than clients keep their lists, in µs.
 const DRAIN_US: u64 = 1_000_000;
 
-/// What draws are for. Those of stations are below 10.
+/// RNG stream ids. Those of stations are below 10.
 const DRAW_JITTER: u32 = 10;
 const DRAW_CRASH: u32 = 11;
 const DRAW_INSTANCE: u32 = 12;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Instances", default = 4, bounds = 1..=100)]
     instances: u32,
-    #[param("heartbeat-ms")]
+    #[param("heartbeat-ms", title = "Heartbeat", default = 2_000, bounds = 10..=60_000)]
     heartbeat_us: u64,
-    #[param("expiry-ms")]
+    #[param("expiry-ms", title = "Expiry", default = 5_000, bounds = 10..=600_000)]
     expiry_us: u64,
-    #[param]
+    #[param(title = "Jitter of registrations", default = true)]
     jitter: bool,
     /// From one crash to the next, in µs: instances take turns. 0 for none.
-    #[param("crash-every-ms")]
+    #[param("crash-every-ms", title = "Interval of crashes (0 = off)", default = 12_000, bounds = 0..=600_000)]
     crash_us: u64,
     /// How long clients keep a list, in µs.
-    #[param("cache-ms")]
+    #[param("cache-ms", title = "Clients keep lists for", default = 0, bounds = 0..=600_000, live)]
     cache_us: u64,
     /// From request to request of all clients together, in µs.
-    #[param("request-every-ms")]
+    #[param("request-every-ms", title = "Interval of calls", default = 400, bounds = 10..=60_000, live)]
     request_us: u64,
     bugs: Bugs,
 }
 
-/// Known mistakes. All off is as published.
+/// Bug flags. All off is the correct algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// Instances are removed when they deregister, and never for silence: one that crashes is listed for ever.
@@ -92,28 +93,33 @@ impl Config {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Message)]
 enum Msg {
     /// From an instance: it is there from now on.
+    #[kind(Request)]
     Register,
     /// It is on the list.
+    #[kind(Ack)]
     Registered,
     /// It is still there.
     Heartbeat,
     /// It was not on the list.
+    #[kind(Refusal)]
     Unknown,
     /// It is about to stop.
+    #[kind(Refusal)]
     Deregister,
     /// From a client, about this call.
+    #[kind(Request)]
     Lookup(u64),
     /// Who is listed.
     #[named("list")]
-    Listed {
-        call: u64,
-        instances: Vec<NodeId>,
-    },
+    #[kind(Reply)]
+    Listed { call: u64, instances: Vec<NodeId> },
     /// From a client to an instance.
+    #[kind(Request)]
     Call(u64),
+    #[kind(Reply)]
     Result(u64),
 }
 
@@ -206,11 +212,15 @@ impl Registry {
     fn sweep(&mut self, fx: &mut Fx<'_, Node>) {
         self.swept_us = fx.monotonic_us();
         fx.set_timer(Timer::Sweep, fx.config().sweep_us());
-        if !fx.config().bugs.never_expires {
-            let silent = |heard_us: u64| heard_us + fx.config().expiry_us <= self.swept_us;
-            let gone: Vec<NodeId> =
-                self.list.iter().filter(|(_, heard_us)| silent(*heard_us)).map(|(instance, _)| *instance).collect();
-            gone.into_iter().for_each(|instance| self.remove(instance, Note::Expired(instance), fx));
+        if bug!(fx, never_expires) {
+            // A crashed instance never deregisters, so it stays listed.
+            return;
+        }
+        let silent = |heard_us: u64| heard_us + fx.config().expiry_us <= self.swept_us;
+        let expired: Vec<NodeId> =
+            self.list.iter().filter(|(_, heard_us)| silent(*heard_us)).map(|(instance, _)| *instance).collect();
+        for instance in expired {
+            self.remove(instance, Note::Expired(instance), fx);
         }
     }
 
@@ -240,7 +250,7 @@ impl Registry {
         match msg {
             Msg::Register => {
                 let known = self.renew(from, now_us);
-                if !known || fx.config().bugs.duplicate_registration {
+                if !known || bug!(fx, duplicate_registration) {
                     self.list.push((from, now_us));
                     fx.note(Note::Registered(from));
                 }
@@ -433,13 +443,6 @@ impl Client {
         fx.cancel_timer(Timer::TimeOut);
         fx.note(Note::Ended { instance, outcome });
     }
-
-    /// Clients take turns: this one calls after so many intervals.
-    fn schedule_next_call(turns: u32, fx: &mut Fx<'_, Node>) {
-        if fx.me().0 <= fx.config().instances + CLIENTS {
-            fx.set_timer(Timer::Request, fx.config().request_us * u64::from(turns));
-        }
-    }
 }
 
 impl Actor<Node> for Client {
@@ -466,10 +469,7 @@ impl Actor<Node> for Client {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match (timer, self.under_way) {
-            (Timer::Request, _) => {
-                Self::schedule_next_call(CLIENTS, fx);
-                self.begin(fx);
-            }
+            (Timer::Request, _) => self.on_arrival(fx),
             // An old list is better than none.
             (_, Some(Step::Asks)) => self.call(fx),
             (_, Some(Step::Calls(instance))) => self.end(Some(instance), Outcome::TimedOut, fx),

@@ -3,9 +3,10 @@
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Event, Named, NodeId, Observer, Record, Set, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Event, Map, Metrics, Named, NodeId, Observer, Record, World};
 
 use super::{Config, Msg, Node, Note, REGISTRY, Timer};
 use crate::serving::{Visit, sent};
@@ -34,16 +35,22 @@ const INACCURACY: Property =
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 6] = [COMPLETENESS, UNIQUE, LEASE, LAST_LIST, STALE, INACCURACY];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 6] =
-    ["detection-ms-max", "answered", "timed-out", "nobody-listed", "removed-alive", "longest-queue"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct DiscoveryMetrics {
+    pub detection_ms_max: u64,
+    pub answered: u64,
+    pub timed_out: u64,
+    pub nobody_listed: u64,
+    pub removed_alive: u64,
+    pub longest_queue: u64,
+}
 
 /// So many changes are kept to be looked at.
 const KEPT: usize = 200;
 
-/// How an instance stands, as far as anybody outside could know.
+/// Whether an instance is alive, and whether it is listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Named)]
-pub(super) enum Standing {
+pub(super) enum InstanceState {
     Listed,
     #[named("dead, listed")]
     Stale,
@@ -62,6 +69,11 @@ struct Seen {
     /// Until when the registry owes it a place on the list, by the same clock.
     lease_us: u64,
     listed: bool,
+    /// The steps in which it last died, and in which the registry last handled a message from it; 0 for never.
+    death_step: u64,
+    heard_step: u64,
+    /// The steps of its last two registrations.
+    registration_steps: [u64; 2],
 }
 
 #[derive(Clone, Debug)]
@@ -71,18 +83,15 @@ pub(super) struct DiscoveryOracle {
     /// The messages that have reached the registry since it started and that it has not handled, by their numbers there.
     inbox: VecDeque<(u64, Msg)>,
     delivered: u64,
-    /// The clients that have called an instance since they started.
-    callers: Set<NodeId>,
-    /// When instances came to stand otherwise, in µs, and how.
-    pub turns: VecDeque<(u64, usize, Standing)>,
+    /// The clients that have called an instance since they started, each with the step of its last call.
+    callers: Map<NodeId, u64>,
+    /// The latest state changes: the time in µs, the instance's number and its new state.
+    pub turns: LastN<(u64, usize, InstanceState), KEPT>,
     /// The longest time from a crash until the registry had removed the instance, in µs.
     detection_us: u64,
     now_us: u64,
     lists: u64,
-    /// Calls, by the metrics `answered`, `timed-out` and `nobody-listed`.
-    calls: [u64; 3],
-    removed_alive: u64,
-    longest_queue: u64,
+    counts: DiscoveryMetrics,
 }
 
 impl DiscoveryOracle {
@@ -93,56 +102,60 @@ impl DiscoveryOracle {
             seen: vec![Seen { dead_since_us: Some((0, 0)), ..Seen::default() }; instances as usize],
             inbox: VecDeque::new(),
             delivered: 0,
-            callers: Set::new(),
-            turns: VecDeque::new(),
+            callers: Map::new(),
+            turns: LastN::new(),
             detection_us: 0,
             now_us: 0,
             lists: 0,
-            calls: [0; 3],
-            removed_alive: 0,
-            longest_queue: 0,
+            counts: DiscoveryMetrics::default(),
         }
     }
 
-    /// How an instance stands.
-    pub fn standing(&self, number: usize) -> Standing {
+    pub fn state(&self, number: usize) -> InstanceState {
         match self.seen[number] {
-            Seen { listed: true, dead_since_us: None, .. } => Standing::Listed,
-            Seen { listed: true, .. } => Standing::Stale,
-            Seen { dead_since_us: None, .. } => Standing::Missing,
-            _ => Standing::Dead,
+            Seen { listed: true, dead_since_us: None, .. } => InstanceState::Listed,
+            Seen { listed: true, .. } => InstanceState::Stale,
+            Seen { dead_since_us: None, .. } => InstanceState::Missing,
+            _ => InstanceState::Dead,
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> DiscoveryMetrics {
         // A dead instance that is still listed has not been detected for so long already.
         let listed = self.seen.iter().filter(|seen| seen.listed);
         let waiting = listed.filter_map(|seen| Some(self.now_us - seen.dead_since_us?.0));
         let detection_us = waiting.fold(self.detection_us, u64::max);
-        let [answered, timed_out, nobody] = self.calls;
-        vec![detection_us / 1_000, answered, timed_out, nobody, self.removed_alive, self.longest_queue]
+        DiscoveryMetrics { detection_ms_max: detection_us / 1_000, ..self.counts }
     }
 
-    /// Changes what is known of an instance, and notes how it stands since.
+    /// Updates an instance, and records a change of its state.
     fn change(&mut self, at: At, number: usize, change: impl FnOnce(&mut Seen)) {
-        let before = self.standing(number);
+        let before = self.state(number);
         change(&mut self.seen[number]);
-        if self.standing(number) != before {
-            self.turns.push_back((at.time_us, number, self.standing(number)));
-            self.turns.drain(..self.turns.len().saturating_sub(KEPT));
+        if self.state(number) != before {
+            self.turns.push((at.time_us, number, self.state(number)));
         }
     }
 
     /// An instance is dead, or it is not.
     fn lives(&mut self, at: At, clock_us: u64, number: usize, lives: bool) {
         self.change(at, number, |seen| {
-            seen.dead_since_us = if lives { None } else { seen.dead_since_us.or(Some((at.time_us, clock_us))) };
+            if lives {
+                seen.dead_since_us = None;
+            } else if seen.dead_since_us.is_none() {
+                (seen.dead_since_us, seen.death_step) = (Some((at.time_us, clock_us)), at.step);
+            }
         });
     }
 
     /// The registry lists an instance, or removes it.
     fn lists(&mut self, at: At, number: usize, listed: bool) {
-        self.change(at, number, |seen| seen.listed = listed);
+        self.change(at, number, |seen| {
+            seen.listed = listed;
+            if listed {
+                seen.registration_steps = [seen.registration_steps[1], at.step];
+            }
+        });
     }
 
     /// The registry has removed an instance for want of heartbeats.
@@ -150,7 +163,7 @@ impl DiscoveryOracle {
         match self.seen[number].dead_since_us {
             Some((since_us, _)) => self.detection_us = self.detection_us.max(at.time_us - since_us),
             None => {
-                self.removed_alive += 1;
+                self.counts.removed_alive += 1;
                 let node = Config::instance(number);
                 self.board.see(&INACCURACY, at, |names| {
                     format!("{} removes {}, which is alive", names.of(REGISTRY), names.of(node))
@@ -166,11 +179,15 @@ impl DiscoveryOracle {
         let mut named = vec![false; self.seen.len()];
         for &node in list {
             let Some(number) = config.number_of(node) else { continue };
-            if std::mem::replace(&mut named[number], true) {
-                self.board
-                    .violate(&UNIQUE, at, |names| format!("{} lists {} twice", names.of(REGISTRY), names.of(node)));
-            }
             let seen = self.seen[number];
+            if std::mem::replace(&mut named[number], true) {
+                self.board.violate_with(&UNIQUE, at, |names| {
+                    Reason::new(format!("{} lists {} twice", names.of(REGISTRY), names.of(node)))
+                        .blames([REGISTRY])
+                        .involves([node])
+                        .cites(seen.registration_steps)
+                });
+            }
             let Some((since_us, since_clock_us)) = seen.dead_since_us else { continue };
             let said = |names: &Names| {
                 let dead_ms = (at.time_us - since_us) / 1_000;
@@ -178,15 +195,24 @@ impl DiscoveryOracle {
             };
             // What it said before its end may have come later.
             if clock_us >= since_clock_us.max(seen.heard_us) + config.expiry_us * 3 / 2 {
-                self.board.violate(&COMPLETENESS, at, said);
+                self.board.violate_with(&COMPLETENESS, at, |names| {
+                    Reason::new(said(names))
+                        .blames([REGISTRY])
+                        .involves([node])
+                        .cites([seen.heard_step, seen.death_step])
+                });
             } else {
                 self.board.see(&STALE, at, said);
             }
         }
         if let Some(number) = self.seen.iter().zip(named).position(|(seen, named)| !named && seen.lease_us > clock_us) {
             let node = Config::instance(number);
-            self.board.violate(&LEASE, at, |names| {
-                format!("{} leaves out {}, which is registered", names.of(REGISTRY), names.of(node))
+            self.board.violate_with(&LEASE, at, |names| {
+                let Seen { registration_steps: [_, registration_step], heard_step, .. } = self.seen[number];
+                Reason::new(format!("{} leaves out {}, which is registered", names.of(REGISTRY), names.of(node)))
+                    .blames([REGISTRY])
+                    .involves([node])
+                    .cites([registration_step, heard_step])
             });
         }
     }
@@ -197,7 +223,7 @@ impl DiscoveryOracle {
         let (config, handled) = (world.config(), self.inbox.pop_front());
         let Some(number) = config.number_of(visit.from) else { return };
         let seen = &mut self.seen[number];
-        seen.heard_us = clock_us;
+        (seen.heard_us, seen.heard_step) = (clock_us, record.step);
         let unknown = sent(record, world).any(|(_, msg)| *msg == Msg::Unknown);
         match handled {
             Some((_, Msg::Register | Msg::Heartbeat)) if !unknown => seen.lease_us = clock_us + config.expiry_us,
@@ -211,12 +237,14 @@ impl DiscoveryOracle {
         if !world.is_up(client) {
             self.callers.remove(&client);
         } else if sent(record, world).any(|(_, msg)| matches!(msg, Msg::Call(_))) {
-            self.callers.insert(client);
-        } else if self.callers.contains(&client)
+            self.callers.insert(client, record.step);
+        } else if let Some(&call_step) = self.callers.get(&client)
             && record.notes().any(|note| matches!(note, Note::Ended { instance: None, .. }))
         {
-            self.board.violate(&LAST_LIST, At::of(record), |names| {
-                format!("{} has dropped its list, and has nobody to call", names.of(client))
+            self.board.violate_with(&LAST_LIST, At::of(record), |names| {
+                Reason::new(format!("{} has dropped its list, and has nobody to call", names.of(client)))
+                    .blames([client])
+                    .cites([call_step])
             });
         }
     }
@@ -249,7 +277,7 @@ impl Observer<Node> for DiscoveryOracle {
                     self.inbox.push_back((self.delivered, msg.clone()));
                     let registry = world.node(REGISTRY).and_then(Node::registry);
                     let waiting = registry.map_or(0, |registry| registry.station.pool.queue().len());
-                    self.longest_queue = self.longest_queue.max(waiting as u64);
+                    self.counts.longest_queue = self.counts.longest_queue.max(waiting as u64);
                 }
                 _ => {}
             }
@@ -261,9 +289,9 @@ impl Observer<Node> for DiscoveryOracle {
                 Note::Deregistered(node) => number(node).into_iter().for_each(|number| self.lists(at, number, false)),
                 Note::Expired(node) => number(node).into_iter().for_each(|number| self.expires(at, number)),
                 Note::Ended { outcome, .. } => match outcome {
-                    Outcome::Succeeded => self.calls[0] += 1,
-                    Outcome::TimedOut => self.calls[1] += 1,
-                    _ => self.calls[2] += 1,
+                    Outcome::Succeeded => self.counts.answered += 1,
+                    Outcome::TimedOut => self.counts.timed_out += 1,
+                    _ => self.counts.nobody_listed += 1,
                 },
                 Note::Is { .. } => {}
             }
@@ -284,23 +312,16 @@ impl Oracle<Node> for DiscoveryOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use check::testing::at;
-    use sim::Command;
 
-    use super::super::{ENTRY, lab::DiscoveryLab};
     use super::*;
-    use crate::serving::testing::{replace_sent, violated_by};
 
     const N2: NodeId = Config::instance(0);
     const N3: NodeId = Config::instance(1);
@@ -332,6 +353,8 @@ mod tests {
         assert!(!oracle.violated());
         oracle.gives(at(8_500_000), 8_500_000, &[N3, N2], &config);
         assert_eq!(reason(&oracle, &COMPLETENESS), "n1 lists n2, which has been dead for 7500 ms");
+        let cited = oracle.citations(&COMPLETENESS, 8_500_000).unwrap();
+        assert_eq!((cited.at_fault, cited.involved, cited.steps), (vec![REGISTRY], vec![N2], vec![1_000]));
     }
 
     #[test]
@@ -357,47 +380,14 @@ mod tests {
     fn detection_takes_from_the_crash_to_the_removal() {
         let (mut oracle, _) = trace();
         oracle.now_us = 3_000_000;
-        assert_eq!(oracle.metrics()[0], 2_000, "and is not over");
+        assert_eq!(oracle.metrics().detection_ms_max, 2_000, "and is not over");
         oracle.expires(at(7_000_000), 0);
         oracle.now_us = 9_000_000;
-        assert_eq!((oracle.metrics()[0], oracle.removed_alive), (6_000, 0));
+        assert_eq!((oracle.metrics().detection_ms_max, oracle.counts.removed_alive), (6_000, 0));
         oracle.expires(at(9_000_000), 1);
-        assert_eq!((oracle.metrics()[0], oracle.removed_alive), (6_000, 1));
+        assert_eq!((oracle.metrics().detection_ms_max, oracle.counts.removed_alive), (6_000, 1));
         assert_eq!(reason(&oracle, &INACCURACY), "n1 removes n3, which is alive");
         let turns: Vec<_> = oracle.turns.iter().skip(4).map(|turn| turn.2).collect();
-        assert_eq!(turns, [Standing::Stale, Standing::Dead, Standing::Missing]);
-    }
-
-    #[test]
-    fn violates_lease_by_leaving_a_registered_instance_off_the_list() {
-        let violated = violated_by::<DiscoveryLab>(&ENTRY, "crash-every-ms=0", &[], 3_000, |record, world| {
-            replace_sent(record, world, |msg| {
-                let Msg::Listed { call, instances } = msg else { return None };
-                Some(Msg::Listed {
-                    call: *call,
-                    instances: instances.iter().copied().filter(|&node| node != N3).collect(),
-                })
-            });
-        });
-        assert_eq!(violated, ["lease"]);
-    }
-
-    #[test]
-    fn violates_last_known_list_by_adopting_the_empty_list_of_a_restarted_registry() {
-        let restart = [(2_500, Command::Crash(REGISTRY)), (2_600, Command::Restart(REGISTRY))];
-        let violated = violated_by::<DiscoveryLab>(
-            &ENTRY,
-            "crash-every-ms=0 jitter=off",
-            &restart,
-            5_000,
-            |record, _| {
-                if matches!(&record.event, Event::Deliver { msg: Msg::Listed { instances, .. }, .. } if instances.is_empty())
-                {
-                    record.outcomes =
-                        vec![sim::Outcome::Noted(Note::Ended { instance: None, outcome: Outcome::Rejected })];
-                }
-            },
-        );
-        assert_eq!(violated, ["last-known-list"]);
+        assert_eq!(turns, [InstanceState::Stale, InstanceState::Dead, InstanceState::Missing]);
     }
 }

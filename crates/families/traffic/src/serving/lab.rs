@@ -1,4 +1,4 @@
-//! What the labs of this family offer and draw alike.
+//! Narration and drawings that the traffic labs share.
 
 use lab::prelude::*;
 use sim::Protocol;
@@ -7,16 +7,10 @@ use view::stage::{Pool, Running, Waiting};
 
 use super::{Station, Times, quantiles};
 
-/// How many requests come in a second, from all clients together.
-pub(crate) const ARRIVALS_PER_S: ParamInfo =
-    live(params::number("arrivals-per-s", "Requests per second", 100, (1, 100_000), ""));
-/// How long a worker needs for one.
-pub(crate) const SERVICE_MS: ParamInfo = live(params::number("service-ms", "Mean service time", 50, (1, 60_000), "ms"));
-/// How both are spread, in the order of [`algorithms::traffic::Arrivals`] and [`algorithms::traffic::Service`].
-pub(crate) const ARRIVALS: ParamInfo =
-    choice("arrivals", "Requests come", &[("constant", "evenly"), ("poisson", "by chance (Poisson)")]).by_default(1);
-pub(crate) const SERVICE: ParamInfo =
-    choice("service", "Service times", &[("constant", "all equal"), ("exponential", "exponential")]).by_default(1);
+/// Narrates a delivery that has no note.
+pub(crate) fn narrate_delivery(sender: &str, msg: &impl Named) -> Narration {
+    routine(format!("hears from {sender}")).because(msg.name())
+}
 
 /// A station as it is drawn.
 pub(crate) fn pool<P: Protocol>(

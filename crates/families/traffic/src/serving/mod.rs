@@ -1,50 +1,25 @@
-//! What systems of this family share: clients whose requests come by chance, and stations where these wait for workers.
-//! `requests.rs` measures requests at their clients, `times.rs` keeps response times, and `lab.rs` draws all that.
+//! Shared by the traffic labs: a `Station` is a pool of workers behind a bounded queue. `workload.rs` generates requests,
+//! `requests.rs` measures them at their clients, `times.rs` keeps response times, and `lab.rs` draws them.
 
 pub(crate) mod lab;
 mod requests;
-#[cfg(test)]
-#[path = "common/testing.rs"]
-pub(crate) mod testing;
 mod times;
+mod workload;
 
-use algorithms::traffic::{Arrivals, Call, Discipline, Pool, Service, random};
+use algorithms::traffic::{Call, Discipline, Pool, Service, random};
 use sim::{Fx, NodeId, Protocol};
 
 pub(crate) use requests::{RequestKey, Requests, sent};
 pub(crate) use times::{Times, mean_us, quantiles};
+pub(crate) use workload::{CLIENTS, Client, Source};
 
-/// So many clients share the requests.
-pub(crate) const CLIENTS: u32 = 3;
+/// The arrival processes and service time distributions on offer, in the order of their enums.
+pub(crate) const ARRIVAL_CHOICES: [(&str, &str); 2] = [("constant", "evenly"), ("poisson", "by chance (Poisson)")];
+pub(crate) const SERVICE_CHOICES: [(&str, &str); 2] = [("constant", "all equal"), ("exponential", "exponential")];
 
-/// What draws are for. Those of systems begin at 10.
+/// RNG stream ids. Those of the labs start at 10.
 const DRAW_ARRIVAL: u32 = 1;
 const DRAW_SERVICE: u32 = 2;
-
-/// When a client sends its requests.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(crate) struct Source {
-    /// How many gaps there were.
-    gaps: u64,
-    /// What whole µs have left of the gaps before, so that many a second are as many as they should be.
-    rest_ns: u64,
-}
-
-impl Source {
-    /// The time until the next request, in µs, if all clients together send so many a second. At equal distances they
-    /// take turns, and this client has this one, from 1.
-    pub fn gap_us<P: Protocol>(&mut self, arrivals: Arrivals, per_s: u64, turn: u32, fx: &mut Fx<'_, P>) -> u64 {
-        let every_ns = 1_000_000_000 / per_s.max(1);
-        let gap_ns = match (arrivals, self.gaps) {
-            (Arrivals::Constant, 0) => every_ns * u64::from(turn),
-            _ => arrivals.gap_us(every_ns * u64::from(CLIENTS), self.gaps, random(DRAW_ARRIVAL, fx)),
-        };
-        self.gaps += 1;
-        let gap_ns = gap_ns.saturating_add(self.rest_ns);
-        self.rest_ns = gap_ns % 1_000;
-        gap_ns / 1_000
-    }
-}
 
 /// A request at a station.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -91,12 +66,4 @@ impl Station {
             fx.set_timer(timer(call.id), takes_us);
         }
     }
-}
-
-/// A client: its requests, and how many of them have been answered, well or not.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(crate) struct Client {
-    pub source: Source,
-    pub sent: u64,
-    pub answered: u64,
 }

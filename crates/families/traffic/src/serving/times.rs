@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use algorithms::traffic::Histogram;
 
 /// How long requests took.
@@ -11,7 +12,7 @@ pub(crate) struct Times {
     /// Of each of the last seconds in which some ended: its end, in µs, and [`Times::QUANTILES_PPM`], in µs.
     pub seconds: VecDeque<(u64, [u64; 3])>,
     /// The last [`Times::RECENT_S`] of these seconds, in full.
-    recent: VecDeque<(u64, Histogram)>,
+    recent: LastN<(u64, Histogram), { Times::RECENT_S as usize }>,
     second: Histogram,
     until_us: u64,
 }
@@ -30,8 +31,7 @@ impl Times {
         if now_us >= self.until_us {
             if self.second.count() > 0 {
                 self.seconds.push_back((self.until_us, quantiles(&self.second)));
-                self.recent.push_back((self.until_us, std::mem::take(&mut self.second)));
-                self.recent.drain(..self.recent.len().saturating_sub(Self::RECENT_S as usize));
+                self.recent.push((self.until_us, std::mem::take(&mut self.second)));
             }
             self.until_us = (now_us / Self::SECOND_US + 1) * Self::SECOND_US;
             while self.seconds.front().is_some_and(|second| second.0 + Self::KEPT * Self::SECOND_US < now_us) {

@@ -1,30 +1,17 @@
 //! What caches are said to do, held against the lab.
 
-use session::{Run, Session};
 use sim::testing::Bench;
+use testkit::{Scenario, notes_mut};
 
 use super::*;
 
-/// A run that has been played for so many seconds.
-fn play(variant: &str, settings: &str, commands: &Value, until_s: u64) -> Session {
-    let mut run = Run { variant: INFO.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_s * 1_000_000);
-    session
-}
-
-fn metric(session: &Session, key: &str) -> u64 {
-    session.metrics()[key].as_u64().unwrap()
+fn scenario() -> Scenario<CacheLab> {
+    Scenario::new(&ENTRY)
 }
 
 /// Some of the metrics after a minute without writes.
 fn minute<const N: usize>(variant: &str, settings: &str, keys: [&str; N]) -> [u64; N] {
-    let session = play(variant, &format!("write-every-ms=0 {settings}"), &json!([]), 60);
-    keys.map(|key| metric(&session, key))
+    scenario().variant(variant).set("write-every-ms=0").set(settings).run_until_ms(60_000).metrics(keys)
 }
 
 #[test]
@@ -47,7 +34,7 @@ fn a_version_that_is_still_right_takes_a_tenth_of_the_time() {
 fn a_value_that_is_written_through_is_not_fetched_again() {
     let calls = |policy: &str| {
         let settings = format!("policy={policy} write-every-ms=500 ttl-ms=10000");
-        metric(&play("correct", &settings, &json!([]), 60), "origin-calls")
+        scenario().set(&settings).run_until_ms(60_000).metric("origin-calls")
     };
     let (aside, through) = (calls("aside"), calls("write-through"));
     assert!(through <= 3 && aside > 60, "{aside} calls, and {through}");
@@ -55,7 +42,8 @@ fn a_value_that_is_written_through_is_not_fetched_again() {
 
 #[test]
 fn mistakes_show_old_values_until_these_expire() {
-    let stale_ms = |variant| metric(&play(variant, "write-every-ms=300", &json!([]), 60), "stale-max-ms");
+    let stale_ms =
+        |variant| scenario().variant(variant).set("write-every-ms=300").run_until_ms(60_000).metric("stale-max-ms");
     // From the moment at which n2 has the new value to that at which n1 has heard of it.
     assert!(stale_ms("correct") <= 35);
     for variant in ["invalidate-before-commit", "stale-refill"] {
@@ -66,24 +54,20 @@ fn mistakes_show_old_values_until_these_expire() {
 
 #[test]
 fn without_its_cache_the_database_gets_everything() {
-    let crash = json!([{"at_us": 5_000_000, "do": "crash", "node": "n1"}]);
-    let session = play("correct", "write-every-ms=0", &crash, 10);
+    let run = scenario().set("write-every-ms=0").at_ms(5_000, cmd::crash("n1")).run_until_ms(10_000);
     // 100 reads a second, of which n2 can answer 20.
-    assert!(metric(&session, "origin-calls") > 400 && metric(&session, "failed") > 200);
+    assert!(run.metric("origin-calls") > 400 && run.metric("failed") > 200);
 }
 
 #[test]
 fn a_line_that_is_as_long_as_a_ttl_keeps_itself_up_until_only_one_fetches() {
-    let restart = json!([
-        {"at_us": 4_000_000, "do": "crash", "node": "n1"},
-        {"at_us": 4_500_000, "do": "restart", "node": "n1"}
-    ]);
+    let restart = scenario().set("write-every-ms=0").at_ms(4_000, cmd::crash("n1")).at_ms(4_500, cmd::restart("n1"));
     // How many reads fail in the last five seconds of twenty.
     let failing = |settings: &str| {
-        let mut session = play("correct", &format!("write-every-ms=0 {settings}"), &restart, 15);
-        let before = metric(&session, "failed");
-        session.seek(20_000_000);
-        metric(&session, "failed") - before
+        let mut run = restart.clone().set(settings).run_until_ms(15_000);
+        let before = run.metric("failed");
+        run.run_until_ms(20_000);
+        run.metric("failed") - before
     };
     assert!(failing("single-flight=off") > 300);
     assert_eq!((failing("single-flight=on"), failing("single-flight=off ttl-ms=10000")), (0, 0));
@@ -112,4 +96,33 @@ fn a_delete_ends_the_right_to_fill_in_what_was_read_before() {
     assert_eq!(bench.message(C2, Msg::Get { read: 7, key: 1 }).sent()[0].msg, Msg::Wait(7));
     let filled = bench.message(C1, Msg::Fill { key: 1, lease_us: new_us, version: 2 });
     assert_eq!(filled.sent()[0].msg, Msg::Hit { read: 7, version: 2 });
+}
+
+#[test]
+fn violates_bounded_staleness_by_keeping_a_value_beyond_its_ttl() {
+    // The writer crashes before it can delete the value, so only the TTL ends it.
+    let lost_delete = scenario()
+        .set("write-every-ms=0")
+        .at_ms(1_000, cmd::request("c1", Op::Write(1)))
+        .at_ms(1_001, cmd::crash("c1"));
+    let run = lost_delete.mutant_until_ms(4_000, |record, _| {
+        for note in notes_mut(record) {
+            if let Note::Got { version, .. } = note {
+                *version = 1;
+            }
+        }
+    });
+    assert_eq!(run.violated(), ["bounded-staleness"]);
+}
+
+#[test]
+fn violates_availability_by_failing_every_cache_miss() {
+    let run = scenario().mutant_until_ms(14_000, |record, _| {
+        for note in notes_mut(record) {
+            if let Note::Got { read, hit: false, .. } = *note {
+                *note = Note::Failed(read);
+            }
+        }
+    });
+    assert_eq!(run.violated(), ["availability"]);
 }

@@ -1,32 +1,20 @@
 //! Who gets a new version, and what it costs them.
 
-use session::{Run, Session};
+use testkit::Scenario;
 
 use super::*;
 
-/// A run that has been played for so long.
-fn play(variant: &str, settings: &str, commands: &Value, until_us: u64) -> Session {
-    let mut run = Run { variant: INFO.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_us);
-    session
-}
-
-fn metric(session: &Session, key: &str) -> u64 {
-    session.metrics()[key].as_u64().unwrap()
+fn scenario() -> Scenario<CanaryLab> {
+    Scenario::new(&ENTRY)
 }
 
 #[test]
 fn as_many_users_as_were_said_have_the_new_version() {
     for percent in [0, 1, 5, 20, 50, 100] {
-        let session = play("correct", &format!("percent={percent}"), &json!([]), 10_000_000);
-        let (served, wanted) = (metric(&session, "served-new-ppm"), percent * 10_000);
+        let run = scenario().set(&format!("percent={percent}")).run_until_ms(10_000);
+        let (served, wanted) = (run.metric("served-new-ppm"), percent * 10_000);
         assert!(served.abs_diff(wanted) <= 20_000 && (served > 0) == (percent > 0), "{percent} %: {served} ppm");
-        assert_eq!(metric(&session, "share-percent"), percent, "nothing rolls out by itself");
+        assert_eq!(run.metric("share-percent"), percent, "nothing rolls out by itself");
     }
 }
 
@@ -40,11 +28,11 @@ fn the_place_of_a_user_is_a_crc_32_mod_100() {
 
 #[test]
 fn nobody_flips_back_while_the_share_grows() {
-    let set = |at_us: u64, percent: u64| json!({"at_us": at_us, "do": "set", "key": "percent", "value": percent});
-    let growing: Value = (0..=100).step_by(5).map(|percent| set(percent * 200_000, percent)).collect();
+    let growing = scenario()
+        .commands((0..=100).step_by(5).map(|percent| cmd::set(Config::PERCENT, percent).at_ms(percent * 200)));
     let flipped = |variant, strategy| {
         let settings = format!("arrivals-per-s=500 strategy={strategy}");
-        metric(&play(variant, &settings, &growing, 25_000_000), "users-flipped-back")
+        growing.clone().variant(variant).set(&settings).run_until_ms(25_000).metric("users-flipped-back")
     };
     assert_eq!(flipped("correct", "canary"), 0);
     let (random, rolling) = (flipped("random-per-request", "canary"), flipped("correct", "rolling"));
@@ -54,9 +42,9 @@ fn nobody_flips_back_while_the_share_grows() {
 /// How many users see an error until a version that fails for half of all requests is rolled back.
 fn users_failed(strategy: &str) -> u64 {
     let settings = format!("strategy={strategy} rollout=on new-fails-percent=50");
-    let session = play("correct", &settings, &json!([]), 30_000_000);
-    assert_eq!(metric(&session, "share-percent"), 0, "{strategy} is rolled back");
-    metric(&session, "users-failed")
+    let run = scenario().set(&settings).run_until_ms(30_000);
+    assert_eq!(run.metric("share-percent"), 0, "{strategy} is rolled back");
+    run.metric("users-failed")
 }
 
 #[test]
@@ -68,16 +56,35 @@ fn a_canary_spares_nearly_everybody() {
 #[test]
 fn a_version_that_works_gets_to_everybody() {
     for strategy in ["canary", "blue-green", "rolling"] {
-        let session = play("correct", &format!("strategy={strategy} rollout=on"), &json!([]), 30_000_000);
-        assert_eq!((metric(&session, "share-percent"), metric(&session, "failed")), (100, 0), "{strategy}");
+        let run = scenario().set(&format!("strategy={strategy} rollout=on")).run_until_ms(30_000);
+        assert_eq!((run.metric("share-percent"), run.metric("failed")), (100, 0), "{strategy}");
     }
 }
 
 #[test]
 fn without_the_release_in_the_hash_the_same_people_are_always_first() {
-    let release = |number: u64| json!({"at_us": number * 10_500_000, "do": "request", "node": "n1", "op": "release"});
-    let releases: Value = (1..=4).map(release).collect();
-    let always = |variant| metric(&play(variant, "percent=1", &releases, 52_500_000), "users-always-first");
+    let release = |number: u64| cmd::request("n1", Op::Release).at_ms(number * 10_500);
+    let releases = scenario().set("percent=1").commands((1..=4).map(release));
+    let always = |variant| releases.clone().variant(variant).run_until_ms(52_500).metric("users-always-first");
     assert_eq!(always("correct"), 0);
     assert!((5..=20).contains(&always("unsalted-hash")), "{}", always("unsalted-hash"));
+}
+
+/// The servers of the new version fail every call, and the router does not notice.
+fn overlook_errors(record: &mut Record<Node>, _: &World<Node>) {
+    if let Event::Deliver { id, msg: Msg::Result { ok, .. } } = &mut record.event {
+        *ok = id.from.index() <= SERVERS / 2;
+    }
+}
+
+#[test]
+fn violates_guarded_rollout_by_advancing_despite_errors() {
+    let run = scenario().set("rollout=on percent=50 step-ms=100").mutant_until_ms(1_500, overlook_errors);
+    assert_eq!(run.violated(), ["guarded-rollout"]);
+}
+
+#[test]
+fn violates_timely_rollback_by_keeping_a_failing_version() {
+    let run = scenario().set("rollout=on percent=100").mutant_until_ms(3_000, overlook_errors);
+    assert_eq!(run.violated(), ["timely-rollback"]);
 }

@@ -1,42 +1,36 @@
 //! What queueing theory says, held against the lab.
 
-use session::Run;
+use testkit::{Scenario, Trial, notes_mut};
 
 use super::*;
 
-/// A cluster with its oracle, as somebody has set it; played until so many requests were served.
-fn play(variant: &str, settings: &str, requests: u64) -> CapacityOracle {
-    let mut run = Run { variant: INFO.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<CapacityLab>::of(run.config());
-    let mut world = World::new(run.seed, config, cluster, &mut oracle);
-    while oracle.times.all.count() < requests {
-        world.step(&mut oracle);
-    }
-    oracle
+fn scenario() -> Scenario<CapacityLab> {
+    Scenario::new(&ENTRY)
+}
+
+/// Runs until the server has answered this many requests.
+fn serve(scenario: Scenario<CapacityLab>, requests: u64) -> Trial<CapacityLab> {
+    const DAY_MS: u64 = 86_400_000;
+    let mut run = scenario.start();
+    run.run_until(DAY_MS, |run| run.oracle().times.all.count() >= requests);
+    run
 }
 
 fn config(settings: &str) -> Config {
-    let mut run = Run::of_entry(&ENTRY);
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    run.config().config()
+    scenario().set(settings).setup().config
 }
 
 /// A million requests wait as theory says, within 5 %.
 #[track_caller]
 fn close(settings: &str, wanted_us: u64) {
     assert_eq!(theory::wait_us(&config(settings)), Some(wanted_us), "{settings}");
-    let oracle = play("correct", settings, 1_000_000);
-    let [wait_us, response_us, busy_ppm] = oracle.metrics()[..3] else { unreachable!() };
+    let run = serve(scenario().set(settings), 1_000_000);
+    let [wait_us, response_us, busy_ppm] = run.metrics(["mean-wait-us", "mean-response-us", "utilisation-ppm"]);
     assert!(wait_us.abs_diff(wanted_us) * 20 <= wanted_us, "measured {wait_us}, and theory says {wanted_us}");
     let service_us = config(settings).service_us;
     assert!(response_us.abs_diff(wait_us + service_us) * 100 <= service_us, "{response_us}");
     assert!(busy_ppm.abs_diff(theory::load_ppm(&config(settings))) <= 5_000, "{busy_ppm}");
-    assert!(!check::Oracle::violated(&oracle));
+    run.assert_no_violation();
 }
 
 #[test]
@@ -57,29 +51,31 @@ fn equal_service_times_halve_the_wait() {
 
 #[test]
 fn with_queues_of_their_own_four_workers_are_four_times_m_m_1() {
-    let wait_us = |variant| play(variant, "servers=4 arrivals-per-s=320", 200_000).metrics()[0];
+    let wait_us = |variant| {
+        serve(scenario().variant(variant).set("servers=4 arrivals-per-s=320"), 200_000).metric("mean-wait-us")
+    };
     let (shared, own) = (wait_us("correct"), wait_us("own-queues"));
     assert!((6_500..8_500).contains(&shared) && (36_000..44_000).contains(&own), "{shared} and {own} µs");
 }
 
 #[test]
 fn from_70_to_90_percent_triples_the_response_time() {
-    let response_us = |settings| play("correct", settings, 300_000).metrics()[1];
+    let response_us = |settings| serve(scenario().set(settings), 300_000).metric("mean-response-us");
     let (before, after) = (response_us("arrivals-per-s=70"), response_us("arrivals-per-s=90"));
     assert!((28..=32).contains(&(after * 10 / before)), "{before} and {after} µs");
 }
 
 #[test]
 fn ten_thousand_a_second_for_50_ms_are_500_in_flight() {
-    let oracle = play("correct", "arrivals-per-s=10000 service-ms=50 servers=1000", 100_000);
-    assert!((490..=505).contains(&oracle.in_flight(1)), "{}", oracle.in_flight(1));
-    assert!(!check::Oracle::violated(&oracle));
+    let run = serve(scenario().set("arrivals-per-s=10000 service-ms=50 servers=1000"), 100_000);
+    assert!((490..=505).contains(&run.metric("mean-in-flight")), "{}", run.metric("mean-in-flight"));
+    run.assert_no_violation();
 }
 
 #[test]
 fn a_clock_that_starts_late_reports_the_service_time_alone() {
-    let oracle = play("late-clock", "arrivals-per-s=90", 100_000);
-    assert!((9_900..=10_100).contains(&oracle.metrics()[1]) && check::Oracle::violated(&oracle));
+    let run = serve(scenario().variant("late-clock").set("arrivals-per-s=90"), 100_000);
+    assert!((9_900..=10_100).contains(&run.metric("mean-response-us")) && run.violated() == ["littles-law"]);
 }
 
 #[test]
@@ -97,4 +93,36 @@ fn the_plan_sizes_the_pool_by_erlang_c() {
 #[test]
 fn a_hundred_workers_at_90_percent_hardly_wait() {
     assert_eq!(theory::wait_us(&config("servers=100 arrivals-per-s=9000")), Some(217));
+}
+
+/// An overloaded server crashes with a queue, and is paused with the next one.
+fn overloaded() -> Scenario<CapacityLab> {
+    scenario().set("arrivals-per-s=120").commands([
+        cmd::crash("n1").at_ms(1_000),
+        cmd::restart("n1").at_ms(1_100),
+        cmd::pause("n1").at_ms(2_000),
+        cmd::resume("n1").at_ms(3_000),
+    ])
+}
+
+#[test]
+fn violates_littles_law_by_reporting_a_microsecond_too_little() {
+    let run = overloaded().mutant_until_ms(4_000, |record, _| {
+        for note in notes_mut(record) {
+            if let Note::Served { took_us, .. } = note {
+                *took_us = took_us.saturating_sub(1);
+            }
+        }
+    });
+    assert_eq!(run.violated(), ["littles-law"]);
+}
+
+#[test]
+fn violates_keeps_up_by_not_working_after_a_pause() {
+    let run = overloaded().mutant_until_ms(4_000, |record, _| {
+        if record.time_us >= 3_000_000 && matches!(record.event, Event::Timer { node: SERVER, .. }) {
+            record.outcomes.clear();
+        }
+    });
+    assert_eq!(run.violated(), ["keeps-up"]);
 }

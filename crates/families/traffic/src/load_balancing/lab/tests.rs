@@ -1,30 +1,17 @@
 //! What theory says of policies, held against the lab.
 
 use sim::testing::Bench;
+use testkit::{Scenario, replace_sent};
 
 use super::*;
 
-/// A cluster with its oracle, as somebody has set it; played until this moment.
-fn play(variant: &str, settings: &str, until_us: u64) -> (World<Node>, BalanceOracle) {
-    play_seed(1, variant, settings, until_us)
-}
-
-fn play_seed(seed: u64, variant: &str, settings: &str, until_us: u64) -> (World<Node>, BalanceOracle) {
-    let mut run = session::Run { seed, variant: INFO.variant(variant).unwrap(), ..session::Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<BalanceLab>::of(run.config());
-    let mut world = World::new(run.seed, config, cluster, &mut oracle);
-    while world.next_event_us().is_some_and(|at_us| at_us <= until_us) {
-        world.step(&mut oracle);
-    }
-    (world, oracle)
+fn scenario() -> Scenario<BalanceLab> {
+    Scenario::new(&ENTRY)
 }
 
 /// The mean response time, in µs.
 fn mean_us(settings: &str, until_s: u64) -> u64 {
-    crate::serving::mean_us(&play("correct", settings, until_s * 1_000_000).1.requests.latencies())
+    scenario().set(settings).run_until_ms(until_s * 1_000).metric("mean-response-us")
 }
 
 #[track_caller]
@@ -40,13 +27,13 @@ fn a_random_server_and_two_looks_do_what_the_supermarket_model_says() {
         let config = Config { policy, servers: 100, arrivals_per_s: 8_000, service_us: 10_000, ..Config::default() };
         theory_us(&config).unwrap()
     };
-    assert_eq!((theory(Way::Random), theory(Way::P2c)), (50_000, 19_474));
+    assert_eq!((theory(Strategy::Random), theory(Strategy::P2c)), (50_000, 19_474));
     close(mean_us(&format!("{settings} policy=random"), 40), 50_000);
     close(mean_us(&format!("{settings} policy=p2c"), 40), 19_474);
 }
 
 /// Which servers get the first calls, counted from 1.
-fn turns(policy: Way, calls: usize) -> Vec<u32> {
+fn turns(policy: Strategy, calls: usize) -> Vec<u32> {
     let config = Config { policy, servers: 3, unequal: true, ..Config::default() };
     let (mut bench, _) = Bench::<Node>::boot(BALANCER, 7, config);
     let mut turn = |_| match bench.message(NodeId(4), Msg::Request(1)).notes()[..] {
@@ -58,14 +45,14 @@ fn turns(policy: Way, calls: usize) -> Vec<u32> {
 
 #[test]
 fn servers_take_turns_as_often_as_their_weights_say() {
-    assert_eq!(turns(Way::RoundRobin, 5), [2, 3, 1, 2, 3]);
-    assert_eq!(turns(Way::Weighted, 8), [2, 2, 3, 1, 2, 2, 3, 1]);
-    assert_eq!(turns(Way::SmoothWeighted, 8), [2, 1, 3, 2, 2, 1, 3, 2]);
+    assert_eq!(turns(Strategy::RoundRobin, 5), [2, 3, 1, 2, 3]);
+    assert_eq!(turns(Strategy::Weighted, 8), [2, 2, 3, 1, 2, 2, 3, 1]);
+    assert_eq!(turns(Strategy::SmoothWeighted, 8), [2, 1, 3, 2, 2, 1, 3, 2]);
 }
 
 #[test]
 fn a_user_stays_with_a_server() {
-    assert!(turns(Way::Hash, 20).windows(2).all(|pair| pair[0] == pair[1]));
+    assert!(turns(Strategy::Hash, 20).windows(2).all(|pair| pair[0] == pair[1]));
 }
 
 #[test]
@@ -74,8 +61,8 @@ fn of_a_hundred_calls_for_a_hundred_servers_two_looks_give_none_many() {
     let most = |policy| {
         let settings = format!("policy={policy} servers=100 arrivals-per-s=100 arrivals=constant service-ms=60000");
         let of_seed = |seed| {
-            let (_, oracle) = play_seed(seed, "correct", &settings, 999_999);
-            oracle.servers.iter().map(|server| server.calls).max().unwrap()
+            let mut run = scenario().seed(seed).set(&settings).start();
+            run.run_until_us(999_999).oracle().servers.iter().map(|server| server.calls).max().unwrap()
         };
         (1..=50).map(of_seed).sum::<u64>()
     };
@@ -95,14 +82,31 @@ fn with_old_counts_one_more_random_look_beats_the_shortest_queue() {
 #[test]
 fn a_server_that_fails_at_once_attracts_all_calls() {
     let failed = |variant: &str| {
-        let (mut world, mut oracle) = play(variant, "policy=least-connections", 1_000_000);
-        world.command(&Command::Request { node: Config::server(1), op: Op::Be(Health::Fails) }, &mut oracle);
-        while world.next_event_us().is_some_and(|at_us| at_us <= 11_000_000) {
-            world.step(&mut oracle);
-        }
-        oracle.failed
+        let failing = scenario()
+            .variant(variant)
+            .set("policy=least-connections")
+            .at_ms(1_000, cmd::request("n3", Op::Be(Health::Fails)));
+        failing.run_until_ms(11_000).metric("failed")
     };
     // Of 1,080 calls in ten seconds. A real check finds it within one.
     let (real, shallow) = (failed("correct"), failed("shallow-check"));
     assert!(real < 108 && shallow > 400, "{real} and {shallow}");
+}
+
+#[test]
+fn a_server_that_passes_its_check_while_it_fails_gets_the_blame() {
+    let failing = scenario().variant("shallow-check").at_ms(1_000, cmd::request("n3", Op::Be(Health::Fails)));
+    let session = failing.session_at_ms(4_000);
+    let cited = &session.violation().unwrap().citations;
+    assert_eq!((&cited.at_fault[..], &cited.involved[..]), (&[Config::server(1)][..], &[BALANCER][..]));
+    assert_eq!(cited.steps.len(), 2, "the failure and the last health check");
+}
+
+#[test]
+fn violates_availability_by_rejecting_requests_beside_healthy_servers() {
+    let run = scenario().mutant_until_ms(1_000, |record, world| {
+        let rejection = Msg::Response { outcome: Outcome::Rejected };
+        replace_sent(record, world, |msg| matches!(msg, Msg::Call(_)).then(|| rejection.clone()));
+    });
+    assert_eq!(run.violated(), ["availability"]);
 }
