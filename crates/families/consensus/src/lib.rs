@@ -15,5 +15,13 @@ pub mod lease_election;
 
 pub mod state_machine;
 
-#[cfg(test)]
-mod mutant;
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[
+        &raft_election::ENTRY,
+        &raft_log::ENTRY,
+        &paxos::ENTRY,
+        &lease_election::ENTRY,
+        &state_machine::ENTRY,
+    ]);
+}

@@ -1,6 +1,6 @@
 //! A candidate keeps its session alive, waits for its turn, and writes while it leads.
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
 use super::{Msg, Node, Note, Op, Place, SessionId, Timer};
 
@@ -57,11 +57,13 @@ impl Candidate {
     /// Those who wait give up too: one that is heard but hears nothing would block the queue forever.
     fn lose_session(&mut self, fx: &mut Fx<'_, Node>) {
         let led = self.leads().is_some();
-        if !(led && fx.config().bugs.ignores_session_loss) {
-            self.close(fx);
-            self.campaign(fx);
-            fx.note(if led { Note::SteppedDown } else { Note::SessionLost });
+        if bug!(fx, ignores_session_loss) && led {
+            // It keeps leading alongside its successor.
+            return;
         }
+        self.close(fx);
+        self.campaign(fx);
+        fx.note(if led { Note::SteppedDown } else { Note::SessionLost });
     }
 
     fn renew(&mut self, until_us: u64, place: Place, fx: &mut Fx<'_, Node>) {
@@ -101,7 +103,8 @@ impl Actor<Node> for Candidate {
         let config = fx.config();
         match msg {
             Msg::Renewed { session, sent_us, expires_wall_us, place } if session == id => {
-                let expires_us = if config.bugs.trusts_local_clock {
+                let expires_us = if bug!(fx, trusts_local_clock) {
+                    // Compares two different clocks: if its own is behind, the lease seems longer than it is.
                     fx.monotonic_us() + expires_wall_us.saturating_sub(fx.wall_us())
                 } else {
                     sent_us + config.ttl_us

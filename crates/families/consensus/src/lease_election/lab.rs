@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use super::oracle::{ElectionOracle, METRICS, VACANT_TTLS};
+use super::oracle::{ElectionMetrics, ElectionOracle, VACANT_TTLS};
 use super::{Bugs, Config, DRIFT_PPM_MAX, Msg, Node, Note, Op, Place, Timer, panes};
 
 /// The lab's line in the catalogue.
@@ -70,10 +70,10 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::IGNORES_SESSION_LOSS),
     ],
     params: &[
-        params::number("nodes", "Candidates", 3, (2, 4), ""),
-        params::number("ttl-ms", "Session TTL", 2_000, (500, 60_000), "ms"),
-        live(switch("fencing", "Fencing", true)),
-        live(switch("watch-all", "Watch the whole queue", false)),
+        param(Config::NODES),
+        param(Config::TTL_MS),
+        param(Config::FENCING),
+        param(Config::WATCH_ALL),
         LATENCY.by_default_range(30, 50),
         DISK_SYNC,
         DISTANCE,
@@ -82,7 +82,7 @@ static INFO: LabInfo = LabInfo {
         op("resign", "Resign", "A leader or candidate closes its session and leaves the queue."),
         op("campaign", "Campaign", "A node that has resigned opens a new session and joins the back of the queue."),
     ],
-    metrics: &METRICS,
+    metrics: ElectionMetrics::IDS,
     speed: 0.3,
     roles: Some(&Roles {
         holder: "leader",
@@ -224,18 +224,8 @@ impl Lab for ElectionLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
-            Event::Timer { timer: Timer::Write(token), .. } => {
-                format!("{me} sends a write it began with token {token}")
-            }
-            Event::Timer { timer: Timer::Expiry, .. } => format!("{me} lets a session timer run out and carries on"),
-            Event::Timer { .. } => format!("{me} sends a keep-alive"),
-            _ => format!("{me} ignores the request: only a candidate can resign, and only an idle one can campaign"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(*note, me, names));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, |note| narrate_note(*note, names))
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
@@ -248,7 +238,7 @@ impl Lab for ElectionLab {
     }
 
     fn metrics(oracle: &ElectionOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     /// By then there is a leader, and it has written.
@@ -261,36 +251,52 @@ impl Lab for ElectionLab {
     }
 }
 
-fn heard(msg: &Msg, me: &str, from: &str) -> String {
-    match msg {
-        Msg::KeepAlive { .. } => format!("{me} gets a keep-alive from {from}"),
-        Msg::Renewed { place, .. } => format!("{me} hears that its session with token {} was renewed", place.token),
-        Msg::SessionGone(_) => format!("{me} hears that an old session is gone"),
-        Msg::Resign(_) => format!("{from} asks {me} to close a session that is not in the queue"),
-        Msg::WatchFired => format!("{me} ignores a watch event: it has left the queue"),
-        Msg::Write(_) => format!("{me} gets a write from {from}"),
-        Msg::Rejected(token) => format!("{me} hears that token {token} is too old"),
+/// A step without a note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => narrate_delivery(names.of(id.from), actor(record, names), msg),
+        Event::Timer { timer: Timer::Write(token), .. } => {
+            routine(format!("sends a write it began with token {token}"))
+        }
+        Event::Timer { timer: Timer::Expiry, .. } => routine("lets a session timer run out and carries on"),
+        Event::Timer { .. } => routine("sends a keep-alive"),
+        _ => routine("ignores the request").because("only a candidate can resign, and only an idle one can campaign"),
     }
 }
 
-fn tell_note(note: Note, me: &str, names: &Names) -> (String, Weight) {
-    use Weight::{Event, Milestone, Routine};
-    let about = |what: &str, node, token: u64| format!("{me} {what} {} with token {token}", names.of(node));
+fn narrate_delivery(from: &str, me: &str, msg: &Msg) -> Narration {
+    match msg {
+        Msg::KeepAlive { .. } => routine(format!("gets a keep-alive from {from}")),
+        Msg::Renewed { place, .. } => routine(format!("hears that its session with token {} was renewed", place.token)),
+        Msg::SessionGone(_) => routine("hears that an old session is gone"),
+        Msg::Resign(_) => routine(format!("asks {me} to close a session that is not in the queue")).by(from),
+        Msg::WatchFired => routine("ignores a watch event").because("it has left the queue"),
+        Msg::Write(_) => routine(format!("gets a write from {from}")),
+        Msg::Rejected(token) => routine(format!("hears that token {token} is too old")),
+    }
+}
+
+fn narrate_note(note: Note, names: &Names) -> Narration {
+    let about = |action: &str, node, token: u64| format!("{action} {} with token {token}", names.of(node));
     match note {
-        Note::Campaigning => (format!("{me} opens a session and campaigns"), Event),
-        Note::Queued(node, token) => (about("queues", node, token), Event),
-        Note::Woken => (format!("{me} gets a watch event and checks its place in the queue"), Event),
-        Note::Elected(token) => (format!("{me} is first in line and leads with token {token}"), Milestone),
-        Note::Working(token) => (format!("{me} sends a write with token {token} and starts the next one"), Routine),
-        Note::Resigned => (format!("{me} resigns"), Milestone),
-        Note::SteppedDown => (format!("{me} has lost its lease, steps down and campaigns again"), Milestone),
-        Note::SessionLost => (format!("{me} gives up on its session and opens a new one"), Event),
-        Note::Closed(node, token) => (about("closes the session of", node, token), Event),
-        Note::Expired(node, token) => (about("expires the session of", node, token), Milestone),
-        Note::Applied(node, token) => (about("applies a write from", node, token), Routine),
-        Note::Takeover(node, token) => (about("applies the first write from", node, token), Event),
-        Note::Overwritten(node, token) => (about("applies a stale write from", node, token), Milestone),
-        Note::Fenced(node, token) => (about("rejects a stale write from", node, token), Milestone),
+        Note::Campaigning => event("opens a session and campaigns").plural("open sessions and campaign"),
+        Note::Queued(node, token) => event(about("queues", node, token)),
+        Note::Woken => event("gets a watch event and checks its place in the queue")
+            .plural("get a watch event and check their places in the queue"),
+        Note::Elected(token) => milestone(format!("is first in line and leads with token {token}")),
+        Note::Working(token) => routine(format!("sends a write with token {token} and starts the next one")),
+        Note::Resigned => milestone("resigns"),
+        Note::SteppedDown => milestone("has lost its lease, steps down and campaigns again"),
+        Note::SessionLost => {
+            event("gives up on its session and opens a new one").plural("give up on their sessions and open new ones")
+        }
+        Note::Closed(node, token) => event(about("closes the session of", node, token)),
+        Note::Expired(node, token) => milestone(about("expires the session of", node, token)),
+        Note::Applied(node, token) => routine(about("applies a write from", node, token)),
+        Note::Takeover(node, token) => event(about("applies the first write from", node, token)),
+        Note::Overwritten(node, token) => milestone(about("applies a stale write from", node, token)),
+        Note::Fenced(node, token) => milestone(about("rejects a stale write from", node, token)),
     }
 }
 

@@ -15,7 +15,7 @@ mod oracle;
 mod panes;
 mod registry;
 
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, RequestId, Variants};
+use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, RequestId, Variants, bug, cell};
 
 use candidate::Candidate;
 pub use lab::{ENTRY, PANES};
@@ -26,13 +26,13 @@ const DRIFT_PPM_MAX: u32 = 50_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param("nodes")]
+    #[param("nodes", title = "Candidates", default = 3, bounds = 2..=4)]
     candidates: u32,
-    #[param("ttl-ms")]
+    #[param("ttl-ms", title = "Session TTL", default = 2_000, bounds = 500..=60_000)]
     ttl_us: u64,
-    #[param]
+    #[param(title = "Fencing", default = true, live)]
     fencing: bool,
-    #[param("watch-all")]
+    #[param("watch-all", title = "Watch the whole queue", default = false, live)]
     watch_all: bool,
     bugs: Bugs,
 }
@@ -190,7 +190,7 @@ struct Database {
 
 impl Database {
     fn on(disk: &Disk<Node>) -> Self {
-        if let Some(Cell::Data(data)) = disk.cell("data") { *data } else { Self::default() }
+        cell!(disk, Cell::Data).copied().unwrap_or_default()
     }
 }
 
@@ -202,7 +202,7 @@ impl Actor<Node> for Database {
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         let Msg::Write(token) = msg else { return };
         if token < self.highest {
-            if fx.config().fencing && !fx.config().bugs.no_fencing {
+            if fx.config().fencing && !bug!(fx, no_fencing) {
                 fx.note(Note::Fenced(from, token));
                 return fx.send(from, Msg::Rejected(token));
             }

@@ -2,8 +2,8 @@
 
 use algorithms::bounded::keep_last;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Outcome, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, MessageId, Metrics, NodeId, Observer, Outcome, Record, World};
 
 use super::{Candidate, DRIFT_PPM_MAX, Database, Msg, Node, Note, Op, Timer};
 
@@ -17,16 +17,17 @@ const TWO: Property = Property::sometimes("two-leaders", "Two Leaders", "Two nod
 
 /// A *stale* write has a lower token than one that the database has seen. A *late* write has a lower token than the newest
 /// leader's, which the database may not have seen yet.
-pub(super) const METRICS: [&str; 8] = [
-    "elections",
-    "resigned",
-    "expired",
-    "wakeups",
-    "writes",
-    "stale-writes-rejected",
-    "stale-writes-applied",
-    "late-writes-applied",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Metrics)]
+pub(super) struct ElectionMetrics {
+    pub elections: u64,
+    pub resigned: u64,
+    pub expired: u64,
+    pub wakeups: u64,
+    pub writes: u64,
+    pub stale_writes_rejected: u64,
+    pub stale_writes_applied: u64,
+    pub late_writes_applied: u64,
+}
 
 /// For how many TTLs there may be no leader.
 pub(super) const VACANT_TTLS: u64 = 3;
@@ -43,25 +44,15 @@ pub(super) struct Term {
     /// When the registry expired its session, if that was before it stepped down.
     pub expired_us: Option<u64>,
     pub until_us: Option<u64>,
-}
-
-#[derive(Clone, Debug, Default)]
-struct Counts {
-    elections: u64,
-    resigned: u64,
-    expired: u64,
-    wakeups: u64,
-    writes: u64,
-    rejected: u64,
-    stale: u64,
-    late: u64,
+    elected_step: u64,
+    expired_step: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct ElectionOracle {
     board: Board,
     backlogs: Backlogs,
-    counts: Counts,
+    counts: ElectionMetrics,
     pub terms: Vec<Term>,
     /// When a stale write reached the database, and whether it was applied.
     pub stale_writes: Map<u64, bool>,
@@ -69,6 +60,8 @@ pub(super) struct ElectionOracle {
     newest: Option<(u64, NodeId)>,
     /// The highest token applied.
     highest: u64,
+    /// The writer and step that first applied that token, unless a crash has undone the write.
+    highest_write: Option<(NodeId, u64)>,
     /// Until when each clock drifted beyond the margin in the unsafe direction: slow at a candidate, fast at the registry.
     drifted_until_us: Map<NodeId, u64>,
 }
@@ -78,21 +71,21 @@ impl ElectionOracle {
         Self {
             board: Board::new(&[FENCED, SAFETY, HOLDER, TWO], names),
             backlogs: Backlogs::default(),
-            counts: Counts::default(),
+            counts: ElectionMetrics::default(),
             terms: Vec::new(),
             stale_writes: Map::new(),
             newest: None,
             highest: 0,
+            highest_write: None,
             drifted_until_us: Map::new(),
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
-        let Counts { elections, resigned, expired, wakeups, writes, rejected, stale, late } = self.counts;
-        vec![elections, resigned, expired, wakeups, writes, rejected, stale, late]
+    pub const fn metrics(&self) -> ElectionMetrics {
+        self.counts
     }
 
-    /// Notes only feed metrics and panes.
+    /// Notes only feed metrics, panes and citations.
     fn note(&mut self, at: At, note: Note) {
         match note {
             Note::Resigned => self.counts.resigned += 1,
@@ -101,6 +94,7 @@ impl ElectionOracle {
                 self.counts.expired += 1;
                 if let Some(term) = self.terms.iter_mut().find(|term| term.token == token && term.until_us.is_none()) {
                     term.expired_us = Some(at.time_us);
+                    term.expired_step = Some(at.step);
                 }
             }
             _ => {}
@@ -128,9 +122,9 @@ impl ElectionOracle {
         let saved = record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Wrote { .. }));
         let rejected = record.sent(world).any(|(_, msg)| matches!(msg, Msg::Rejected(_)));
         if holds && (saved || !rejected) {
-            self.applied(at, id.from, token);
+            self.applied(at, id, token, record.cause);
         } else if rejected {
-            self.counts.rejected += 1;
+            self.counts.stale_writes_rejected += 1;
             self.stale_writes.insert(at.time_us, false);
         }
         keep_last(&mut self.stale_writes, KEPT);
@@ -156,39 +150,60 @@ impl ElectionOracle {
         if let Some(oldest) = oldest.filter(|_| self.terms.len() >= KEPT) {
             self.terms.remove(oldest);
         }
-        self.terms.push(Term { node, token, from_us: at.time_us, expired_us: None, until_us: None });
+        self.terms.push(Term {
+            node,
+            token,
+            from_us: at.time_us,
+            expired_us: None,
+            until_us: None,
+            elected_step: at.step,
+            expired_step: None,
+        });
     }
 
     fn working(&mut self, at: At, node: NodeId, token: u64, world: &World<Node>) {
         let Some((newer, successor)) = self.newest.filter(|&newest| newest != (token, node)) else { return };
         let reason = |names: &Names| {
             let (old, new) = (names.of(node), names.of(successor));
-            format!("{old} starts a new write with token {token} after {new} was elected with token {newer}")
+            Reason::new(format!(
+                "{old} starts a new write with token {token} after {new} was elected with token {newer}"
+            ))
+            .involves([node, successor])
+            .cites(term_of(&self.terms, node, token).and_then(|term| term.expired_step))
+            .cites(term_of(&self.terms, successor, newer).map(|term| term.elected_step))
         };
         // A lease is shorter than a TTL, so earlier drift cannot have stretched the current one.
         let (registry, since_us) = (world.config().registry(), at.time_us.saturating_sub(world.config().ttl_us));
         let drifted = |node| self.drifted_until_us.get(&node).is_some_and(|&until_us| until_us > since_us);
         if drifted(node) {
-            self.board.concede(&SAFETY, at, "the old leader's clock ran more than 5 % slow", reason);
+            self.board.concede_with(&SAFETY, at, "the old leader's clock ran more than 5 % slow", reason);
         } else if drifted(registry) {
-            self.board.concede(&SAFETY, at, "the registry's clock ran more than 5 % fast", reason);
+            self.board.concede_with(&SAFETY, at, "the registry's clock ran more than 5 % fast", reason);
         } else {
-            self.board.violate(&SAFETY, at, reason);
+            self.board.violate_with(&SAFETY, at, |names| reason(names).blames([node]));
         }
     }
 
-    fn applied(&mut self, at: At, writer: NodeId, token: u64) {
+    fn applied(&mut self, at: At, write: MessageId, token: u64, sent_step: Option<u64>) {
         self.counts.writes += 1;
-        self.counts.late += u64::from(self.newest.is_some_and(|(newest, _)| token < newest));
+        self.counts.late_writes_applied += u64::from(self.newest.is_some_and(|(newest, _)| token < newest));
         let highest = self.highest;
         if token < highest {
-            self.counts.stale += 1;
+            self.counts.stale_writes_applied += 1;
             self.stale_writes.insert(at.time_us, true);
-            self.board.violate(&FENCED, at, |names| {
-                format!("db applies a write from {} with token {token} after seeing token {highest}", names.of(writer))
+            self.board.violate_with(&FENCED, at, |names| {
+                let writer = names.of(write.from);
+                let (successor, newer_step) = self.highest_write.unzip();
+                Reason::new(format!("db applies a write from {writer} with token {token} after seeing token {highest}"))
+                    .blames([write.to])
+                    .involves([write.from])
+                    .involves(successor)
+                    .cites(newer_step)
+                    .cites(sent_step)
             });
+        } else if token > highest {
+            (self.highest, self.highest_write) = (token, Some((write.from, at.step)));
         }
-        self.highest = highest.max(token);
     }
 
     /// Why no leader can be expected: that takes a candidate that works with the registry, and none ahead of it on a bad link.
@@ -202,7 +217,7 @@ impl ElectionOracle {
             }
             bounds.link_fault(world, id, registry).or_else(|| bounds.link_fault(world, registry, id))
         };
-        let campaigns = |&id: &NodeId| world.node(id).and_then(Node::candidate).is_some_and(|it| it.session.is_some());
+        let campaigns = |&id: &NodeId| is_campaigning(world, id);
         if let Some(why) = bounds.node_fault(world, registry) {
             return Some(why);
         }
@@ -215,6 +230,14 @@ impl ElectionOracle {
         let blocks = matches!(event, Event::Deliver { id, .. } if id.to == registry && fault(id.from).is_some());
         blocks.then_some("a faulty candidate may be holding up the queue")
     }
+}
+
+fn term_of(terms: &[Term], node: NodeId, token: u64) -> Option<&Term> {
+    terms.iter().rfind(|term| (term.node, term.token) == (node, token))
+}
+
+fn is_campaigning(world: &World<Node>, node: NodeId) -> bool {
+    world.node(node).and_then(Node::candidate).is_some_and(|candidate| candidate.session.is_some())
 }
 
 /// Whether a command may delay an election. The database has no part in one.
@@ -251,7 +274,10 @@ impl Observer<Node> for ElectionOracle {
             }
             // A write that a crash undoes has not been applied.
             if world.node(config.database()).is_none() {
-                self.highest = Database::on(world.disk(config.database())).highest;
+                let durable = Database::on(world.disk(config.database())).highest;
+                if durable != self.highest {
+                    (self.highest, self.highest_write) = (durable, None);
+                }
             }
         }
         let mut led = false;
@@ -268,7 +294,8 @@ impl Observer<Node> for ElectionOracle {
             self.board.excuse(&HOLDER, why);
         } else {
             let premise = "a candidate has been able to reach the registry";
-            self.board.wait(&HOLDER, at, VACANT_TTLS * config.ttl_us, premise, "nobody leads");
+            let nodes = world.node_ids().filter(|&id| id == config.registry() || is_campaigning(world, id));
+            self.board.wait_for(&HOLDER, at, VACANT_TTLS * config.ttl_us, premise, "nobody leads", nodes);
         }
     }
 }
@@ -282,12 +309,8 @@ impl Oracle<Node> for ElectionOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

@@ -1,6 +1,6 @@
 //! The registry: a durable queue of sessions that expire. It tells nobody anything that is not on its disk.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Cell, Msg, Node, Note, Op, Place, SessionId, Timer};
 
@@ -24,7 +24,7 @@ pub(super) struct Registry {
 
 impl Registry {
     pub fn on(disk: &Disk<Node>) -> Self {
-        if let Some(Cell::Registry(registry)) = disk.cell("registry") { registry.clone() } else { Self::default() }
+        cell!(disk, Cell::Registry).cloned().unwrap_or_default()
     }
 
     fn find(&self, owner: NodeId, session: SessionId) -> Option<usize> {

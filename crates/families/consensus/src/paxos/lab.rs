@@ -5,9 +5,9 @@ mod tests;
 
 use lab::prelude::*;
 
-use super::oracle::{METRICS, PaxosOracle, STALL_TIMEOUTS};
+use super::oracle::{PaxosMetrics, PaxosOracle, STALL_TIMEOUTS};
 use super::proposer::Phase;
-use super::{Ballot, Bugs, Config, Msg, Node, Note, Op, Proposer, Timer, panes, words};
+use super::{Ballot, Bugs, Config, Msg, Node, Op, Proposer, Timer, panes, words};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry {
@@ -41,7 +41,7 @@ static INFO: LabInfo = LabInfo {
         "lightweight transactions",
     ],
     prompt: ("End the duel.", "p1 wants 10 and p2 wants 20. They keep outbidding each other, so nothing gets chosen."),
-    actions: &[action("Add random backoff", || vec![cmd::set_text("backoff", "on")])],
+    actions: &[action("Add random backoff", || vec![cmd::set(Config::BACKOFF, true)])],
     hints: &[
         hint(
             Trigger::Note("chosen"),
@@ -60,7 +60,7 @@ static INFO: LabInfo = LabInfo {
             vec![
                 cmd::heal("p1", "p2"),
                 cmd::restart("p1"),
-                cmd::set_text("multi", "on"),
+                cmd::set(Config::MULTI, true),
                 cmd::request("p1", Op::Propose(31)),
                 cmd::request("p1", Op::Propose(32)),
                 cmd::request("p1", Op::Propose(33)),
@@ -83,12 +83,12 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::MINORITY_QUORUM),
     ],
     params: &[
-        params::number("nodes", "Acceptors", 3, (3, 5), ""),
-        params::number("proposers", "Proposers", 2, (2, 3), ""),
-        MULTI,
-        BACKOFF,
-        switch("duel", "Each proposer starts with a value", true),
-        params::number("timeout-ms", "Phase timeout", 200, (100, 60_000), "ms"),
+        param(Config::NODES),
+        param(Config::PROPOSERS),
+        param(Config::MULTI),
+        param(Config::BACKOFF),
+        param(Config::DUEL),
+        param(Config::TIMEOUT_MS),
         // Without jitter the duel goes on until somebody ends it.
         LATENCY.by_default_range(10, 10),
         ParamInfo { max: 25, ..DISK_SYNC.by_default_range(4, 4) },
@@ -97,10 +97,10 @@ static INFO: LabInfo = LabInfo {
     ops: &[op("propose", "Propose", "A proposer tries to get this value chosen. An acceptor forwards it to p1.")
         .with(&[ops::number("Value", 7, (0, 999))])
         .of_anybody()],
-    metrics: &METRICS,
+    metrics: PaxosMetrics::IDS,
     speed: 0.015,
     showcase: Showcase {
-        commands: || vec![cmd::set_text("backoff", "on").at_ms(200)],
+        commands: || vec![cmd::set(Config::BACKOFF, true).at_ms(200)],
         from_us: 20_000,
         until_us: 400_000,
         still_us: 100_000,
@@ -114,9 +114,6 @@ static INFO: LabInfo = LabInfo {
     opening_lenses: &[LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Checks],
     ..LabInfo::BASE
 };
-
-const MULTI: ParamInfo = live(switch("multi", "Multi-Paxos (a log of values)", false));
-const BACKOFF: ParamInfo = live(switch("backoff", "Random backoff", false));
 
 /// How long before the first proposal the lab opens, in µs.
 const OPENING_LEAD_US: u64 = 2_000;
@@ -133,9 +130,9 @@ const WORKLOAD: PlannedOps<Op> = PlannedOps {
     next: |stream, nodes| {
         let set = |param: ParamInfo, value| Command::Set { key: param.id(), value };
         Some(match stream.range(0, 19) {
-            0 | 1 => set(MULTI, (1, 1)),
+            0 | 1 => set(param(Config::MULTI), (1, 1)),
             2 | 3 => set(LATENCY, (1, stream.range(10, 40))),
-            4 => set(BACKOFF, if stream.happens(500_000) { (1, 1) } else { (0, 0) }),
+            4 => set(param(Config::BACKOFF), if stream.happens(500_000) { (1, 1) } else { (0, 0) }),
             _ => Command::Request {
                 node: NodeId(nodes - stream.range(1, 3) as u32),
                 op: Op::Propose(stream.range(0, 999) as i64),
@@ -173,7 +170,7 @@ impl Lab for PaxosLab {
                     acceptor.promised
                 }
                 Some(Node::Proposer(proposer)) => {
-                    dress_proposer(proposer, config, node);
+                    decorate_proposer(proposer, config, node);
                     let retry = world.timers(id).find(|running| running.timer == Timer::Retry);
                     node.timer_us = retry.map(|running| (running.set_us, running.due_us));
                     proposer.ballot
@@ -229,13 +226,13 @@ impl Lab for PaxosLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let note = |note: &Note, me: &str| Some(words::of_note(note, me));
-        let otherwise = |me: &str| (words::of_step(record, me, names), Weight::Routine);
-        Narration::new(told(record, names, note, otherwise)).counted(("message", "messages"))
+        from_notes(record, words::narrate_note)
+            .unwrap_or_else(|| words::narrate_event(record, names))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &PaxosOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -266,7 +263,7 @@ fn places(config: &Config) -> Vec<layout::Point> {
     acceptors.chain(proposers).map(|(x, y)| layout::Point { x, y }).collect()
 }
 
-fn dress_proposer(proposer: &Proposer, config: &Config, node: &mut view::Node) {
+fn decorate_proposer(proposer: &Proposer, config: &Config, node: &mut view::Node) {
     node.in_charge = config.multi && matches!(proposer.phase, Phase::Accepting(_) | Phase::Leading);
     node.contends = proposer.is_busy() && !node.in_charge;
     node.role = if node.in_charge { "leader" } else { "proposer" }.into();

@@ -34,21 +34,21 @@ pub use lab::{ENTRY, PANES};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
     /// The acceptors come first. All other machines are proposers, including those added later.
-    #[param("nodes")]
+    #[param("nodes", title = "Acceptors", default = 3, bounds = 3..=5)]
     acceptors: u32,
-    #[param]
+    #[param(title = "Proposers", default = 2, bounds = 2..=3)]
     proposers: u32,
     /// Whether there are more slots than the first.
-    #[param]
+    #[param(title = "Multi-Paxos (a log of values)", default = false, live)]
     multi: bool,
     /// Whether a proposer waits a random time before it retries.
-    #[param]
+    #[param(title = "Random backoff", default = false, live)]
     backoff: bool,
     /// Whether each proposer starts with a value.
-    #[param]
+    #[param(title = "Each proposer starts with a value", default = true)]
     duel: bool,
     /// How long a phase may take, in µs.
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Phase timeout", default = 200, bounds = 100..=60_000)]
     timeout_us: u64,
     bugs: Bugs,
 }

@@ -1,8 +1,9 @@
 //! What Paxos promises. A value counts as chosen once a majority has sent its votes, whether or not a proposer hears them.
 
+use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, Set, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{Config, Decree, Msg, Node, Note, Op, Proposer, Timer, Vote};
 
@@ -20,7 +21,14 @@ const ADOPTION: Property = Property::sometimes(
     "A proposer finds an accepted value in phase 1 and proposes that",
 );
 
-pub(super) const METRICS: [&str; 5] = ["chosen", "ballots", "preemptions", "adoptions", "prepares-skipped"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Metrics)]
+pub(super) struct PaxosMetrics {
+    pub chosen: u64,
+    pub ballots: u64,
+    pub preemptions: u64,
+    pub adoptions: u64,
+    pub prepares_skipped: u64,
+}
 
 /// How many phase timeouts a lone proposer may need.
 pub(super) const STALL_TIMEOUTS: u64 = 10;
@@ -33,15 +41,14 @@ pub(super) struct PaxosOracle {
     board: Board,
     config: Config,
     backlogs: Backlogs,
-    pub asked: Map<NodeId, Vec<Decree>>,
-    pub tallies: Vec<(Vote, Set<NodeId>)>,
+    pub asked: Map<NodeId, LastN<Decree, KEPT>>,
+    pub tallies: LastN<(Vote, Set<NodeId>), KEPT>,
     pub slots: Map<u64, Slot>,
     /// The length of each proposer's log when it was last checked.
     learned: Map<NodeId, u64>,
-    ballots: u64,
-    preemptions: u64,
-    adoptions: u64,
-    skipped: u64,
+    /// Each proposer's latest proposal, and the step at which it started phase 2.
+    proposals: Map<NodeId, (Vote, u64)>,
+    counts: PaxosMetrics,
 }
 
 /// What was chosen first for a slot, and at which step.
@@ -53,11 +60,22 @@ pub(super) struct Slot {
     pub conflict: Option<Decree>,
 }
 
-fn remember<T>(list: &mut Vec<T>, item: T) {
-    if list.len() == KEPT {
-        list.remove(0);
+/// Who takes a value as decided.
+#[derive(Clone, Copy)]
+enum Decider<'a> {
+    Majority(&'a Set<NodeId>),
+    Learner(NodeId),
+}
+
+impl Decider<'_> {
+    /// A reason such as "p1 learns 20 for slot 1, but …", which involves the deciding nodes.
+    fn reason(self, names: &Names, slot: u64, value: i64, objection: &str) -> Reason {
+        let text = |who: String| Reason::new(format!("{who} {value} for slot {slot}, but {objection}"));
+        match self {
+            Self::Majority(voters) => text(format!("{} choose", names.list(voters))).involves(voters.iter().copied()),
+            Self::Learner(node) => text(format!("{} learns", names.of(node))).involves([node]),
+        }
     }
-    list.push(item);
 }
 
 impl PaxosOracle {
@@ -67,38 +85,46 @@ impl PaxosOracle {
             config: config.clone(),
             backlogs: Backlogs::default(),
             asked: Map::default(),
-            tallies: Vec::new(),
+            tallies: LastN::new(),
             slots: Map::default(),
             learned: Map::default(),
-            ballots: 0,
-            preemptions: 0,
-            adoptions: 0,
-            skipped: 0,
+            proposals: Map::default(),
+            counts: PaxosMetrics::default(),
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
-        vec![self.chosen(), self.ballots, self.preemptions, self.adoptions, self.skipped]
+    pub fn metrics(&self) -> PaxosMetrics {
+        PaxosMetrics { chosen: self.chosen(), ..self.counts }
     }
 
     fn chosen(&self) -> u64 {
         self.slots.last_key_value().map_or(0, |(&slot, _)| slot)
     }
 
-    /// Checks a value that is chosen or learned. `who` begins the reason: "p1 learns".
-    fn decide(&mut self, at: At, slot: u64, decree: Decree, who: &dyn Fn(&Names) -> String) {
-        let claim = |names: &Names| format!("{} {} for slot {slot}", who(names), decree.value);
-        let known =
-            |asked: &Vec<Decree>| asked.contains(&decree) || asked.len() == KEPT && decree.serial < asked[0].serial;
+    /// Checks a value that is chosen or learned.
+    fn decide(&mut self, at: At, slot: u64, decree: Decree, decider: Decider<'_>) {
+        let with_proposal = |reason: Reason| {
+            let proposal = self.proposals.iter().find(|(_, (vote, _))| (vote.slot, vote.decree) == (slot, decree));
+            let (proposer, step) = proposal.map(|(&proposer, &(_, step))| (proposer, step)).unzip();
+            reason.involves(proposer).cites(step)
+        };
+        let known = |asked: &LastN<Decree, KEPT>| {
+            asked.contains(&decree) || asked.len() == KEPT && decree.serial < asked[0].serial
+        };
         if !self.asked.get(&decree.by).is_some_and(known) {
-            self.board.violate(&VALIDITY, at, |names| format!("{}, but nobody proposed it", claim(names)));
+            self.board.violate_with(&VALIDITY, at, |names| {
+                with_proposal(decider.reason(names, slot, decree.value, "nobody proposed it"))
+            });
         }
         let first = self.slots.entry(slot).or_insert(Slot { decree, step: at.step, conflict: None });
         if first.decree.value != decree.value {
             first.conflict = Some(decree);
-            self.board.violate(&AGREEMENT, at, |names| {
-                format!("{}, but {} was chosen at step {}", claim(names), first.decree.value, first.step)
+            // Either an acceptor or a proposer may be at fault.
+            self.board.violate_with(&AGREEMENT, at, |names| {
+                let objection = format!("{} was chosen at step {}", first.decree.value, first.step);
+                with_proposal(decider.reason(names, slot, decree.value, &objection))
+                    .involves([first.decree.by])
+                    .cites([first.step])
             });
         }
         if self.slots.len() > KEPT {
@@ -107,27 +133,32 @@ impl PaxosOracle {
     }
 
     fn count(&mut self, at: At, acceptor: NodeId, vote: Vote) {
-        let place = self.tallies.iter().rposition(|(known, _)| *known == vote);
-        let mut voters = place.map(|place| self.tallies.remove(place).1).unwrap_or_default();
+        // The tally moves to the back, so that the least recently used one is evicted.
+        let tally = self.tallies.iter_mut().rfind(|(known, _)| *known == vote);
+        let mut voters = tally.map(|(_, voters)| std::mem::take(voters)).unwrap_or_default();
+        self.tallies.retain(|(known, _)| *known != vote);
         if voters.insert(acceptor) && voters.len() == self.config.majority() {
-            self.decide(at, vote.slot, vote.decree, &|names| format!("{} choose", names.list(&voters)));
+            self.decide(at, vote.slot, vote.decree, Decider::Majority(&voters));
         }
-        remember(&mut self.tallies, (vote, voters));
+        self.tallies.push((vote, voters));
     }
 
     fn note(&mut self, at: At, node: NodeId, note: &Note) {
+        if let Note::Proposed(vote) | Note::Adopted(vote) | Note::SkippedPrepare(vote) = *note {
+            self.proposals.insert(node, (vote, at.step));
+        }
         match *note {
-            Note::Preparing(_) => self.ballots += 1,
-            Note::Preempted(_) => self.preemptions += 1,
-            Note::SkippedPrepare(_) => self.skipped += 1,
+            Note::Preparing(_) => self.counts.ballots += 1,
+            Note::Preempted(_) => self.counts.preemptions += 1,
+            Note::SkippedPrepare(_) => self.counts.prepares_skipped += 1,
             Note::Adopted(Vote { ballot, decree, .. }) => {
-                self.adoptions += 1;
+                self.counts.adoptions += 1;
                 self.board.see(&ADOPTION, at, |names| {
                     format!("{} adopts {} in ballot {ballot}", names.of(node), decree.value)
                 });
             }
             Note::Chosen(Vote { slot, decree, .. }) | Note::Learned { slot, decree } => {
-                self.decide(at, slot, decree, &|names| format!("{} learns", names.of(node)));
+                self.decide(at, slot, decree, Decider::Learner(node));
             }
             _ => {}
         }
@@ -159,15 +190,14 @@ impl PaxosOracle {
         let is_busy = |node: &NodeId| world.node(*node).and_then(Node::proposer).is_some_and(Proposer::is_busy);
         let Some(first) = world.node_ids().find(is_busy) else { return self.board.meet(&PROGRESS) };
         let mut rivals = world.node_ids().filter(is_busy).filter(|&node| self.can_compete(world, node));
-        let obstacle = match (rivals.next(), rivals.next()) {
-            (Some(_), Some(_)) => Some("proposers are competing"),
-            (alone, _) => self.obstacle(world, alone.unwrap_or(first)),
-        };
+        let proposer = rivals.next().unwrap_or(first);
+        let obstacle =
+            if rivals.next().is_some() { Some("proposers are competing") } else { self.obstacle(world, proposer) };
         if let Some(why) = obstacle {
             self.board.excuse(&PROGRESS, why);
         } else {
             let (premise, missing) = ("one proposer has had a majority to itself", "it has not learned a value");
-            self.board.wait(&PROGRESS, at, STALL_TIMEOUTS * self.config.timeout_us, premise, missing);
+            self.board.wait_for(&PROGRESS, at, STALL_TIMEOUTS * self.config.timeout_us, premise, missing, [proposer]);
         }
     }
 }
@@ -190,7 +220,7 @@ impl Observer<Node> for PaxosOracle {
         for (node, note) in record.noted() {
             match *note {
                 Note::Asked(decree) if proposes(&record.event, decree.value) => {
-                    remember(self.asked.entry(node).or_default(), decree);
+                    self.asked.entry(node).or_default().push(decree);
                 }
                 _ => self.note(at, node, note),
             }
@@ -206,7 +236,7 @@ impl Observer<Node> for PaxosOracle {
             && self.learned.insert(node, proposer.log.slots) != Some(proposer.log.slots)
         {
             self.board.meet(&PROGRESS);
-            self.decide(at, proposer.log.slots, decree, &|names| format!("{} learns", names.of(node)));
+            self.decide(at, proposer.log.slots, decree, Decider::Learner(node));
         }
         if matches!(record.event, Event::Command(Command::Message { .. })) {
             // A message that is dropped or held may cost a ballot, so the wait starts over.
@@ -228,93 +258,10 @@ impl Oracle<Node> for PaxosOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use check::testing::at;
-
-    use super::super::tests::{N1, N2, N3, P1, config, proposal};
-    use super::*;
-    use crate::mutant::Scenario;
-
-    /// An oracle that has seen 10 and 20 proposed, and then these votes: acceptor, round, value.
-    fn after(votes: &[(NodeId, u64, i64)]) -> PaxosOracle {
-        let mut oracle = PaxosOracle::new(Names::servers(3).and("p1"), &config());
-        for value in [10, 20] {
-            oracle.asked.entry(P1).or_default().push(proposal(1, value).decree);
-        }
-        for &(acceptor, round, value) in votes {
-            oracle.count(at(1_000), acceptor, proposal(round, value).vote());
-        }
-        oracle
-    }
-
-    #[test]
-    fn two_majorities_for_different_values_are_rejected() {
-        assert!(after(&[(N1, 1, 10), (N2, 1, 10), (N2, 2, 20), (N3, 2, 20)]).board.evidence(&AGREEMENT).is_some());
-        // Neither a repeated vote nor votes in different ballots make a majority.
-        assert!(!after(&[(N1, 1, 10), (N1, 1, 10), (N2, 3, 10), (N2, 4, 20), (N3, 4, 20)]).violated());
-    }
-
-    #[test]
-    fn learning_another_value_is_rejected() {
-        let mut oracle = after(&[(N1, 1, 10), (N2, 1, 10)]);
-        oracle.note(at(2_000), P1, &Note::Chosen(proposal(2, 20).vote()));
-        assert_eq!(
-            oracle.board.evidence(&AGREEMENT).unwrap().reason,
-            "p1 learns 20 for slot 1, but 10 was chosen at step 1"
-        );
-    }
-
-    #[test]
-    fn a_value_that_nobody_proposed_is_rejected() {
-        assert!(after(&[(N1, 1, 30), (N2, 1, 30)]).board.evidence(&VALIDITY).is_some());
-    }
-
-    const P2: NodeId = NodeId(4);
-
-    /// p1 proposes 7 after these faults. The oracle assumes the usual phase timeout, whatever the proposers use.
-    fn proposing(timeout_us: u64, faults: &[Command<Op>]) -> Scenario<Node, PaxosOracle> {
-        let mut commands: Vec<_> = faults.iter().map(|fault| (1, fault.clone())).collect();
-        commands.push((2, Command::Request { node: P1, op: Op::Propose(7) }));
-        let oracle = PaxosOracle::new(Names::servers(3).and("p1").and("p2"), &config());
-        Scenario { nodes: 5, config: Config { timeout_us, ..config() }, oracle, commands, until_ms: 3_000 }
-    }
-
-    #[test]
-    fn violates_validity_if_the_proposer_changes_the_value() {
-        let scenario = proposing(200_000, &[]);
-        assert_eq!(scenario.violations(), [""; 0]);
-        let violations = scenario.violations_with(|record| {
-            if let Event::Command(Command::Request { op, .. }) = &mut record.event {
-                *op = Op::Propose(8);
-            }
-        });
-        assert_eq!(violations, ["validity"]);
-    }
-
-    #[test]
-    fn violates_progress_if_a_lone_proposer_times_out_before_any_answer() {
-        let rival = Command::Request { node: P2, op: Op::Propose(8) };
-        let isolated = Command::Partition(vec![vec![P2], vec![N1, N2, N3, P1]]);
-        for (faults, stalls) in [
-            (vec![], true),
-            (vec![Command::Crash(N1)], true),
-            (vec![rival.clone(), Command::Pause(P2)], true),
-            (vec![rival.clone(), isolated], true),
-            (vec![Command::Crash(N1), Command::Crash(N2)], false),
-            (vec![rival], false),
-        ] {
-            assert_eq!(proposing(5_000, &faults).violations() == ["progress"], stalls, "{faults:?}");
-            assert_eq!(proposing(200_000, &faults).violations(), [""; 0], "{faults:?}");
-        }
-    }
-}
+mod tests;

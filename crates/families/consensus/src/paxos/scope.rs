@@ -34,7 +34,7 @@ impl Searchable<Node> for PaxosOracle {
     /// Safety depends on what was proposed, who has voted for what, and what was chosen first.
     fn identify(&self, identity: &mut Identity) {
         identity.add(("asked", &self.asked));
-        for (vote, voters) in &self.tallies {
+        for (vote, voters) in self.tallies.iter() {
             voters.iter().for_each(|&voter| identity.add_to(voter, ("voted", vote)));
         }
         for (number, slot) in &self.slots {

@@ -9,52 +9,59 @@ fn entry(slot: u64, value: i64) -> String {
     if slot == 1 { value.to_string() } else { format!("{value} for slot {slot}") }
 }
 
-pub(super) fn of_note(note: &Note, me: &str) -> (String, Weight) {
-    use Weight::{Event, Milestone, Routine};
+pub(super) fn narrate_note(note: &Note) -> Narration {
     let what = |vote: &Vote| format!("{} in ballot {}", entry(vote.slot, vote.decree.value), vote.ballot);
     match note {
-        Note::Asked(decree) => (format!("{me} is asked to propose {}", decree.value), Event),
-        Note::TooLate(value) => (format!("{me} drops {value}: a value is already chosen"), Event),
-        Note::Preparing(ballot) => (format!("{me} starts phase 1 with ballot {ballot}"), Event),
-        Note::Proposed(vote) => (format!("{me} has enough promises and proposes {}", what(vote)), Event),
-        Note::Adopted(vote) => (format!("{me} finds an accepted value and must propose it: {}", what(vote)), Milestone),
-        Note::SkippedPrepare(vote) => (format!("{me} skips phase 1 and proposes {}", what(vote)), Event),
-        Note::Preempted(ballot) => (format!("{me} is preempted by ballot {ballot}"), Event),
-        Note::TimedOut(ballot) => (format!("{me} times out: too few acceptors answered ballot {ballot}"), Event),
-        Note::Chosen(vote) => (format!("{me} hears that a quorum accepted {}: it is chosen", what(vote)), Milestone),
-        Note::Learned { slot, decree } => {
-            (format!("{me} learns that the acceptors chose {}", entry(*slot, decree.value)), Event)
+        Note::Asked(decree) => event(format!("is asked to propose {}", decree.value)),
+        Note::TooLate(value) => event(format!("drops {value}")).because("a value is already chosen"),
+        Note::Preparing(ballot) => event(format!("starts phase 1 with ballot {ballot}")),
+        Note::Proposed(vote) => event(format!("has enough promises and proposes {}", what(vote))),
+        Note::Adopted(vote) => milestone("finds an accepted value and must propose it").because(what(vote)),
+        Note::SkippedPrepare(vote) => event(format!("skips phase 1 and proposes {}", what(vote))),
+        Note::Preempted(ballot) => {
+            event(format!("is preempted by ballot {ballot}")).plural(format!("are preempted by ballot {ballot}"))
         }
-        Note::Promised(ballot) => (format!("{me} promises to reject ballots below {ballot}"), Routine),
-        Note::Accepted(vote) => (format!("{me} accepts {}", what(vote)), Event),
+        Note::TimedOut(ballot) => event("times out").because(format!("too few acceptors answered ballot {ballot}")),
+        Note::Chosen(vote) => milestone(format!("hears that a quorum accepted {}", what(vote))).because("it is chosen"),
+        Note::Learned { slot, decree } => {
+            let chosen = entry(*slot, decree.value);
+            event(format!("learns that the acceptors chose {chosen}"))
+                .plural(format!("learn that the acceptors chose {chosen}"))
+        }
+        Note::Promised(ballot) => routine(format!("promises to reject ballots below {ballot}")),
+        Note::Accepted(vote) => event(format!("accepts {}", what(vote))).plural(format!("accept {}", what(vote))),
         Note::Rejected { ballot, promised } => {
-            (format!("{me} rejects ballot {ballot}: it has promised {promised}"), Routine)
+            routine(format!("rejects ballot {ballot}")).because(format!("it has promised {promised}"))
         }
     }
 }
 
 /// A step without a note.
-pub(super) fn of_step(record: &Record<Node>, me: &str, names: &Names) -> String {
-    let full = || format!("{me} refuses the value: its queue is full");
-    let (from, msg) = match &record.event {
-        Event::Deliver { id, msg } => (names.of(id.from), msg),
-        Event::Boot(_) => return format!("{me} starts"),
-        Event::Timer { timer: Timer::Announce, .. } => return format!("{me} announces what is chosen, if it knows"),
-        Event::Timer { timer: Timer::Start, .. } => return full(),
-        Event::Timer { .. } => return format!("{me} has nothing left to propose"),
-        Event::Command(Command::Request { .. }) if record.reply() == Some(&Ret::Refused) => return full(),
-        Event::Command(Command::Request { .. }) => {
-            return format!("{me} is an acceptor, so it forwards the value to p1");
-        }
-        _ => return String::new(),
-    };
-    match msg {
-        Msg::Prepare(ballot) => format!("{from} asks {me} to promise ballot {ballot}"),
-        Msg::Promise { ballot, .. } => format!("{me} gets a promise from {from} for ballot {ballot}"),
-        Msg::Accept(proposal) => format!("{me} tells {from} that slot {} is already filled", proposal.slot()),
-        Msg::Accepted(vote) => format!("{me} hears that {from} accepted {}", entry(vote.slot, vote.decree.value)),
-        Msg::Reject { ballot, .. } => format!("{me} ignores a late rejection of ballot {ballot} from {from}"),
-        Msg::Learn(_) => format!("{me} learns nothing new from {from}"),
-        Msg::Forward(_) => full(),
+pub(super) fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Deliver { id, msg } => narrate_delivery(names.of(id.from), actor(record, names), msg),
+        Event::Boot(_) => routine("starts"),
+        Event::Timer { timer: Timer::Announce, .. } => routine("announces what is chosen, if it knows"),
+        Event::Timer { timer: Timer::Start, .. } => queue_full(),
+        Event::Timer { .. } => routine("has nothing left to propose"),
+        Event::Command(Command::Request { .. }) if record.reply() == Some(&Ret::Refused) => queue_full(),
+        Event::Command(Command::Request { .. }) => routine("is an acceptor, so it forwards the value to p1"),
+        _ => routine("").no_subject(),
     }
+}
+
+fn narrate_delivery(from: &str, me: &str, msg: &Msg) -> Narration {
+    match msg {
+        Msg::Prepare(ballot) => routine(format!("asks {me} to promise ballot {ballot}")).by(from),
+        Msg::Promise { ballot, .. } => routine(format!("gets a promise from {from} for ballot {ballot}")),
+        Msg::Accept(proposal) => routine(format!("tells {from} that slot {} is already filled", proposal.slot())),
+        Msg::Accepted(vote) => routine(format!("hears that {from} accepted {}", entry(vote.slot, vote.decree.value))),
+        Msg::Reject { ballot, .. } => routine(format!("ignores a late rejection of ballot {ballot} from {from}")),
+        Msg::Learn(_) => routine(format!("learns nothing new from {from}")),
+        Msg::Forward(_) => queue_full(),
+    }
+}
+
+fn queue_full() -> Narration {
+    routine("refuses the value").because("its queue is full")
 }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId};
 
+use super::workload::set_workload_timer;
 use super::{KvOp, KvRet, Msg, Note, Op, Origin, Raft, Ret, Timer, Why, draw};
 
 /// Most operations that wait at a client.
@@ -11,9 +12,6 @@ const QUEUE_MAX: usize = 64;
 
 /// A client asks again after this many heartbeats without an answer.
 const RETRY_HEARTBEATS: u64 = 3;
-
-/// The keys of operations that nobody asked for.
-const KEYS: [&str; 3] = ["x", "y", "z"];
 
 /// An operation, and the request it came from; none for those of the client's own accord.
 type Job = (Option<RequestId>, KvOp);
@@ -79,14 +77,7 @@ impl Actor<Raft> for Client {
                 self.leader = next_server(self.leader, fx);
                 self.ask_again(fx);
             }
-            Timer::Workload => {
-                set_workload_timer(fx);
-                if self.current.is_none() {
-                    let op = draw_op(self.number, fx);
-                    self.queue.push_back((None, op));
-                    self.start_next(fx);
-                }
-            }
+            Timer::Workload => self.on_workload_timer(fx),
             Timer::Election | Timer::Heartbeat | Timer::Patience => {}
         }
     }
@@ -110,7 +101,7 @@ impl Client {
         Origin::Session { client: fx.me(), session: self.session, number: self.number }
     }
 
-    fn start_next(&mut self, fx: &mut Fx<'_, Raft>) {
+    pub(super) fn start_next(&mut self, fx: &mut Fx<'_, Raft>) {
         if self.current.is_some() {
             return;
         }
@@ -134,26 +125,6 @@ impl Client {
             fx.send(self.leader, Msg::ClientRequest { origin: self.origin(fx), op: op.clone() });
             fx.set_timer(Timer::Retry, fx.config().heartbeat_us * RETRY_HEARTBEATS);
         }
-    }
-}
-
-fn set_workload_timer(fx: &mut Fx<'_, Raft>) {
-    let every_us = fx.config().workload_us;
-    if every_us > 0 {
-        let after_us = fx.draw(draw::WORKLOAD, every_us / 2, every_us + every_us / 2);
-        fx.set_timer(Timer::Workload, after_us);
-    }
-}
-
-/// A write more often than a read, and now and then an addition, which shows when it is done twice.
-fn draw_op(number: u64, fx: &mut Fx<'_, Raft>) -> KvOp {
-    let key = KEYS[fx.draw(draw::WORKLOAD, 0, KEYS.len() as u64 - 1) as usize].to_owned();
-    // Values differ between clients and operations, so that a read tells which write it saw.
-    let value = (number * 10 + u64::from(fx.me().0)) as i64;
-    match fx.draw(draw::WORKLOAD, 0, 9) {
-        0..=4 => KvOp::Put { key, value },
-        5..=8 => KvOp::Get { key },
-        _ => KvOp::Add { key, by: 1 },
     }
 }
 

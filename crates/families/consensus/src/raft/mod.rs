@@ -35,6 +35,7 @@ pub mod quorum;
 #[cfg(test)]
 mod scripts;
 mod server;
+mod workload;
 
 use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
@@ -43,7 +44,7 @@ pub use kv::{KEY_BYTES_MAX, Kv, KvOp, KvRet, Origin};
 pub use log::{Conflict, Entry, Log, Payload, Snapshot};
 pub use oracles::{
     CONFLICT, ELECTION_SAFETY, EVENTUALLY_A_LEADER, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LINEARIZABILITY,
-    LOG_MATCHING, ONE_VOTE_PER_TERM, RaftOracle, SPLIT_VOTE, STATE_MACHINE_SAFETY, Stance,
+    LOG_MATCHING, ONE_VOTE_PER_TERM, RaftMetrics, RaftOracle, SPLIT_VOTE, STATE_MACHINE_SAFETY, Stance,
 };
 pub use quorum::{Members, majority};
 pub use server::{Leader, Progress, Role, Server};
@@ -51,41 +52,43 @@ pub use server::{Leader, Progress, Role, Server};
 /// A term: logical time of the cluster, at most one leader each (§5.1).
 pub type Term = u64;
 
-/// What all nodes know from the start.
+/// The cluster's settings. Only the heartbeat and snapshot intervals can change during a run: leases and other
+/// outstanding promises depend on the timeouts and on how votes and reads work.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub struct Config {
     /// The first servers are nodes 0 to this number; they are the cluster's first members.
-    #[param("nodes")]
+    #[param("nodes", title = "Servers", default = 5, bounds = 3..=9)]
     pub servers: u32,
     /// The nodes behind the first servers are clients, this many. Nodes added later are servers
     /// that are members of nothing.
-    #[param]
+    #[param(title = "Clients", default = 2, bounds = 0..=4)]
     pub clients: u32,
     /// A server that hears from no leader for this long starts an election; redrawn from the
     /// inclusive range at every reset (§5.2), in µs.
-    #[param("election-timeout-ms")]
+    #[param("election-timeout-ms", title = "Election timeout", default = 150..=300, bounds = 10..=10_000)]
     pub election_timeout_us: (u64, u64),
     /// A leader sends heartbeats this often, in µs.
-    #[param("heartbeat-ms")]
+    #[param("heartbeat-ms", title = "Heartbeat interval", default = 50, bounds = 1..=10_000, live)]
     pub heartbeat_us: u64,
     /// A candidate first asks whether it could win (diss. §9.6).
-    #[param]
+    #[param(title = "Pre-vote", default = false)]
     pub pre_vote: bool,
     /// A leader that hears no majority for an election timeout steps down (diss. §6.2). Brings the
     /// rule of [`Config::vote_guard`] with it.
-    #[param]
+    #[param(title = "Check-quorum", default = false)]
     pub check_quorum: bool,
     /// Servers that hear a current leader ignore requests for votes, and the terms in them, so that
     /// a removed server, to which no leader speaks any more, disturbs nobody (diss. §4.2.3).
     pub vote_guard: bool,
     /// How a leader makes sure that it still leads before it answers a read.
-    #[param("lease-reads")]
+    #[param("lease-reads", title = "Lease reads instead of read index", default = false)]
     pub reads: Reads,
     /// A server takes a snapshot once it has applied this many entries since the last; 0 for never.
-    #[param]
+    /// The default only keeps the log of a long run short.
+    #[param(title = "Entries between snapshots (0 = off)", default = 200, bounds = 0..=10_000, live)]
     pub snapshot_every: u64,
     /// Each client writes or reads this often of its own accord, in µs; 0 for never.
-    #[param("write-every-ms")]
+    #[param("write-every-ms", title = "Client request interval (0 = off)", default = 400, bounds = 0..=60_000)]
     pub workload_us: u64,
     /// The mistakes to make.
     pub bugs: Bugs,
@@ -312,7 +315,7 @@ pub enum Timer {
     Election,
     /// Time for a leader's next heartbeat.
     Heartbeat,
-    /// A candidate that wins by waiting has waited enough.
+    /// The deadline of a leadership transfer.
     Patience,
     /// A client has waited long enough for an answer.
     Retry,

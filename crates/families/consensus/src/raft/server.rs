@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, Set};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, Set, bug};
 
 use super::log::{Entry, Log, Payload, Snapshot};
 use super::quorum::{Members, Quorum, majority, overlap};
@@ -69,9 +69,9 @@ pub struct Leader {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Progress {
     /// The next entry to send.
-    pub next: u64,
-    /// Up to where its log is known to agree.
-    pub matched: u64,
+    pub next_index: u64,
+    /// The highest entry known to be replicated on it.
+    pub match_index: u64,
     /// The newest round that it has answered.
     pub round: u64,
     /// Whether it was heard since the last check of the quorum.
@@ -96,17 +96,17 @@ pub struct Server {
     pub role: Role,
     /// Its log.
     pub log: Log,
-    /// Up to where the log is known to be committed.
-    pub commit: u64,
-    /// Up to where it is applied to the map.
-    pub applied: u64,
+    /// The highest entry known to be committed.
+    pub commit_index: u64,
+    /// The highest entry applied to the state machine.
+    pub last_applied: u64,
     /// The map.
     pub kv: Kv,
     /// When it last heard a leader, by its monotonic clock.
     heard_leader_us: Option<u64>,
-    /// When it last heard each other server; only the mistake `majority_of_reachable` looks at it.
+    /// When it last heard each other server, if it keeps track.
     heard_us: Map<NodeId, u64>,
-    /// The timeout it keeps; only `timeout_drawn_once` does.
+    /// An election timeout to reuse, if any.
     kept_timeout_us: Option<u64>,
 }
 
@@ -140,8 +140,8 @@ impl Actor<Raft> for Server {
             term,
             voted_for,
             role: Role::Follower { leader: None },
-            commit: log.snapshot().index,
-            applied: log.snapshot().index,
+            commit_index: log.snapshot().index,
+            last_applied: log.snapshot().index,
             kv: log.snapshot().kv.clone(),
             log,
             // Before the crash it may have promised a leader not to vote for a while.
@@ -149,7 +149,8 @@ impl Actor<Raft> for Server {
             heard_us: Map::new(),
             kept_timeout_us: None,
         };
-        if fx.config().bugs.majority_of_reachable {
+        if bug!(fx, majority_of_reachable) {
+            // Every server counts as reachable at first.
             server.heard_us = fx.config().first_servers().map(|node| (node, now_us)).collect();
         }
         server.reset_election_timer(fx);
@@ -157,12 +158,13 @@ impl Actor<Raft> for Server {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Raft>) {
-        if fx.config().bugs.majority_of_reachable && !fx.config().is_client(from) {
+        if bug!(fx, majority_of_reachable) && !fx.config().is_client(from) {
+            // Tracks which servers are reachable, to count only those.
             self.heard_us.insert(from, fx.monotonic_us());
         }
         // A server that hears a leader does not let itself be drawn into a new term (diss. §4.2.3).
         if let Msg::RequestVote { ordered: false, .. } = msg
-            && self.keeps_to_leader(fx)
+            && self.ignores_vote_requests(fx)
         {
             fx.note(Note::RefusedVote { term: self.term, candidate: from, why: Refusal::HearsLeader, pre: false });
             return;
@@ -178,25 +180,25 @@ impl Actor<Raft> for Server {
             Msg::PreVote { next_term, last } => self.on_pre_vote(from, next_term, last, fx),
             Msg::PreVoteReply { next_term, granted, .. } => self.on_pre_vote_reply(from, next_term, granted, fx),
             Msg::RequestVote { term, last, .. } => self.on_request_vote(from, term, last, fx),
-            Msg::RequestVoteReply { term, granted } => self.on_vote(from, term, granted, fx),
+            Msg::RequestVoteReply { term, granted } => self.on_request_vote_reply(from, term, granted, fx),
             Msg::AppendEntries { term, prev_index, prev_term, entries, commit, round } => {
-                if self.hears_leader_of(term, from, round, fx) {
-                    let outcome = self.append(prev_index, prev_term, entries, commit, fx);
+                if self.accept_leader(term, from, round, fx) {
+                    let outcome = self.on_append_entries(prev_index, prev_term, entries, commit, fx);
                     self.acknowledge(from, round, outcome, fx);
                 }
             }
             Msg::InstallSnapshot { term, snapshot, round } => {
-                if self.hears_leader_of(term, from, round, fx) {
-                    let outcome = self.install(snapshot, fx);
+                if self.accept_leader(term, from, round, fx) {
+                    let outcome = self.on_install_snapshot(snapshot, fx);
                     self.acknowledge(from, round, outcome, fx);
                 }
             }
             Msg::AppendEntriesReply { term, round, outcome } if term == self.term => {
-                self.on_append_reply(from, round, outcome, fx);
+                self.on_append_entries_reply(from, round, outcome, fx);
             }
             // An answer from an older term of ours speaks of another leadership.
             Msg::AppendEntriesReply { .. } => {}
-            Msg::TimeoutNow { term } if term == self.term && !self.leads() && !self.is_out(fx) => {
+            Msg::TimeoutNow { term } if term == self.term && !self.leads() && !self.is_removed(fx) => {
                 self.start_election(true, fx);
             }
             Msg::TimeoutNow { .. } => {}
@@ -210,10 +212,10 @@ impl Actor<Raft> for Server {
         match timer {
             Timer::Election if self.leads() => self.check_quorum(fx),
             // Whoever is no member waits for a leader that makes it one.
-            Timer::Election if self.is_out(fx) => self.reset_election_timer(fx),
-            Timer::Election => self.stand(false, fx),
-            Timer::Heartbeat => self.heartbeat(fx),
-            Timer::Patience => self.on_patience(fx),
+            Timer::Election if self.is_removed(fx) => self.reset_election_timer(fx),
+            Timer::Election => self.campaign(false, fx),
+            Timer::Heartbeat => self.on_heartbeat_timeout(fx),
+            Timer::Patience => self.on_transfer_timeout(fx),
             Timer::Retry | Timer::Workload => {}
         }
     }
@@ -222,12 +224,12 @@ impl Actor<Raft> for Server {
         let refusal = match op {
             Op::TimeOut if self.leads() => Some(Why::AlreadyLeader),
             // It has promised that nobody gets its vote yet, so it may not vote for itself either.
-            Op::TimeOut if fx.config().reads == Reads::Lease && self.hears_leader(fx) => Some(Why::HearsLeader),
-            Op::TimeOut if self.is_out(fx) => Some(Why::NotAMember),
+            Op::TimeOut if fx.config().reads == Reads::Lease && self.has_current_leader(fx) => Some(Why::HearsLeader),
+            Op::TimeOut if self.is_removed(fx) => Some(Why::NotAMember),
             Op::TimeOut => {
                 // Leases rest on a promise that only the leader itself can release others from.
                 let ordered = fx.config().reads != Reads::Lease;
-                self.stand(ordered, fx);
+                self.campaign(ordered, fx);
                 fx.reply(id, Ret::Started);
                 None
             }
@@ -266,7 +268,7 @@ impl Server {
         if node == me {
             Some(self.log.last_index())
         } else {
-            leader.progress.get(&node).map(|progress| progress.matched)
+            leader.progress.get(&node).map(|progress| progress.match_index)
         }
     }
 
@@ -278,41 +280,47 @@ impl Server {
 
     // ----- elections (§5.2, §5.4.1; diss. §4.2, §6.2, §9.6)
 
-    fn save(&self, fx: &mut Fx<'_, Raft>) {
-        let voted_for = if fx.config().bugs.forgets_vote { None } else { self.voted_for };
-        fx.save(Cell::HardState { term: self.term, voted_for });
+    /// Writes `currentTerm` and `votedFor` to disk (Figure 2, "persistent state").
+    fn persist(&self, fx: &mut Fx<'_, Raft>) {
+        if bug!(fx, forgets_vote) {
+            // The vote stays in memory, so after a restart the server can vote again in this term.
+            return fx.save(Cell::HardState { term: self.term, voted_for: None });
+        }
+        fx.save(Cell::HardState { term: self.term, voted_for: self.voted_for });
     }
 
+    /// Randomized election timeouts make split votes rare (§5.2).
     fn reset_election_timer(&mut self, fx: &mut Fx<'_, Raft>) {
         let (low, high) = fx.config().election_timeout_us;
-        let bugs = &fx.config().bugs;
-        let timeout_us = match self.kept_timeout_us {
-            _ if bugs.fixed_timeout => low,
-            Some(kept_us) => kept_us,
-            None => fx.draw(draw::ELECTION_TIMEOUT, low, high),
-        };
-        if bugs.timeout_drawn_once {
-            self.kept_timeout_us = Some(timeout_us);
+        if bug!(fx, fixed_timeout) {
+            // All servers time out together and split the vote.
+            return fx.set_timer(Timer::Election, low);
         }
+        if bug!(fx, timeout_drawn_once) {
+            // Servers that drew similar timeouts collide in every election.
+            let timeout_us = *self.kept_timeout_us.get_or_insert_with(|| fx.draw(draw::ELECTION_TIMEOUT, low, high));
+            return fx.set_timer(Timer::Election, timeout_us);
+        }
+        let timeout_us = fx.draw(draw::ELECTION_TIMEOUT, low, high);
         fx.set_timer(Timer::Election, timeout_us);
     }
 
     /// Whether it hears a leader and has to stay with it, for the shortest election timeout. Where
     /// members change this keeps removed servers from disturbing the others (diss. §4.2.3); leases
     /// rest on it (diss. §6.4.1); and with check-quorum, a leader that a majority hears stays.
-    fn keeps_to_leader(&self, fx: &Fx<'_, Raft>) -> bool {
+    fn ignores_vote_requests(&self, fx: &Fx<'_, Raft>) -> bool {
         let config = fx.config();
         let guards = config.vote_guard || config.check_quorum || config.reads == Reads::Lease;
-        guards && (self.leads() || self.hears_leader(fx))
+        guards && (self.leads() || self.has_current_leader(fx))
     }
 
     /// Whether it is no member and knows that this has committed. As long as its removal may not have
     /// committed, it may be the only one that can win, and stands for election (diss. §4.2.2).
-    fn is_out(&self, fx: &Fx<'_, Raft>) -> bool {
-        !self.members().contains(&fx.me()) && self.log.members_index() <= self.commit
+    fn is_removed(&self, fx: &Fx<'_, Raft>) -> bool {
+        !self.members().contains(&fx.me()) && self.log.members_index() <= self.commit_index
     }
 
-    fn hears_leader(&self, fx: &Fx<'_, Raft>) -> bool {
+    fn has_current_leader(&self, fx: &Fx<'_, Raft>) -> bool {
         let timeout_us = fx.config().election_timeout_us.0;
         self.heard_leader_us.is_some_and(|heard_us| fx.monotonic_us() < heard_us + timeout_us)
     }
@@ -321,18 +329,18 @@ impl Server {
         LogEnd { term: self.log.last_term(), index: self.log.last_index() }
     }
 
-    /// What it takes to decide something, by the configuration in force.
+    /// The quorum of the current configuration.
     fn quorum(&self, fx: &Fx<'_, Raft>) -> Quorum<'_> {
-        let members = self.log.members();
-        if !fx.config().bugs.majority_of_reachable {
-            return members.quorum();
+        if bug!(fx, majority_of_reachable) {
+            // Each side of a partition has a majority of the servers that it can reach.
+            let window_us = 2 * fx.config().election_timeout_us.1;
+            let recent = |heard_us: u64| fx.monotonic_us() < heard_us + window_us;
+            return self.log.members().quorum_where(|side| {
+                let reachable = side.iter().filter(|node| self.heard_us.get(node).copied().is_some_and(recent));
+                majority(reachable.filter(|node| **node != fx.me()).count() as u32 + 1)
+            });
         }
-        let window_us = 2 * fx.config().election_timeout_us.1;
-        let lately = |heard_us: u64| fx.monotonic_us() < heard_us + window_us;
-        members.quorum_where(|side| {
-            let reachable = side.iter().filter(|node| self.heard_us.get(node).copied().is_some_and(lately));
-            majority(reachable.filter(|node| **node != fx.me()).count() as u32 + 1)
-        })
+        self.log.members().quorum()
     }
 
     fn peers(&self, fx: &Fx<'_, Raft>) -> Vec<NodeId> {
@@ -340,9 +348,8 @@ impl Server {
         self.members().iter().copied().filter(|&node| node != me).collect()
     }
 
-    /// What a server does when its election timer runs out. With pre-vote it asks first, also when
-    /// somebody ordered it.
-    fn stand(&mut self, ordered: bool, fx: &mut Fx<'_, Raft>) {
+    /// Handles an election timeout. With pre-vote enabled, even a forced election starts with a pre-vote.
+    fn campaign(&mut self, ordered: bool, fx: &mut Fx<'_, Raft>) {
         if fx.config().pre_vote {
             self.start_pre_vote(fx);
         } else {
@@ -365,15 +372,24 @@ impl Server {
     /// other servers" (Figure 2, candidates).
     fn start_election(&mut self, ordered: bool, fx: &mut Fx<'_, Raft>) {
         self.term += 1;
-        if self.voted_for.is_none() || !fx.config().bugs.votes_once_ever {
+        if bug!(fx, votes_once_ever) {
+            // A vote from an earlier term still stands.
+            self.voted_for.get_or_insert(fx.me());
+        } else {
             self.voted_for = Some(fx.me());
         }
-        let votes = if self.voted_for == Some(fx.me()) { Set::from([fx.me()]) } else { Set::new() };
+        let votes = if bug!(fx, votes_once_ever) && self.voted_for != Some(fx.me()) {
+            // The candidate does not even have its own vote.
+            Set::new()
+        } else {
+            Set::from([fx.me()])
+        };
         self.role = Role::Candidate { votes };
-        self.save(fx);
+        self.persist(fx);
         fx.note(Note::BecameCandidate { term: self.term });
         self.reset_election_timer(fx);
-        if fx.config().bugs.wins_by_waiting {
+        if bug!(fx, wins_by_waiting) {
+            // When this timer fires, the candidate declares itself leader.
             fx.set_timer(Timer::Patience, fx.config().heartbeat_us / 2);
         }
         let ask = Msg::RequestVote { term: self.term, last: self.end_of_log(), ordered };
@@ -386,13 +402,13 @@ impl Server {
     fn on_pre_vote(&mut self, candidate: NodeId, next_term: Term, last: LogEnd, fx: &mut Fx<'_, Raft>) {
         let refusal = if next_term <= self.term {
             Some(Refusal::OldTerm)
-        } else if self.leads() || self.hears_leader(fx) {
+        } else if self.leads() || self.has_current_leader(fx) {
             Some(Refusal::HearsLeader)
         } else {
-            self.behind(last, fx)
+            self.check_up_to_date(last, fx)
         };
         match refusal {
-            None => fx.note(Note::GrantedVote { term: next_term, candidate, pre: true, ends: self.ends(last) }),
+            None => fx.note(Note::GrantedVote { term: next_term, candidate, pre: true, ends: self.log_ends(last) }),
             Some(why) => fx.note(Note::RefusedVote { term: self.term, candidate, why, pre: true }),
         }
         // It promises nothing, so nothing has to be on disk, except the term that it speaks of.
@@ -409,19 +425,22 @@ impl Server {
         }
     }
 
+    /// The RequestVote RPC, receiver implementation (Figure 2).
     fn on_request_vote(&mut self, candidate: NodeId, term: Term, last: LogEnd, fx: &mut Fx<'_, Raft>) {
         let refusal = match self.voted_for {
             _ if term < self.term => Some(Refusal::OldTerm),
             Some(other) if other != candidate => Some(Refusal::VotedFor(other)),
-            // Only where a vote is kept into new terms does a candidate not hold its own.
-            _ if matches!(self.role, Role::Candidate { .. }) => Some(Refusal::VotedFor(fx.me())),
-            _ => self.behind(last, fx),
+            _ if bug!(fx, votes_once_ever) && matches!(self.role, Role::Candidate { .. }) => {
+                // Its old vote went to this candidate, but it is now a candidate itself.
+                Some(Refusal::VotedFor(fx.me()))
+            }
+            _ => self.check_up_to_date(last, fx),
         };
         match refusal {
             None => {
                 self.voted_for = Some(candidate);
-                self.save(fx);
-                fx.note(Note::GrantedVote { term, candidate, pre: false, ends: self.ends(last) });
+                self.persist(fx);
+                fx.note(Note::GrantedVote { term, candidate, pre: false, ends: self.log_ends(last) });
                 self.reset_election_timer(fx);
             }
             Some(why) => fx.note(Note::RefusedVote { term: self.term, candidate, why, pre: false }),
@@ -431,19 +450,25 @@ impl Server {
         fx.send_durable(candidate, Msg::RequestVoteReply { term: self.term, granted: refusal.is_none() });
     }
 
-    /// What a voter compares.
-    fn ends(&self, last: LogEnd) -> Aside<[LogEnd; 2]> {
+    /// The two log ends that a voter compares: its own and the candidate's.
+    fn log_ends(&self, last: LogEnd) -> Aside<[LogEnd; 2]> {
         Aside([self.end_of_log(), last])
     }
 
-    /// Whether this server's log is more up to date than a candidate's (§5.4.1).
-    fn behind(&self, last: LogEnd, fx: &Fx<'_, Raft>) -> Option<Refusal> {
-        let covered = fx.config().bugs.no_log_check || self.log.is_covered_by(last.index, last.term);
-        (!covered).then(|| Refusal::LogBehind { own: self.end_of_log(), candidate: last })
+    /// The election restriction: refuses a candidate whose log is less up-to-date than this server's (§5.4.1).
+    fn check_up_to_date(&self, last: LogEnd, fx: &Fx<'_, Raft>) -> Option<Refusal> {
+        if bug!(fx, no_log_check) {
+            // A candidate that lacks committed entries can win.
+            return None;
+        }
+        if self.log.is_covered_by(last.index, last.term) {
+            return None;
+        }
+        Some(Refusal::LogBehind { own: self.end_of_log(), candidate: last })
     }
 
-    fn on_vote(&mut self, voter: NodeId, term: Term, granted: bool, fx: &mut Fx<'_, Raft>) {
-        let late = term < self.term && !fx.config().bugs.counts_late_votes;
+    fn on_request_vote_reply(&mut self, voter: NodeId, term: Term, granted: bool, fx: &mut Fx<'_, Raft>) {
+        let late = term < self.term && !bug!(fx, counts_late_votes);
         if late || !granted {
             return;
         }
@@ -453,22 +478,23 @@ impl Server {
         }
     }
 
+    /// "If votes received from majority of servers: become leader" (Figure 2, candidates).
     fn count_votes(&mut self, fx: &mut Fx<'_, Raft>) {
         let elected = |votes: &Set<NodeId>| self.quorum(fx).agrees(|node| votes.contains(&node));
         match &self.role {
             Role::PreCandidate { votes } if elected(votes) => self.start_election(false, fx),
             Role::Candidate { votes } if elected(votes) => {
                 let votes = votes.intersection(self.members()).count() as u32;
-                self.lead(votes, fx);
+                self.become_leader(votes, fx);
             }
             _ => {}
         }
     }
 
-    fn lead(&mut self, votes: u32, fx: &mut Fx<'_, Raft>) {
+    fn become_leader(&mut self, votes: u32, fx: &mut Fx<'_, Raft>) {
         let mut leader = Leader::default();
         for peer in self.peers(fx) {
-            leader.progress.insert(peer, self.fresh_progress());
+            leader.progress.insert(peer, self.initial_progress());
         }
         self.role = Role::Leader(leader);
         fx.note(Note::BecameLeader { term: self.term, votes });
@@ -481,11 +507,11 @@ impl Server {
         // An entry of its own term, so that what is left of older terms can commit (§5.4.2, §8).
         self.propose(Payload::Noop, fx);
         fx.set_timer(Timer::Heartbeat, fx.config().heartbeat_us);
-        self.count_matches(fx);
+        self.advance_commit_index(fx);
     }
 
-    fn fresh_progress(&self) -> Progress {
-        Progress { next: self.log.last_index() + 1, matched: 0, round: 0, recent: true }
+    fn initial_progress(&self) -> Progress {
+        Progress { next_index: self.log.last_index() + 1, match_index: 0, round: 0, recent: true }
     }
 
     fn step_down(&mut self, term: Term, why: StepDown, fx: &mut Fx<'_, Raft>) {
@@ -510,10 +536,10 @@ impl Server {
         }
         if term > self.term {
             self.term = term;
-            if !fx.config().bugs.votes_once_ever {
+            if !bug!(fx, votes_once_ever) {
                 self.voted_for = None;
             }
-            self.save(fx);
+            self.persist(fx);
         }
     }
 
@@ -531,13 +557,14 @@ impl Server {
         self.reset_election_timer(fx);
     }
 
-    fn on_patience(&mut self, fx: &mut Fx<'_, Raft>) {
+    fn on_transfer_timeout(&mut self, fx: &mut Fx<'_, Raft>) {
         match &mut self.role {
             // A transfer that takes longer than an election timeout has failed (diss. §3.10).
             Role::Leader(leader) => leader.transfer = None,
-            Role::Candidate { votes } if fx.config().bugs.wins_by_waiting => {
+            Role::Candidate { votes } if bug!(fx, wins_by_waiting) => {
+                // Silence is taken for consent: it leads without a majority.
                 let votes = votes.len() as u32;
-                self.lead(votes, fx);
+                self.become_leader(votes, fx);
             }
             _ => {}
         }
@@ -547,7 +574,7 @@ impl Server {
         let last = self.log.last_index();
         let Role::Leader(leader) = &mut self.role else { return Err(Why::NotLeader) };
         let progress = leader.progress.get(&to).ok_or(Why::NoChange)?;
-        let ready = progress.matched == last;
+        let ready = progress.match_index == last;
         leader.transfer = Some(to);
         // From here on somebody else may be elected at any moment of this term, also when the
         // transfer is given up: the order to start an election may still be on its way.
@@ -557,7 +584,7 @@ impl Server {
         if ready {
             fx.send(to, Msg::TimeoutNow { term: self.term });
         } else {
-            self.send_entries(to, fx);
+            self.send_append_entries(to, fx);
         }
         Ok(())
     }
@@ -571,13 +598,13 @@ impl Server {
         fx.append(entry.clone());
         self.log.push(entry);
         fx.note(Note::Proposed { index });
-        self.follow_members(fx);
-        self.next_round(fx);
+        self.track_members(fx);
+        self.broadcast_append_entries(fx);
         index
     }
 
     /// Sends everybody what they lack, or a heartbeat, under a new round.
-    fn next_round(&mut self, fx: &mut Fx<'_, Raft>) {
+    fn broadcast_append_entries(&mut self, fx: &mut Fx<'_, Raft>) {
         let now_us = fx.monotonic_us();
         let Role::Leader(leader) = &mut self.role else { return };
         leader.round += 1;
@@ -589,37 +616,40 @@ impl Server {
         }
         let peers: Vec<NodeId> = leader.progress.keys().copied().collect();
         for peer in peers {
-            self.send_entries(peer, fx);
+            self.send_append_entries(peer, fx);
         }
     }
 
-    fn heartbeat(&mut self, fx: &mut Fx<'_, Raft>) {
-        self.next_round(fx);
+    fn on_heartbeat_timeout(&mut self, fx: &mut Fx<'_, Raft>) {
+        self.broadcast_append_entries(fx);
         fx.set_timer(Timer::Heartbeat, fx.config().heartbeat_us);
     }
 
-    fn send_entries(&mut self, to: NodeId, fx: &mut Fx<'_, Raft>) {
-        let (term, commit, last) = (self.term, self.commit, self.log.last_index());
+    fn send_append_entries(&mut self, to: NodeId, fx: &mut Fx<'_, Raft>) {
+        let (term, commit, last) = (self.term, self.commit_index, self.log.last_index());
         let Role::Leader(leader) = &mut self.role else { return };
         let round = leader.round;
         let Some(progress) = leader.progress.get_mut(&to) else { return };
         // "If the leader has discarded the next log entry that it needs to send" (§7).
-        let Some(prev_term) = self.log.term_at(progress.next - 1) else {
+        let Some(prev_term) = self.log.term_at(progress.next_index - 1) else {
             let snapshot = self.log.snapshot().clone();
-            progress.next = snapshot.index + 1;
+            progress.next_index = snapshot.index + 1;
             fx.send_durable(to, Msg::InstallSnapshot { term, snapshot, round });
             return;
         };
-        let prev_index = progress.next - 1;
-        let entries =
-            if progress.next > last { Vec::new() } else { self.log.slice(progress.next, ENTRIES_PER_MESSAGE_MAX) };
+        let prev_index = progress.next_index - 1;
+        let entries = if progress.next_index > last {
+            Vec::new()
+        } else {
+            self.log.slice(progress.next_index, ENTRIES_PER_MESSAGE_MAX)
+        };
         // Optimistic: the next message continues this one; a rejection takes it back.
-        progress.next += entries.len() as u64;
+        progress.next_index += entries.len() as u64;
         // The leader counts itself for what it sends, so that has to be on its own disk first.
         fx.send_durable(to, Msg::AppendEntries { term, prev_index, prev_term, entries, commit, round });
     }
 
-    fn on_append_reply(&mut self, from: NodeId, round: u64, outcome: AppendOutcome, fx: &mut Fx<'_, Raft>) {
+    fn on_append_entries_reply(&mut self, from: NodeId, round: u64, outcome: AppendOutcome, fx: &mut Fx<'_, Raft>) {
         let last = self.log.last_index();
         let Role::Leader(leader) = &mut self.role else { return };
         let transfer = leader.transfer;
@@ -628,22 +658,22 @@ impl Server {
         progress.round = progress.round.max(round);
         match outcome {
             AppendOutcome::Matched(index) => {
-                let news = index > progress.matched;
-                progress.matched = progress.matched.max(index);
-                progress.next = progress.next.max(progress.matched + 1);
-                let (more, complete) = (progress.next <= last, progress.matched == last);
+                let news = index > progress.match_index;
+                progress.match_index = progress.match_index.max(index);
+                progress.next_index = progress.next_index.max(progress.match_index + 1);
+                let (more, complete) = (progress.next_index <= last, progress.match_index == last);
                 if news && complete && transfer == Some(from) {
                     fx.send(from, Msg::TimeoutNow { term: self.term });
                 }
                 if more {
-                    self.send_entries(from, fx);
+                    self.send_append_entries(from, fx);
                 }
             }
             // A rejection of something older than what was sent since says nothing new.
             AppendOutcome::Rejected { prev_index, conflict }
-                if prev_index < progress.next && prev_index > progress.matched =>
+                if prev_index < progress.next_index && prev_index > progress.match_index =>
             {
-                let matched = progress.matched;
+                let matched = progress.match_index;
                 // "The leader can decrement nextIndex to bypass all of the conflicting entries in
                 // that term" (§5.3): where it has the term too, it goes on after its own last entry of it.
                 let after_term = conflict.term.and_then(|term| self.log.last_of_term(term)).map(|index| index + 1);
@@ -655,41 +685,41 @@ impl Server {
                 if let Role::Leader(leader) = &mut self.role
                     && let Some(progress) = leader.progress.get_mut(&from)
                 {
-                    progress.next = next;
+                    progress.next_index = next;
                 }
-                self.send_entries(from, fx);
+                self.send_append_entries(from, fx);
             }
             AppendOutcome::Rejected { .. } | AppendOutcome::OldTerm => {}
         }
-        self.count_matches(fx);
+        self.advance_commit_index(fx);
         self.confirm_rounds(fx);
     }
 
     /// "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and
     /// log[N].term == currentTerm: set commitIndex = N" (Figure 2, leaders).
-    fn count_matches(&mut self, fx: &mut Fx<'_, Raft>) {
+    fn advance_commit_index(&mut self, fx: &mut Fx<'_, Raft>) {
         if !self.leads() {
             return;
         }
         let index = self.quorum(fx).reaches(|node| self.matched(fx.me(), node));
         let own_term = self.log.term_at(index) == Some(self.term);
-        if index > self.commit && (own_term || fx.config().bugs.commits_old_terms) {
-            self.commit = index;
-            self.apply(fx);
-            self.read_early(fx);
+        if index > self.commit_index && (own_term || bug!(fx, commits_old_terms)) {
+            self.commit_index = index;
+            self.apply_committed(fx);
+            self.retry_early_reads(fx);
         }
     }
 
     // ----- replication: the follower's side (§5.3)
 
-    /// Takes note of a leader; false when its term is over, which it is told.
-    fn hears_leader_of(&mut self, term: Term, leader: NodeId, round: u64, fx: &mut Fx<'_, Raft>) -> bool {
+    /// "Reply false if term < currentTerm" (Figure 2). Otherwise follows the sender and returns true.
+    fn accept_leader(&mut self, term: Term, leader: NodeId, round: u64, fx: &mut Fx<'_, Raft>) -> bool {
         if term < self.term {
             self.acknowledge(leader, round, AppendOutcome::OldTerm, fx);
             return false;
         }
         if self.leads() {
-            // Two leaders of one term: only a mistake leads here, and an oracle says so.
+            // Election Safety rules out a second leader in this term.
             return false;
         }
         // "If AppendEntries RPC received from new leader: convert to follower" (candidates).
@@ -707,14 +737,15 @@ impl Server {
 
     fn acknowledge(&mut self, leader: NodeId, round: u64, outcome: AppendOutcome, fx: &mut Fx<'_, Raft>) {
         let reply = Msg::AppendEntriesReply { term: self.term, round, outcome };
-        if fx.config().bugs.acks_before_fsync {
-            fx.send(leader, reply);
-        } else {
-            fx.send_durable(leader, reply);
+        if bug!(fx, acks_before_fsync) {
+            // A crash can still lose the entries that the leader now counts.
+            return fx.send(leader, reply);
         }
+        fx.send_durable(leader, reply);
     }
 
-    fn append(
+    /// The AppendEntries RPC, receiver implementation (Figure 2).
+    fn on_append_entries(
         &mut self,
         prev_index: u64,
         prev_term: Term,
@@ -722,16 +753,21 @@ impl Server {
         leader_commit: u64,
         fx: &mut Fx<'_, Raft>,
     ) -> AppendOutcome {
-        let bugs = &fx.config().bugs;
         // What the snapshot covers is committed and agrees; the comparison starts behind it.
         let start = self.log.snapshot().index;
         let verified = prev_index + entries.len() as u64;
         if prev_index >= start {
-            let conflict = self.log.conflict_at(prev_index, prev_term);
-            let ignored = bugs.no_consistency_check && prev_index <= self.log.last_index();
-            if let Some(conflict) = conflict.filter(|_| !ignored) {
+            // "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm" (Figure 2).
+            let conflict = if bug!(fx, no_consistency_check) && prev_index <= self.log.last_index() {
+                // Any entry at that index will do, whatever its term.
+                None
+            } else {
+                self.log.conflict_at(prev_index, prev_term)
+            };
+            if let Some(conflict) = conflict {
                 fx.note(Note::RejectedEntries { conflict });
-                if bugs.commits_beyond_verified {
+                if bug!(fx, commits_beyond_verified) {
+                    // Commits its own entries although they have just failed the check.
                     self.commit_up_to(leader_commit.min(self.log.last_index()), fx);
                 }
                 return AppendOutcome::Rejected { prev_index, conflict };
@@ -739,7 +775,8 @@ impl Server {
         } else if verified < start {
             return AppendOutcome::Matched(start);
         }
-        if bugs.truncates_always && prev_index >= start {
+        if bug!(fx, truncates_always) && prev_index >= start {
+            // A delayed message deletes entries that were already acknowledged.
             self.truncate_from(prev_index + 1, fx);
         }
         let mut fresh: Option<(u64, u64)> = None;
@@ -762,15 +799,20 @@ impl Server {
         }
         // "Set commitIndex = min(leaderCommit, index of last new entry)": what lies behind it has
         // not been compared.
-        let limit = if bugs.commits_beyond_verified { self.log.last_index() } else { verified };
+        let limit = if bug!(fx, commits_beyond_verified) {
+            // The leader may not have the entries after the verified ones.
+            self.log.last_index()
+        } else {
+            verified
+        };
         self.commit_up_to(leader_commit.min(limit), fx);
         AppendOutcome::Matched(verified)
     }
 
     fn commit_up_to(&mut self, index: u64, fx: &mut Fx<'_, Raft>) {
-        if index > self.commit {
-            self.commit = index;
-            self.apply(fx);
+        if index > self.commit_index {
+            self.commit_index = index;
+            self.apply_committed(fx);
         }
     }
 
@@ -788,16 +830,17 @@ impl Server {
         }
     }
 
-    fn install(&mut self, snapshot: Snapshot, fx: &mut Fx<'_, Raft>) -> AppendOutcome {
+    /// The InstallSnapshot RPC, receiver implementation (Figure 13).
+    fn on_install_snapshot(&mut self, snapshot: Snapshot, fx: &mut Fx<'_, Raft>) -> AppendOutcome {
         let index = snapshot.index;
-        if index <= self.commit {
+        if index <= self.commit_index {
             // It has all of that already.
             return AppendOutcome::Matched(index.max(self.log.snapshot().index));
         }
         let members = self.log.members().clone();
         self.kv = snapshot.kv.clone();
-        self.commit = index;
-        self.applied = index;
+        self.commit_index = index;
+        self.last_applied = index;
         fx.save(Cell::Snapshot(snapshot.clone()));
         let position = self.log.compact(snapshot);
         fx.discard(position);
@@ -810,12 +853,12 @@ impl Server {
 
     // ----- the state machine (§5.3, §7, §8)
 
-    fn apply(&mut self, fx: &mut Fx<'_, Raft>) {
-        // A mistake may commit what this server does not have; it applies what it has.
-        while self.applied < self.commit.min(self.log.last_index()) {
-            let index = self.applied + 1;
+    fn apply_committed(&mut self, fx: &mut Fx<'_, Raft>) {
+        // "If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine" (Figure 2).
+        while self.last_applied < self.commit_index.min(self.log.last_index()) {
+            let index = self.last_applied + 1;
             let Some(entry) = self.log.entry(index).cloned() else { break };
-            self.applied = index;
+            self.last_applied = index;
             fx.note(Note::Applied { entry: entry.clone() });
             match entry.payload {
                 Payload::Noop => {}
@@ -827,10 +870,10 @@ impl Server {
                 Payload::Members(_) => self.answer_change(index, fx),
             }
         }
-        self.end_joint(fx);
+        self.leave_joint_consensus(fx);
         // "A leader that is removed from the configuration steps down once the C_new entry is
         // committed" (diss. §4.2.2).
-        if self.leads() && self.is_out(fx) {
+        if self.leads() && self.is_removed(fx) {
             self.step_down(self.term, StepDown::Removed, fx);
         }
         self.take_snapshot(fx);
@@ -851,7 +894,7 @@ impl Server {
 
     fn take_snapshot(&mut self, fx: &mut Fx<'_, Raft>) {
         let every = fx.config().snapshot_every;
-        let index = self.applied;
+        let index = self.last_applied;
         if every == 0 || index < self.log.snapshot().index + every {
             return;
         }
@@ -913,17 +956,18 @@ impl Server {
 
     fn overloaded(&self) -> bool {
         let reads = self.leader().map_or(0, |leader| leader.reads.len() + leader.early_reads.len());
-        self.log.last_index() >= self.commit + UNCOMMITTED_MAX || reads >= READS_MAX
+        self.log.last_index() >= self.commit_index + UNCOMMITTED_MAX || reads >= READS_MAX
     }
 
     /// Reads without writing to the log (diss. §6.4).
     fn read(&mut self, origin: Origin, op: KvOp, fx: &mut Fx<'_, Raft>) {
         let now_us = fx.monotonic_us();
-        if fx.config().bugs.stale_leader_reads {
+        if bug!(fx, stale_leader_reads) {
+            // A deposed leader answers from its old state.
             self.answer_read(origin, &op, fx);
             return;
         }
-        let committed_own = self.log.term_at(self.commit) == Some(self.term);
+        let committed_own = self.log.term_at(self.commit_index) == Some(self.term);
         let Role::Leader(leader) = &mut self.role else { return };
         if !committed_own {
             // Before that it cannot know what its predecessors committed (diss. §6.4, step 1).
@@ -936,13 +980,13 @@ impl Server {
         }
         // Everything committed by now is applied by now, so the read needs only to be confirmed.
         leader.reads.push_back(PendingRead { origin, op, round: leader.round + 1 });
-        self.next_round(fx);
+        self.broadcast_append_entries(fx);
         self.confirm_rounds(fx);
     }
 
     /// Reads that came before the first commit of this term.
-    fn read_early(&mut self, fx: &mut Fx<'_, Raft>) {
-        let committed_own = self.log.term_at(self.commit) == Some(self.term);
+    fn retry_early_reads(&mut self, fx: &mut Fx<'_, Raft>) {
+        let committed_own = self.log.term_at(self.commit_index) == Some(self.term);
         let Role::Leader(leader) = &mut self.role else { return };
         if committed_own {
             for (origin, op) in std::mem::take(&mut leader.early_reads) {
@@ -1010,9 +1054,11 @@ impl Server {
         if members == *self.members() {
             return Err(Why::NoChange);
         }
-        let skips = fx.config().bugs.skips_joint;
-        let members = if skips { members.into() } else { Members::joint(self.members(), &members) };
-        self.change_members(id, members, fx)
+        if bug!(fx, skips_joint) {
+            // The old and the new members can form disjoint majorities.
+            return self.change_members(id, members.into(), fx);
+        }
+        self.change_members(id, Members::joint(self.members(), &members), fx)
     }
 
     /// Whether a leader may change the members now; `named` are those that it was asked about.
@@ -1024,13 +1070,13 @@ impl Server {
         if named.iter().any(|&node| fx.config().is_client(node)) {
             return Err(Why::NotAServer);
         }
-        let bugs = &fx.config().bugs;
         let joint = self.log.members().next().is_some();
-        if joint || (self.log.members_index() > self.commit && !bugs.overlapping_changes) {
+        let uncommitted = self.log.members_index() > self.commit_index && !bug!(fx, overlapping_changes);
+        if joint || uncommitted {
             return Err(Why::ChangeUnderWay);
         }
         // Without this a change of an older term may still win (the erratum of July 2015).
-        if self.log.term_at(self.commit) != Some(self.term) && !bugs.change_before_own_term {
+        if self.log.term_at(self.commit_index) != Some(self.term) && !bug!(fx, change_before_own_term) {
             return Err(Why::NothingCommittedYet);
         }
         Ok(())
@@ -1044,15 +1090,15 @@ impl Server {
         if let Role::Leader(leader) = &mut self.role {
             leader.pending.insert(index, id);
         }
-        self.count_matches(fx);
+        self.advance_commit_index(fx);
         Ok(())
     }
 
     /// "Once C_old,new has been committed, … It is now safe for the leader to create a log entry describing C_new and
     /// replicate it to the cluster" (§6). A new leader, too, ends what its predecessor began.
-    fn end_joint(&mut self, fx: &mut Fx<'_, Raft>) {
+    fn leave_joint_consensus(&mut self, fx: &mut Fx<'_, Raft>) {
         let joint = self.log.members_index();
-        let next = self.log.members().next().filter(|_| self.leads() && joint <= self.commit);
+        let next = self.log.members().next().filter(|_| self.leads() && joint <= self.commit_index);
         let Some(next) = next.cloned() else { return };
         let index = self.propose(Payload::Members(next.into()), fx);
         // Whoever asked is answered once the new members are alone.
@@ -1064,8 +1110,8 @@ impl Server {
     }
 
     /// A leader sends to whoever is a member in its log, and to nobody else.
-    fn follow_members(&mut self, fx: &mut Fx<'_, Raft>) {
-        let fresh = Progress { next: self.log.last_index(), ..self.fresh_progress() };
+    fn track_members(&mut self, fx: &mut Fx<'_, Raft>) {
+        let fresh = Progress { next_index: self.log.last_index(), ..self.initial_progress() };
         let peers = self.peers(fx);
         let from = self.log.last_index();
         let Role::Leader(leader) = &mut self.role else { return };

@@ -1,12 +1,9 @@
 //! Raft: leader election, as a lab.
 
 use crate::raft::common::panes::{HISTORY, LOG, STATES};
-use crate::raft::common::{self as raft, CHECK_QUORUM, CORRECT, ELECTION_TIMEOUT, HEARTBEAT, NODES, PRE_VOTE, RaftLab};
-use crate::raft::{Bugs, KvOp, Op};
+use crate::raft::common::{self as raft, CORRECT, RaftLab};
+use crate::raft::{Bugs, Config, KvOp, Op, RaftMetrics};
 use lab::prelude::*;
-
-/// One client that writes now and then, so that logs differ.
-const CLIENTS: ParamInfo = ParamInfo { default: Setting::number(1), max: 1, ..raft::CLIENTS };
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<RaftLab>(&INFO);
@@ -77,20 +74,21 @@ static INFO: LabInfo = LabInfo {
         .with(&[("nodes", Setting::number(4))]),
     ],
     params: &[
-        NODES,
-        ELECTION_TIMEOUT,
-        HEARTBEAT,
+        param(Config::NODES),
+        param(Config::ELECTION_TIMEOUT_MS),
+        param(Config::HEARTBEAT_MS),
         LATENCY,
         DISK_SYNC,
-        PRE_VOTE,
-        CHECK_QUORUM,
-        CLIENTS,
-        raft::WRITE_EVERY,
+        param(Config::PRE_VOTE),
+        param(Config::CHECK_QUORUM),
+        // One client that writes now and then, so that logs differ.
+        param(Config::CLIENTS).by_default(1).within(0, 1),
+        param(Config::WRITE_EVERY_MS),
         DISTANCE,
         params::IN_ORDER,
     ],
     ops: &[raft::TIME_OUT, raft::TRANSFER, raft::PUT, raft::GET, raft::ADD],
-    metrics: raft::METRICS,
+    metrics: RaftMetrics::IDS,
     speed: 0.05,
     roles: Some(&raft::ROLES),
     picture: Picture::Network,

@@ -1,10 +1,8 @@
 //! Raft: the replicated log, as a lab.
 
 use crate::raft::common::panes::{HISTORY, LOG, PROGRESS, STATES};
-use crate::raft::common::{
-    self as raft, CHECK_QUORUM, CLIENTS, CORRECT, ELECTION_TIMEOUT, HEARTBEAT, LEASE_READS, NODES, PRE_VOTE, RaftLab,
-};
-use crate::raft::{Bugs, KvOp, Op};
+use crate::raft::common::{self as raft, CORRECT, RaftLab};
+use crate::raft::{Bugs, Config, KvOp, Op, RaftMetrics};
 use lab::prelude::*;
 
 /// The lab's line in the catalogue.
@@ -80,22 +78,22 @@ static INFO: LabInfo = LabInfo {
         }),
     ],
     params: &[
-        NODES,
-        ELECTION_TIMEOUT,
-        HEARTBEAT,
+        param(Config::NODES),
+        param(Config::ELECTION_TIMEOUT_MS),
+        param(Config::HEARTBEAT_MS),
         LATENCY,
         DISK_SYNC,
-        PRE_VOTE,
-        CHECK_QUORUM,
-        LEASE_READS,
-        CLIENTS,
-        raft::WRITE_EVERY.by_default(150),
-        raft::SNAPSHOT_EVERY.by_default(20),
+        param(Config::PRE_VOTE),
+        param(Config::CHECK_QUORUM),
+        param(Config::LEASE_READS),
+        param(Config::CLIENTS),
+        param(Config::WRITE_EVERY_MS).by_default(150),
+        param(Config::SNAPSHOT_EVERY).by_default(20),
         DISTANCE,
         params::IN_ORDER,
     ],
     ops: &[raft::PUT, raft::GET, raft::ADD, raft::TRANSFER, raft::ADD_SERVER, raft::REMOVE_SERVER, raft::CHANGE_MEMBERS, raft::TIME_OUT],
-    metrics: raft::METRICS,
+    metrics: RaftMetrics::IDS,
     speed: 0.05,
     roles: Some(&raft::ROLES),
     picture: Picture::Network,

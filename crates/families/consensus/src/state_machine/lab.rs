@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use super::oracle::{METRICS, MachineOracle, stall_us};
+use super::oracle::{MachineMetrics, MachineOracle, stall_us};
 use super::{Bugs, Config, Machine, Msg, Node, Note, Op, Replica, State, Timer, panes};
 
 /// The lab's line in the catalogue.
@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
             "Same log, same state.",
             "Even the times match, because they come from the log. What if replicas call now()?",
         )
-        .with_actions(&[action("Read local clocks", || vec![cmd::set_text("local-clock", "on")])]),
+        .with_actions(&[action("Read local clocks", || vec![cmd::set(Config::LOCAL_CLOCK, true)])]),
         hint(
             Trigger::Given("local-clock"),
             "One line has changed.",
@@ -67,9 +67,9 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::OWN_ORDER),
     ],
     params: &[
-        params::number("nodes", "Replicas", 3, (2, 4), ""),
-        live(switch("local-clock", "Read the local clock when applying", false)),
-        params::number("command-every-ms", "Command interval (0 = off)", 800, (0, 60_000), "ms"),
+        param(Config::NODES),
+        param(Config::LOCAL_CLOCK),
+        param(Config::COMMAND_EVERY_MS),
         LATENCY.by_default_range(40, 100),
         DISK_SYNC,
         DISTANCE,
@@ -79,7 +79,7 @@ static INFO: LabInfo = LabInfo {
         op("stop", "Send stop", "Moves the job from STARTED to STOPPED, and adds up how long it ran."),
         op("ping", "Send ping", "An event with no transition: it is logged and changes nothing."),
     ],
-    metrics: &METRICS,
+    metrics: MachineMetrics::IDS,
     speed: 0.2,
     showcase: Showcase {
         commands: || vec![cmd::crash("n2").at_ms(1_200), cmd::restart("n2").at_ms(2_000)],
@@ -185,24 +185,13 @@ impl Lab for MachineLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => match msg {
-                Msg::Submit(_) => format!("{me} drops a duplicate command from {}", names.of(id.from)),
-                Msg::Fetch(index) => format!("{} asks the log for entries after index {index}", names.of(id.from)),
-                Msg::Entries { .. } => format!("{me} skips entries that it has already applied"),
-            },
-            Event::Timer { timer: Timer::Poll, .. } => format!("{me} polls the log in case it missed something"),
-            Event::Timer { .. } => format!("{me} is still waiting for its last command"),
-            _ => format!("{me} refuses the command: only a replica with room in its queue takes one"),
-        };
-        let note = |note: &Note, me: &str| tell_note(*note, me, names);
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, |note| narrate_note(*note, names))
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &MachineOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -231,25 +220,45 @@ fn remark(machine: &Machine) -> String {
     }
 }
 
-fn tell_note(note: Note, me: &str, names: &Names) -> Option<(String, Weight)> {
-    let text = match note {
-        Note::Submitted(op) => format!("{me} timestamps a {} command for the log", op.name()),
+/// A step without a note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => match msg {
+            Msg::Submit(_) => routine(format!("drops a duplicate command from {}", names.of(id.from))),
+            Msg::Fetch(index) => routine(format!("asks the log for entries after index {index}")).by(names.of(id.from)),
+            Msg::Entries { .. } => routine("skips entries that it has already applied"),
+        },
+        Event::Timer { timer: Timer::Poll, .. } => routine("polls the log in case it missed something"),
+        Event::Timer { .. } => routine("is still waiting for its last command"),
+        _ => routine("refuses the command").because("only a replica with room in its queue takes one"),
+    }
+}
+
+fn narrate_note(note: Note, names: &Names) -> Option<Narration> {
+    Some(match note {
+        Note::Submitted(op) => event(format!("timestamps a {} command for the log", op.name())),
         Note::Appended(index, input) => {
-            format!("{me} appends {} from {} as entry {index}", input.op.name(), names.of(input.origin))
+            event(format!("appends {} from {} as entry {index}", input.op.name(), names.of(input.origin)))
         }
         Note::Applied { input, from, to, .. } if from == to => {
-            format!("{me} applies {} and stays in {}", input.op.name(), to.title())
+            let (op, state) = (input.op.name(), to.title());
+            event(format!("applies {op} and stays in {state}")).plural(format!("apply {op} and stay in {state}"))
         }
-        Note::Applied { input, from, to, .. } => {
-            format!("{me} applies {}: {} → {}", input.op.name(), from.title(), to.title())
+        Note::Applied { input, from, to, .. } => event(format!("applies {}", input.op.name()))
+            .plural(format!("apply {}", input.op.name()))
+            .because(format!("{} → {}", from.title(), to.title())),
+        Note::ReadClock { op, time_ms } => event(format!("applies {} and reads its own clock", op.name()))
+            .plural(format!("apply {} and read their own clocks", op.name()))
+            .because(format!("{time_ms} ms")),
+        Note::Gap(index) => event(format!("is missing entry {index}, and fetches it before applying anything later"))
+            .plural(format!("are missing entry {index}, and fetch it before applying anything later")),
+        Note::Restored(index) => {
+            milestone(format!("loads the snapshot at index {index} and applies the rest of the log"))
         }
-        Note::ReadClock { op, time_ms } => format!("{me} applies {} and reads its own clock: {time_ms} ms", op.name()),
-        Note::Gap(index) => format!("{me} is missing entry {index}, and fetches it before applying anything later"),
-        Note::Restored(index) => format!("{me} loads the snapshot at index {index} and applies the rest of the log"),
-        Note::Replayed(index) => format!("{me} rebuilds its state by replaying the log up to entry {index}"),
+        Note::Replayed(index) => milestone(format!("rebuilds its state by replaying the log up to entry {index}")),
         Note::Reached(..) => return None,
-    };
-    Some((text, if matches!(note, Note::Restored(_) | Note::Replayed(_)) { Weight::Milestone } else { Weight::Event }))
+    })
 }
 
 #[cfg(test)]

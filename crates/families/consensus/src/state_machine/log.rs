@@ -1,6 +1,6 @@
 //! The log gives each command one index, and hands out only what is on its disk.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Cell, Input, Machine, Msg, Node, Note, Op, Serial};
 
@@ -30,7 +30,7 @@ pub(super) struct Log {
 
 impl Log {
     pub fn on(disk: &Disk<Node>) -> Self {
-        disk.cell("log").map_or_else(Self::default, |Cell::Log(log)| log.clone())
+        cell!(disk, Cell::Log).cloned().unwrap_or_default()
     }
 
     pub fn last_index(&self) -> u64 {

@@ -13,6 +13,7 @@ mod machine;
 mod oracle;
 mod panes;
 mod replica;
+mod workload;
 
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Params, Protocol, Variants};
 
@@ -23,11 +24,11 @@ use replica::Replica;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param("nodes")]
+    #[param("nodes", title = "Replicas", default = 3, bounds = 2..=4)]
     replicas: u32,
-    #[param("command-every-ms")]
+    #[param("command-every-ms", title = "Command interval (0 = off)", default = 800, bounds = 0..=60_000)]
     command_every_us: u64,
-    #[param("local-clock")]
+    #[param("local-clock", title = "Read the local clock when applying", default = false, live)]
     local_clock: bool,
     bugs: Bugs,
 }

@@ -1,9 +1,9 @@
 //! Replicas may lag, but never differ: each is compared with the first one that got as far.
 
-use algorithms::bounded::keep_last;
+use algorithms::bounded::{LastN, keep_last};
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, Named, NodeId, Observer, Outcome, Record, World, Write};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, Named, NodeId, Observer, Outcome, Record, World, Write};
 
 use super::replica::POLL_US;
 use super::{Cell, Input, Log, Machine, Node, Note, Replica, Serial};
@@ -19,7 +19,15 @@ const PROGRESS: Property = Property::eventually(
 const ONCE: Property = Property::always("at-most-once", "At Most Once", "The log holds no command twice");
 const REPLAY: Property = Property::sometimes("replay", "Replay", "A restarted replica rebuilds its state from the log");
 
-pub(super) const METRICS: [&str; 6] = ["commands", "applied", "ignored", "replays", "snapshots-restored", "mismatches"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Metrics)]
+pub(super) struct MachineMetrics {
+    pub commands: u64,
+    pub applied: u64,
+    pub ignored: u64,
+    pub replays: u64,
+    pub snapshots_restored: u64,
+    pub mismatches: u64,
+}
 
 /// How long a replica may stay at one index that is not the last, or wait for one command: a few polls and round trips, and the
 /// disk syncs for a command from each replica.
@@ -30,14 +38,12 @@ pub(super) const fn stall_us(way_us: u64, sync_us: u64, replicas: u64) -> u64 {
 /// A replica that lags by more indexes than this is compared again once it is closer.
 const KEPT: usize = 64;
 
-#[derive(Clone, Debug, Default)]
-struct Counts {
-    commands: u64,
-    applied: u64,
-    ignored: u64,
-    replays: u64,
-    restored: u64,
-    mismatches: u64,
+/// The first replica to reach an index, with the command or state that it had there.
+#[derive(Clone, Copy, Debug)]
+struct First<T> {
+    replica: NodeId,
+    step: u64,
+    value: T,
 }
 
 /// The next thing that a replica waits for.
@@ -51,11 +57,13 @@ enum Awaited {
 pub(super) struct MachineOracle {
     board: Board,
     backlogs: Backlogs,
-    counts: Counts,
-    inputs: Map<u64, (NodeId, Input)>,
-    states: Map<u64, (NodeId, Machine)>,
+    counts: MachineMetrics,
+    inputs: Map<u64, First<Input>>,
+    states: Map<u64, First<Machine>>,
+    /// The latest commands that the log appended, each with its step.
+    appended: LastN<(Input, u64), KEPT>,
     /// Since when each replica that could move on has been waiting.
-    stalled: Map<(NodeId, Awaited), u64>,
+    stalled: Map<(NodeId, Awaited), At>,
 }
 
 impl MachineOracle {
@@ -63,21 +71,24 @@ impl MachineOracle {
         Self {
             board: Board::new(&[AGREEMENT, ORDER, PROGRESS, REPLAY, ONCE], names),
             backlogs: Backlogs::default(),
-            counts: Counts::default(),
+            counts: MachineMetrics::default(),
             inputs: Map::new(),
             states: Map::new(),
+            appended: LastN::new(),
             stalled: Map::new(),
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
-        let Counts { commands, applied, ignored, replays, restored, mismatches } = self.counts;
-        vec![commands, applied, ignored, replays, restored, mismatches]
+    pub const fn metrics(&self) -> MachineMetrics {
+        self.counts
     }
 
     fn note(&mut self, at: At, node: NodeId, note: Note) {
         match note {
-            Note::Appended(index, _) => self.counts.commands = index,
+            Note::Appended(index, input) => {
+                self.counts.commands = index;
+                self.appended.push((input, at.step));
+            }
             Note::Applied { position, input, from, to } => {
                 self.counts.applied += 1;
                 self.counts.ignored += u64::from(from == to);
@@ -87,7 +98,7 @@ impl MachineOracle {
                 let agrees = self.compare(at, node, index, machine);
                 self.counts.mismatches += u64::from(!agrees);
             }
-            Note::Restored(_) => self.counts.restored += 1,
+            Note::Restored(_) => self.counts.snapshots_restored += 1,
             Note::Replayed(index) => {
                 self.counts.replays += 1;
                 self.board.see(&REPLAY, at, |names| format!("{} replays the log up to entry {index}", names.of(node)));
@@ -97,39 +108,54 @@ impl MachineOracle {
     }
 
     fn applied(&mut self, at: At, node: NodeId, position: u64, input: Input) {
-        let (first, expected) = *self.inputs.entry(position).or_insert((node, input));
+        let first = *self.inputs.entry(position).or_insert(First { replica: node, step: at.step, value: input });
         keep_last(&mut self.inputs, KEPT);
-        if input != expected {
-            self.board.violate(&ORDER, at, |names| {
-                let [this, that] = [input, expected].map(|it| format!("{} from {}", it.op.name(), names.of(it.origin)));
-                format!(
-                    "{} applies {this} as command {position}, but {} applied {that}",
-                    names.of(node),
-                    names.of(first)
-                )
+        if input != first.value {
+            self.board.violate_with(&ORDER, at, |names| {
+                let [this, that] =
+                    [input, first.value].map(|it| format!("{} from {}", it.op.name(), names.of(it.origin)));
+                let (replica, other) = (names.of(node), names.of(first.replica));
+                // A replica is at fault if it applied a command that the log had not appended by then.
+                let logged =
+                    |input, step| self.appended.iter().any(|&(entry, appended)| entry == input && appended < step);
+                let early =
+                    |input: Input, replica, step| (input.origin == replica && !logged(input, step)).then_some(replica);
+                Reason::new(format!("{replica} applies {this} as command {position}, but {other} applied {that}"))
+                    .involves([node, first.replica])
+                    .blames(early(input, node, at.step))
+                    .blames(early(first.value, first.replica, first.step))
+                    .cites([first.step])
             });
         }
     }
 
     /// Returns whether the machine is that of the first replica at this index.
     fn compare(&mut self, at: At, node: NodeId, index: u64, machine: Machine) -> bool {
-        let (first, expected) = *self.states.entry(index).or_insert((node, machine));
+        let first = *self.states.entry(index).or_insert(First { replica: node, step: at.step, value: machine });
         keep_last(&mut self.states, KEPT);
-        if machine != expected {
-            self.board.violate(&AGREEMENT, at, |names| {
-                let (this, that) = (machine.describe(), expected.describe());
-                format!("after entry {index}, {} has {this}, but {} had {that}", names.of(node), names.of(first))
+        if machine != first.value {
+            self.board.violate_with(&AGREEMENT, at, |names| {
+                let (this, that) = (machine.describe(), first.value.describe());
+                let (replica, other) = (names.of(node), names.of(first.replica));
+                Reason::new(format!("after entry {index}, {replica} has {this}, but {other} had {that}"))
+                    .involves([node, first.replica])
+                    .cites([first.step])
             });
         }
-        machine == expected
+        machine == first.value
     }
 
-    /// Checks the newest entry of a log that goes to disk.
-    fn saved(&mut self, at: At, log: &Log) {
+    /// Checks the newest entry of a log that `node` writes to disk.
+    fn saved(&mut self, at: At, node: NodeId, log: &Log) {
         let Some((newest, earlier)) = log.entries.split_last() else { return };
         if earlier.contains(newest) || log.snapshot.covers(newest) {
-            self.board.violate(&ONCE, at, |names| {
-                format!("entry {} repeats {} from {}", log.last_index(), newest.op.name(), names.of(newest.origin))
+            self.board.violate_with(&ONCE, at, |names| {
+                let (index, op, origin) = (log.last_index(), newest.op.name(), names.of(newest.origin));
+                let original = self.appended.iter().find(|(input, _)| input == newest);
+                Reason::new(format!("entry {index} repeats {op} from {origin}"))
+                    .blames([node])
+                    .involves([newest.origin])
+                    .cites(original.map(|&(_, step)| step))
             });
         }
     }
@@ -166,14 +192,17 @@ impl MachineOracle {
                 continue;
             }
             for awaited in entry.into_iter().chain(command) {
-                let since_us = before.get(&(id, awaited)).copied().unwrap_or(at.time_us);
-                self.stalled.insert((id, awaited), since_us);
-                if at.time_us > since_us + bound_us {
-                    self.board.miss(&PROGRESS, at, |names| match awaited {
-                        Awaited::Entry(_) => {
-                            format!("{} can reach the log, but is stuck at index {index}", names.of(id))
-                        }
-                        Awaited::Command(_) => format!("{} can reach the log, but its command is stuck", names.of(id)),
+                let since = before.get(&(id, awaited)).copied().unwrap_or(at);
+                self.stalled.insert((id, awaited), since);
+                if at.time_us > since.time_us + bound_us {
+                    self.board.miss_with(&PROGRESS, at, |names| {
+                        let problem = match awaited {
+                            Awaited::Entry(_) => format!("is stuck at index {index}"),
+                            Awaited::Command(_) => "its command is stuck".to_owned(),
+                        };
+                        Reason::new(format!("{} can reach the log, but {problem}", names.of(id)))
+                            .involves([id, world.config().log()])
+                            .cites([since.step])
                     });
                 }
             }
@@ -202,7 +231,7 @@ impl Observer<Node> for MachineOracle {
         }
         for outcome in &record.outcomes {
             if let Outcome::Wrote { write: Write::Save(Cell::Log(log)), .. } = outcome {
-                self.saved(at, log);
+                self.saved(at, world.config().log(), log);
             }
         }
         match record.event {
@@ -225,12 +254,8 @@ impl Oracle<Node> for MachineOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

@@ -1,14 +1,11 @@
 //! A replica submits commands to the log one at a time, and applies the log in order.
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
-use super::{Input, Machine, Msg, Node, Note, Op, Snapshot, State, Timer};
+use super::{Input, Machine, Msg, Node, Note, Op, Snapshot, Timer, workload};
 
 /// How often it asks for entries that it may have missed, and retries its command.
 pub(super) const POLL_US: u64 = 700_000;
-
-/// When the workload begins.
-const FIRST_COMMAND_US: u64 = 100_000;
 
 const PENDING_MAX: usize = 16;
 
@@ -19,13 +16,14 @@ pub(super) struct Replica {
     pub index: u64,
     /// Its commands that it has not seen in the log yet. The first is under way.
     pub pending: Vec<Input>,
-    /// Whether it has applied that one already: only in `own-order`.
+    /// Whether it has applied that one ahead of the log.
     pub ahead: bool,
     taken: u64,
 }
 
 impl Replica {
-    fn take(&mut self, op: Op, fx: &mut Fx<'_, Node>) {
+    /// Timestamps a command and queues it for the log.
+    pub fn enqueue(&mut self, op: Op, fx: &mut Fx<'_, Node>) {
         self.taken += 1;
         let serial = (fx.incarnation(), self.taken);
         self.pending.push(Input { origin: fx.me(), serial, op, time_ms: fx.wall_us() / 1_000 });
@@ -38,14 +36,15 @@ impl Replica {
     fn submit(&mut self, fx: &mut Fx<'_, Node>) {
         let Some(&input) = self.pending.first() else { return };
         fx.send(fx.config().log(), Msg::Submit(input));
-        if fx.config().bugs.own_order && !self.ahead {
+        if bug!(fx, own_order) && !self.ahead {
+            // The log may put another replica's command first.
             self.apply(input, fx);
             self.ahead = true;
         }
     }
 
     fn apply(&mut self, input: Input, fx: &mut Fx<'_, Node>) {
-        let reads_clock = fx.config().local_clock || fx.config().bugs.reads_the_clock;
+        let reads_clock = fx.config().local_clock || bug!(fx, reads_the_clock);
         let time_ms = if reads_clock { fx.wall_us() / 1_000 } else { input.time_ms };
         let from = self.machine.state;
         self.machine.apply(input.op, time_ms);
@@ -58,17 +57,21 @@ impl Replica {
 
     fn next_entry(&mut self, input: Input, fx: &mut Fx<'_, Node>) {
         let own = self.pending.first() == Some(&input);
-        if !(own && self.ahead) {
+        if bug!(fx, own_order) && own && self.ahead {
+            // It applied this command when it submitted it.
+            self.ahead = false;
+        } else {
             self.apply(input, fx);
         }
         self.index += 1;
         if own {
             self.pending.remove(0);
-            self.ahead = false;
         }
-        if !self.ahead {
-            fx.note(Note::Reached(self.index, self.machine));
+        if bug!(fx, own_order) && self.ahead {
+            // Its state includes a command that is not in the log yet.
+            return;
         }
+        fx.note(Note::Reached(self.index, self.machine));
     }
 
     fn restore(&mut self, snapshot: &Snapshot, fx: &mut Fx<'_, Node>) {
@@ -84,12 +87,10 @@ impl Replica {
 
 impl Actor<Node> for Replica {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let (replica, config) = (Self::default(), fx.config());
+        let replica = Self::default();
         replica.fetch(fx);
         fx.set_timer(Timer::Poll, POLL_US);
-        if config.command_every_us > 0 && fx.me() < config.log() {
-            fx.set_timer(Timer::Workload, FIRST_COMMAND_US + config.command_every_us * u64::from(fx.me().0));
-        }
+        workload::start(fx);
         replica
     }
 
@@ -121,20 +122,14 @@ impl Actor<Node> for Replica {
                 self.submit(fx);
                 fx.set_timer(timer, POLL_US);
             }
-            // Replicas take turns to start and stop the job.
-            Timer::Workload => {
-                if self.pending.is_empty() {
-                    self.take(if self.machine.state == State::Started { Op::Stop } else { Op::Start }, fx);
-                }
-                fx.set_timer(timer, fx.config().command_every_us * u64::from(fx.config().replicas));
-            }
+            Timer::Workload => self.on_workload_timer(fx),
         }
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
         let has_room = self.pending.len() < PENDING_MAX;
         if has_room {
-            self.take(op, fx);
+            self.enqueue(op, fx);
         }
         fx.reply(id, has_room);
     }

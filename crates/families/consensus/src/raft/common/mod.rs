@@ -8,23 +8,6 @@ use sim::Set;
 
 use crate::raft::{Bugs, Config, KEY_BYTES_MAX, KvOp, Msg, Note, Op, Payload, Raft, RaftOracle, Role, Server, Timer};
 
-// Only heartbeats and snapshots can change while a cluster runs: promises that are under way, a lease above all, rest on
-// timeouts and on the ways of voting and reading.
-pub const NODES: ParamInfo = servers(5, (3, 9));
-pub const ELECTION_TIMEOUT: ParamInfo =
-    range("election-timeout-ms", "Election timeout", (150, 300), (10, 10_000), "ms");
-pub const HEARTBEAT: ParamInfo = live(params::number("heartbeat-ms", "Heartbeat interval", 50, (1, 10_000), "ms"));
-pub const PRE_VOTE: ParamInfo = switch("pre-vote", "Pre-vote", false);
-pub const CHECK_QUORUM: ParamInfo = switch("check-quorum", "Check-quorum", false);
-pub const LEASE_READS: ParamInfo = switch("lease-reads", "Lease reads instead of read index", false);
-pub const CLIENTS: ParamInfo = params::number("clients", "Clients", 2, (0, 4), "");
-/// Where a lab is not about snapshots and does not offer this, they are rare, and only keep the log of
-/// a long run short.
-pub const SNAPSHOT_EVERY: ParamInfo =
-    live(params::number("snapshot-every", "Entries between snapshots (0 = off)", 200, (0, 10_000), ""));
-pub const WRITE_EVERY: ParamInfo =
-    params::number("write-every-ms", "Client request interval (0 = off)", 400, (0, 60_000), "ms");
-
 /// The algorithm as published.
 pub const CORRECT: VariantInfo =
     correct("Whatever must survive a crash is on disk before any other node learns of it.");
@@ -40,7 +23,7 @@ fn setup(run: RunConfig<'_>) -> Setup<RaftLab> {
         // The basic algorithm of the paper has no such guard; whoever removes servers needs it.
         vote_guard: members_change && run.variant.id != "no-vote-guard",
         bugs: run.bugs(),
-        ..run.config_with(&[LEASE_READS, SNAPSHOT_EVERY])
+        ..run.config()
     };
     let Config { servers, clients, .. } = config;
     let names = check::Names::servers_and_clients(servers, clients);
@@ -174,7 +157,7 @@ fn decorate_stage(world: &World<Raft>, names: &Names, stage: &mut Stage) {
     for (id, node) in world.node_ids().zip(&mut stage.nodes) {
         let Some(raft) = world.node(id) else { continue };
         match raft {
-            Raft::Server(server) => dress_server(id, server, newest_led, names, node),
+            Raft::Server(server) => decorate_server(id, server, newest_led, names, node),
             Raft::Client(client) => {
                 node.small = true;
                 node.role = "client".into();
@@ -187,7 +170,7 @@ fn decorate_stage(world: &World<Raft>, names: &Names, stage: &mut Stage) {
     quiet_clients(stage);
 }
 
-fn dress_server(id: NodeId, server: &Server, newest_led: Option<u64>, names: &Names, node: &mut view::Node) {
+fn decorate_server(id: NodeId, server: &Server, newest_led: Option<u64>, names: &Names, node: &mut view::Node) {
     node.role = role_name(&server.role).into();
     node.label = format!("term {}", server.term);
     node.hue = hue(server.term);
@@ -267,7 +250,7 @@ fn server_detail(server: &Server, names: &Names) -> Value {
         let entries = leader.progress.iter();
         entries
             .map(|(&node, progress)| {
-                (name(node).to_owned(), json!({"next": progress.next, "matched": progress.matched}))
+                (name(node).to_owned(), json!({"next": progress.next_index, "matched": progress.match_index}))
             })
             .collect::<Map<_, _>>()
     });
@@ -287,8 +270,8 @@ fn server_detail(server: &Server, names: &Names) -> Value {
         "voted_for": server.voted_for.map(name),
         "leader": leader,
         "votes": votes,
-        "commit": server.commit,
-        "applied": server.applied,
+        "commit": server.commit_index,
+        "applied": server.last_applied,
         "members": list(server.members()),
         "snapshot": server.log.snapshot().index,
         "log": log.collect::<Vec<_>>(),
@@ -299,25 +282,6 @@ fn server_detail(server: &Server, names: &Names) -> Value {
         detail["joint"] = server.log.members().sides().map(list).collect();
     }
     detail
-}
-
-/// `elections`, `leaders`, `entries-committed`, `operations-answered`, `operations`.
-pub const METRICS: &[&str] = &[
-    "elections",
-    "leaders",
-    "entries-committed",
-    "operations-answered",
-    "operations",
-    "first-leader-ms",
-    "downtime-ms",
-];
-
-/// The numbers of [`METRICS`].
-fn metrics(oracle: &RaftOracle) -> Vec<u64> {
-    let (answered, asked) = oracle.operations();
-    let (elections, leaders) = (oracle.elections_started(), oracle.leaders_elected());
-    let (first_us, latest_us) = oracle.outages_us();
-    vec![elections, leaders, oracle.entries_committed(), answered, asked, first_us / 1_000, latest_us / 1_000]
 }
 
 /// The labs about Raft. They differ in what their files say.
@@ -344,7 +308,7 @@ impl Lab for RaftLab {
     }
 
     fn narrate(record: &Record<Raft>, names: &Names) -> Narration {
-        Narration::new(words::tell(record, names)).counted(words::topic(record))
+        words::narrate(record, names).counted(words::topic(record))
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {
@@ -357,7 +321,7 @@ impl Lab for RaftLab {
     }
 
     fn metrics(oracle: &RaftOracle) -> Vec<u64> {
-        metrics(oracle)
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Raft>) -> u64 {

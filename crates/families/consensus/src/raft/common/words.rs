@@ -1,58 +1,66 @@
-//! What happens in Raft, in words.
+//! The narration of each step.
 
 use crate::raft::{AppendOutcome, LogEnd, Members, Msg, Note, Op, Payload, Raft, Refusal, Ret, StepDown, Timer, Why};
 use lab::prelude::*;
 use sim::{Aside, Set};
 
-/// A step that boots a node, delivers a message, runs a timer or handles a request.
-pub fn tell(record: &Record<Raft>, names: &Names) -> (String, Weight) {
-    let note = |note: &Note, me: &str| tell_note(record, note, me, names);
-    told(record, names, note, |me| match &record.event {
-        Event::Boot(_) => (format!("{me} boots"), Weight::Routine),
-        Event::Timer { timer, .. } => (tell_timer(me, *timer), Weight::Routine),
-        Event::Deliver { id, msg } => {
-            let waits = |outcome: &_| matches!(outcome, Outcome::TimerSet { timer: Timer::Election, .. });
-            tell_delivery(names.of(id.from), me, msg, record.outcomes.iter().any(waits))
-        }
-        Event::Command(Command::Request { op, .. }) => {
-            let answer = record.outcomes.iter().find_map(|outcome| match outcome {
-                Outcome::Replied { ret: Ret::Refused(why), .. } => Some(format!("is refused: {}", refusal(*why))),
-                Outcome::Refused(_) => Some("gets no answer: the node is down".to_owned()),
-                _ => None,
-            });
-            let asked = sim::Named::name(op);
-            (format!("Request {asked} to {me} {}", answer.unwrap_or_else(|| "starts".into())), Weight::Event)
-        }
-        _ => (String::new(), Weight::Routine),
-    })
+/// Narrates a boot, a delivery, a timer or a request.
+pub fn narrate(record: &Record<Raft>, names: &Names) -> Narration {
+    from_notes(record, |note| narrate_note(record, note, names)).unwrap_or_else(|| narrate_event(record, names))
 }
 
-fn tell_timer(me: &str, timer: Timer) -> String {
-    match timer {
-        Timer::Election => format!("{me}'s election timer runs out"),
-        Timer::Heartbeat => format!("{me} sends heartbeats"),
-        Timer::Patience => format!("{me} has waited long enough"),
-        Timer::Retry => format!("{me}'s request times out"),
-        Timer::Workload => format!("{me} has no new request"),
+/// A step without a note.
+fn narrate_event(record: &Record<Raft>, names: &Names) -> Narration {
+    let me = actor(record, names);
+    match &record.event {
+        Event::Boot(_) => routine("boots"),
+        Event::Timer { timer, .. } => narrate_timer(*timer),
+        Event::Deliver { id, msg } => {
+            let resets_timer = |outcome: &_| matches!(outcome, Outcome::TimerSet { timer: Timer::Election, .. });
+            narrate_delivery(names.of(id.from), me, msg, record.outcomes.iter().any(resets_timer))
+        }
+        Event::Command(Command::Request { op, .. }) => {
+            let request = |result: &str| event(format!("Request {} to {me} {result}", op.name())).no_subject();
+            let failure = record.outcomes.iter().find_map(|outcome| match outcome {
+                Outcome::Replied { ret: Ret::Refused(why), .. } => Some(request("is refused").because(refusal(*why))),
+                Outcome::Refused(_) => Some(request("gets no answer").because("the node is down")),
+                _ => None,
+            });
+            failure.unwrap_or_else(|| request("starts"))
+        }
+        _ => routine("").no_subject(),
     }
 }
 
-fn tell_note(record: &Record<Raft>, note: &Note, me: &str, names: &Names) -> Option<(String, Weight)> {
-    Some(match note {
-        Note::BecamePreCandidate { next_term } => (
-            format!(
-                "{me} starts a pre-vote for term {next_term}: its election timer ran out without word from a leader"
-            ),
-            Weight::Event,
-        ),
+fn narrate_timer(timer: Timer) -> Narration {
+    match timer {
+        Timer::Election => routine("election timer runs out").possessive(),
+        Timer::Heartbeat => routine("sends heartbeats"),
+        Timer::Patience => routine("has waited long enough"),
+        Timer::Retry => routine("request times out").possessive(),
+        Timer::Workload => routine("has no new request"),
+    }
+}
+
+/// An event that several servers commonly share, with the verb in the singular and the plural.
+fn shared_event(singular: &str, plural: &str, object: &str) -> Narration {
+    event(format!("{singular} {object}")).plural(format!("{plural} {object}"))
+}
+
+fn narrate_note(record: &Record<Raft>, note: &Note, names: &Names) -> Narration {
+    const TIMED_OUT: &str = "its election timer ran out without word from a leader";
+    match note {
+        Note::BecamePreCandidate { next_term } => {
+            shared_event("starts", "start", &format!("a pre-vote for term {next_term}")).because(TIMED_OUT)
+        }
         Note::BecameCandidate { term } => {
             let why = match &record.event {
                 Event::Command(_) => "it was told to time out",
                 Event::Deliver { msg: Msg::TimeoutNow { .. }, .. } => "its leader transfers leadership to it",
                 Event::Deliver { .. } => "a majority would vote for it",
-                _ => "its election timer ran out without word from a leader",
+                _ => TIMED_OUT,
             };
-            (format!("{me} starts an election for term {term} and votes for itself: {why}"), Weight::Milestone)
+            milestone(format!("starts an election for term {term} and votes for itself")).because(why)
         }
         Note::BecameLeader { term, votes } => {
             let why = match record.event {
@@ -61,32 +69,28 @@ fn tell_note(record: &Record<Raft>, note: &Note, me: &str, names: &Names) -> Opt
                 }
                 _ => format!("with {votes} votes it has a majority"),
             };
-            (format!("{me} leads term {term}: {why}"), Weight::Milestone)
+            milestone(format!("leads term {term}")).because(why)
         }
         Note::SteppedDown { term, led, why } => {
-            let was = if *led { "steps down" } else { "abandons its candidacy" };
             let why = match why {
                 StepDown::NewerTerm => format!("it has seen the newer term {term}"),
                 StepDown::LeaderOfTerm => format!("term {term} has a leader"),
                 StepDown::QuorumLost => "it no longer hears from a majority".to_owned(),
                 StepDown::Removed => "it is no longer a member".to_owned(),
             };
-            (format!("{me} {was}: {why}"), Weight::Milestone)
+            milestone(if *led { "steps down" } else { "abandons its candidacy" }).because(why)
         }
         Note::GrantedVote { term, candidate, pre, ends: Aside([own, theirs]) } => {
             let candidate = names.of(*candidate);
-            // In a variant logs are not compared.
-            let older = (theirs.term, theirs.index) < (own.term, own.index);
-            let compared = if older { ", but that is not compared" } else { ", which is no newer" };
+            // Only `no-log-check` votes for an older log.
+            let compared = if theirs < own { ", but that is not compared" } else { ", which is no newer" };
             let ends = format!("{candidate}'s log ends at {}, its own at {}{compared}", end(theirs), end(own));
+            let vote = format!("for {candidate} in term {term}");
             if *pre {
-                (
-                    format!("{me} would vote for {candidate} in term {term}: it hears no leader, and {ends}"),
-                    Weight::Event,
-                )
+                shared_event("would vote", "would vote", &vote).because(format!("it hears no leader, and {ends}"))
             } else {
-                let why = format!("it knows of no other vote of its own in that term, and {ends}");
-                (format!("{me} votes for {candidate} in term {term}: {why}"), Weight::Event)
+                shared_event("votes", "vote", &vote)
+                    .because(format!("it knows of no other vote of its own in that term, and {ends}"))
             }
         }
         Note::RefusedVote { term, candidate, why, .. } => {
@@ -100,32 +104,13 @@ fn tell_note(record: &Record<Raft>, note: &Note, me: &str, names: &Names) -> Opt
                 }
                 Refusal::HearsLeader => "it hears a leader".to_owned(),
             };
-            (format!("{me} refuses to vote for {candidate}: {why}"), Weight::Event)
+            shared_event("refuses", "refuse", &format!("to vote for {candidate}")).because(why)
         }
         Note::FollowsLeader { term, leader } => {
-            (format!("{me} follows {}, which leads term {term}", names.of(*leader)), Weight::Event)
+            shared_event("follows", "follow", &format!("{}, which leads term {term}", names.of(*leader)))
         }
         Note::Proposed { index } => {
-            let why = match &record.event {
-                Event::Deliver { id, msg: Msg::ClientRequest { op, .. } } => {
-                    format!("{} asked for {op}", names.of(id.from))
-                }
-                Event::Command(Command::Request { op: Op::Kv(op), .. }) => format!("it was asked for {op}"),
-                Event::Command(Command::Request { op: Op::AddServer(node), .. }) => {
-                    format!("{} is joining the cluster", names.of(*node))
-                }
-                Event::Command(Command::Request { op: Op::RemoveServer(node), .. }) => {
-                    format!("{} is leaving the cluster", names.of(*node))
-                }
-                Event::Command(Command::Request { op: Op::ChangeMembers(_), .. }) => {
-                    "it was asked for other members".to_owned()
-                }
-                _ if record.notes().any(|note| matches!(note, Note::MembersChanged { .. })) => {
-                    "old and new members have agreed to the change, so it can end".to_owned()
-                }
-                _ => "entries of older terms commit only with one of its own term".to_owned(),
-            };
-            (format!("{me} appends entry {index} to its log and replicates it: {why}"), Weight::Event)
+            event(format!("appends entry {index} to its log and replicates it")).because(proposal_reason(record, names))
         }
         Note::Appended { from, to } => {
             let why = if *from == 1 {
@@ -133,23 +118,23 @@ fn tell_note(record: &Record<Raft>, note: &Note, me: &str, names: &Names) -> Opt
             } else {
                 format!("its entry {} matches its leader's", from - 1)
             };
-            (format!("{me} appends {}: {why}", entries(*from, *to)), Weight::Event)
+            shared_event("appends", "append", &entries(*from, *to)).because(why)
         }
         Note::Truncated { from, to } => {
-            (format!("{me} drops {}: they conflict with its leader's log", entries(*from, *to)), Weight::Milestone)
+            milestone(format!("drops {}", entries(*from, *to))).because("they conflict with its leader's log")
         }
         Note::RejectedEntries { conflict } => {
-            let follow = match &record.event {
+            let rejected = match &record.event {
                 Event::Deliver { msg: Msg::AppendEntries { prev_index: index, prev_term: term, .. }, .. } => {
-                    format!(" that follow {}", end(&LogEnd { term: *term, index: *index }))
+                    format!("entries that follow {}", end(&LogEnd { term: *term, index: *index }))
                 }
-                _ => String::new(),
+                _ => "entries".to_owned(),
             };
             let why = match conflict.term {
                 None => format!("its log ends at index {}", conflict.index - 1),
                 Some(term) => format!("its own entry there is of term {term}"),
             };
-            (format!("{me} rejects entries{follow}: {why}"), Weight::Event)
+            shared_event("rejects", "reject", &rejected).because(why)
         }
         Note::Applied { entry } => {
             let first = record.notes().find_map(|note| match note {
@@ -157,43 +142,57 @@ fn tell_note(record: &Record<Raft>, note: &Note, me: &str, names: &Names) -> Opt
                 _ => None,
             });
             if let Some(first) = first.filter(|first| *first < entry.index) {
-                let what = entries(first, entry.index);
-                return Some((format!("{me} applies {what}: they are committed"), Weight::Event));
+                return shared_event("applies", "apply", &entries(first, entry.index)).because("they are committed");
             }
             let what = match &entry.payload {
                 Payload::Noop => "a no-op".to_owned(),
                 Payload::Command { op, .. } => op.to_string(),
                 Payload::Members(_) => "a membership change".to_owned(),
             };
-            (format!("{me} applies entry {}, {what}: it is committed", entry.index), Weight::Event)
+            shared_event("applies", "apply", &format!("entry {}, {what}", entry.index)).because("it is committed")
         }
-        Note::TookSnapshot { index } => {
-            (format!("{me} takes a snapshot up to entry {index}: its log has grown long enough"), Weight::Event)
-        }
-        Note::InstalledSnapshot { index } => {
-            let why = "its leader no longer has the entries that it is missing";
-            (format!("{me} installs its leader's snapshot up to entry {index}: {why}"), Weight::Milestone)
-        }
-        Note::MembersChanged { members } => {
-            let what = match members.next() {
-                None => format!("now uses the membership {}", sides(members, names, ", ", "")),
-                Some(_) => {
-                    format!("now needs a majority of {}", sides(members, names, ", ", ", and one of "))
-                }
-            };
-            (format!("{me} {what}"), Weight::Milestone)
-        }
-        Note::Transferring { to } => (format!("{me} transfers leadership to {}", names.of(*to)), Weight::Milestone),
-        Note::Invoked { op, .. } => (format!("{me} requests {op}"), Weight::Event),
-        Note::Answered { ret, .. } => (format!("{me} gets its answer: {ret}"), Weight::Event),
+        Note::TookSnapshot { index } => shared_event("takes", "take", &format!("a snapshot up to entry {index}"))
+            .because("its log has grown long enough"),
+        Note::InstalledSnapshot { index } => milestone(format!("installs its leader's snapshot up to entry {index}"))
+            .because("its leader no longer has the entries that it is missing"),
+        Note::MembersChanged { members } => milestone(match members.next() {
+            None => format!("now uses the membership {}", sides(members, names, ", ", "")),
+            Some(_) => format!("now needs a majority of {}", sides(members, names, ", ", ", and one of ")),
+        }),
+        Note::Transferring { to } => milestone(format!("transfers leadership to {}", names.of(*to))),
+        Note::Invoked { op, .. } => shared_event("requests", "request", &op.to_string()),
+        Note::Answered { ret, .. } => event("gets its answer").plural("get their answers").because(ret.to_string()),
         Note::Retried { server, .. } => {
             let why = match &record.event {
                 Event::Deliver { id, .. } => format!("{} is not the leader", names.of(id.from)),
                 _ => "its request timed out".to_owned(),
             };
-            (format!("{me} retries at {}: {why}", names.of(*server)), Weight::Event)
+            shared_event("retries", "retry", &format!("at {}", names.of(*server))).because(why)
         }
-    })
+    }
+}
+
+/// Why a leader appends an entry in this step.
+fn proposal_reason(record: &Record<Raft>, names: &Names) -> String {
+    match &record.event {
+        Event::Deliver { id, msg: Msg::ClientRequest { op, .. } } => {
+            format!("{} asked for {op}", names.of(id.from))
+        }
+        Event::Command(Command::Request { op: Op::Kv(op), .. }) => format!("it was asked for {op}"),
+        Event::Command(Command::Request { op: Op::AddServer(node), .. }) => {
+            format!("{} is joining the cluster", names.of(*node))
+        }
+        Event::Command(Command::Request { op: Op::RemoveServer(node), .. }) => {
+            format!("{} is leaving the cluster", names.of(*node))
+        }
+        Event::Command(Command::Request { op: Op::ChangeMembers(_), .. }) => {
+            "it was asked for other members".to_owned()
+        }
+        _ if record.notes().any(|note| matches!(note, Note::MembersChanged { .. })) => {
+            "old and new members have agreed to the change, so it can end".to_owned()
+        }
+        _ => "entries of older terms commit only with one of its own term".to_owned(),
+    }
 }
 
 /// The members of a configuration; of a joint one the old ones, and then the new ones.
@@ -211,44 +210,37 @@ fn entries(from: u64, to: u64) -> String {
     if from == to { format!("entry {from}") } else { format!("entries {from} to {to}") }
 }
 
-/// `waits`: whether the receiver has set its election timer.
-fn tell_delivery(from: &str, me: &str, msg: &Msg, waits: bool) -> (String, Weight) {
+fn narrate_delivery(from: &str, me: &str, msg: &Msg, resets_timer: bool) -> Narration {
+    let arrives = |weight, what: String, remark: &str| {
+        Narration::of(weight, format!("{what} reaches {me}{remark}")).by(from).possessive()
+    };
     match msg {
         Msg::PreVote { next_term, .. } => {
-            (format!("{from}'s pre-vote request for term {next_term} reaches {me}"), Weight::Routine)
+            arrives(Weight::Routine, format!("pre-vote request for term {next_term}"), "")
         }
         Msg::PreVoteReply { next_term, granted, .. } => {
             let answer = if *granted { "yes" } else { "no" };
-            (format!("{from}'s {answer} to the pre-vote for term {next_term} reaches {me}"), Weight::Routine)
+            arrives(Weight::Routine, format!("{answer} to the pre-vote for term {next_term}"), "")
         }
-        Msg::RequestVote { term, .. } => (format!("{from}'s vote request for term {term} reaches {me}"), Weight::Event),
-        Msg::RequestVoteReply { term, granted: true } => {
-            (format!("{from}'s vote for term {term} reaches {me}"), Weight::Event)
-        }
+        Msg::RequestVote { term, .. } => arrives(Weight::Event, format!("vote request for term {term}"), ""),
+        Msg::RequestVoteReply { term, granted: true } => arrives(Weight::Event, format!("vote for term {term}"), ""),
         Msg::RequestVoteReply { term, granted: false } => {
-            (format!("{from}'s refusal to vote in term {term} reaches {me}"), Weight::Event)
+            arrives(Weight::Event, format!("refusal to vote in term {term}"), "")
         }
         Msg::AppendEntries { term, .. } => {
-            let resets = if waits { ", which resets its election timer" } else { "" };
-            (format!("{from}'s heartbeat of term {term} reaches {me}{resets}"), Weight::Routine)
+            let remark = if resets_timer { ", which resets its election timer" } else { "" };
+            arrives(Weight::Routine, format!("heartbeat of term {term}"), remark)
         }
-        Msg::InstallSnapshot { .. } => {
-            (format!("{from}'s snapshot reaches {me}, which already has all of it"), Weight::Routine)
-        }
-        Msg::AppendEntriesReply { outcome, .. } => {
-            let what = match outcome {
-                AppendOutcome::Matched(index) => format!("{from}'s log matches up to entry {index}"),
-                AppendOutcome::Rejected { .. } => format!("{from}'s log does not match there yet"),
-                AppendOutcome::OldTerm => format!("{from} is in a newer term"),
-            };
-            (format!("{me} learns that {what}"), Weight::Routine)
-        }
-        Msg::TimeoutNow { .. } => (format!("{from} tells {me} to start an election"), Weight::Event),
-        Msg::ClientRequest { op, .. } => (format!("{from}'s {op} reaches {me}"), Weight::Routine),
-        Msg::ClientReply { ret, .. } => {
-            (format!("{from}'s answer {ret} reaches {me}, which already has it"), Weight::Routine)
-        }
-        Msg::NotLeader { .. } => (format!("{from} tells {me} that it is not the leader"), Weight::Routine),
+        Msg::InstallSnapshot { .. } => arrives(Weight::Routine, "snapshot".into(), ", which already has all of it"),
+        Msg::AppendEntriesReply { outcome, .. } => routine(match outcome {
+            AppendOutcome::Matched(index) => format!("learns that {from}'s log matches up to entry {index}"),
+            AppendOutcome::Rejected { .. } => format!("learns that {from}'s log does not match there yet"),
+            AppendOutcome::OldTerm => format!("learns that {from} is in a newer term"),
+        }),
+        Msg::TimeoutNow { .. } => event(format!("tells {me} to start an election")).by(from),
+        Msg::ClientRequest { op, .. } => arrives(Weight::Routine, op.to_string(), ""),
+        Msg::ClientReply { ret, .. } => arrives(Weight::Routine, format!("answer {ret}"), ", which already has it"),
+        Msg::NotLeader { .. } => routine(format!("tells {me} that it is not the leader")).by(from),
     }
 }
 

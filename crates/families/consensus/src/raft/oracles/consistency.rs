@@ -5,13 +5,21 @@ use check::linearizability::Witness;
 use check::models::Map;
 use check::operations::History;
 use check::{At, Board};
-use sim::{NodeId, Outcome, Record};
+use sim::{Event, NodeId, Outcome, Record};
 
 use super::{Note, Raft};
 use crate::raft::{KvOp, KvRet, Origin, Ret};
 
 /// What clients see is one up-to-date copy (§8).
 pub use check::clients::LINEARIZABILITY;
+
+/// Where an answer came from.
+#[derive(Clone, Copy, Debug, Default)]
+struct Reply {
+    server: Option<NodeId>,
+    /// The step that sent it, if it crossed the network.
+    sent_step: Option<u64>,
+}
 
 /// The state of the oracle.
 #[derive(Clone, Debug, Default)]
@@ -32,10 +40,16 @@ impl Consistency {
         self.clients.witness()
     }
 
-    pub(super) fn noted(&mut self, board: &mut Board, at: At, note: &Note) {
+    pub(super) fn noted(&mut self, board: &mut Board, at: At, note: &Note, record: &Record<Raft>) {
         match note {
             Note::Invoked { origin, op } => self.invoked(at, *origin, op),
-            Note::Answered { origin: origin @ Origin::Session { .. }, ret } => self.answered(board, at, *origin, ret),
+            Note::Answered { origin: origin @ Origin::Session { .. }, ret } => {
+                let reply = match record.event {
+                    Event::Deliver { id, .. } => Reply { server: Some(id.from), sent_step: record.cause },
+                    _ => Reply::default(),
+                };
+                self.answered(board, at, *origin, ret, reply);
+            }
             _ => {}
         }
     }
@@ -45,7 +59,15 @@ impl Consistency {
         self.clients.observe(record);
         for outcome in &record.outcomes {
             match outcome {
-                Outcome::Replied { id, ret: Ret::Kv(ret) } => self.answered(board, at, Origin::Direct(*id), ret),
+                Outcome::Replied { id, ret: Ret::Kv(ret) } => {
+                    self.answered(
+                        board,
+                        at,
+                        Origin::Direct(*id),
+                        ret,
+                        Reply { server: Some(id.node), sent_step: None },
+                    );
+                }
                 Outcome::Replied { id, ret: Ret::Unknown } => self.clients.give_up(at, Origin::Direct(*id)),
                 _ => {}
             }
@@ -56,9 +78,9 @@ impl Consistency {
         self.clients.invoke(at, asked_of(&origin), origin, op.clone());
     }
 
-    fn answered(&mut self, board: &mut Board, at: At, origin: Origin, ret: &KvRet) {
-        if let Some(witness) = self.clients.answer(at, origin, ret.clone()) {
-            board.violate(&LINEARIZABILITY, at, |_| witness.reason.clone());
+    fn answered(&mut self, board: &mut Board, at: At, origin: Origin, ret: &KvRet, reply: Reply) {
+        if let Some(reason) = self.clients.check_answer(at, origin, ret.clone()) {
+            board.violate_with(&LINEARIZABILITY, at, |_| reason.blames(reply.server).cites(reply.sent_step));
         }
     }
 
@@ -97,12 +119,12 @@ mod tests {
     fn a_stale_read_is_rejected_with_a_reason() {
         let (mut oracle, mut board) = (Consistency::default(), some_board());
         oracle.invoked(at(1), origin(5, 1), &put(1));
-        oracle.answered(&mut board, at(2), origin(5, 1), &KvRet::Done);
+        oracle.answered(&mut board, at(2), origin(5, 1), &KvRet::Done, Reply::default());
         oracle.invoked(at(3), origin(5, 2), &put(2));
-        oracle.answered(&mut board, at(4), origin(5, 2), &KvRet::Done);
+        oracle.answered(&mut board, at(4), origin(5, 2), &KvRet::Done, Reply::default());
         oracle.invoked(at(5), origin(6, 1), &get());
         assert!(!board.violated());
-        oracle.answered(&mut board, at(6), origin(6, 1), &KvRet::Value(Some(1)));
+        oracle.answered(&mut board, at(6), origin(6, 1), &KvRet::Value(Some(1)), Reply::default());
         let reason = &board.evidence(&LINEARIZABILITY).expect("a violation has a reason").reason;
         assert!(reason.contains("get x") && reason.contains("put x=2"), "{reason}");
     }
@@ -114,7 +136,7 @@ mod tests {
             oracle.invoked(at(1), origin(5, 1), &put(7));
             oracle.clients.give_up(at(2), origin(5, 1));
             oracle.invoked(at(3), origin(6, 1), &get());
-            oracle.answered(&mut board, at(4), origin(6, 1), &KvRet::Value(seen));
+            oracle.answered(&mut board, at(4), origin(6, 1), &KvRet::Value(seen), Reply::default());
             assert!(!board.violated());
         }
     }

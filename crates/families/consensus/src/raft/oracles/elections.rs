@@ -1,6 +1,6 @@
 //! Election Safety, one vote per term, and split votes.
 
-use check::{Board, Property};
+use check::{Board, Property, Reason};
 use sim::{Map, NodeId, Record, World};
 
 use super::{At, Note, Raft, Term, count_of};
@@ -116,6 +116,12 @@ impl Elections {
         members.quorum().agrees(|voter| self.votes.get(&(term, voter)).is_some_and(|(other, _)| *other == candidate))
     }
 
+    /// Whether a known candidate has too few votes for its configuration.
+    fn lacks_majority(&self, candidate: NodeId, term: Term) -> bool {
+        let members = self.elections.get(&term).and_then(|election| election.candidates.get(&candidate));
+        members.is_some_and(|members| !self.has_votes(candidate, term, members))
+    }
+
     /// A candidate that needs the votes of these members.
     fn on_candidate(&mut self, board: &mut Board, at: At, node: NodeId, term: Term, members: Members) {
         if let Some((&before, election)) = self.elections.range(..term).next_back()
@@ -141,9 +147,17 @@ impl Elections {
                 self.led += 1;
             }
             Some((other, step)) if other != node => {
-                board.violate(&ELECTION_SAFETY, at, |names| {
-                    let (node, other) = (names.of(node), names.of(other));
-                    format!("{node} becomes leader of term {term}, which {other} has led since step {step}")
+                // Only a server's first vote is recorded, so after a double vote the tallies prove nothing.
+                let tallies_hold = board.evidence(&ONE_VOTE_PER_TERM).is_none();
+                board.violate_with(&ELECTION_SAFETY, at, |names| {
+                    let (second, first) = (names.of(node), names.of(other));
+                    let unelected = |&leader: &NodeId| tallies_hold && self.lacks_majority(leader, term);
+                    Reason::new(format!(
+                        "{second} becomes leader of term {term}, which {first} has led since step {step}"
+                    ))
+                    .involves([node, other])
+                    .blames([node, other].into_iter().filter(unelected))
+                    .cites([step])
                 });
             }
             Some(_) => {}
@@ -157,9 +171,14 @@ impl Elections {
                 self.voted += 1;
             }
             Some(&(other, step)) if other != candidate => {
-                board.violate(&ONE_VOTE_PER_TERM, at, |names| {
-                    let [voter, candidate, other] = [voter, candidate, other].map(|node| names.of(node));
-                    format!("{voter} votes for {candidate} in term {term}, but its vote went to {other} at step {step}")
+                board.violate_with(&ONE_VOTE_PER_TERM, at, |names| {
+                    let [who, second, first] = [voter, candidate, other].map(|node| names.of(node));
+                    Reason::new(format!(
+                        "{who} votes for {second} in term {term}, but its vote went to {first} at step {step}"
+                    ))
+                    .blames([voter])
+                    .involves([candidate, other])
+                    .cites([step])
                 });
             }
             Some(_) => {}
@@ -167,11 +186,11 @@ impl Elections {
     }
 
     pub(super) fn terms_basis(&self) -> String {
-        count_of(self.terms, "term", "checked")
+        count_of(self.terms, ("term", "terms"), "checked")
     }
 
     pub(super) fn votes_basis(&self) -> String {
-        count_of(self.voted, "vote", "checked")
+        count_of(self.voted, ("vote", "votes"), "checked")
     }
 }
 
@@ -206,7 +225,8 @@ mod tests {
     #[test]
     fn a_server_that_was_added_is_called_as_everywhere() {
         let names = Names::servers_and_clients(5, 2);
-        let (mut elections, mut board) = (Elections::default(), Board::new(&[ELECTION_SAFETY], names));
+        let (mut elections, mut board) =
+            (Elections::default(), Board::new(&[ELECTION_SAFETY, ONE_VOTE_PER_TERM], names));
         elections.on_leader(&mut board, AT, N1, 1);
         elections.on_leader(&mut board, AT, NodeId(7), 1);
         let reason = &board.evidence(&ELECTION_SAFETY).unwrap().reason;
@@ -236,6 +256,22 @@ mod tests {
         assert_eq!(board.status(&ONE_VOTE_PER_TERM, 0), Status::Holds);
         elections.on_vote(&mut board, AT, N1, 2, N1);
         assert_eq!(board.status(&ONE_VOTE_PER_TERM, 0), Status::Violated);
+        let cited = board.citations(&ONE_VOTE_PER_TERM, 0).unwrap();
+        assert_eq!((cited.at_fault, cited.involved, cited.steps), (vec![N1], vec![N3], vec![AT.step]));
+    }
+
+    #[test]
+    fn of_two_leaders_the_one_without_a_majority_is_blamed() {
+        let (mut elections, mut board) = (Elections::default(), some_board());
+        for node in [N1, N2] {
+            elections.on_candidate(&mut board, AT, node, 1, three());
+            elections.on_vote(&mut board, AT, node, 1, node);
+        }
+        elections.on_vote(&mut board, AT, N3, 1, N2);
+        elections.on_leader(&mut board, AT, N1, 1);
+        elections.on_leader(&mut board, AT, N2, 1);
+        let cited = board.citations(&ELECTION_SAFETY, 0).unwrap();
+        assert_eq!((cited.at_fault, cited.involved), (vec![N1], vec![N2]));
     }
 
     /// Two candidates of term 1, each with its own vote, and then one of term 2.

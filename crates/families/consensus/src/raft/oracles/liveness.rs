@@ -45,21 +45,21 @@ impl Liveness {
         // Followers get several entries in a message, there and back within half of the shortest timeout.
         let steady = Steady::new(bound_us, config.election_timeout_us.0 / 16);
         let this = Self { bound_us, sensible, backlogs: Backlogs::default(), steady };
-        this.look(board, board.moment(0), None, false);
+        this.expect_leader(board, board.moment(0), None, false, config.first_servers());
         this
     }
 
-    /// Minds what the board does not know of: how long an entry has waited.
-    pub(super) fn mind(&self, board: &mut Board, at: At) {
-        self.steady.mind(board, at);
+    /// Checks how long an entry has waited to commit, which the board does not track.
+    pub(super) fn check_deadline(&self, board: &mut Board, at: At) {
+        self.steady.check_deadline(board, at);
     }
 
     pub(super) fn observe(&mut self, board: &mut Board, at: At, record: &Record<Raft>, world: &World<Raft>) {
         if matches!(record.event, Event::Command(Command::Set { .. })) {
             self.sensible = is_sensible(world.config());
             if !self.sensible {
-                self.look(board, at, None, false);
-                self.steady.look(at.time_us, false, true);
+                self.expect_leader(board, at, None, false, []);
+                self.steady.look(at, false, true);
             }
         }
         let caught_up = self.backlogs.observe(record, world);
@@ -94,8 +94,8 @@ impl Liveness {
             } else {
                 Some(NO_MAJORITY)
             };
-            self.look(board, at, obstacle, led);
-            self.steady.look(at.time_us, net.is_whole(world), disturbed);
+            self.expect_leader(board, at, obstacle, led, net.nodes().filter(|&node| world.is_up(node)));
+            self.steady.look(at, net.is_whole(world), disturbed);
         }
         if let Some(node) = record.event.node() {
             self.follow(board, at, node, record, world);
@@ -111,12 +111,20 @@ impl Liveness {
                 Note::Proposed { .. } | Note::Applied { .. } => {}
                 _ => continue,
             }
-            self.steady.logs(at.time_us, server.term, server.log.last_index(), server.commit);
+            self.steady.logs(at, node, server.term, server.log.last_index(), server.commit_index);
         }
     }
 
-    /// `obstacle` says why no majority is connected, and `led` whether a server leads one.
-    fn look(&self, board: &mut Board, at: At, obstacle: Option<&'static str>, led: bool) {
+    /// `obstacle` says why no majority is connected, and `led` whether a server leads one. A missed deadline
+    /// involves `servers`.
+    fn expect_leader(
+        &self,
+        board: &mut Board,
+        at: At,
+        obstacle: Option<&'static str>,
+        led: bool,
+        servers: impl IntoIterator<Item = NodeId>,
+    ) {
         if !self.sensible {
             board.excuse(&EVENTUALLY_A_LEADER, NO_TIMEOUTS);
         } else if let Some(why) = obstacle {
@@ -125,7 +133,7 @@ impl Liveness {
             board.meet(&EVENTUALLY_A_LEADER);
         } else {
             let (premise, missing) = ("a majority has been connected", "it still has no leader");
-            board.wait(&EVENTUALLY_A_LEADER, at, self.bound_us, premise, missing);
+            board.wait_for(&EVENTUALLY_A_LEADER, at, self.bound_us, premise, missing, servers);
         }
     }
 }
@@ -340,9 +348,9 @@ mod tests {
     fn a_connected_majority_without_a_leader_is_rejected_at_the_bound() {
         let mut board = some_board();
         let liveness = Liveness::new(&mut board, &config());
-        liveness.look(&mut board, at(1_000_000), None, true);
+        liveness.expect_leader(&mut board, at(1_000_000), None, true, []);
         assert_eq!(board.status(&EVENTUALLY_A_LEADER, 1_000_000), Status::Met);
-        liveness.look(&mut board, at(2_000_000), None, false);
+        liveness.expect_leader(&mut board, at(2_000_000), None, false, []);
         assert_eq!(board.status(&EVENTUALLY_A_LEADER, 8_000_000), Status::Pending);
         assert_eq!(board.status(&EVENTUALLY_A_LEADER, 8_000_001), Status::Violated);
     }
@@ -361,7 +369,7 @@ mod tests {
     #[test]
     fn without_a_connected_majority_nothing_is_promised() {
         let mut board = some_board();
-        Liveness::new(&mut board, &config()).look(&mut board, at(0), Some(NO_MAJORITY), false);
+        Liveness::new(&mut board, &config()).expect_leader(&mut board, at(0), Some(NO_MAJORITY), false, []);
         assert_eq!(board.status(&EVENTUALLY_A_LEADER, 60_000_000), Status::Pending);
         // n1–n2 and n3–n4 reach each other, n5 is alone.
         assert!(!network(&[0b00011, 0b00011, 0b01100, 0b01100, 0b10000], false).serves_majority());

@@ -1,7 +1,7 @@
 //! The properties of Figure 3 about logs: Log Matching, Leader Append-Only, Leader Completeness,
 //! State Machine Safety.
 
-use check::{Board, Names, Property};
+use check::{Board, Property, Reason};
 use sim::hash::StableHasher;
 use sim::{Map, NodeId, Outcome, Record, Set, World, Write};
 
@@ -28,6 +28,17 @@ pub const STATE_MACHINE_SAFETY: Property =
 /// A follower drops entries that its leader does not have (§5.3).
 pub const CONFLICT: Property =
     Property::sometimes("conflicting-entries", "Conflicting Entries", "A follower drops entries its leader lacks");
+
+/// The first write of an entry with a given index and term.
+#[derive(Clone, Copy, Debug)]
+struct Written {
+    /// The term of the entry before it, if known.
+    prev_term: Option<Term>,
+    /// The hash of its payload.
+    payload: u64,
+    by: NodeId,
+    step: u64,
+}
 
 /// An entry known to be committed: the first server that applied it made it so.
 #[derive(Clone, Copy, Debug)]
@@ -87,9 +98,8 @@ pub(super) struct Logs {
     forgotten: u64,
     /// How many different entries were ever written.
     entries: u64,
-    /// For each index and term ever written: the term of the entry before it, where known, and the
-    /// payload's hash. Matching step by step, it matches as a whole, by induction.
-    written: Map<(u64, Term), (Option<Term>, u64)>,
+    /// By index and term. If each entry and its predecessor's term match, whole logs match by induction.
+    written: Map<(u64, Term), Written>,
     committed: Map<u64, Committed>,
     /// Who was elected in each term, with what nobody had committed yet.
     elected: Map<Term, Elected>,
@@ -166,13 +176,19 @@ impl Logs {
     /// Compares a server's map with the result of the committed entries, whenever it has applied more of them.
     pub(super) fn compare_map(&mut self, board: &mut Board, at: At, node: NodeId, world: &World<Raft>) {
         let Some(server) = world.node(node).and_then(Raft::server) else { return };
-        let index = server.applied;
+        let index = server.last_applied;
         if self.compared.insert(node, index) == Some(index) || index <= self.forgotten {
             return;
         }
-        if self.committed.get(&index).is_none_or(|known| known.kv != StableHasher::of(&server.kv)) {
-            board.violate(&STATE_MACHINE_SAFETY, at, |names| {
-                format!("the map of {} is not the result of the committed entries 1 to {index}", names.of(node))
+        let known = self.committed.get(&index);
+        if known.is_none_or(|known| known.kv != StableHasher::of(&server.kv)) {
+            board.violate_with(&STATE_MACHINE_SAFETY, at, |names| {
+                Reason::new(format!(
+                    "the map of {} is not the result of the committed entries 1 to {index}",
+                    names.of(node)
+                ))
+                .blames([node])
+                .cites(known.map(|known| known.step))
             });
         }
     }
@@ -190,8 +206,11 @@ impl Logs {
             }
             Some(_) => return,
         };
-        board.violate(&STATE_MACHINE_SAFETY, at, |names| {
-            format!("{} has a snapshot up to entry {index} of term {term}, {wrong}", names.of(node))
+        // The snapshot may have come from a leader, so its holder is not necessarily at fault.
+        board.violate_with(&STATE_MACHINE_SAFETY, at, |names| {
+            Reason::new(format!("{} has a snapshot up to entry {index} of term {term}, {wrong}", names.of(node)))
+                .involves([node])
+                .cites(self.committed.get(index).map(|known| known.step))
         });
     }
 
@@ -202,28 +221,46 @@ impl Logs {
         let payload = StableHasher::of(&entry.payload);
         let known = self.written.entry((entry.index, entry.term)).or_insert_with(|| {
             self.entries += 1;
-            (before, payload)
+            Written { prev_term: before, payload, by: node, step: at.step }
         });
-        let (known_before, known_payload) = *known;
-        known.0 = known_before.or(before);
-        let what = if known_payload != payload {
-            "but it holds something else"
-        } else if known_before.zip(before).is_some_and(|(one, other)| one != other) {
-            "but the entry before it differs"
+        let first = *known;
+        known.prev_term = first.prev_term.or(before);
+        let (what, at_fault) = if first.payload != payload {
+            // The term had two leaders, which need not be this server's fault.
+            ("but it holds something else", None)
+        } else if first.prev_term.zip(before).is_some_and(|(one, other)| one != other) {
+            ("but the entry before it differs", Some(node))
         } else {
             return;
         };
         let Entry { index, term, .. } = entry;
-        board.violate(&LOG_MATCHING, at, |names| {
-            format!("{} writes entry {index} of term {term}, which others have as well, {what}", names.of(node))
+        board.violate_with(&LOG_MATCHING, at, |names| {
+            let previous = before.and_then(|before| self.first_write_step(index - 1, before));
+            Reason::new(format!(
+                "{} writes entry {index} of term {term}, which others have as well, {what}",
+                names.of(node)
+            ))
+            .involves([node, first.by])
+            .blames(at_fault)
+            .cites([first.step])
+            .cites(at_fault.and(previous))
         });
     }
 
-    /// Who leads before and after a step takes back entries as a leader.
+    /// The step at which a leader created an entry.
+    fn first_write_step(&self, index: u64, term: Term) -> Option<u64> {
+        self.written.get(&(index, term)).map(|written| written.step)
+    }
+
+    /// A server that leads both before and after the step has truncated its log as a leader.
     fn on_truncate(&self, board: &mut Board, at: At, node: NodeId, leads_after: bool) {
         if leads_after && self.leading.contains(&node) {
-            let reason = |names: &Names| format!("{} takes entries back while it leads", names.of(node));
-            board.violate(&LEADER_APPEND_ONLY, at, reason);
+            board.violate_with(&LEADER_APPEND_ONLY, at, |names| {
+                let election = self.elected.values().rfind(|elected| elected.leader == node);
+                Reason::new(format!("{} takes entries back while it leads", names.of(node)))
+                    .blames([node])
+                    .cites(election.map(|elected| elected.step))
+            });
         }
     }
 
@@ -240,12 +277,14 @@ impl Logs {
             .range(first..)
             .find(|(index, committed)| committed.in_term < term && log.term_at(**index) != Some(committed.term));
         if let Some((index, committed)) = lacks {
-            board.violate(&LEADER_COMPLETENESS, at, |names| {
-                let Committed { term: of, by, step, .. } = committed;
-                let (node, by) = (names.of(node), names.of(*by));
-                format!(
-                    "{node} leads term {term} without entry {index} of term {of}, which {by} committed at step {step}"
-                )
+            // The fault may lie with a voter, a follower that lost the entry, or the server that committed it.
+            board.violate_with(&LEADER_COMPLETENESS, at, |names| {
+                let Committed { term: of, by, step, .. } = *committed;
+                let (leader, committer) = (names.of(node), names.of(by));
+                let text = format!(
+                    "{leader} leads term {term} without entry {index} of term {of}, which {committer} committed at step {step}"
+                );
+                Reason::new(text).involves([node, by]).cites([step]).cites(self.first_write_step(*index, of))
             });
         }
     }
@@ -266,11 +305,12 @@ impl Logs {
         });
         if (known.term, known.payload) != (entry.term, payload) {
             let Committed { term, by, step, .. } = *known;
-            board.violate(&STATE_MACHINE_SAFETY, at, |names| {
-                let (node, by, what, index) = (names.of(node), names.of(by), words(entry), entry.index);
-                format!(
-                    "{node} applies {what} at index {index}, where {by} applied an entry of term {term} at step {step}"
-                )
+            board.violate_with(&STATE_MACHINE_SAFETY, at, |names| {
+                let (second, first, what, index) = (names.of(node), names.of(by), words(entry), entry.index);
+                let text = format!(
+                    "{second} applies {what} at index {index}, where {first} applied an entry of term {term} at step {step}"
+                );
+                Reason::new(text).involves([node, by]).cites([step]).cites(self.first_write_step(index, entry.term))
             });
         }
         self.forget();
@@ -295,22 +335,24 @@ impl Logs {
             place.is_some_and(|place| elected.terms.get(place as usize) != Some(&entry.term))
         });
         if let Some((term, Elected { leader, step, .. })) = lacks {
-            board.violate(&LEADER_COMPLETENESS, at, |names| {
-                let (node, leader, Entry { index, term: of, .. }) = (names.of(node), names.of(*leader), entry);
-                format!(
-                    "{node} commits entry {index} of term {of} in term {in_term}, but {leader}, elected for term {term} at \
-                     step {step}, lacks it"
-                )
+            board.violate_with(&LEADER_COMPLETENESS, at, |names| {
+                let (committer, successor) = (names.of(node), names.of(*leader));
+                let Entry { index, term: of, .. } = *entry;
+                let text = format!(
+                    "{committer} commits entry {index} of term {of} in term {in_term}, but {successor}, elected for term \
+                     {term} at step {step}, lacks it"
+                );
+                Reason::new(text).involves([node, *leader]).cites([*step]).cites(self.first_write_step(index, of))
             });
         }
     }
 
     pub(super) fn written_basis(&self) -> String {
-        count_of(self.entries, "entry", "checked").replace("entrys", "entries")
+        count_of(self.entries, ("entry", "entries"), "checked")
     }
 
     pub(super) fn committed_basis(&self) -> String {
-        count_of(self.committed(), "entry", "committed").replace("entrys", "entries")
+        count_of(self.committed(), ("entry", "entries"), "committed")
     }
 }
 

@@ -15,8 +15,8 @@ mod steady;
 
 use check::linearizability::Witness;
 use check::operations::History;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{NodeId, Observer, Record, World};
+use check::{At, Board, Citations, Names, Oracle, Property, Verdict};
+use sim::{Metrics, NodeId, Observer, Record, World};
 
 use super::{Config, KvOp, KvRet, Note, Raft, Term};
 
@@ -39,6 +39,25 @@ const PROPERTIES: [Property; 10] = [
     SPLIT_VOTE,
     CONFLICT,
 ];
+
+/// The metrics of a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Metrics)]
+pub struct RaftMetrics {
+    /// Elections started: one per candidate and term.
+    pub elections: u64,
+    /// Leaders elected.
+    pub leaders: u64,
+    /// Entries known to be committed.
+    pub entries_committed: u64,
+    /// Client operations that were answered.
+    pub operations_answered: u64,
+    /// Client operations that were invoked.
+    pub operations: u64,
+    /// The time until the first leader was elected.
+    pub first_leader_ms: u64,
+    /// The length of the latest period without a leader. A leader that is cut off or paused still counts as one.
+    pub downtime_ms: u64,
+}
 
 /// All oracles of Raft.
 #[derive(Clone, Debug)]
@@ -66,6 +85,29 @@ impl RaftOracle {
             outages: outages::Outages::default(),
             stances: stances::Stances::default(),
         }
+    }
+
+    /// The metrics so far.
+    #[must_use]
+    pub fn metrics(&self) -> RaftMetrics {
+        let (operations_answered, operations) = self.operations();
+        let (first_us, latest_us) = self.outages_us();
+        RaftMetrics {
+            elections: self.elections_started(),
+            leaders: self.leaders_elected(),
+            entries_committed: self.entries_committed(),
+            operations_answered,
+            operations,
+            first_leader_ms: first_us / 1_000,
+            downtime_ms: latest_us / 1_000,
+        }
+    }
+
+    /// The board with the commit deadline checked at `now_us`, which may be later than the last step.
+    fn board_at(&self, now_us: u64) -> Board {
+        let mut board = self.board.clone();
+        self.liveness.check_deadline(&mut board, self.board.moment(now_us));
+        board
     }
 
     /// How many leaders were elected.
@@ -125,7 +167,7 @@ impl RaftOracle {
 impl Observer<Raft> for RaftOracle {
     fn observe(&mut self, record: &Record<Raft>, world: &World<Raft>) {
         let (at, board) = (At::of(record), &mut self.board);
-        self.liveness.mind(board, at);
+        self.liveness.check_deadline(board, at);
         board.observe(at);
         self.elections.sent(board, at, record, world);
         if let Some(node) = record.event.node() {
@@ -133,7 +175,7 @@ impl Observer<Raft> for RaftOracle {
             for note in record.notes() {
                 self.elections.noted(board, at, node, note, world);
                 self.logs.noted(board, at, node, note, world);
-                self.consistency.noted(board, at, note);
+                self.consistency.noted(board, at, note, record);
             }
             self.logs.saved(board, at, node, record);
             self.logs.compare_map(board, at, node, world);
@@ -147,9 +189,7 @@ impl Observer<Raft> for RaftOracle {
 
 impl Oracle<Raft> for RaftOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        let mut board = self.board.clone();
-        self.liveness.mind(&mut board, self.board.moment(now_us));
-        board.verdicts(now_us, |property| match *property {
+        self.board_at(now_us).verdicts(now_us, |property| match *property {
             ELECTION_SAFETY => self.elections.terms_basis(),
             ONE_VOTE_PER_TERM => self.elections.votes_basis(),
             LOG_MATCHING => self.logs.written_basis(),
@@ -159,17 +199,17 @@ impl Oracle<Raft> for RaftOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn citations(&self, property: &Property, now_us: u64) -> Option<Citations> {
+        self.board_at(now_us).citations(property, now_us)
     }
 }
 
-fn count_of(count: u64, noun: &str, verb: &str) -> String {
-    format!("{count} {noun}{} {verb}", if count == 1 { "" } else { "s" })
+fn count_of(count: u64, (singular, plural): (&str, &str), verb: &str) -> String {
+    format!("{count} {} {verb}", if count == 1 { singular } else { plural })
 }
 
 /// A board for tests of oracles: five servers.

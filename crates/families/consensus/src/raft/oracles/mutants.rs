@@ -1,11 +1,14 @@
 //! The safety properties against whole runs that break them.
 
-use check::Names;
-use sim::{Command, NodeId, Outcome, Record, Write};
+use check::Oracle;
+use sim::{Command, NodeId, Outcome, Record, World, Write};
+use testkit::{Scenario, notes_mut};
 
-use super::RaftOracle;
-use crate::mutant::Scenario;
-use crate::raft::{Bugs, Config, Entry, KvOp, KvRet, Note, Op, Payload, Raft, Ret};
+use crate::raft::common::RaftLab;
+use crate::raft::{Entry, KvOp, KvRet, LINEARIZABILITY, Note, Op, Payload, Raft, Ret};
+use crate::raft_election::ENTRY;
+
+const END_MS: u64 = 400;
 
 const N1: NodeId = NodeId(0);
 const N2: NodeId = NodeId(1);
@@ -16,30 +19,23 @@ fn put(node: NodeId, value: i64) -> Command<Op> {
 }
 
 /// n2 votes for n1, restarts, and is asked by n3 in the same term. Then n1 and n3 each get a write, and n1 a read.
-fn rivals(forgets_vote: bool) -> Scenario<Raft, RaftOracle> {
-    let config = Config {
-        servers: 3,
-        election_timeout_us: (10_000_000, 10_000_000),
-        heartbeat_us: 50_000,
-        bugs: Bugs { forgets_vote, ..Bugs::default() },
-        ..Config::default()
-    };
-    let commands = vec![
-        (90, Command::Cut { from: N1, to: N3, both: true }),
-        (100, Command::Request { node: N1, op: Op::TimeOut }),
-        (112, Command::Crash(N2)),
-        (113, Command::Restart(N2)),
-        (114, Command::Request { node: N3, op: Op::TimeOut }),
-        (200, put(N1, 1)),
-        (200, put(N3, 2)),
-        (300, Command::Request { node: N1, op: Op::Kv(KvOp::Get { key: "x".into() }) }),
-    ];
-    Scenario { nodes: 3, oracle: RaftOracle::new(&config, Names::servers(3)), config, commands, until_ms: 400 }
+fn rivals(variant: &str) -> Scenario<RaftLab> {
+    Scenario::new(&ENTRY)
+        .variant(variant)
+        .set("nodes=3 clients=0 election-timeout-ms=10000..10000 latency-ms=10..10 disk-sync-ms=0")
+        .at_ms(90, Command::<Op>::Cut { from: N1, to: N3, both: true })
+        .at_ms(100, Command::Request { node: N1, op: Op::TimeOut })
+        .at_ms(112, Command::<Op>::Crash(N2))
+        .at_ms(113, Command::<Op>::Restart(N2))
+        .at_ms(114, Command::Request { node: N3, op: Op::TimeOut })
+        .at_ms(200, put(N1, 1))
+        .at_ms(200, put(N3, 2))
+        .at_ms(300, Command::Request { node: N1, op: Op::Kv(KvOp::Get { key: "x".into() }) })
 }
 
 fn assert_a_forgotten_vote_violates(property: &str) {
-    assert_eq!(rivals(false).violations(), [""; 0]);
-    assert!(rivals(true).violations().contains(&property));
+    rivals("correct").run_until_ms(END_MS).assert_no_violation();
+    assert!(rivals("forgets-vote").run_until_ms(END_MS).violated().contains(&property));
 }
 
 #[test]
@@ -59,46 +55,47 @@ fn violates_state_machine_safety_with_two_leaders_in_a_term() {
 
 #[test]
 fn violates_election_safety_even_if_no_leader_announces_itself() {
-    let silent = |record: &mut Record<Raft>| {
+    let silent = |record: &mut Record<Raft>, _: &World<Raft>| {
         record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Noted(Note::BecameLeader { .. })));
     };
-    assert_eq!(rivals(false).violations_with(silent), [""; 0]);
-    assert!(rivals(true).violations_with(silent).contains(&"election-safety"));
+    rivals("correct").mutant_until_ms(END_MS, silent).assert_no_violation();
+    assert!(rivals("forgets-vote").start().tamper(silent).run_until_ms(END_MS).violated().contains(&"election-safety"));
 }
 
 #[test]
 fn violates_state_machine_safety_if_the_map_differs_from_the_reported_entries() {
-    let violations = rivals(false).violations_with(|record| {
-        for outcome in &mut record.outcomes {
-            if let Outcome::Noted(Note::Applied { entry: Entry { payload, .. } }) = outcome {
+    let mutant = rivals("correct").mutant_until_ms(END_MS, |record, _| {
+        for note in notes_mut(record) {
+            if let Note::Applied { entry: Entry { payload, .. } } = note {
                 *payload = Payload::Noop;
             }
         }
     });
-    assert_eq!(violations, ["state-machine-safety"]);
+    assert_eq!(mutant.violated(), ["state-machine-safety"]);
 }
 
 #[test]
 fn violates_leader_append_only_if_a_leader_truncates() {
     let truncating = |node| {
-        rivals(false).violations_with(move |record| {
+        rivals("correct").mutant_until_ms(END_MS, move |record, _| {
             if record.time_us >= 200_000 && record.event.node() == Some(node) {
                 record.outcomes.push(Outcome::Wrote { write: Write::Truncate { from: 1 }, due_us: record.time_us });
             }
         })
     };
-    assert_eq!(truncating(N2), [""; 0], "a follower may");
-    assert_eq!(truncating(N1), ["leader-append-only"]);
+    assert_eq!(truncating(N2).violated(), [""; 0], "a follower may");
+    assert_eq!(truncating(N1).violated(), ["leader-append-only"]);
 }
 
 #[test]
 fn violates_linearizability_if_the_reply_is_stale_whatever_the_server_notes() {
-    let violations = rivals(false).violations_with(|record| {
+    let mutant = rivals("correct").mutant_until_ms(END_MS, |record, _| {
         for outcome in &mut record.outcomes {
             if let Outcome::Replied { ret: Ret::Kv(KvRet::Value(value)), .. } = outcome {
                 *value = None;
             }
         }
     });
-    assert_eq!(violations, ["linearizability"]);
+    assert_eq!(mutant.violated(), ["linearizability"]);
+    assert_eq!(mutant.oracle().citations(&LINEARIZABILITY, mutant.time_us()).unwrap().at_fault, [N1]);
 }

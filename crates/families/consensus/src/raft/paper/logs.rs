@@ -200,7 +200,7 @@ fn a_follower_commits_only_what_it_has_compared() {
             told.puts(N2, value);
         }
         told.wait(100);
-        assert_eq!((told.server(N2).commit, told.server(N1).commit), (6, 1));
+        assert_eq!((told.server(N2).commit_index, told.server(N1).commit_index), (6, 1));
         told.heals();
         told.wait(100);
         told
@@ -473,11 +473,11 @@ fn figure_8_an_entry_on_a_majority_can_still_be_overwritten() {
     for bug in [false, true] {
         let mut told = figure_8(Bugs { commits_old_terms: bug, ..Bugs::default() });
         // n3 refuses the entry of term 4, gets the 16 of term 2, and says so.
-        while told.server(N1).leader().unwrap().progress[&N3].matched < 17 {
+        while told.server(N1).leader().unwrap().progress[&N3].match_index < 17 {
             told.wait(1);
         }
         assert_eq!([N1, N2, N3].map(|node| told.terms(node)[16]), [2, 2, 2], "on a majority");
-        assert_eq!(told.server(N1).commit, if bug { 17 } else { 0 });
+        assert_eq!(told.server(N1).commit_index, if bug { 17 } else { 0 });
         // (d) S1 crashes again; S5 "could be elected leader (with votes from S2, S3, and S4) and
         // overwrite the entry with its own entry from term 3".
         told.cuts(&[&[N1], &[N2, N3, N4, N5]]);
@@ -503,7 +503,7 @@ fn figure_8_an_entry_of_the_own_term_commits_what_is_before_it() {
     let mut told = figure_8(Bugs::default());
     told.wait(120);
     assert_eq!([N1, N2, N3].map(|node| told.terms(node).len()), [18, 18, 18]);
-    assert_eq!((told.server(N1).commit, told.x(N1)), (18, Some(14)));
+    assert_eq!((told.server(N1).commit_index, told.x(N1)), (18, Some(14)));
     told.does(&Command::Crash(N1));
     told.heals();
     told.does(&Command::Restart(N5));
@@ -532,11 +532,11 @@ fn commits_under_faults_are_of_the_leaders_own_term() {
         while told.0.step(&plan, 4_000 * MS) {
             for node in [N1, N2, N3, N4, N5] {
                 let Some(server) = told.world().node(node).and_then(Raft::server) else { continue };
-                if server.commit > before[node.index()] && server.leads() {
-                    assert_eq!(server.log.term_at(server.commit), Some(server.term), "seed {seed}");
+                if server.commit_index > before[node.index()] && server.leads() {
+                    assert_eq!(server.log.term_at(server.commit_index), Some(server.term), "seed {seed}");
                     commits += 1;
                 }
-                before[node.index()] = server.commit;
+                before[node.index()] = server.commit_index;
             }
         }
         told.is_safe();
@@ -554,7 +554,7 @@ fn a_term_begins_with_an_empty_entry() {
     // n2 and n3 have the entry, and nobody knows that it is committed.
     told.wait(13);
     told.cuts(&[&[N1], &[N2, N3]]);
-    assert_eq!([N1, N2, N3].map(|node| told.server(node).commit), [1, 1, 1]);
+    assert_eq!([N1, N2, N3].map(|node| told.server(node).commit_index), [1, 1, 1]);
     told.elects(N2);
     assert_eq!((told.terms(N2), told.x(N2)), (vec![1, 1, 2], Some(7)));
     assert_eq!(told.server(N2).log.entry(3).unwrap().payload, Payload::Noop);

@@ -1,9 +1,9 @@
 //! The claims about snapshots (§7) and client sessions (§8; diss. §6.3).
 
-use sim::{Command, DiskMode, Outcome, Set, Write};
+use sim::{Command, DiskMode, Outcome, Set, Write, cell};
 
 use super::*;
-use crate::raft::KvRet;
+use crate::raft::{Cell, KvRet};
 
 /// Three servers that take a snapshot every five entries.
 fn short() -> Cluster {
@@ -129,7 +129,7 @@ fn a_server_restarts_from_snapshot_and_log() {
     told.restarts(N2);
     let server = told.server(N2);
     assert_eq!((server.log.snapshot().index, server.log.last_index()), (10, 13));
-    assert_eq!((server.commit, server.applied, server.x_value()), (10, 10, Some(8)));
+    assert_eq!((server.commit_index, server.last_applied, server.x_value()), (10, 10, Some(8)));
     told.wait(100);
     assert_eq!(told.x(N2), Some(11));
     told.is_safe();
@@ -157,7 +157,7 @@ fn a_crash_between_snapshot_and_discard_is_survived() {
             told.wait(crash_ms);
             told.does(&Command::Crash(N3));
             let disk = told.world().disk(N3);
-            let has_snapshot = disk.cell("snapshot").is_some();
+            let has_snapshot = cell!(disk, Cell::Snapshot).is_some();
             snapshots += u32::from(has_snapshot);
             between += u32::from(has_snapshot && disk.first() == 0);
             told.does(&Command::Restart(N3));

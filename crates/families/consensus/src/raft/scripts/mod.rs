@@ -129,7 +129,7 @@ impl Script for Words {
         let server = node.server()?;
         Some(match what {
             "term" => server.term.to_string(),
-            "commit" => server.commit.to_string(),
+            "commit" => server.commit_index.to_string(),
             "vote" => server.voted_for.map_or("none", |node| names.of(node)).to_owned(),
             "log" => {
                 let log = &server.log;

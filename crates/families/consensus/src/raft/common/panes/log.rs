@@ -56,7 +56,7 @@ fn columns(page: Page) -> std::ops::Range<u64> {
 fn head(world: &World<Raft>, names: &Names, id: NodeId, leader: Option<&Server>) -> Item {
     let server = world.node(id).and_then(Raft::server);
     let leads = server.is_some_and(Server::leads);
-    let about = |progress: &Progress| format!("matched {}, next {}", progress.matched, progress.next);
+    let about = |progress: &Progress| format!("matched {}, next {}", progress.match_index, progress.next_index);
     let about = if leads {
         let followed = leader.and_then(Server::leader).into_iter().flat_map(|leader| &leader.progress);
         followed
@@ -94,9 +94,9 @@ fn cells(
     let server = world.node(id).and_then(Raft::server);
     for index in columns {
         let entry = source.entry(index);
-        let matched = progress.is_some_and(|progress| progress.matched == index);
-        let next = progress.is_some_and(|progress| progress.next == index);
-        let applied = server.is_some_and(|server| index <= server.applied);
+        let matched = progress.is_some_and(|progress| progress.match_index == index);
+        let next = progress.is_some_and(|progress| progress.next_index == index);
+        let applied = server.is_some_and(|server| index <= server.last_applied);
         let item = entry.map_or_else(Item::default, |entry| item(world, names, id, entry));
         cells.push(
             pane::Cell::new(item)
@@ -120,11 +120,11 @@ fn item(world: &World<Raft>, names: &Names, id: NodeId, entry: &Entry) -> Item {
     };
     let (pattern, standing) = match world.node(id).and_then(Raft::server) {
         None => (Pattern::Down, "on disk"),
-        Some(server) if entry.index <= server.commit => (Pattern::Plain, "committed"),
+        Some(server) if entry.index <= server.commit_index => (Pattern::Plain, "committed"),
         Some(_) if on_disk(world, id, entry) => (Pattern::Tentative, "not committed"),
         Some(_) => (Pattern::Tentative, "not committed, not on disk yet"),
     };
-    let applied = world.node(id).and_then(Raft::server).is_some_and(|server| entry.index <= server.applied);
+    let applied = world.node(id).and_then(Raft::server).is_some_and(|server| entry.index <= server.last_applied);
     let applied = if applied { ", applied" } else { "" };
     let term = entry.term;
     Item::new(text)

@@ -38,7 +38,7 @@ pub fn progress(world: &World<Raft>, names: &Names, ask: &PaneAsk) -> Pane {
     lines.extend(why.lines);
     let facts = vec![
         Fact::new("On a majority", Item::new(why.reached.to_string())),
-        Fact::new("Committed", Item::new(leader.commit.to_string()).pattern(Pattern::Strong)),
+        Fact::new("Committed", Item::new(leader.commit_index.to_string()).pattern(Pattern::Strong)),
     ];
     Pane::of([
         Block::Table(table(world, names, me, leader, why.reached)),
@@ -67,8 +67,8 @@ fn table(world: &World<Raft>, names: &Names, me: NodeId, leader: &Server, reache
         Row::new(
             Item::node(names.of(id)).pattern(down),
             vec![
-                vec![Item::new(progress.next.to_string())],
-                matched(progress.matched),
+                vec![Item::new(progress.next_index.to_string())],
+                matched(progress.match_index),
                 vec![Item::new(progress.round.to_string()).pattern(late)],
             ],
         )
@@ -112,25 +112,25 @@ fn why(me: NodeId, leader: &Server) -> Why {
     }
     let term = leader.log.term_at(reached);
     lines.push(match term {
-        _ if leader.commit > reached => {
+        _ if leader.commit_index > reached => {
             // What a leader commits itself ends with an entry of its own term.
-            let why = match leader.log.term_at(leader.commit) == Some(leader.term) {
+            let why = match leader.log.term_at(leader.commit_index) == Some(leader.term) {
                 true => "a majority had it before the members changed",
                 false => "the leader knew that before it was elected, and has yet to hear it from a majority",
             };
-            Item::new(format!("Committed up to {}: {why}.", leader.commit))
+            Item::new(format!("Committed up to {}: {why}.", leader.commit_index))
         }
         _ if reached == 0 => Item::new("Nothing is committed yet."),
-        Some(term) if leader.commit == reached && term == leader.term => Item::new(format!(
+        Some(term) if leader.commit_index == reached && term == leader.term => Item::new(format!(
             "Entry {reached} is of term {term}, the leader’s own, so it is committed, with everything before it."
         )),
-        Some(term) if leader.commit < reached && term != leader.term => Item::new(format!(
+        Some(term) if leader.commit_index < reached && term != leader.term => Item::new(format!(
             "Entry {reached} is of term {term}, before the leader’s own. It is committed once a majority has an entry of \
              term {}: until then another leader may still replace it (Figure 8).",
             leader.term
         ))
         .mark(Some(Mark::Waits)),
-        _ => Item::new(format!("Committed up to {}.", leader.commit)),
+        _ => Item::new(format!("Committed up to {}.", leader.commit_index)),
     });
     Why { reached, lines }
 }

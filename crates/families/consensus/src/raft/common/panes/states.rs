@@ -1,4 +1,4 @@
-//! The states that a server can be in, who is where, and how often each way was taken.
+//! The states that a server can be in, who is where, and how often each transition was taken.
 
 use crate::raft::{Raft, RaftOracle, Stance};
 use sim::World;
@@ -10,8 +10,8 @@ use lab::names::Names;
 /// Figure 4 of the paper, with crashes.
 pub const STATES: PaneInfo = PaneInfo { id: "states", title: "States", heading: "States" };
 
-/// A way from one state to another; none stands for every state.
-struct Way {
+/// An edge of the diagram. A `from` of `None` means any state.
+struct Transition {
     from: Option<Stance>,
     to: Stance,
     cause: &'static str,
@@ -22,37 +22,37 @@ struct Way {
 pub fn states(world: &World<Raft>, oracle: &RaftOracle, names: &Names) -> Pane {
     use Stance::{Candidate, Crashed, Follower, Leader, PreCandidate};
     let pre_vote = world.config().pre_vote;
-    let stands = if pre_vote { ROW } else { 0 };
+    let candidate_y = if pre_vote { ROW } else { 0 };
     let mut stances = vec![
         (Follower, "Follower", (0, 0)),
-        (Candidate, "Candidate", (RIGHT, stands)),
-        (Leader, "Leader", (RIGHT, stands + ROW)),
-        (Crashed, "Crashed", (0, stands + ROW)),
+        (Candidate, "Candidate", (RIGHT, candidate_y)),
+        (Leader, "Leader", (RIGHT, candidate_y + ROW)),
+        (Crashed, "Crashed", (0, candidate_y + ROW)),
     ];
     if pre_vote {
         stances.push((PreCandidate, "Pre-candidate", (RIGHT, 0)));
     }
-    let way = |from: Option<Stance>, to: Stance, cause: &'static str| {
+    let transition = |from: Option<Stance>, to: Stance, cause: &'static str| {
         let from_each = stances.iter().map(|(stance, ..)| *stance).filter(|stance| from.is_none_or(|it| it == *stance));
-        Way { from, to, cause, count: from_each.map(|from| oracle.transitions(from, to)).sum() }
+        Transition { from, to, cause, count: from_each.map(|from| oracle.transitions(from, to)).sum() }
     };
     let deposed = if world.config().check_quorum { "newer term, or no quorum" } else { "newer term" };
     let first = if pre_vote { PreCandidate } else { Candidate };
-    let mut ways = vec![
-        way(Some(Follower), first, "times out"),
-        way(Some(first), Follower, "leader or newer term"),
-        way(Some(first), first, "times out again"),
-        way(Some(Candidate), Leader, "majority of votes"),
-        way(Some(Leader), Follower, deposed),
-        way(None, Crashed, "crashes"),
-        way(Some(Crashed), Follower, "restarts"),
+    let mut transitions = vec![
+        transition(Some(Follower), first, "times out"),
+        transition(Some(first), Follower, "leader or newer term"),
+        transition(Some(first), first, "times out again"),
+        transition(Some(Candidate), Leader, "majority of votes"),
+        transition(Some(Leader), Follower, deposed),
+        transition(None, Crashed, "crashes"),
+        transition(Some(Crashed), Follower, "restarts"),
     ];
     let mut rare = Vec::new();
     if pre_vote {
-        ways.push(way(Some(PreCandidate), Candidate, "majority would vote"));
-        ways.push(way(Some(Candidate), Follower, "leader or newer term"));
-        rare.push(way(Some(Candidate), PreCandidate, "times out"));
-        rare.push(way(Some(Follower), Candidate, "leader hands over"));
+        transitions.push(transition(Some(PreCandidate), Candidate, "majority would vote"));
+        transitions.push(transition(Some(Candidate), Follower, "leader or newer term"));
+        rare.push(transition(Some(Candidate), PreCandidate, "times out"));
+        rare.push(transition(Some(Follower), Candidate, "leader hands over"));
     }
     let server = |id| world.node(id).and_then(Raft::server);
     let occupants = |stance: Stance| {
@@ -71,18 +71,19 @@ pub fn states(world: &World<Raft>, oracle: &RaftOracle, names: &Names) -> Pane {
     };
     let mut nodes: Vec<Node> = stances.iter().map(state).collect();
     let any = Item::new("Any state").pattern(Pattern::Faint);
-    nodes.push(Node { item: any, at: Some((RIGHT * 3 / 4, stands + ROW + 62)), ..Node::default() });
+    nodes.push(Node { item: any, at: Some((RIGHT * 3 / 4, candidate_y + ROW + 62)), ..Node::default() });
     let place = |stance: Stance| stances.iter().position(|(known, ..)| *known == stance);
-    let edge = |way: &Way| {
-        let from = way.from.map_or(Some(stances.len()), place)?;
-        Some(Edge { from, to: place(way.to)?, item: Item::new(way.cause), count: Some(way.count) })
+    let edge = |transition: &Transition| {
+        let from = transition.from.map_or(Some(stances.len()), place)?;
+        Some(Edge { from, to: place(transition.to)?, item: Item::new(transition.cause), count: Some(transition.count) })
     };
-    let edges = ways.iter().filter_map(edge).collect();
+    let edges = transitions.iter().filter_map(edge).collect();
     let title = |stance| place(stance).map_or("", |place| stances[place].1);
     // What happens seldom has no arrow of its own: it is told once it has happened.
-    let told = rare.iter().filter(|way| way.count > 0).map(|way| {
-        let from = way.from.map_or("Any state", title);
-        Item::new(format!("{from} → {}: {}, {}×", title(way.to), way.cause, way.count)).pattern(Pattern::Faint)
+    let told = rare.iter().filter(|transition| transition.count > 0).map(|transition| {
+        let from = transition.from.map_or("Any state", title);
+        Item::new(format!("{from} → {}: {}, {}×", title(transition.to), transition.cause, transition.count))
+            .pattern(Pattern::Faint)
     });
     let caption = String::new();
     Pane::of([
