@@ -17,6 +17,14 @@ pub mod primary_log_replication;
 
 mod liveness;
 
-#[cfg(test)]
-#[path = "common/mutant.rs"]
-mod mutant;
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[
+        &single_leader::ENTRY,
+        &multi_leader::ENTRY,
+        &quorum::ENTRY,
+        &chain::ENTRY,
+        &gossip::ENTRY,
+        &primary_log_replication::ENTRY,
+    ]);
+}

@@ -2,7 +2,7 @@
 //! this wait depends on work.
 
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Property};
+use check::{At, Board, Names, Property, Reason};
 use sim::{Command, Event, NodeId, Protocol, Record, Set, World};
 
 /// Waits are checked at this interval, in µs, and after every command.
@@ -154,7 +154,7 @@ pub(crate) fn judge<'a, T: Copy>(
     property: &Property,
     at: At,
     waits: impl Iterator<Item = (T, &'a mut Deadline, Result<Premise, &'static str>)>,
-    reason: impl Fn(&Names, T, u64) -> String,
+    reason: impl Fn(&Names, T, u64) -> Reason,
 ) {
     board.meet(property);
     let mut suspended = None;
@@ -163,7 +163,7 @@ pub(crate) fn judge<'a, T: Copy>(
             Ok(premise) => {
                 board.lack(property);
                 if let Some(bound_us) = deadline.overdue(at.time_us, premise) {
-                    board.miss(property, at, |names| reason(names, subject, bound_us / 1_000));
+                    board.miss_with(property, at, |names| reason(names, subject, bound_us / 1_000));
                 }
             }
             Err(why) => {

@@ -1,9 +1,9 @@
 //! A client: one request at a time, asked again until it is answered.
 
-use algorithms::client::{self, Job, Workload};
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use algorithms::client::{self, Job};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
-use super::{Config, Msg, Node, Note, Op, Ret, Timer, View, draw};
+use super::{Msg, Node, Note, Op, Ret, Timer, View, draw, workload};
 
 /// After so long without an answer it asks again, in µs; each time a little later.
 const RETRY_US: u64 = 200_000;
@@ -21,7 +21,7 @@ pub(super) struct Client {
 }
 
 impl Client {
-    fn start_next(&mut self, fx: &mut Fx<'_, Node>) {
+    pub(super) fn start_next(&mut self, fx: &mut Fx<'_, Node>) {
         let Some(origin) = self.requests.start() else { return };
         if let Some(&Job { op, .. }) = self.requests.current.as_ref() {
             fx.note(Note::Asked { origin, op });
@@ -34,7 +34,7 @@ impl Client {
         let (origin, config, chain) = (self.requests.origin(), fx.config(), &self.view.chain);
         let (server, msg) = match op {
             Op::Write(value) => (self.view.head(), Msg::Write { origin, value }),
-            Op::Read if config.craq || config.bugs.reads_anywhere => {
+            Op::Read if config.craq || bug!(fx, reads_anywhere) => {
                 let place = fx.draw(draw::SERVER, 1, chain.len().max(1) as u64) - 1;
                 (chain.get(place as usize).copied(), Msg::Read(origin))
             }
@@ -59,24 +59,11 @@ impl Client {
         request.into_iter().for_each(|id| fx.reply(id, ret));
         self.start_next(fx);
     }
-
-    fn draw_op(&self, fx: &mut Fx<'_, Node>) -> Op {
-        if fx.draw(draw::KIND, 1, 100) > fx.config().write_percent {
-            return Op::Read;
-        }
-        // No two writes have the same value, so a read tells which one it saw.
-        let number = 1 + fx.me().0 - fx.config().servers;
-        Op::Write(self.requests.number() as i64 * 10 + i64::from(number))
-    }
-}
-
-const fn workload(config: &Config) -> Workload {
-    Workload::Closed { every_us: config.request_us }
 }
 
 impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        workload(fx.config()).arm(Timer::Request, draw::REQUEST, fx);
+        workload::schedule_request(fx);
         // Later sessions have larger numbers, so that a late copy of an old write is known to be one.
         let session = u64::from(fx.incarnation()) + 1;
         Self { requests: client::Client::new(fx.me(), session), view: View::first(fx.config()), version: 0 }
@@ -103,17 +90,13 @@ impl Actor<Node> for Client {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if timer == Timer::Retry {
-            fx.send(fx.config().service(), Msg::WhichView);
-            return self.ask_again(fx);
-        }
-        let workload = workload(fx.config());
-        workload.arm(Timer::Request, draw::REQUEST, fx);
-        if workload.asks(&self.requests) {
-            let op = self.draw_op(fx);
-            if self.requests.submit(None, op) {
-                self.start_next(fx);
+        match timer {
+            Timer::Request => self.on_request_timer(fx),
+            Timer::Retry => {
+                fx.send(fx.config().service(), Msg::WhichView);
+                self.ask_again(fx);
             }
+            Timer::Heartbeat | Timer::Check => {}
         }
     }
 

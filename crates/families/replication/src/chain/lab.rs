@@ -6,7 +6,7 @@ mod tests;
 use lab::history::{self, HISTORY};
 use lab::prelude::*;
 
-use super::oracle::{ChainOracle, METRICS};
+use super::oracle::{ChainMetrics, ChainOracle};
 use super::server::Server;
 use super::{Bugs, Config, Msg, Node, Note, Op, Timer, View, panes};
 
@@ -64,7 +64,7 @@ static INFO: LabInfo = LabInfo {
             "{who} is the tail now.",
             "It has copied the tail before it, and joined behind it. Can the others answer reads, too?",
         )
-        .with_actions(&[action("Read anywhere", || vec![cmd::set_text("craq", "on")])]),
+        .with_actions(&[action("Read anywhere", || vec![cmd::set(Config::CRAQ, true)])]),
         hint(
             Trigger::Given("craq"),
             "All servers answer reads.",
@@ -81,12 +81,12 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::LATE_VERSION_ANSWER).with(&[("craq", Setting::number(1)), ("clients", Setting::number(4))]),
     ],
     params: &[
-        servers(4, (2, 6)),
-        params::number("clients", "Clients", 2, (1, 3), ""),
-        live(switch("craq", "Read from any server (CRAQ)", false)),
-        live(params::number("request-every-ms", "Request interval of a client (0 = off)", 100, (0, 60_000), "ms")),
-        live(params::number("write-percent", "Writes of a hundred requests", 40, (0, 100), "")),
-        params::number("lease-ms", "Lease", 300, (50, 10_000), "ms"),
+        param(Config::NODES),
+        param(Config::CLIENTS),
+        param(Config::CRAQ),
+        param(Config::REQUEST_EVERY_MS),
+        param(Config::WRITE_PERCENT),
+        param(Config::LEASE_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
@@ -97,7 +97,7 @@ static INFO: LabInfo = LabInfo {
             .of_anybody(),
         op("read", "Read", "A client reads x.").of_anybody(),
     ],
-    metrics: &METRICS,
+    metrics: ChainMetrics::IDS,
     speed: 0.05,
     showcase: Showcase {
         commands: || vec![cmd::crash("n4").at_ms(700), cmd::restart("n4").at_ms(1_400)],
@@ -153,7 +153,7 @@ impl Lab for ChainLab {
             match world.node(id) {
                 Some(Node::Server(server)) => {
                     let may_answer = server.may_answer(world.clock(id).monotonic_us(world.time_us()));
-                    dress_server(server, id, may_answer || server.joined && config.bugs.no_fencing, node);
+                    decorate_server(server, id, may_answer || server.joined && config.bugs.no_fencing, node);
                 }
                 Some(Node::Client(client)) => {
                     node.role = "client".into();
@@ -228,13 +228,13 @@ impl Lab for ChainLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        let otherwise = |me: &str| (tell_other(record, me, names), Weight::Routine);
-        Narration::new(told(record, names, note, otherwise)).counted(("message", "messages"))
+        from_notes(record, |note| narrate_note(note, actor(record, names), names))
+            .unwrap_or_else(|| narrate_event(record, names))
+            .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &ChainOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -284,7 +284,7 @@ pub(super) fn version(version: u64) -> String {
 }
 
 /// Its colour is its newest version, and its ring is dashed while that is dirty.
-fn dress_server(server: &Server, me: NodeId, answers: bool, node: &mut view::Node) {
+fn decorate_server(server: &Server, me: NodeId, answers: bool, node: &mut view::Node) {
     let (view, newest) = (&server.view, server.history.version());
     (node.label, node.hue) = (version(newest), hue(newest));
     node.contends = !server.history.dirty.is_empty();
@@ -307,57 +307,65 @@ fn dress_server(server: &Server, me: NodeId, answers: bool, node: &mut view::Nod
     };
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {
     match note {
-        Note::Asked { op: Op::Write(value), .. } => (format!("{me} writes x={value}"), Weight::Event),
-        Note::Asked { op: Op::Read, .. } => (format!("{me} reads x"), Weight::Routine),
-        Note::Wrote { version, .. } => {
-            (format!("{me} is told that its write is done: version {version}"), Weight::Routine)
+        Note::Asked { op: Op::Write(value), .. } => {
+            event(format!("writes x={value}")).plural(format!("write x={value}"))
         }
-        Note::Got { version: 0, .. } => (format!("{me} has read that x is empty"), Weight::Routine),
+        Note::Asked { op: Op::Read, .. } => routine("reads x"),
+        Note::Wrote { version, .. } => routine("is told that its write is done").because(format!("version {version}")),
+        Note::Got { version: 0, .. } => routine("has read that x is empty"),
         Note::Got { version, value, .. } => {
-            (format!("{me} has read x={}, version {version}", value.unwrap_or_default()), Weight::Routine)
+            routine(format!("has read x={}, version {version}", value.unwrap_or_default()))
         }
-        Note::Stored(version) => (format!("{me} has version {version}, and hands it on"), Weight::Routine),
-        Note::Committed(version) => (format!("{me}, the tail, has version {version}: it is done"), Weight::Event),
-        Note::AskedTail => (format!("{me} has a dirty version, and asks the tail which one counts"), Weight::Event),
-        Note::BecameHead => (format!("{me} is the head now"), Weight::Milestone),
-        Note::BecameTail => (format!("{me} is the tail now, and whatever it has is done"), Weight::Milestone),
-        Note::Removed => (format!("{me} learns that it is not in the chain any more"), Weight::Event),
-        Note::Copied => (format!("{me} has copied the tail, and may join"), Weight::Event),
-        Note::Joined => (format!("{me} has joined the chain as its tail"), Weight::Milestone),
+        Note::Stored(version) => routine(format!("has version {version}, and hands it on")),
+        Note::Committed(version) => {
+            event(format!("{me}, the tail, has version {version}")).no_subject().because("it is done")
+        }
+        Note::AskedTail => event("has a dirty version, and asks the tail which one counts")
+            .plural("have a dirty version, and ask the tail which one counts"),
+        Note::BecameHead => milestone("is the head now"),
+        Note::BecameTail => milestone("is the tail now, and whatever it has is done"),
+        Note::Removed => {
+            event("learns that it is not in the chain any more").plural("learn that they are not in the chain any more")
+        }
+        Note::Copied => event("has copied the tail, and may join").plural("have copied the tail, and may join"),
+        Note::Joined => milestone("has joined the chain as its tail"),
         Note::NewChain(View { epoch, chain }) => {
             let chain: Vec<&str> = chain.iter().map(|&node| names.of(node)).collect();
-            (format!("{me} starts epoch {epoch}: the chain is {}", chain.join(" → ")), Weight::Milestone)
+            milestone(format!("starts epoch {epoch}")).because(format!("the chain is {}", chain.join(" → ")))
         }
     }
 }
 
-fn tell_other(record: &Record<Node>, me: &str, names: &Names) -> String {
-    let (id, msg) = match &record.event {
-        Event::Boot(_) => return format!("{me} starts"),
-        Event::Deliver { id, msg } => (id, msg),
-        Event::Timer { timer: Timer::Heartbeat, .. } => return format!("{me} sends a heartbeat"),
-        Event::Timer { timer: Timer::Check, .. } => return format!("{me} finds nobody to remove"),
-        Event::Timer { timer: Timer::Retry, .. } => return format!("{me} asks again"),
-        Event::Timer { timer: Timer::Request, .. } => return format!("{me} still waits for an answer"),
-        Event::Command(Command::Request { .. }) => return format!("{me} cannot do that now"),
-        _ => return String::new(),
-    };
-    let from = names.of(id.from);
+/// Narrates a step that has no note.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => narrate_delivery(msg, names.of(id.from), names.of(id.to)),
+        Event::Timer { timer: Timer::Heartbeat, .. } => routine("sends a heartbeat"),
+        Event::Timer { timer: Timer::Check, .. } => routine("finds nobody to remove"),
+        Event::Timer { timer: Timer::Retry, .. } => routine("asks again"),
+        Event::Timer { timer: Timer::Request, .. } => routine("still waits for an answer"),
+        Event::Command(Command::Request { .. }) => routine("cannot do that now"),
+        _ => routine("").no_subject(),
+    }
+}
+
+fn narrate_delivery(msg: &Msg, from: &str, me: &str) -> Narration {
     match msg {
-        Msg::Write { .. } => format!("{me} has had this write of {from} before, or is not the head"),
-        Msg::Written { .. } | Msg::Value { .. } => format!("{me} has had this answer before"),
-        Msg::Read(_) => format!("{from} reads x at {me}"),
-        Msg::Refused(_) => format!("{from} does not answer {me}, which asks for the chain"),
-        Msg::Update { .. } => format!("{me} hears nothing new from {from}"),
-        Msg::Ack { version, .. } => format!("{me} hears from {from} that version {version} is done"),
-        Msg::Copy(_) => format!("{from} asks {me} for a copy"),
-        Msg::WhichVersion { .. } => format!("{from} asks {me} which version counts"),
-        Msg::Version { version, .. } => format!("{from} tells {me} that version {version} counts"),
-        Msg::Heartbeat { .. } => format!("{me} hears that {from} runs"),
-        Msg::WhichView => format!("{from} asks {me} for the chain"),
-        Msg::View { asked_us: 0, view } => format!("{me} hears of epoch {}", view.epoch),
-        Msg::View { .. } => format!("{from} renews the lease of {me}"),
+        Msg::Write { .. } => routine(format!("has had this write of {from} before, or is not the head")),
+        Msg::Written { .. } | Msg::Value { .. } => routine("has had this answer before"),
+        Msg::Read(_) => routine(format!("reads x at {me}")).by(from),
+        Msg::Refused(_) => routine(format!("does not answer {me}, which asks for the chain")).by(from),
+        Msg::Update { .. } => routine(format!("hears nothing new from {from}")),
+        Msg::Ack { version, .. } => routine(format!("hears from {from} that version {version} is done")),
+        Msg::Copy(_) => routine(format!("asks {me} for a copy")).by(from),
+        Msg::WhichVersion { .. } => routine(format!("asks {me} which version counts")).by(from),
+        Msg::Version { version, .. } => routine(format!("tells {me} that version {version} counts")).by(from),
+        Msg::Heartbeat { .. } => routine(format!("hears that {from} runs")),
+        Msg::WhichView => routine(format!("asks {me} for the chain")).by(from),
+        Msg::View { asked_us: 0, view } => routine(format!("hears of epoch {}", view.epoch)),
+        Msg::View { .. } => routine(format!("renews the lease of {me}")).by(from),
     }
 }

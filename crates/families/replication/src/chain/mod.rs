@@ -22,11 +22,11 @@ mod history;
 mod lab;
 mod oracle;
 mod panes;
-mod premise;
 mod server;
 mod service;
 #[cfg(test)]
 mod tests;
+mod workload;
 
 use algorithms::client::Origin;
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Variants};
@@ -38,7 +38,7 @@ use service::Service;
 
 pub use lab::{ENTRY, PANES};
 
-/// What draws are for.
+/// RNG stream ids.
 mod draw {
     pub const REQUEST: u32 = 1;
     pub const KIND: u32 = 2;
@@ -48,21 +48,27 @@ mod draw {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
     /// The servers that are there from the start: the first chain.
-    #[param("nodes")]
+    #[param("nodes", title = "Servers", default = 4, bounds = 2..=6)]
     servers: u32,
-    #[param]
+    #[param(title = "Clients", default = 2, bounds = 1..=3)]
     clients: u32,
     /// Whether all servers answer reads.
-    #[param]
+    #[param(title = "Read from any server (CRAQ)", default = false, live)]
     craq: bool,
     /// From request to request of each client, in µs; 0 for none.
-    #[param("request-every-ms")]
+    #[param(
+        "request-every-ms",
+        title = "Request interval of a client (0 = off)",
+        default = 100,
+        bounds = 0..=60_000,
+        live
+    )]
     request_us: u64,
     /// How many of a hundred requests write.
-    #[param]
+    #[param(title = "Writes of a hundred requests", default = 40, bounds = 0..=100, live)]
     write_percent: u64,
     /// For how long a server may answer after a heartbeat, in µs.
-    #[param("lease-ms")]
+    #[param("lease-ms", title = "Lease", default = 300, bounds = 50..=10_000)]
     lease_us: u64,
     bugs: Bugs,
 }

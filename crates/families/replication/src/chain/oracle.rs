@@ -1,15 +1,16 @@
 //! What chain replication promises. What clients are told is judged as with any register; what servers have is looked at in
 //! the servers.
 
-use std::collections::VecDeque;
+mod premise;
 
+use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 use check::clients::{ClientHistory, LINEARIZABILITY};
 use check::models::{Register, RegisterOp, RegisterRet};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
-use super::{Config, History, Node, Note, Op, View, premise};
+use super::{Config, History, Node, Note, Op, View};
 use crate::liveness::{self, Deadline, GRACE_US, Watch};
 
 const UPDATE_PROPAGATION: Property = Property::always(
@@ -31,16 +32,17 @@ const READ_MEANWHILE: Property = Property::sometimes(
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 4] = [LINEARIZABILITY, UPDATE_PROPAGATION, AVAILABILITY, READ_MEANWHILE];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 7] = [
-    "reads-at-tail",
-    "reads-elsewhere",
-    "version-queries",
-    "writes",
-    "epochs",
-    "requests-waiting",
-    "requests-abandoned",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct ChainMetrics {
+    reads_at_tail: u64,
+    reads_elsewhere: u64,
+    version_queries: u64,
+    writes: u64,
+    epochs: u64,
+    requests_waiting: u64,
+    /// Requests whose client crashed before the answer.
+    requests_abandoned: u64,
+}
 
 /// So many epochs are remembered.
 const EPOCHS_MAX: usize = 8;
@@ -50,8 +52,16 @@ const EPOCHS_MAX: usize = 8;
 struct Open {
     client: NodeId,
     op: Op,
-    since_us: u64,
+    began: At,
     deadline: Deadline,
+}
+
+/// An answer that gave a client a version before the tail had it.
+#[derive(Clone, Copy, Debug)]
+struct EarlyAnswer {
+    server: NodeId,
+    version: u64,
+    step: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -59,17 +69,20 @@ pub(super) struct ChainOracle {
     board: Board,
     pub requests: ClientHistory<Register, Origin>,
     open: Map<Origin, Open>,
-    /// Requests whose client crashed before the answer.
-    abandoned: u64,
     watch: Watch,
     /// The newest version that any server has, and the newest one that is done.
     newest: u64,
     done: u64,
-    reads: [u64; 2],
-    version_queries: u64,
-    writes: u64,
+    counts: ChainMetrics,
+    early_answer: Option<EarlyAnswer>,
+    /// The step of each node's latest crash.
+    crash_steps: Map<NodeId, u64>,
+    /// The step in which each server last stored a write.
+    store_steps: Map<NodeId, u64>,
+    /// The step that started the current epoch; 0 for the first.
+    epoch_step: u64,
     /// The last epochs, each with when it began, in µs.
-    pub epochs: VecDeque<(u64, View)>,
+    pub epochs: LastN<(u64, View), EPOCHS_MAX>,
 }
 
 impl ChainOracle {
@@ -78,48 +91,66 @@ impl ChainOracle {
             board: Board::new(&PROPERTIES, names),
             requests: ClientHistory::default(),
             open: Map::new(),
-            abandoned: 0,
             watch: Watch::default(),
             newest: 0,
             done: 0,
-            reads: [0; 2],
-            version_queries: 0,
-            writes: 0,
-            epochs: VecDeque::from([(0, View::first(config))]),
+            counts: ChainMetrics::default(),
+            early_answer: None,
+            crash_steps: Map::new(),
+            store_steps: Map::new(),
+            epoch_step: 0,
+            epochs: LastN::from_iter([(0, View::first(config))]),
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
-        let [at_tail, elsewhere] = self.reads;
-        let epoch = self.epochs.back().map_or(0, |(_, view)| view.epoch);
-        vec![at_tail, elsewhere, self.version_queries, self.writes, epoch, self.open.len() as u64, self.abandoned]
+    pub fn metrics(&self) -> ChainMetrics {
+        let epochs = self.epochs.back().map_or(0, |(_, view)| view.epoch);
+        ChainMetrics { epochs, requests_waiting: self.open.len() as u64, ..self.counts }
     }
 
-    fn answered(&mut self, at: At, origin: Origin, ret: RegisterRet) {
+    /// Checks an answer that a client got from `server`.
+    fn check_answer(&mut self, at: At, origin: Origin, ret: RegisterRet, version: u64, server: Option<NodeId>) {
         self.open.remove(&origin);
-        if let Some(witness) = self.requests.answer(at, origin, ret) {
-            self.board.violate(&LINEARIZABILITY, at, |_| witness.reason.clone());
+        if let Some(reason) = self.requests.check_answer(at, origin, ret) {
+            self.board.violate_with(&LINEARIZABILITY, at, |_| {
+                let is_removed = |server| self.epochs.back().is_some_and(|(_, view)| view.place(server).is_none());
+                match self.early_answer {
+                    _ if server.is_some_and(is_removed) => reason.blames(server).cites([self.epoch_step]),
+                    Some(early) if early.version > version => {
+                        reason.blames([early.server]).involves(server).cites([early.step])
+                    }
+                    _ => reason.involves(server).cites([self.epoch_step]),
+                }
+            });
+        }
+        if version > self.done
+            && let Some(server) = server
+        {
+            self.early_answer = Some(EarlyAnswer { server, version, step: at.step });
         }
     }
 
-    fn notes(&mut self, at: At, node: NodeId, note: &Note) {
+    /// `sender` sent the message that this step delivers, if any.
+    fn observe_note(&mut self, at: At, node: NodeId, note: &Note, sender: Option<NodeId>) {
         match *note {
             Note::Asked { origin, op } => {
-                self.open
-                    .insert(origin, Open { client: node, op, since_us: at.time_us, deadline: Deadline::default() });
+                self.open.insert(origin, Open { client: node, op, began: at, deadline: Deadline::default() });
                 let op = match op {
                     Op::Write(value) => RegisterOp::Write(value),
                     Op::Read => RegisterOp::Read,
                 };
                 self.requests.invoke(at, node, origin, op);
             }
-            Note::Wrote { origin, .. } => {
-                self.writes += 1;
-                self.answered(at, origin, RegisterRet::Written);
+            Note::Wrote { origin, version } => {
+                self.counts.writes += 1;
+                self.check_answer(at, origin, RegisterRet::Written, version, sender);
             }
             Note::Got { origin, version, value, at_tail } => {
-                self.reads[usize::from(!at_tail)] += 1;
+                if at_tail {
+                    self.counts.reads_at_tail += 1;
+                } else {
+                    self.counts.reads_elsewhere += 1;
+                }
                 let newest = self.newest;
                 if at_tail && version == self.done && version < newest {
                     self.board.see(&READ_MEANWHILE, at, |names| {
@@ -127,14 +158,17 @@ impl ChainOracle {
                         format!("{who} reads version {version}, while version {newest} is on its way to the tail")
                     });
                 }
-                self.answered(at, origin, RegisterRet::Value(value));
+                self.check_answer(at, origin, RegisterRet::Value(value), version, sender);
             }
-            Note::Stored(version) => self.newest = version.max(self.newest),
+            Note::Stored(version) => {
+                self.newest = version.max(self.newest);
+                self.store_steps.insert(node, at.step);
+            }
             Note::Committed(version) => self.done = version.max(self.done),
-            Note::AskedTail => self.version_queries += 1,
+            Note::AskedTail => self.counts.version_queries += 1,
             Note::NewChain(ref view) => {
-                self.epochs.push_back((at.time_us, view.clone()));
-                self.epochs.drain(..self.epochs.len().saturating_sub(EPOCHS_MAX));
+                self.epochs.push((at.time_us, view.clone()));
+                self.epoch_step = at.step;
             }
             _ => {}
         }
@@ -143,9 +177,16 @@ impl ChainOracle {
     /// Two servers, one behind the other in the same epoch.
     fn compare(&mut self, at: At, (first, one): (NodeId, &History), (second, other): (NodeId, &History)) {
         if let Some(write) = one.lacks(other) {
-            self.board.violate(&UPDATE_PROPAGATION, at, |names| {
-                let (first, second, version) = (names.of(first), names.of(second), write.version);
-                format!("{second} has version {version}, x={}, which {first} before it does not have", write.value)
+            self.board.violate_with(&UPDATE_PROPAGATION, at, |names| {
+                let (before, behind, version) = (names.of(first), names.of(second), write.version);
+                Reason::new(format!(
+                    "{behind} has version {version}, x={}, which {before} before it does not have",
+                    write.value
+                ))
+                .blames([first])
+                .involves([second])
+                .cites(self.store_steps.get(&second).copied())
+                .cites(self.crash_steps.get(&first).copied())
             });
         }
     }
@@ -168,11 +209,17 @@ impl ChainOracle {
         let reconfigured = record.notes().any(|note| matches!(note, Note::NewChain(_)));
         let Some(mut health) = self.watch.observe(record, world, reconfigured) else { return };
         premise::fit_to_lease(&mut health);
-        let waiting = self.open.values_mut().filter(|open| record.time_us >= open.since_us + GRACE_US);
-        let waits =
-            waiting.map(|open| (open.client, &mut open.deadline, premise::of_request(&health, open.client, open.op)));
-        liveness::judge(&mut self.board, &AVAILABILITY, At::of(record), waits, |names, client, bound_ms| {
-            format!("{} has waited for more than {bound_ms} ms, although cfg and the chain work", names.of(client))
+        let waiting = self.open.values_mut().filter(|open| record.time_us >= open.began.time_us + GRACE_US);
+        let waits = waiting.map(|open| {
+            ((open.client, open.began.step), &mut open.deadline, premise::of_request(&health, open.client, open.op))
+        });
+        liveness::judge(&mut self.board, &AVAILABILITY, At::of(record), waits, |names, (client, step), bound_ms| {
+            Reason::new(format!(
+                "{} has waited for more than {bound_ms} ms, although cfg and the chain work",
+                names.of(client)
+            ))
+            .involves([client])
+            .cites([step, self.epoch_step])
         });
     }
 }
@@ -183,10 +230,16 @@ impl Observer<Node> for ChainOracle {
         self.board.observe(at);
         self.requests.observe(record);
         if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
-            self.abandoned += self.open.extract_if(.., |origin, _| origin.client == node).count() as u64;
+            self.crash_steps.insert(node, at.step);
+            self.counts.requests_abandoned +=
+                self.open.extract_if(.., |origin, _| origin.client == node).count() as u64;
         }
+        let sender = match &record.event {
+            Event::Deliver { id, .. } => Some(id.from),
+            _ => None,
+        };
         for (node, note) in record.noted() {
-            self.notes(at, node, note);
+            self.observe_note(at, node, note, sender);
         }
         self.check_availability(record, world);
         if let Some(node) = record.event.node() {
@@ -205,20 +258,19 @@ impl Oracle<Node> for ChainOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use check::testing::at;
+    use testkit::Scenario;
 
     use super::*;
+    use crate::chain::ENTRY;
+    use crate::chain::lab::ChainLab;
 
     const N1: NodeId = NodeId(0);
     const N2: NodeId = NodeId(1);
@@ -251,22 +303,22 @@ mod tests {
     fn an_old_value_after_a_write_is_rejected() {
         // The write is done before the second read begins, and not before the first.
         for (late, broken) in [(false, false), (true, true)] {
-            let mut oracle = oracle();
+            let mut trace = Scenario::<ChainLab>::new(&ENTRY).set("nodes=2 clients=2").trace();
             let (write, read) = (origin(C1, 1), origin(C2, 1));
             let asked = Note::Asked { origin: read, op: Op::Read };
-            oracle.notes(at(1), C1, &Note::Asked { origin: write, op: Op::Write(7) });
-            oracle.notes(at(2), N1, &Note::Stored(1));
+            trace.note("c1", Note::Asked { origin: write, op: Op::Write(7) }).note("n1", Note::Stored(1));
             if !late {
-                oracle.notes(at(3), C2, &asked);
+                trace.note("c2", asked.clone());
             }
-            oracle.notes(at(4), C1, &Note::Wrote { origin: write, version: 1 });
+            trace.note("c1", Note::Wrote { origin: write, version: 1 });
             if late {
-                oracle.notes(at(5), C2, &asked);
+                trace.note("c2", asked);
             }
-            oracle.notes(at(6), C2, &Note::Got { origin: read, version: 0, value: None, at_tail: true });
-            assert_eq!((oracle.violated(), reason(&oracle, &LINEARIZABILITY).is_some()), (broken, broken));
+            trace.note("c2", Note::Got { origin: read, version: 0, value: None, at_tail: true });
+            let oracle = trace.oracle();
+            assert_eq!((oracle.violated(), reason(oracle, &LINEARIZABILITY).is_some()), (broken, broken));
             let seen = "c2 reads version 0, while version 1 is on its way to the tail";
-            assert_eq!(reason(&oracle, &READ_MEANWHILE), Some(seen));
+            assert_eq!(reason(oracle, &READ_MEANWHILE), Some(seen));
         }
     }
 

@@ -1,7 +1,7 @@
 //! A server of the chain, or one that waits to join it.
 
 use algorithms::client::Origin;
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
 use super::history::Write;
 use super::{Cell, History, Msg, Node, Note, Op, Ret, Timer, View};
@@ -34,13 +34,21 @@ impl Server {
     }
 
     fn answers(&self, fx: &Fx<'_, Node>) -> bool {
-        self.may_answer(fx.monotonic_us()) || self.joined && fx.config().bugs.no_fencing
+        if bug!(fx, no_fencing) {
+            // Without a lease, a removed server keeps answering.
+            return self.joined;
+        }
+        self.may_answer(fx.monotonic_us())
     }
 
     /// Whether a version number from this epoch names the same write here. A new head reuses the numbers of the writes that
     /// the old head never handed on.
     fn shares_versions(&self, epoch: u64, fx: &Fx<'_, Node>) -> bool {
-        epoch == self.view.epoch || fx.config().bugs.late_version_answer
+        if bug!(fx, late_version_answer) {
+            // The same number may name another write in another epoch.
+            return true;
+        }
+        epoch == self.view.epoch
     }
 
     fn save(&self, fx: &mut Fx<'_, Node>) {
@@ -50,11 +58,11 @@ impl Server {
     /// Sends what it has, once that is on disk: nobody may have a write that the one before has forgotten.
     fn send_all(&self, to: NodeId, fx: &mut Fx<'_, Node>) {
         let msg = Msg::Update { epoch: self.view.epoch, history: self.history.clone() };
-        if fx.config().bugs.unsaved_writes {
-            fx.send(to, msg);
-        } else {
-            fx.send_durable(to, msg);
+        if bug!(fx, unsaved_writes) {
+            // A crash can now lose a write that the successor already has.
+            return fx.send(to, msg);
         }
+        fx.send_durable(to, msg);
     }
 
     /// Tells the one before it what is done.
@@ -148,7 +156,8 @@ impl Server {
             let version = self.history.version();
             fx.note(Note::Stored(version));
             self.hand_on(fx);
-            if fx.config().bugs.acks_at_head {
+            if bug!(fx, acks_at_head) {
+                // The tail does not have the write yet, so the next read can miss it.
                 fx.send_durable(origin.client, Msg::Written { origin, version });
             }
         } else if self.history.has_done(origin) {
@@ -159,10 +168,13 @@ impl Server {
 
     fn read(&mut self, origin: Origin, fx: &mut Fx<'_, Node>) {
         let (config, tail) = (fx.config(), self.view.tail());
-        let anywhere = config.bugs.reads_anywhere;
-        if !self.answers(fx) || !(tail == Some(fx.me()) || config.craq || anywhere) {
+        if bug!(fx, reads_anywhere) && self.answers(fx) {
+            // The newest version may be dirty: a later read further down the chain can miss it.
+            return self.answer(origin, self.history.newest(), fx);
+        }
+        if !self.answers(fx) || !(tail == Some(fx.me()) || config.craq) {
             fx.send(origin.client, Msg::Refused(origin));
-        } else if self.history.dirty.is_empty() || anywhere {
+        } else if self.history.dirty.is_empty() {
             self.answer(origin, self.history.newest(), fx);
         } else if let Some(tail) = tail {
             fx.note(Note::AskedTail);
@@ -180,10 +192,8 @@ impl Server {
 
 impl Actor<Node> for Server {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let (history, joined) = match disk.cell("store") {
-            Some(Cell::Store { history, joined }) => (history.clone(), *joined),
-            _ => (History::default(), fx.me().0 < fx.config().servers),
-        };
+        let (history, joined) = cell!(disk, Cell::Store { history, joined } => (history.clone(), *joined))
+            .unwrap_or_else(|| (History::default(), fx.me().0 < fx.config().servers));
         let mut server = Self {
             view: View::default(),
             history,

@@ -1,6 +1,6 @@
 //! The configuration service: who is in the chain, and in which order.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Cell, Msg, Node, Note, Op, Ret, Timer, View};
 
@@ -39,8 +39,8 @@ impl Service {
         }
     }
 
-    /// A server runs, and has every write that was done in this epoch. Returns whether it gets a lease.
-    fn hear(&mut self, from: NodeId, complete: u64, next_is_silent: bool, fx: &mut Fx<'_, Node>) -> bool {
+    /// Handles a heartbeat from a server that is up to date as of epoch `complete`. Returns whether its lease is renewed.
+    fn on_heartbeat(&mut self, from: NodeId, complete: u64, next_is_silent: bool, fx: &mut Fx<'_, Node>) -> bool {
         let (heard_us, current) = (fx.monotonic_us(), complete == self.view.epoch);
         let newcomer = self.newcomer == Some(from);
         let Some(member) = self.members.get_mut(&from) else {
@@ -71,10 +71,8 @@ impl Service {
 
 impl Actor<Node> for Service {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let (view, newcomer) = match disk.cell("chain") {
-            Some(Cell::Chain { view, newcomer }) => (view.clone(), *newcomer),
-            _ => (View::first(fx.config()), None),
-        };
+        let (view, newcomer) = cell!(disk, Cell::Chain { view, newcomer } => (view.clone(), *newcomer))
+            .unwrap_or_else(|| (View::first(fx.config()), None));
         // Leases that it gave before it crashed still run.
         let member = Member { heard_us: fx.monotonic_us(), accused: false };
         let mut members = Map::new();
@@ -86,14 +84,13 @@ impl Actor<Node> for Service {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        let asked_us =
-            match msg {
-                Msg::Heartbeat { asked_us, complete, next_is_silent } => {
-                    if self.hear(from, complete, next_is_silent, fx) { asked_us } else { 0 }
-                }
-                Msg::WhichView => 0,
-                _ => return,
-            };
+        let asked_us = match msg {
+            Msg::Heartbeat { asked_us, complete, next_is_silent } => {
+                if self.on_heartbeat(from, complete, next_is_silent, fx) { asked_us } else { 0 }
+            }
+            Msg::WhichView => 0,
+            _ => return,
+        };
         fx.send_durable(from, Msg::View { view: self.view.clone(), asked_us });
     }
 

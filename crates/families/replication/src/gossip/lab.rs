@@ -2,8 +2,8 @@
 
 use lab::prelude::*;
 
-use super::oracle::{GossipOracle, METRICS};
-use super::swim::Standing;
+use super::oracle::{GossipMetrics, GossipOracle};
+use super::swim::MemberState;
 use super::{Bugs, Config, Kind, Msg, Node, Note, Op, Rumour, Timer, Topology, Version, panes};
 
 /// The lab's line in the catalogue.
@@ -11,9 +11,6 @@ pub static ENTRY: Entry = Entry::of::<GossipLab>(&INFO);
 
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<GossipLab>(&INFO);
-
-const RUMOURS: [(&str, &str); 3] =
-    [("off", "Never"), ("coin", "By a coin, 1 in k"), ("counter", "By a counter, up to k")];
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -79,18 +76,18 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::NO_SUSPICION).with(&[("swim", Setting::number(1))]),
     ],
     params: &[
-        params::number("nodes", "Nodes", 4, (2, 200), ""),
-        choice("topology", "Links", &[("complete", "Everybody with everybody"), ("square", "Square grid")]),
-        live(choice("mode", "Direction", &[("push", "Push"), ("pull", "Pull"), ("push-pull", "Push and pull")])),
-        live(params::number("fanout", "Fan-out", 1, (1, 10), "")),
-        live(range("gossip-every-ms", "Interval of gossip", (1_000, 5_000), (10, 600_000), "ms")),
-        switch("synchronous", "Synchronous rounds", false),
-        live(choice("rumour", "Nodes lose interest", &RUMOURS)),
-        live(params::number("k", "Contacts that were no news (k)", 1, (1, 20), "")),
-        live(switch("feedback", "They hear whether it was news", true)),
-        live(params::number("anti-entropy-every-ms", "Anti-entropy behind rumours (0 = off)", 0, (0, 600_000), "ms")),
-        switch("swim", "Table of members (SWIM)", false),
-        params::number("probe-every-ms", "Interval of probes", 5_000, (10, 600_000), "ms"),
+        param(Config::NODES),
+        param(Config::TOPOLOGY),
+        param(Config::MODE),
+        param(Config::FANOUT),
+        param(Config::GOSSIP_EVERY_MS),
+        param(Config::SYNCHRONOUS),
+        param(Config::RUMOUR),
+        param(Config::K),
+        param(Config::FEEDBACK),
+        param(Config::ANTI_ENTROPY_EVERY_MS),
+        param(Config::SWIM),
+        param(Config::PROBE_EVERY_MS),
         LATENCY,
         DISTANCE,
     ],
@@ -99,7 +96,7 @@ static INFO: LabInfo = LabInfo {
         op("write", "Write", "A node writes a new value."),
         op("gossip", "Gossip now", "A node contacts this neighbour at once.").with(&[ops::node("Neighbour", "n2")]),
     ],
-    metrics: &METRICS,
+    metrics: GossipMetrics::IDS,
     speed: 1.0,
     showcase: Showcase {
         commands: || vec![cmd::set(LATENCY, 300..=500).at_ms(0), cmd::request("n4", Op::Write).at_ms(9_000)],
@@ -209,10 +206,10 @@ impl Lab for GossipLab {
             let turn = world.timers(id).find(|running| running.timer == Timer::Gossip);
             node.timer_us = turn.map(|running| (running.set_us, running.due_us));
             node.remark = match listed(id) {
-                Standing::Dead => Some("listed as dead".into()),
-                Standing::Suspect => Some("suspected".into()),
-                Standing::Alive if config.rumour == Rumour::Off || state.hot || state.value.is_none() => None,
-                Standing::Alive => Some("lost interest".into()),
+                MemberState::Dead => Some("listed as dead".into()),
+                MemberState::Suspect => Some("suspected".into()),
+                MemberState::Alive if config.rumour == Rumour::Off || state.hot || state.value.is_none() => None,
+                MemberState::Alive => Some("lost interest".into()),
             };
         }
         stage.links.retain(|link| config.linked(ids[link.a], ids[link.b]));
@@ -234,7 +231,7 @@ impl Lab for GossipLab {
     /// The `value` that it has, and its `number`; whether it is `interested` in telling it; whom it lists as `dead`.
     fn detail(node: &Node, names: &Names) -> Value {
         let dead = (0..node.members.table().len() as u32).map(NodeId);
-        let dead = dead.filter(|&member| node.members.of(member).is == Standing::Dead);
+        let dead = dead.filter(|&member| node.members.of(member).is == MemberState::Dead);
         json!({
             "value": node.value.map(|version| said(version, names)),
             "number": node.value.map_or(0, |version| version.number),
@@ -244,26 +241,27 @@ impl Lab for GossipLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Deliver { id, msg: Msg::Gossip { .. } | Msg::News(_) } => {
-                format!("{me} hears nothing new from {}", names.of(id.from))
-            }
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Gossip, .. } => format!("It is {me}’s turn to gossip"),
-            Event::Timer { .. } => format!("{me} looks who answers"),
-            _ => format!("{me} contacts a neighbour"),
-        };
         let from = match &record.event {
             Event::Deliver { id, .. } => names.of(id.from),
             _ => "",
         };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, from, names));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
-            .counted(("message", "messages"))
+        let narration =
+            from_notes(record, |note| narrate_note(note, from, names)).unwrap_or_else(|| match &record.event {
+                Event::Deliver { msg: Msg::Gossip { .. } | Msg::News(_), .. } => {
+                    routine(format!("hears nothing new from {from}"))
+                }
+                Event::Deliver { msg, .. } => routine(format!("hears from {from}")).because(msg.name()),
+                Event::Timer { timer: Timer::Gossip, .. } => {
+                    routine(format!("It is {}’s turn to gossip", actor(record, names))).no_subject()
+                }
+                Event::Timer { .. } => routine("looks who answers"),
+                _ => routine("contacts a neighbour"),
+            });
+        narration.counted(("message", "messages"))
     }
 
     fn metrics(oracle: &GossipOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -275,22 +273,21 @@ impl Lab for GossipLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str, from: &str, names: &Names) -> (String, Weight) {
-    let told = |version: &Version| said(*version, names);
+fn narrate_note(note: &Note, from: &str, names: &Names) -> Narration {
+    let value = |version: &Version| said(*version, names);
+    let shared = |singular: &str, plural: &str, object: String| {
+        event(format!("{singular} {object}")).plural(format!("{plural} {object}"))
+    };
     match note {
-        Note::Started(None) => (format!("{me} starts, and has no value"), Weight::Routine),
-        Note::Started(Some(version)) => (format!("{me} starts with {}", told(version)), Weight::Event),
-        Note::Wrote(version) => (format!("{me} writes a new value: {}", told(version)), Weight::Milestone),
-        Note::Learned(version) => (format!("{me} learns {} from {from}", told(version)), Weight::Event),
-        Note::LostInterest(version) => (format!("{me} does not tell {} any more", told(version)), Weight::Event),
-        Note::Defers(node) => {
-            (format!("{me} lets {} wait: it waits for an answer itself", names.of(*node)), Weight::Event)
-        }
-        Note::Suspects(node) => (format!("{me} lists {} as suspected", names.of(*node)), Weight::Event),
-        Note::Dead(node) => (format!("{me} lists {} as dead", names.of(*node)), Weight::Milestone),
-        Note::Back(node) => (format!("{me} lists {} as alive again", names.of(*node)), Weight::Event),
-        Note::Refutes(incarnation) => {
-            (format!("{me} says that it is alive, as incarnation {incarnation}"), Weight::Milestone)
-        }
+        Note::Started(None) => routine("starts, and has no value"),
+        Note::Started(Some(version)) => shared("starts with", "start with", value(version)),
+        Note::Wrote(version) => milestone("writes a new value").because(value(version)),
+        Note::Learned(version) => shared("learns", "learn", format!("{} from {from}", value(version))),
+        Note::LostInterest(version) => shared("does not tell", "do not tell", format!("{} any more", value(version))),
+        Note::Defers(node) => event(format!("lets {} wait", names.of(*node))).because("it waits for an answer itself"),
+        Note::Suspects(node) => shared("lists", "list", format!("{} as suspected", names.of(*node))),
+        Note::Dead(node) => milestone(format!("lists {} as dead", names.of(*node))),
+        Note::Back(node) => shared("lists", "list", format!("{} as alive again", names.of(*node))),
+        Note::Refutes(incarnation) => milestone(format!("says that it is alive, as incarnation {incarnation}")),
     }
 }

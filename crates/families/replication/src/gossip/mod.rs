@@ -23,13 +23,13 @@ mod swim;
 #[cfg(test)]
 mod tests;
 
-use sim::{Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, RequestId};
+use sim::{Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, RequestId, bug, cell};
 
 use swim::{Members, Table};
 
 pub use lab::{ENTRY, PANES};
 
-/// What draws are for.
+/// RNG stream ids.
 const DRAW_PAUSE: u32 = 1;
 const DRAW_PARTNER: u32 = 2;
 const DRAW_COIN: u32 = 3;
@@ -38,35 +38,41 @@ const DRAW_PROBE: u32 = 4;
 /// What all nodes know from the start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Nodes", default = 4, bounds = 2..=200)]
     nodes: u32,
-    #[param]
+    #[param(title = "Links")]
     topology: Topology,
-    #[param]
+    #[param(title = "Direction", live)]
     mode: Mode,
     /// How many partners a node contacts each time.
-    #[param]
+    #[param(title = "Fan-out", default = 1, bounds = 1..=10, live)]
     fanout: u32,
     /// How long it waits from one time to the next, in µs. Synchronous rounds take as long as the shortest wait.
-    #[param("gossip-every-ms")]
+    #[param("gossip-every-ms", title = "Interval of gossip", default = 1_000..=5_000, bounds = 10..=600_000, live)]
     gossip_us: (u64, u64),
-    #[param]
+    #[param(title = "Synchronous rounds", default = false)]
     synchronous: bool,
-    #[param]
+    #[param(title = "Nodes lose interest", live)]
     rumour: Rumour,
     /// After how many contacts that were no news a node loses interest: on average by a coin, exactly by a counter.
-    #[param]
+    #[param(title = "Contacts that were no news (k)", default = 1, bounds = 1..=20, live)]
     k: u32,
     /// Whether a node hears if what it tells is news. Without, each contact counts as none: it is blind.
-    #[param]
+    #[param(title = "They hear whether it was news", default = true, live)]
     feedback: bool,
     /// How often a node compares what it has with a neighbour, behind rumours, in µs; 0 for never.
-    #[param("anti-entropy-every-ms")]
+    #[param(
+        "anti-entropy-every-ms",
+        title = "Anti-entropy behind rumours (0 = off)",
+        default = 0,
+        bounds = 0..=600_000,
+        live
+    )]
     anti_entropy_us: u64,
-    #[param]
+    #[param(title = "Table of members (SWIM)", default = false)]
     swim: bool,
     /// How often a node probes a member, in µs.
-    #[param("probe-every-ms")]
+    #[param("probe-every-ms", title = "Interval of probes", default = 5_000, bounds = 10..=600_000)]
     probe_us: u64,
     bugs: Bugs,
 }
@@ -75,8 +81,10 @@ struct Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Topology {
     #[default]
+    #[choice("Everybody with everybody")]
     Complete,
     /// A grid as wide as high. Of four nodes it has the links 1–2, 1–3, 2–4 and 3–4.
+    #[choice("Square grid")]
     Square,
 }
 
@@ -84,8 +92,11 @@ enum Topology {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Mode {
     #[default]
+    #[choice("Push")]
     Push,
+    #[choice("Pull")]
     Pull,
+    #[choice("Push and pull")]
     PushPull,
 }
 
@@ -94,10 +105,13 @@ enum Mode {
 enum Rumour {
     /// Never.
     #[default]
+    #[choice("Never")]
     Off,
     /// With probability 1/k after each contact that was no news.
+    #[choice("By a coin, 1 in k")]
     Coin,
     /// After k of them in a row.
+    #[choice("By a counter, up to k")]
     Counter,
 }
 
@@ -147,7 +161,11 @@ impl Config {
 
     /// Whether a value is to replace another one.
     fn replaces(&self, value: Value, old: Value) -> bool {
-        if self.bugs.blind_overwrite { value.is_some() && value != old } else { value > old }
+        if bug!(self, blind_overwrite) {
+            // Old gossip can erase a newer value.
+            return value.is_some() && value != old;
+        }
+        value > old
     }
 }
 
@@ -295,7 +313,8 @@ impl Node {
         fx.save(Cell::Value(value));
     }
 
-    fn hear(&mut self, value: Value, fx: &mut Fx<'_, Self>) {
+    /// Adopts a received value if it is newer.
+    fn on_value(&mut self, value: Value, fx: &mut Fx<'_, Self>) {
         if let Some(version) = value.filter(|_| fx.config().replaces(value, self.value)) {
             self.take(value, fx);
             fx.note(Note::Learned(version));
@@ -320,7 +339,8 @@ impl Node {
         if kind.tells() && !config.feedback {
             self.count(false, fx);
         }
-        if config.bugs.holds_lock_while_calling {
+        if bug!(fx, holds_lock_while_calling) {
+            // Two nodes that call each other now deadlock.
             self.call = Some(partner);
         }
     }
@@ -330,7 +350,7 @@ impl Node {
         let config = fx.config();
         let (value, hot) = self.shows(config);
         if kind.tells() {
-            self.hear(has, fx);
+            self.on_value(has, fx);
         }
         if kind.asks() && value.is_some() && (hot || kind == Kind::AntiEntropy) {
             let new = config.replaces(value, has);
@@ -340,7 +360,7 @@ impl Node {
             self.count(new && config.feedback, fx);
         }
         let wanted = kind.tells() && config.feedback && config.rumour != Rumour::Off;
-        if wanted || config.bugs.holds_lock_while_calling {
+        if wanted || bug!(fx, holds_lock_while_calling) {
             fx.send(from, Msg::Feedback { of: has, new: config.replaces(has, value) });
         }
     }
@@ -381,7 +401,8 @@ impl Node {
             self.weigh(fx);
             self.began = (self.value, self.hot);
         }
-        if self.call.is_some() {
+        if bug!(fx, holds_lock_while_calling) && self.call.is_some() {
+            // Still blocked on the previous call.
             return;
         }
         let behind = config.rumour != Rumour::Off && config.anti_entropy_us > 0;
@@ -408,7 +429,7 @@ impl Protocol for Node {
     type Note = Note;
 
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-        let kept = disk.cell("value").and_then(|Cell::Value(value)| *value);
+        let kept = cell!(disk, Cell::Value).copied().flatten();
         // At first n1 has a value, and nobody else.
         let first = fx.me() == NodeId(0) && fx.incarnation() == 0;
         let value = if first { Some(Version { number: 1, by: fx.me(), boot: 0 }) } else { kept };
@@ -433,21 +454,23 @@ impl Protocol for Node {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
         match msg {
-            Msg::Gossip { .. } if self.call.is_some() => {
+            Msg::Gossip { .. } if bug!(fx, holds_lock_while_calling) && self.call.is_some() => {
+                // The caller waits until this node has its own answer.
                 self.deferred.retain(|(waits, _)| *waits != from);
                 self.deferred.push((from, msg));
                 fx.note(Note::Defers(from));
             }
             Msg::Gossip { kind, has, members } => {
-                self.members.hear(&members, fx);
+                self.members.merge(&members, fx);
                 self.answer(from, kind, has, fx);
             }
-            Msg::News(value) => self.hear(value, fx),
+            Msg::News(value) => self.on_value(value, fx),
             Msg::Feedback { of, new } => {
                 if of == self.value {
                     self.count(new, fx);
                 }
-                if self.call == Some(from) {
+                if bug!(fx, holds_lock_while_calling) && self.call == Some(from) {
+                    // Releases the lock, and serves the callers that waited for it.
                     self.call = None;
                     for (waits, msg) in std::mem::take(&mut self.deferred) {
                         self.on_message(waits, msg, fx);
@@ -473,7 +496,8 @@ impl Protocol for Node {
                 self.take(Some(version), fx);
                 fx.note(Note::Wrote(version));
             }
-            Op::Gossip(partner) if fx.config().linked(fx.me(), partner) && self.call.is_none() => {
+            Op::Gossip(_) if bug!(fx, holds_lock_while_calling) && self.call.is_some() => {}
+            Op::Gossip(partner) if fx.config().linked(fx.me(), partner) => {
                 self.contact(partner, false, fx);
             }
             Op::Gossip(_) => {}

@@ -3,14 +3,14 @@
 //!
 //! It reads each node's value and member table after each of its steps, and counts.
 
-use std::collections::VecDeque;
 use std::rc::Rc;
 
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, Set, World};
+use algorithms::bounded::LastN;
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World, cell};
 
 use super::deadlines::Deadline;
-use super::swim::{Standing, Table};
+use super::swim::{MemberState, Table};
 use super::{Cell, Msg, Node, Value, Version};
 
 const NEWEST_WINS: Property = Property::always(
@@ -33,12 +33,22 @@ const EPIDEMIC: Property =
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 5] = [NEWEST_WINS, CONVERGENCE, EPIDEMIC, DEADLOCK, ACCURACY];
 
-/// The metric names. The first four are about the newest value: the round in which the last node
-/// has learned it, 0 until then; the messages sent up to then, and those of them that brought a value; and the share of
-/// nodes that do not have it. Then how often a running node was listed as dead, and how many writes got a lower
-/// version than an earlier write.
-pub(super) const METRICS: [&str; 6] =
-    ["rounds-to-all", "messages", "updates", "residue-ppm", "false-deaths", "outranked-writes"];
+/// The first four metrics are about the newest value.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct GossipMetrics {
+    /// The round in which the last node learned it; 0 until then.
+    pub rounds_to_all: u64,
+    /// The messages sent up to then.
+    messages: u64,
+    /// Those of them that carried a value.
+    pub updates: u64,
+    /// The share of nodes that do not have it.
+    pub residue_ppm: u64,
+    /// How often a running node was listed as dead.
+    false_deaths: u64,
+    /// Writes that got a lower version than an earlier write.
+    outranked_writes: u64,
+}
 
 /// So many changes of how many have the newest value are remembered.
 const CURVE: usize = 1_024;
@@ -61,19 +71,23 @@ pub(super) struct GossipOracle {
     has: Vec<Option<Value>>,
     /// The highest version that was written, unless a crash has destroyed it.
     pub newest: Value,
+    /// The step in which that version became the newest.
+    newest_step: u64,
+    /// The step in which each node got the value that it has.
+    value_steps: Map<NodeId, u64>,
     /// How many run, and how many of them have the newest value.
     pub up: u32,
     pub informed: u32,
     pub spread: Spread,
     /// When how many had the newest value, in µs.
-    pub curve: VecDeque<(u64, u32)>,
+    pub curve: LastN<(u64, u32), CURVE>,
     /// The deadlines of Eventual Consistency and Eventual Accuracy, or why they are suspended; `None` while they are met.
     spreading: Option<Result<Deadline, &'static str>>,
     refuting: Option<Result<Deadline, &'static str>>,
-    /// Who lets each node wait for an answer.
-    waits: Map<NodeId, NodeId>,
-    /// Whom each node lists as dead.
-    dead: Map<NodeId, Set<NodeId>>,
+    /// The node that each caller waits for, and the step in which its call was deferred.
+    waits: Map<NodeId, (NodeId, u64)>,
+    /// Whom each node lists as dead, and since which step.
+    dead: Map<NodeId, Map<NodeId, u64>>,
     /// The member table from which each list was made.
     tables: Map<NodeId, Table>,
     false_deaths: u64,
@@ -87,10 +101,12 @@ impl GossipOracle {
             round_us,
             has: Vec::new(),
             newest: None,
+            newest_step: 0,
+            value_steps: Map::new(),
             up: 0,
             informed: 0,
             spread: Spread::default(),
-            curve: VecDeque::new(),
+            curve: LastN::new(),
             spreading: None,
             refuting: None,
             waits: Map::new(),
@@ -125,22 +141,22 @@ impl GossipOracle {
     }
 
     fn plot(&mut self, at_us: u64) {
-        self.curve.push_back((at_us, self.informed));
-        self.curve.drain(..self.curve.len().saturating_sub(CURVE));
+        self.curve.push((at_us, self.informed));
     }
 
     /// A node takes over what another one has told it.
     fn learns(&mut self, at: At, node: NodeId, version: Version, from: NodeId) {
         if let Some(Some(Some(old))) = self.has.get(node.index()).copied().filter(|old| *old > Some(Some(version))) {
-            self.board.violate(&NEWEST_WINS, at, |names| {
+            self.board.violate_with(&NEWEST_WINS, at, |names| {
                 let told = |version: Version| format!("version {} of {}", version.number, names.of(version.by));
-                format!(
+                let text = format!(
                     "{} replaces {} with {}, which {} has told it",
                     names.of(node),
                     told(old),
                     told(version),
                     names.of(from)
-                )
+                );
+                Reason::new(text).blames([node]).involves([from]).cites(self.value_steps.get(&node).copied())
             });
         }
         if from != version.by {
@@ -154,24 +170,26 @@ impl GossipOracle {
 
     /// `node` lets another one wait, because it waits itself.
     fn defers(&mut self, at: At, node: NodeId, from: NodeId) {
-        self.waits.insert(from, node);
-        let next = |node: &NodeId| self.waits.get(node).copied();
+        self.waits.insert(from, (node, at.step));
+        let next = |node: &NodeId| self.waits.get(node).map(|&(callee, _)| callee);
         let circle: Vec<NodeId> = std::iter::successors(Some(from), next).skip(1).take(self.waits.len()).collect();
         let Some(end) = circle.iter().position(|&waits| waits == from) else { return };
-        self.board.violate(&DEADLOCK, at, |names| {
+        self.board.violate_with(&DEADLOCK, at, |names| {
             let waits =
                 |(node, other): (&NodeId, &NodeId)| format!("{} waits for {}", names.of(*node), names.of(*other));
             let pairs = std::iter::once(&from).chain(&circle).zip(&circle[..=end]);
-            format!("{}: none of them answers", pairs.map(waits).collect::<Vec<_>>().join(", "))
+            Reason::new(format!("{}: none of them answers", pairs.map(waits).collect::<Vec<_>>().join(", ")))
+                .blames(circle[..=end].iter().copied())
+                .cites(circle[..=end].iter().filter_map(|node| self.waits.get(node)).map(|&(_, step)| step))
         });
     }
 
     /// Whether `viewer` lists `node` as dead from now on.
-    fn lists(&mut self, viewer: NodeId, node: NodeId, dead: bool) {
+    fn lists(&mut self, at: At, viewer: NodeId, node: NodeId, dead: bool) {
         let list = self.dead.entry(viewer).or_default();
         if !dead {
             list.remove(&node);
-        } else if node != viewer && list.insert(node) && self.runs(node) {
+        } else if node != viewer && list.insert(node, at.step).is_none() && self.runs(node) {
             self.false_deaths += 1;
         }
     }
@@ -182,7 +200,7 @@ impl GossipOracle {
 
     /// Each node that lists a running member as dead, with that member.
     fn mistakes(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
-        let listed = self.dead.iter().flat_map(|(&viewer, list)| list.iter().map(move |&member| (viewer, member)));
+        let listed = self.dead.iter().flat_map(|(&viewer, list)| list.keys().map(move |&member| (viewer, member)));
         listed.filter(|&(_, member)| self.runs(member))
     }
 
@@ -194,7 +212,7 @@ impl GossipOracle {
         self.waits.remove(&node);
         self.dead.remove(&node);
         self.tables.remove(&node);
-        let stored = |node| world.disk(node).cell("value").and_then(|Cell::Value(value)| *value);
+        let stored = |node| cell!(world.disk(node), Cell::Value).copied().flatten();
         // A value that was overwritten everywhere stays the newest. Only a crash or a removal may take it.
         let may_take_it = self.is_informed(node) || self.informed == 0 && !world.node_ids().any(|id| id == node);
         self.holds(at.time_us, node, None);
@@ -219,6 +237,9 @@ impl GossipOracle {
                 self.holds(at.time_us, id, Some(value));
             }
         }
+        if changed {
+            self.value_steps.insert(id, at.step);
+        }
         match &record.event {
             Event::Deliver { msg: Msg::Feedback { .. }, .. } => drop(self.waits.remove(&id)),
             Event::Deliver { id: message, msg: Msg::Gossip { .. } } if node.call.is_some() => {
@@ -230,9 +251,9 @@ impl GossipOracle {
         if !table.is_empty() && self.tables.get(&id).is_none_or(|known| !Rc::ptr_eq(known, &table)) {
             let known = self.tables.insert(id, Rc::clone(&table)).unwrap_or_default();
             for (place, member) in table.iter().enumerate() {
-                let dead = member.is == Standing::Dead;
-                if dead != known.get(place).is_some_and(|member| member.is == Standing::Dead) {
-                    self.lists(id, NodeId(place as u32), dead);
+                let dead = member.is == MemberState::Dead;
+                if dead != known.get(place).is_some_and(|member| member.is == MemberState::Dead) {
+                    self.lists(at, id, NodeId(place as u32), dead);
                     changed = true;
                 }
             }
@@ -284,28 +305,45 @@ impl GossipOracle {
             let lacks = (0..self.has.len() as u32).map(NodeId).find(|&node| self.runs(node) && !self.is_informed(node));
             if let Some(node) = deadline.pair.map(|(node, _)| node).or(lacks) {
                 let extinct = self.informed == 0;
-                self.board.miss(&CONVERGENCE, at, |names| {
-                    if extinct {
-                        return "The newest value has died out: no node has it".to_owned();
-                    }
-                    format!("{} runs and can be reached, and still does not have the newest value", names.of(node))
+                self.board.miss_with(&CONVERGENCE, at, |names| {
+                    let writer = self.newest.map(|version| version.by);
+                    let reason = if extinct {
+                        let overwritten = writer.and_then(|writer| self.value_steps.get(&writer).copied());
+                        Reason::new("The newest value has died out: no node has it").cites(overwritten)
+                    } else {
+                        let name = names.of(node);
+                        Reason::new(format!("{name} runs and can be reached, and still does not have the newest value"))
+                    };
+                    reason.involves([node]).involves(writer).cites([self.newest_step])
                 });
             }
         }
         if let Some(deadline) = passed(self.refuting)
             && let Some((viewer, node)) = deadline.pair.or_else(|| self.mistakes().next())
         {
-            self.board.miss(&ACCURACY, at, |names| {
-                format!("{} runs and can be reached, and {} still lists it as dead", names.of(node), names.of(viewer))
+            self.board.miss_with(&ACCURACY, at, |names| {
+                let text = format!(
+                    "{} runs and can be reached, and {} still lists it as dead",
+                    names.of(node),
+                    names.of(viewer)
+                );
+                let listed = self.dead.get(&viewer).and_then(|list| list.get(&node).copied());
+                Reason::new(text).blames([viewer]).involves([node]).cites(listed)
             });
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> GossipMetrics {
         let Spread { messages, updates, rounds, .. } = self.spread;
         let residue_ppm = u64::from(self.up - self.informed) * 1_000_000 / u64::from(self.up.max(1));
-        vec![rounds.unwrap_or(0), messages, updates, residue_ppm, self.false_deaths, self.outranked_writes]
+        GossipMetrics {
+            rounds_to_all: rounds.unwrap_or(0),
+            messages,
+            updates,
+            residue_ppm,
+            false_deaths: self.false_deaths,
+            outranked_writes: self.outranked_writes,
+        }
     }
 }
 
@@ -331,6 +369,9 @@ impl Observer<Node> for GossipOracle {
         {
             changed |= self.observe_node(record, id, node);
         }
+        if newest != self.newest {
+            self.newest_step = at.step;
+        }
         // Nobody looks at a cluster that has only half begun.
         let booting = matches!(record.event, Event::Boot(_)) && self.has.len() < world.machine_count();
         if changed && !booting {
@@ -348,12 +389,8 @@ impl Oracle<Node> for GossipOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
@@ -413,16 +450,18 @@ mod tests {
             reason(&oracle, &DEADLOCK),
             "n1 waits for n2, n2 waits for n3, n3 waits for n1: none of them answers"
         );
+        let citations = oracle.citations(&DEADLOCK, 4_000).unwrap();
+        assert_eq!((citations.at_fault, citations.steps), (vec![N1, N2, N3], vec![2, 3, 4]));
     }
 
     #[test]
     fn only_a_running_member_is_wrongly_listed_as_dead() {
         let mut oracle = oracle();
         oracle.holds(0, N3, None);
-        oracle.lists(N1, N3, true);
-        oracle.lists(N1, N2, true);
+        oracle.lists(at(1_000), N1, N3, true);
+        oracle.lists(at(1_000), N1, N2, true);
         assert_eq!((oracle.mistakes().collect::<Vec<_>>(), oracle.false_deaths), (vec![(N1, N2)], 1));
-        oracle.lists(N1, N2, false);
+        oracle.lists(at(1_000), N1, N2, false);
         assert_eq!(oracle.mistakes().next(), None);
     }
 }

@@ -6,7 +6,7 @@ use view::pane::{
 };
 
 use super::lab::{GossipLab, said, tint};
-use super::swim::Standing;
+use super::swim::MemberState;
 use super::{Config, Mode, Rumour, Topology};
 
 pub(super) const SPREAD: PaneInfo = PaneInfo { id: "spread", title: "Spread", heading: "How the newest value spreads" };
@@ -97,10 +97,10 @@ pub(super) fn nodes(look: LabContext<'_, GossipLab>) -> Pane {
 
 /// Who lists whom as what.
 fn members(LabContext { world, names, .. }: LabContext<'_, GossipLab>, shown: &[NodeId]) -> Grid {
-    let looks = |standing: Standing| match standing {
-        Standing::Alive => ("alive", Pattern::Plain),
-        Standing::Suspect => ("suspected", Pattern::Tentative),
-        Standing::Dead => ("dead", Pattern::Down),
+    let looks = |state: MemberState| match state {
+        MemberState::Alive => ("alive", Pattern::Plain),
+        MemberState::Suspect => ("suspected", Pattern::Tentative),
+        MemberState::Dead => ("dead", Pattern::Down),
     };
     let row = |&viewer: &NodeId| {
         let cell = |&node: &NodeId| {
@@ -112,7 +112,7 @@ fn members(LabContext { world, names, .. }: LabContext<'_, GossipLab>, shown: &[
         };
         Line { head: Item::node(names.of(viewer)), cells: shown.iter().map(cell).collect() }
     };
-    let legend = [Standing::Alive, Standing::Suspect, Standing::Dead].map(looks);
+    let legend = [MemberState::Alive, MemberState::Suspect, MemberState::Dead].map(looks);
     Grid {
         caption: "Each row is a node’s table of members, with their incarnations".into(),
         corner: "Node".into(),

@@ -1,42 +1,44 @@
 //! The figures of the papers, in synchronous rounds of 200 nodes that all talk to each other. Demers et al. have 1,000; what they
 //! measure hardly depends on that, but for the blind coin with k = 1.
 
-use check::Names;
 use sim::random::{Domain, Stream};
-use sim::{ClusterConfig, LinkProfile, World};
+use testkit::Scenario;
 
-use super::oracle::GossipOracle;
-use super::{Config, Mode, Node, Rumour};
+use super::lab::GossipLab;
+use super::oracle::GossipMetrics;
+use super::{ENTRY, Mode, Rumour};
 
 const NODES: u32 = 200;
 const ROUND_US: u64 = 1_000_000;
 
-fn config(mode: Mode, rumour: Rumour, k: u32, feedback: bool) -> Config {
-    let gossip_us = (ROUND_US, ROUND_US);
-    Config { nodes: NODES, mode, fanout: 1, gossip_us, synchronous: true, rumour, k, feedback, ..Config::default() }
+fn gossip(mode: Mode, rumour: Rumour, k: u32, feedback: bool) -> Scenario<GossipLab> {
+    let settings = format!("nodes={NODES} synchronous=on gossip-every-ms={} latency-ms=5..15", ROUND_US / 1_000);
+    Scenario::<GossipLab>::new(&ENTRY).set(&settings).adjust(move |setup| {
+        let config = &mut setup.config;
+        (config.mode, config.rumour, config.k, config.feedback) = (mode, rumour, k, feedback);
+    })
 }
 
-/// The mean of each metric over so many seeds, each played until all know the value or nobody tells it any more; in thousandths.
-fn means(config: &Config, seeds: u64) -> Vec<u64> {
-    let mut sums = [0; 5];
+/// The metrics of so many seeds, each played until all nodes have the value or none spreads it any more.
+fn outcomes(scenario: &Scenario<GossipLab>, seeds: u64) -> Vec<GossipMetrics> {
+    let mut outcomes = Vec::new();
     for seed in 1..=seeds {
-        let link = LinkProfile { latency_us: (5_000, 15_000), ..LinkProfile::default() };
-        let cluster = ClusterConfig { link, ..ClusterConfig::of(NODES) };
-        let mut oracle = GossipOracle::new(Names::servers(NODES), ROUND_US);
-        let mut world = World::<Node>::new(seed, config.clone(), cluster, &mut oracle);
+        let mut run = scenario.clone().seed(seed).start();
         for round in 1.. {
-            while world.next_event_us().is_some_and(|at_us| at_us < (round + 1) * ROUND_US) {
-                world.step(&mut oracle);
-            }
-            let tells = |node: &Node| node.hot;
-            let over = !world.node_ids().filter_map(|id| world.node(id)).any(tells);
-            if oracle.informed == oracle.up && config.rumour == Rumour::Off || over {
+            run.run_until_us((round + 1) * ROUND_US - 1);
+            let (world, oracle) = (run.world(), run.oracle());
+            let over = !world.node_ids().filter_map(|id| world.node(id)).any(|node| node.hot);
+            if oracle.informed == oracle.up && world.config().rumour == Rumour::Off || over {
                 break;
             }
         }
-        sums.iter_mut().zip(oracle.metrics()).for_each(|(sum, value)| *sum += value * 1_000);
+        outcomes.push(run.oracle().metrics());
     }
-    sums.iter().map(|sum| sum / seeds).collect()
+    outcomes
+}
+
+fn mean(outcomes: &[GossipMetrics], metric: fn(&GossipMetrics) -> u64) -> u64 {
+    outcomes.iter().map(metric).sum::<u64>() / outcomes.len() as u64
 }
 
 #[track_caller]
@@ -67,14 +69,15 @@ fn all_know_after_as_many_rounds_as_in_an_independent_model() {
     // The tolerance is about three standard errors of the lab's mean over 100 seeds. All figures are in thousandths of a round.
     for (mode, tolerance) in [(Mode::Push, 400), (Mode::Pull, 400), (Mode::PushPull, 250)] {
         let model: u64 = (0..1_000).map(|seed| model_rounds(mode, seed)).sum();
-        within(means(&config(mode, Rumour::Off, 1, false), 100)[0], (model - tolerance, model + tolerance));
+        let outcomes = outcomes(&gossip(mode, Rumour::Off, 1, false), 100);
+        within(mean(&outcomes, |run| run.rounds_to_all * 1_000), (model - tolerance, model + tolerance));
     }
 }
 
 /// The mean residue in ppm, and how many messages with the value there were for each node, in thousandths.
 fn residue(mode: Mode, rumour: Rumour, k: u32, feedback: bool) -> (u64, u64) {
-    let means = means(&config(mode, rumour, k, feedback), 100);
-    (means[3] / 1_000, means[2] / u64::from(NODES))
+    let outcomes = outcomes(&gossip(mode, rumour, k, feedback), 100);
+    (mean(&outcomes, |run| run.residue_ppm), mean(&outcomes, |run| run.updates * 1_000) / u64::from(NODES))
 }
 
 #[test]
@@ -111,6 +114,6 @@ fn pull_leaves_far_fewer_as_table_3_says() {
 fn a_coin_with_feedback_misses_a_fifth_and_then_six_percent() {
     // s = e^(−(k + 1)(1 − s)) gives 0.20 and 0.06. It is for continuous time; for k = 1 rounds give table 1's 0.18.
     for (k, left) in [(1, (160_000, 220_000)), (2, (40_000, 70_000))] {
-        within(means(&config(Mode::Push, Rumour::Coin, k, true), 30)[3] / 1_000, left);
+        within(mean(&outcomes(&gossip(Mode::Push, Rumour::Coin, k, true), 30), |run| run.residue_ppm), left);
     }
 }

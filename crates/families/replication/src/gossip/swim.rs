@@ -9,7 +9,7 @@
 
 use std::rc::Rc;
 
-use sim::{Fx, NodeId};
+use sim::{Fx, NodeId, bug};
 
 use super::{DRAW_PROBE, Msg, Node, Note, Timer};
 
@@ -19,7 +19,7 @@ const HELPERS: usize = 2;
 pub(super) const SUSPICION: u64 = 6;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Standing {
+pub(super) enum MemberState {
     #[default]
     Alive,
     Suspect,
@@ -30,7 +30,7 @@ pub(super) enum Standing {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Member {
     pub incarnation: u32,
-    pub is: Standing,
+    pub is: MemberState,
 }
 
 /// A member for each node, in order; empty without SWIM. Nodes that agree share it.
@@ -64,8 +64,8 @@ impl Members {
         self.table.get(node.index()).copied().unwrap_or_default()
     }
 
-    /// Merges what somebody else knows.
-    pub fn hear(&mut self, theirs: &Table, fx: &mut Fx<'_, Node>) {
+    /// Merges another node's table into this one.
+    pub fn merge(&mut self, theirs: &Table, fx: &mut Fx<'_, Node>) {
         if self.table == *theirs {
             self.table = Rc::clone(theirs);
             return;
@@ -79,24 +79,24 @@ impl Members {
             return;
         }
         let mut member = said;
-        if node == fx.me() && said.is != Standing::Alive {
-            let refuted = Member { incarnation: said.incarnation.saturating_add(1), is: Standing::Alive };
+        if node == fx.me() && said.is != MemberState::Alive {
+            let refuted = Member { incarnation: said.incarnation.saturating_add(1), is: MemberState::Alive };
             member = refuted.max(said);
             if member == refuted {
                 fx.note(Note::Refutes(refuted.incarnation));
             }
         }
         Rc::make_mut(&mut self.table)[node.index()] = member;
-        if member.is == Standing::Suspect {
+        if member.is == MemberState::Suspect {
             fx.set_timer(Timer::Suspicion(node), fx.config().probe_us.saturating_mul(SUSPICION));
         } else {
             fx.cancel_timer(Timer::Suspicion(node));
         }
         match (known.is, member.is) {
-            (Standing::Dead, Standing::Dead) => {}
-            (_, Standing::Dead) => fx.note(Note::Dead(node)),
-            (Standing::Dead, _) => fx.note(Note::Back(node)),
-            (_, Standing::Suspect) => fx.note(Note::Suspects(node)),
+            (MemberState::Dead, MemberState::Dead) => {}
+            (_, MemberState::Dead) => fx.note(Note::Dead(node)),
+            (MemberState::Dead, _) => fx.note(Note::Back(node)),
+            (_, MemberState::Suspect) => fx.note(Note::Suspects(node)),
             _ => {}
         }
     }
@@ -104,7 +104,7 @@ impl Members {
     /// Up to so many neighbours that are not dead, and for whom this holds, at random.
     fn pick(&self, count: usize, fx: &mut Fx<'_, Node>, fits: impl Fn(NodeId) -> bool) -> Vec<NodeId> {
         let (config, me) = (fx.config(), fx.me());
-        let alive = |&peer: &NodeId| config.linked(me, peer) && self.of(peer).is != Standing::Dead && fits(peer);
+        let alive = |&peer: &NodeId| config.linked(me, peer) && self.of(peer).is != MemberState::Dead && fits(peer);
         let mut peers: Vec<NodeId> = fx.peers().filter(alive).collect();
         let count = count.min(peers.len());
         (0..count).map(|_| peers.swap_remove(fx.draw(DRAW_PROBE, 0, peers.len() as u64 - 1) as usize)).collect()
@@ -115,11 +115,11 @@ impl Members {
         match timer {
             Timer::Probe => {
                 if let Some(silent) = self.probed.take() {
-                    let said = if config.bugs.no_suspicion {
-                        // No incarnation is higher.
-                        Member { incarnation: u32::MAX, is: Standing::Dead }
+                    let said = if bug!(fx, no_suspicion) {
+                        // No incarnation is higher, so the member can never refute it.
+                        Member { incarnation: u32::MAX, is: MemberState::Dead }
                     } else {
-                        Member { is: Standing::Suspect, ..self.of(silent) }
+                        Member { is: MemberState::Suspect, ..self.of(silent) }
                     };
                     self.learn(silent, said, fx);
                 }
@@ -138,8 +138,8 @@ impl Members {
             }
             Timer::Suspicion(node) => {
                 let suspect = self.of(node);
-                if suspect.is == Standing::Suspect {
-                    self.learn(node, Member { is: Standing::Dead, ..suspect }, fx);
+                if suspect.is == MemberState::Suspect {
+                    self.learn(node, Member { is: MemberState::Dead, ..suspect }, fx);
                 }
             }
             Timer::Gossip => {}
@@ -149,12 +149,12 @@ impl Members {
     pub fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
             Msg::Probe { asker, members } => {
-                self.hear(&members, fx);
+                self.merge(&members, fx);
                 fx.send(from, Msg::Ack { asker, node: fx.me(), members: self.table() });
             }
             Msg::ProbeRequest(node) => fx.send(node, Msg::Probe { asker: from, members: self.table() }),
             Msg::Ack { asker, node, members } => {
-                self.hear(&members, fx);
+                self.merge(&members, fx);
                 if asker != fx.me() {
                     fx.send(asker, Msg::Ack { asker, node, members: self.table() });
                 } else if self.probed == Some(node) {

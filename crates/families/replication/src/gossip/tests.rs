@@ -4,7 +4,7 @@ use sim::NodeId;
 use sim::testing::{Bench, Sent, Unsynced};
 
 use super::lab::GossipLab;
-use super::swim::{Member, Standing};
+use super::swim::{Member, MemberState};
 use super::{Config, ENTRY, Kind, Mode, Msg, Node, Note, Op, Rumour, Table, Timer, Topology, Value, Version};
 
 const N1: NodeId = NodeId(0);
@@ -96,7 +96,7 @@ fn what_comes_in_a_synchronous_round_leaves_in_the_next() {
     assert_eq!(bench.message(N3, gossip(Kind::Pull, None)).sent()[0].msg, Msg::News(value(1, N1)));
 }
 
-fn entry(incarnation: u32, is: Standing) -> Member {
+fn entry(incarnation: u32, is: MemberState) -> Member {
     Member { incarnation, is }
 }
 
@@ -108,7 +108,7 @@ fn who_is_silent_is_probed_by_others_and_then_suspected_and_then_dead() {
     assert_eq!(bench.fire(Timer::Indirect).sent(), [Sent::now(helper, Msg::ProbeRequest(probed))]);
     assert_eq!(bench.fire(Timer::Probe).notes(), [&Note::Suspects(probed)]);
     assert_eq!(bench.fire(Timer::Suspicion(probed)).notes(), [&Note::Dead(probed)]);
-    assert_eq!(bench.node().members.of(probed), entry(0, Standing::Dead));
+    assert_eq!(bench.node().members.of(probed), entry(0, MemberState::Dead));
 }
 
 #[test]
@@ -125,14 +125,14 @@ fn only_a_node_itself_raises_its_incarnation() {
     let mut bench = bench(N2, Config { swim: true, ..config() });
     let says =
         |members: [Member; 3]| Msg::Gossip { kind: Kind::Members, has: None, members: Table::new(members.into()) };
-    let alive = entry(0, Standing::Alive);
-    let heard = bench.message(N1, says([alive, entry(4, Standing::Suspect), entry(2, Standing::Dead)]));
+    let alive = entry(0, MemberState::Alive);
+    let heard = bench.message(N1, says([alive, entry(4, MemberState::Suspect), entry(2, MemberState::Dead)]));
     assert_eq!(heard.notes(), [&Note::Refutes(5), &Note::Dead(N3)]);
     // Of two entries with the same incarnation the worse one counts.
-    bench.message(N1, says([alive, alive, entry(2, Standing::Alive)]));
-    assert_eq!(bench.node().members.of(N3), entry(2, Standing::Dead));
-    assert_eq!(bench.message(N1, says([alive, alive, entry(3, Standing::Alive)])).notes(), [&Note::Back(N3)]);
-    assert_eq!(bench.node().members.of(N2), entry(5, Standing::Alive));
+    bench.message(N1, says([alive, alive, entry(2, MemberState::Alive)]));
+    assert_eq!(bench.node().members.of(N3), entry(2, MemberState::Dead));
+    assert_eq!(bench.message(N1, says([alive, alive, entry(3, MemberState::Alive)])).notes(), [&Note::Back(N3)]);
+    assert_eq!(bench.node().members.of(N2), entry(5, MemberState::Alive));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use super::oracle::{LeadersOracle, METRICS};
+use super::oracle::{LeadersMetrics, LeadersOracle};
 use super::{Bugs, Config, Conflicts, Leader, Msg, Note, Op, Timer, Topology, neighbours, panes};
 
 /// The lab's line in the catalogue.
@@ -10,9 +10,6 @@ pub static ENTRY: Entry = Entry::of::<LeadersLab>(&INFO);
 
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<LeadersLab>(&INFO);
-
-const NODES: ParamInfo = servers(3, (2, 7));
-const COPY: ParamInfo = live(params::number("copy-after-ms", "Replication delay", 100, (10, 10_000), "ms"));
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -44,7 +41,7 @@ static INFO: LabInfo = LabInfo {
         vec![
             cmd::request("n1", Op::Write("Home".into())),
             cmd::request("n2", Op::Write("Start".into())),
-            cmd::set_text("write-every-ms", "0"),
+            cmd::set(Config::WRITE_EVERY_MS, 0),
         ]
     })],
     hints: &[
@@ -61,7 +58,7 @@ static INFO: LabInfo = LabInfo {
         )
         .with_actions(&[action("Let the last write win", || {
             vec![
-                cmd::set_text("conflicts", "last-write-wins"),
+                cmd::set(Config::CONFLICTS, Conflicts::LastWriteWins),
                 cmd::request("n1", Op::Write("Home".into())),
                 cmd::request("n2", Op::Write("Start".into())),
             ]
@@ -79,26 +76,22 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK),
     ],
     params: &[
-        NODES,
-        live(choice("topology", "Topology", &[("all", "all to all"), ("ring", "ring"), ("star", "star around n1")])),
-        live(choice(
-            "conflicts",
-            "Conflicts",
-            &[("keep", "keep both"), ("merge", "merge"), ("last-write-wins", "last write wins")],
-        )),
-        COPY,
-        live(params::number("write-every-ms", "Write interval (0 = off)", 4_000, (0, 60_000), "ms")),
+        param(Config::NODES),
+        param(Config::TOPOLOGY),
+        param(Config::CONFLICTS),
+        param(Config::COPY_AFTER_MS),
+        param(Config::WRITE_EVERY_MS),
         LATENCY.by_default_range(20, 60),
         DISK_SYNC,
         DISTANCE,
     ],
     ops: &[op("write", "Change title", "Changes the title at this server.").with(&[text("Title", "Welcome", 20)])],
-    metrics: &METRICS,
+    metrics: LeadersMetrics::IDS,
     speed: 0.1,
     showcase: Showcase {
         commands: || {
             vec![
-                cmd::set_text("write-every-ms", "0").at_ms(0),
+                cmd::set(Config::WRITE_EVERY_MS, 0).at_ms(0),
                 cmd::request("n1", Op::Write("Home".into())).at_ms(100),
                 cmd::request("n2", Op::Write("Start".into())).at_ms(500),
                 cmd::request("n3", Op::Write("Shop".into())).at_ms(510),
@@ -124,10 +117,10 @@ impl Lab for LeadersLab {
     type Oracle = LeadersOracle;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
-        let nodes = run.count(&NODES);
-        let names = check::Names::servers(nodes);
         let config = Config { bugs: run.bugs(), ..run.config() };
-        let calm_us = 2_000_000 + u64::from(nodes) * (2 * run.us(&COPY) + 200_000);
+        let nodes = config.nodes;
+        let names = check::Names::servers(nodes);
+        let calm_us = 2_000_000 + u64::from(nodes) * (2 * config.copy_us + 200_000);
         let oracle = LeadersOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
@@ -184,21 +177,20 @@ impl Lab for LeadersLab {
             Event::Deliver { id, .. } => names.of(id.from),
             _ => "",
         };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, from, names));
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { msg: Msg::Has(_), .. } => format!("{me} gets an acknowledgement from {from}"),
-            Event::Deliver { .. } => format!("{me} hears nothing new from {from}"),
-            Event::Timer { timer: Timer::Copy, .. } => format!("{me} replicates to any neighbour that is behind"),
-            Event::Timer { timer: Timer::Check, .. } => format!("{me} checks whether a neighbour is behind"),
-            _ => format!("{me} changes nothing"),
-        };
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
-            .counted(("message", "messages"))
+        let narration =
+            from_notes(record, |note| narrate_note(note, from, names)).unwrap_or_else(|| match &record.event {
+                Event::Boot(_) => routine("starts"),
+                Event::Deliver { msg: Msg::Has(_), .. } => routine(format!("gets an acknowledgement from {from}")),
+                Event::Deliver { .. } => routine(format!("hears nothing new from {from}")),
+                Event::Timer { timer: Timer::Copy, .. } => routine("replicates to any neighbour that is behind"),
+                Event::Timer { timer: Timer::Check, .. } => routine("checks whether a neighbour is behind"),
+                _ => routine("changes nothing"),
+            });
+        narration.counted(("message", "messages"))
     }
 
     fn metrics(oracle: &LeadersOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Leader>) -> u64 {
@@ -210,16 +202,17 @@ impl Lab for LeadersLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str, from: &str, names: &Names) -> (String, Weight) {
+fn narrate_note(note: &Note, from: &str, names: &Names) -> Narration {
     match note {
-        Note::Wrote(version) => (format!("{me} accepts the title “{}”", version.text), Weight::Event),
-        Note::CaughtUp => (format!("{me} receives writes from {from}"), Weight::Routine),
+        Note::Wrote(version) => event(format!("accepts the title “{}”", version.text))
+            .plural(format!("accept the title “{}”", version.text)),
+        Note::CaughtUp => routine(format!("receives writes from {from}")),
         Note::Conflict(first, second) => {
-            (format!("{me} finds a conflict: “{}” and “{}”", first.text, second.text), Weight::Milestone)
+            milestone("finds a conflict").because(format!("“{}” and “{}”", first.text, second.text))
         }
         Note::Dropped { lost, kept } => {
             let (author, text) = (names.of(lost.clock.dot.node), &lost.text);
-            (format!("{me} drops “{text}” from {author}, and keeps “{}”", kept.text), Weight::Milestone)
+            milestone(format!("drops “{text}” from {author}, and keeps “{}”", kept.text))
         }
     }
 }

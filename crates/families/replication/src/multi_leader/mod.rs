@@ -17,38 +17,32 @@ mod lab;
 mod oracle;
 mod panes;
 mod versions;
+mod workload;
 
 use algorithms::clocks::{VectorClock, update};
 use algorithms::crdt::Stamp;
-use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId};
+use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, bug, cell};
 
 use versions::{Version, lost, merge};
 
 pub use lab::{ENTRY, PANES};
 
-/// What draws are for.
-const DRAW_WRITE: u32 = 1;
-const DRAW_WORD: u32 = 2;
-
 /// How often a server checks whether a neighbour is behind, in µs. Servers are added, and the topology changes.
 const CHECK_US: u64 = 500_000;
 
-/// What servers write by themselves.
-const WORDS: [&str; 8] = ["Home", "Start", "Welcome", "News", "About", "Shop", "Index", "Hello"];
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Servers", default = 3, bounds = 2..=7)]
     nodes: u32,
-    #[param]
+    #[param(title = "Topology", live)]
     topology: Topology,
-    #[param]
+    #[param(title = "Conflicts", live)]
     conflicts: Conflicts,
     /// From a change to when it is sent, in µs. What comes in between goes with it.
-    #[param("copy-after-ms")]
+    #[param("copy-after-ms", title = "Replication delay", default = 100, bounds = 10..=10_000, live)]
     copy_us: u64,
     /// From one change of a server's own to its next, in µs; 0 for none.
-    #[param("write-every-ms")]
+    #[param("write-every-ms", title = "Write interval (0 = off)", default = 4_000, bounds = 0..=60_000, live)]
     write_us: u64,
     bugs: Bugs,
 }
@@ -58,10 +52,13 @@ struct Config {
 enum Topology {
     /// All others.
     #[default]
+    #[choice("all to all")]
     All,
     /// The next one.
+    #[choice("ring")]
     Ring,
     /// n1, which sends it to the others.
+    #[choice("star around n1")]
     Star,
 }
 
@@ -70,10 +67,13 @@ enum Topology {
 enum Conflicts {
     /// Both stay, as siblings, until somebody decides.
     #[default]
+    #[choice("keep both")]
     Keep,
     /// Readers see them as one.
+    #[choice("merge")]
     Merge,
     /// The later one stays.
+    #[choice("last write wins")]
     LastWriteWins,
 }
 
@@ -195,17 +195,8 @@ impl Leader {
         }
     }
 
-    fn plan_write(&mut self, fx: &mut Fx<'_, Self>) {
-        let write_us = fx.config().write_us;
-        if write_us > 0 && !self.writes {
-            let after_us = fx.draw(DRAW_WRITE, write_us / 2, write_us + write_us / 2);
-            fx.set_timer(Timer::Write, after_us);
-            self.writes = true;
-        }
-    }
-
     fn write(&mut self, text: String, fx: &mut Fx<'_, Self>) {
-        let (me, bugs) = (fx.me(), fx.config().bugs);
+        let me = fx.me();
         let mut seen = VectorClock::EMPTY;
         self.state.versions.iter().for_each(|version| seen.merge(&version.clock.ceiling()));
         // Numbers go on where a change was dropped.
@@ -213,10 +204,14 @@ impl Leader {
         context.raise(me, self.state.heard.get(me));
         let clock = algorithms::clocks::Dotted { past: seen, ..update(&context, &[], me) };
         let newest_us = self.state.versions.iter().map(|version| version.stamp.time_us).max().unwrap_or(0);
-        let time_us = match bugs {
-            Bugs { lww_with_skew: true, .. } => fx.wall_us(),
-            Bugs { counter_called_vector_clock: true, .. } => newest_us + 1,
-            _ => fx.wall_us().max(newest_us + 1),
+        let time_us = if bug!(fx, lww_with_skew) {
+            // A slow clock stamps this write as older than the one it replaces.
+            fx.wall_us()
+        } else if bug!(fx, counter_called_vector_clock) {
+            // Concurrent writes get the same count.
+            newest_us + 1
+        } else {
+            fx.wall_us().max(newest_us + 1)
         };
         self.state.heard.raise(me, clock.dot.number);
         let version = Version { clock, stamp: Stamp { time_us, node: me }, text };
@@ -252,10 +247,10 @@ impl Protocol for Leader {
     type Note = Note;
 
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-        let state = disk.cell("state").map(|Cell::State(state)| state.clone()).unwrap_or_default();
+        let state = cell!(disk, Cell::State).cloned().unwrap_or_default();
         let revision = u64::from(fx.incarnation()) << 32;
         let mut leader = Self { state, revision, has: Map::new(), copy_us: None, writes: false };
-        leader.plan_write(fx);
+        leader.schedule_write(fx);
         leader.plan_copy(fx);
         fx.set_timer(Timer::Check, CHECK_US);
         leader
@@ -285,13 +280,7 @@ impl Protocol for Leader {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
-            Timer::Write => {
-                self.writes = false;
-                if fx.config().write_us > 0 {
-                    let word = WORDS[fx.draw(DRAW_WORD, 0, WORDS.len() as u64 - 1) as usize];
-                    self.write(word.to_owned(), fx);
-                }
-            }
+            Timer::Write => self.on_write_timer(fx),
             Timer::Check => {
                 fx.set_timer(Timer::Check, CHECK_US);
                 self.plan_copy(fx);
@@ -304,7 +293,7 @@ impl Protocol for Leader {
                 self.plan_copy(fx);
             }
         }
-        self.plan_write(fx);
+        self.schedule_write(fx);
     }
 
     fn on_request(&mut self, id: RequestId, Op::Write(text): Op, fx: &mut Fx<'_, Self>) {

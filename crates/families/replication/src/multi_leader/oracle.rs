@@ -4,10 +4,11 @@
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use algorithms::clocks::{Dot, Order, VectorClock};
 use check::convergence::{self, Deliveries, EVENTUAL_DELIVERY, Reach, STRONG_CONVERGENCE};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Event, Map, NodeId, Observer, Outcome, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
 use super::versions::Version;
 use super::{CHECK_US, Cell, Leader, Msg, Note, State, neighbours};
@@ -26,8 +27,16 @@ const CONFLICT: Property = Property::sometimes("conflict", "Conflict", "Two peop
 const PROPERTIES: [Property; 5] =
     [NO_LOST_UPDATE, WRITES_FOLLOW_READS, STRONG_CONVERGENCE, EVENTUAL_DELIVERY, CONFLICT];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 6] = ["writes", "conflicts", "lost-updates", "converged-ms-max", "failed", "waiting"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct LeadersMetrics {
+    writes: u64,
+    conflicts: u64,
+    lost_updates: u64,
+    converged_ms_max: u64,
+    /// Requests that found their server down, or that it lost in a crash.
+    failed: u64,
+    waiting: u64,
+}
 
 /// So many changes are remembered.
 const KEPT: usize = 64;
@@ -36,7 +45,7 @@ const KEPT: usize = 64;
 #[derive(Clone, Debug)]
 pub(super) struct Write {
     pub version: Version,
-    pub at_us: u64,
+    pub at: At,
     /// It was dropped for this one.
     pub lost_to: Option<Version>,
 }
@@ -46,8 +55,8 @@ pub(super) struct Write {
 struct Server {
     /// None while it is down.
     state: Option<State>,
-    /// The numbers of the requested writes that it has not acknowledged, oldest first.
-    unanswered: VecDeque<u64>,
+    /// The numbers of the requested writes that it has not acknowledged, oldest first, each with its step.
+    unanswered: VecDeque<(u64, u64)>,
 }
 
 #[derive(Clone, Debug)]
@@ -55,13 +64,9 @@ pub(super) struct LeadersOracle {
     board: Board,
     reach: Reach,
     servers: Map<NodeId, Server>,
-    /// Requests that found their server down, or that it took with it in a crash.
-    failed: u64,
     deliveries: Deliveries<VectorClock>,
-    pub writes: VecDeque<Write>,
-    count: u64,
-    conflicts: u64,
-    lost: u64,
+    pub writes: LastN<Write, KEPT>,
+    counts: LeadersMetrics,
 }
 
 /// The servers that run.
@@ -76,6 +81,11 @@ fn context(versions: &[Version]) -> VectorClock {
     seen
 }
 
+/// The step in which a version was written, if it is still remembered.
+fn write_step(writes: &VecDeque<Write>, version: &Version) -> Option<u64> {
+    writes.iter().rfind(|write| write.version.clock.dot == version.clock.dot).map(|write| write.at.step)
+}
+
 impl LeadersOracle {
     pub fn new(names: Names) -> Self {
         let deliveries = Deliveries::default();
@@ -83,27 +93,22 @@ impl LeadersOracle {
             board: Board::new(&PROPERTIES, names),
             reach: Reach::default(),
             servers: Map::new(),
-            failed: 0,
             deliveries,
-            writes: VecDeque::new(),
-            count: 0,
-            conflicts: 0,
-            lost: 0,
+            writes: LastN::new(),
+            counts: LeadersMetrics::default(),
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> LeadersMetrics {
         let waiting = self.servers.values().map(|server| server.unanswered.len() as u64).sum();
-        vec![self.count, self.conflicts, self.lost, self.deliveries.longest_us() / 1_000, self.failed, waiting]
+        LeadersMetrics { converged_ms_max: self.deliveries.longest_us() / 1_000, waiting, ..self.counts }
     }
 
     /// Somebody has changed the title. `unseen`: there was a change elsewhere that the writer did not know of.
     fn wrote(&mut self, at: At, version: &Version, unseen: bool) {
-        self.count += 1;
-        self.conflicts += u64::from(unseen);
-        self.writes.push_back(Write { version: version.clone(), at_us: at.time_us, lost_to: None });
-        self.writes.drain(..self.writes.len().saturating_sub(KEPT));
+        self.counts.writes += 1;
+        self.counts.conflicts += u64::from(unseen);
+        self.writes.push(Write { version: version.clone(), at, lost_to: None });
     }
 
     /// A change was dropped for another one.
@@ -117,25 +122,33 @@ impl LeadersOracle {
             self.writes.iter_mut().find(|write| write.version.clock.dot == dot && write.lost_to.is_none())
         {
             write.lost_to = Some(kept.clone());
-            self.lost += 1;
+            self.counts.lost_updates += 1;
         }
-        let text = |names: &Names| {
-            let (node, author, other) = (names.of(node), names.of(dot.node), names.of(kept.clock.dot.node));
-            format!("{node} drops “{}” from {author} for “{}” from {other}", lost.text, kept.text)
-        };
-        if lost.has_seen(kept) {
-            self.board.violate(&WRITES_FOLLOW_READS, at, |names| format!("{}, which it had replaced", text(names)));
+        let (property, relation) = if lost.has_seen(kept) {
+            (&WRITES_FOLLOW_READS, "which it had replaced")
         } else {
-            self.board.violate(&NO_LOST_UPDATE, at, |names| format!("{}, whose author never saw it", text(names)));
-        }
+            (&NO_LOST_UPDATE, "whose author never saw it")
+        };
+        self.board.violate_with(property, at, |names| {
+            let [server, author, other] = [node, dot.node, kept.clock.dot.node].map(|node| names.of(node));
+            let text =
+                format!("{server} drops “{}” from {author} for “{}” from {other}, {relation}", lost.text, kept.text);
+            Reason::new(text)
+                .blames([node])
+                .involves([dot.node, kept.clock.dot.node])
+                .cites(write_step(&self.writes, lost))
+                .cites(write_step(&self.writes, kept))
+        });
     }
 
     /// A server has accepted a write while it showed `before`.
     fn accepted(&mut self, at: At, node: NodeId, version: &Version, before: &[Version], world: &World<Leader>) {
         // Losses are judged by the versions' clocks, so a clock must not claim more than its author could read.
         if !version.clock.past.at_most(&context(before)) {
-            self.board.violate(&NO_LOST_UPDATE, at, |names| {
-                format!("“{}” at {} replaces writes that its author never saw", version.text, names.of(node))
+            self.board.violate_with(&NO_LOST_UPDATE, at, |names| {
+                let text =
+                    format!("“{}” at {} replaces writes that its author never saw", version.text, names.of(node));
+                Reason::new(text).blames([node])
             });
         }
         let mut elsewhere = leaders(world).filter(|(id, _)| *id != node).flat_map(|(_, leader)| &leader.state.versions);
@@ -159,8 +172,11 @@ impl LeadersOracle {
             }
             match after.first() {
                 Some(kept) => self.dropped(at, node, version, kept),
-                None => self.board.violate(&NO_LOST_UPDATE, at, |names| {
-                    format!("{} drops “{}” and keeps no title", names.of(node), version.text)
+                None => self.board.violate_with(&NO_LOST_UPDATE, at, |names| {
+                    Reason::new(format!("{} drops “{}” and keeps no title", names.of(node), version.text))
+                        .blames([node])
+                        .involves([version.clock.dot.node])
+                        .cites(write_step(&self.writes, version))
                 }),
             }
         }
@@ -172,14 +188,17 @@ impl LeadersOracle {
         for outcome in &record.outcomes {
             match outcome {
                 Outcome::Noted(Note::Wrote(version)) if matches!(record.event, Event::Command(_)) => {
-                    unanswered.push_back(version.clock.dot.number);
+                    unanswered.push_back((version.clock.dot.number, record.step));
                 }
-                Outcome::Refused(_) => self.failed += 1,
+                Outcome::Refused(_) => self.counts.failed += 1,
                 Outcome::Replied { .. } => {
-                    let durable = world.disk(node).cell("state").map_or(0, |Cell::State(state)| state.heard.get(node));
-                    if unanswered.pop_front().is_none_or(|number| number > durable) {
-                        self.board.violate(&NO_LOST_UPDATE, At::of(record), |names| {
-                            format!("{} acknowledges a write that is not on its disk", names.of(node))
+                    let durable = cell!(world.disk(node), Cell::State).map_or(0, |state| state.heard.get(node));
+                    let request = unanswered.pop_front();
+                    if request.is_none_or(|(number, _)| number > durable) {
+                        self.board.violate_with(&NO_LOST_UPDATE, At::of(record), |names| {
+                            Reason::new(format!("{} acknowledges a write that is not on its disk", names.of(node)))
+                                .blames([node])
+                                .cites(request.map(|(_, step)| step))
                         });
                     }
                 }
@@ -187,7 +206,7 @@ impl LeadersOracle {
             }
         }
         if !world.is_up(node) {
-            self.failed += std::mem::take(unanswered).len() as u64;
+            self.counts.failed += std::mem::take(unanswered).len() as u64;
         }
     }
 
@@ -272,18 +291,14 @@ impl Observer<Leader> for LeadersOracle {
 impl Oracle<Leader> for LeadersOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            NO_LOST_UPDATE => format!("{} writes, {} of them in conflict", self.count, self.conflicts),
+            NO_LOST_UPDATE => format!("{} writes, {} of them in conflict", self.counts.writes, self.counts.conflicts),
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

@@ -65,7 +65,7 @@ pub(super) fn writes(look: LabContext<'_, LeadersLab>) -> Pane {
         let time = if bugs.counter_called_vector_clock { stamp.to_string() } else { ms(stamp) };
         let cells = vec![
             vec![Item::node(names.of(version.clock.dot.node))],
-            vec![Item::new(ms(write.at_us))],
+            vec![Item::new(ms(write.at.time_us))],
             vec![Item::new(time)],
             vec![fate],
         ];

@@ -2,6 +2,7 @@
 
 use algorithms::clocks::{Dotted, Order, sync};
 use algorithms::crdt::Stamp;
+use sim::bug;
 
 use super::{Config, Conflicts};
 
@@ -24,12 +25,13 @@ impl Version {
 
 /// What two servers have together.
 pub(super) fn merge(mine: &[Version], theirs: &[Version], config: &Config) -> Vec<Version> {
-    if config.bugs.counter_called_vector_clock {
+    if bug!(config, counter_called_vector_clock) {
+        // Equal counts look like the same version, so a conflict goes unnoticed.
         let count = |versions: &[Version]| versions.first().map(|version| version.stamp.time_us);
         return if count(theirs) > count(mine) { theirs.to_vec() } else { mine.to_vec() };
     }
     let all = || mine.iter().chain(theirs);
-    if config.conflicts == Conflicts::LastWriteWins || config.bugs.lww_with_skew {
+    if config.conflicts == Conflicts::LastWriteWins || bug!(config, lww_with_skew) {
         return all().max_by_key(|version| version.stamp).cloned().into_iter().collect();
     }
     let clocks = |versions: &[Version]| versions.iter().map(|version| version.clock.clone()).collect::<Vec<_>>();

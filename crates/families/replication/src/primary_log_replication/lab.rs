@@ -3,9 +3,9 @@
 use lab::history::HISTORY;
 use lab::prelude::*;
 
-use crate::single_leader::lab::{COMMITS_ON_APPEND, FAILOVER, POST, POSTS, READ, ROLES, ReplicationLab};
-use crate::single_leader::oracle::METRICS;
-use crate::single_leader::panes;
+use crate::single_leader::lab::{COMMITS_ON_APPEND, POST, READ, ROLES, ReplicationLab};
+use crate::single_leader::oracle::ReplicationMetrics;
+use crate::single_leader::{Config, panes};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<ReplicationLab>(&INFO);
@@ -59,16 +59,16 @@ static INFO: LabInfo = LabInfo {
     ],
     variants: &[correct("An entry is committed once a majority has it on disk."), COMMITS_ON_APPEND],
     params: &[
-        params::number("replicas", "Replicas", 4, (2, 6), ""),
-        params::number("keep-entries", "Entries kept after compaction", 8, (1, 100), ""),
-        FAILOVER,
-        POSTS,
+        param(Config::REPLICAS).by_default(4).within(2, 6),
+        param(Config::KEEP_ENTRIES).by_default(8),
+        param(Config::FAILOVER_AFTER_MS),
+        param(Config::POST_EVERY_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
     ],
     ops: &[POST, READ],
-    metrics: &METRICS,
+    metrics: ReplicationMetrics::IDS,
     speed: 0.1,
     roles: Some(&ROLES),
     showcase: Showcase {

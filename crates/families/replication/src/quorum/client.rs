@@ -1,10 +1,10 @@
 //! A client: it asks the replicas itself, and decides when enough of them have answered.
 
 use algorithms::bounded::keep_last;
-use algorithms::client::{self, Origin, Workload};
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set};
+use algorithms::client::{self, Origin};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set, bug};
 
-use super::{Config, Msg, Node, Note, Op, Ret, Stored, Timer, Version, Why, draw};
+use super::{Msg, Node, Note, Op, Ret, Stored, Timer, Version, Why, draw, workload};
 
 /// So many operations are remembered whose values are still on the way to some replicas.
 const SPREADING_MAX: usize = 32;
@@ -48,11 +48,12 @@ pub(super) struct Client {
 
 impl Client {
     /// Takes the next operation in line.
-    fn start(&mut self, fx: &mut Fx<'_, Node>) {
+    pub(super) fn start(&mut self, fx: &mut Fx<'_, Node>) {
         let Some(origin) = self.requests.start() else { return };
         let Some(op) = self.op() else { return };
         fx.note(Note::Asked { origin, op });
-        if fx.config().bugs.wall_clock_versions && !matches!(op, Op::Read(_)) {
+        if bug!(fx, wall_clock_versions) && !matches!(op, Op::Read(_)) {
+            // A slow clock gives a new write a lower version than an old one.
             return self.write(op, fx.wall_us(), fx);
         }
         self.answers.clear();
@@ -82,7 +83,8 @@ impl Client {
             return;
         }
         let mut newest = self.answers.values().copied().max().flatten();
-        if config.bugs.counts_equal_values && matches!(op, Op::Read(_)) {
+        if bug!(fx, counts_equal_values) && matches!(op, Op::Read(_)) {
+            // After partial writes, R replicas may never agree on a value.
             let Some(equal) = most_equal(&self.answers, config.read_quorum()) else { return };
             newest = equal;
         }
@@ -155,7 +157,12 @@ impl Client {
         let Some(spreading) = self.spreading.get_mut(&origin.number) else { return };
         spreading.acked.insert(from);
         let (stored, by, all) = (spreading.stored, spreading.acked.clone(), spreading.missing().is_empty());
-        let needed = if config.bugs.waits_for_all { spreading.to.len() } else { config.write_quorum() };
+        let needed = if bug!(fx, waits_for_all) {
+            // One slow replica delays every write.
+            spreading.to.len()
+        } else {
+            config.write_quorum()
+        };
         let needed = needed.min(spreading.to.len());
         let counted = by.iter().filter(|node| config.sloppy || node.0 < config.n).count();
         if all {
@@ -179,33 +186,13 @@ impl Client {
         let ret = if matches!(op, Op::Read(_)) { Ret::Value(value) } else { Ret::Done };
         request.into_iter().for_each(|id| fx.reply(id, ret));
         self.last = Some((op, stored));
-        self.go_on(fx);
+        self.dispatch(fx);
     }
 
-    /// Starts what waits. Where nothing spreads, a single client writes and reads without a pause: then no read overlaps with a
-    /// write, and how many are fresh is a matter of the quorums alone.
-    fn go_on(&mut self, fx: &mut Fx<'_, Node>) {
-        let config = fx.config();
-        let alone = !config.spread && config.request_us > 0 && fx.me().0 == config.servers();
-        if alone && self.requests.waiting() == 0 {
-            self.request(fx);
-        }
+    /// Starts the next operation after one has ended.
+    fn dispatch(&mut self, fx: &mut Fx<'_, Node>) {
+        self.refill_queue(fx);
         self.start(fx);
-    }
-
-    /// An operation of its own accord.
-    fn request(&mut self, fx: &mut Fx<'_, Node>) {
-        let key = fx.draw(draw::WORKLOAD, 1, fx.config().keys.max(1));
-        // Values differ between clients and operations, so that a read tells which write it saw.
-        let value = (self.requests.number() + 1) as i64 * 10 + i64::from(fx.me().0 - fx.config().servers()) + 1;
-        let op = match fx.draw(draw::WORKLOAD, 0, 15) {
-            // There has to be something to delete.
-            0 if self.requests.number() > 2 => Op::Delete(key),
-            0..=6 => Op::Write(key, value),
-            _ => Op::Read(key),
-        };
-        // The line has room, because nothing waits.
-        let _ = self.requests.submit(None, op);
     }
 
     /// Somebody has been silent for too long.
@@ -218,7 +205,8 @@ impl Client {
                 if config.sloppy {
                     self.asked = config.replicas().chain(config.spare_servers()).collect();
                 }
-                if config.bugs.counts_equal_values {
+                if bug!(fx, counts_equal_values) {
+                    // Starts over, in the hope that the replicas agree by now.
                     self.answers.clear();
                 }
                 fx.note(Note::AskedAgain(self.asked.iter().filter(|to| !self.answers.contains_key(to)).count() as u32));
@@ -227,12 +215,13 @@ impl Client {
             return;
         };
         let (missing, &Spreading { why, key, stored, .. }) = (spreading.missing(), spreading);
-        if waits && config.bugs.failed_write_reappears && why == Why::Write {
+        if bug!(fx, failed_write_reappears) && waits && why == Why::Write {
+            // Replicas that have stored the write keep it, so it has not really failed.
             self.spreading.remove(&number);
             let request = self.requests.finish(origin).and_then(|job| job.request);
             fx.note(Note::Failed { origin, key, version: stored.version });
             request.into_iter().for_each(|id| fx.reply(id, Ret::Failed));
-            return self.go_on(fx);
+            return self.dispatch(fx);
         }
         if config.spreads(config.hinted_handoff) {
             for (&replica, spare) in missing.iter().zip(config.spare_servers().cycle()) {
@@ -249,18 +238,9 @@ impl Client {
     }
 }
 
-/// Machines that come later are idle, and so are most clients where nothing spreads.
-pub(super) fn makes_load(me: NodeId, config: &Config) -> bool {
-    let working = if config.spread { config.clients } else { 1 };
-    (config.servers()..config.servers() + working).contains(&me.0)
-}
-
 impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let config = fx.config();
-        if makes_load(fx.me(), config) {
-            workload(config).arm(Timer::Request, draw::WORKLOAD, fx);
-        }
+        workload::start(fx);
         Self {
             requests: client::Client::new(fx.me(), client::session(draw::SESSION, fx)),
             counter: 0,
@@ -293,14 +273,8 @@ impl Actor<Node> for Client {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match timer {
             Timer::Silent(number) => self.ask_again(number, fx),
-            _ => {
-                let workload = workload(fx.config());
-                workload.arm(Timer::Request, draw::WORKLOAD, fx);
-                if workload.asks(&self.requests) {
-                    self.request(fx);
-                    self.start(fx);
-                }
-            }
+            Timer::Request => self.on_request_timer(fx),
+            Timer::Sync => {}
         }
     }
 
@@ -311,10 +285,6 @@ impl Actor<Node> for Client {
             fx.reply(id, Ret::Refused);
         }
     }
-}
-
-const fn workload(config: &Config) -> Workload {
-    Workload::Closed { every_us: config.request_us }
 }
 
 /// Whom to ask where `count` have to answer: all replicas; where nothing spreads, exactly so many, drawn uniformly.
@@ -330,7 +300,7 @@ fn choose(count: usize, fx: &mut Fx<'_, Node>) -> Vec<NodeId> {
     replicas
 }
 
-/// A mistake: the value that so many replicas have, and the newest version among theirs.
+/// The newest answer whose value at least `count` replicas share.
 fn most_equal(answers: &Answers, count: usize) -> Option<Option<Stored>> {
     let value = |answer: &Option<Stored>| answer.and_then(|stored| stored.value);
     let equal = |one: &&Option<Stored>| answers.values().filter(|other| value(other) == value(one)).count() >= count;

@@ -3,7 +3,7 @@
 use lab::history::{self, HISTORY};
 use lab::prelude::*;
 
-use super::oracle::{METRICS, QuorumOracle};
+use super::oracle::{QuorumMetrics, QuorumOracle};
 use super::{Bugs, Config, KEYS_MAX, Msg, Node, Op, Stored, Timer, panes, words};
 
 /// The lab's line in the catalogue.
@@ -49,7 +49,7 @@ static INFO: LabInfo = LabInfo {
         hint(Trigger::Given("crash"), "Clients hardly notice.", "Three replicas are left. What the others miss is kept at n6 and n7.")
             .with_actions(&[action("Restart both", || vec![cmd::restart("n4"), cmd::restart("n5")])]),
         hint(Trigger::Given("restart"), "They catch up.", "Hints, reads and the other replicas bring them what they have missed.")
-            .with_actions(&[action("Count spare servers, too", || vec![cmd::set_text("sloppy", "on")])]),
+            .with_actions(&[action("Count spare servers, too", || vec![cmd::set(Config::SLOPPY, true)])]),
         hint(Trigger::Given("sloppy"),
             "Writes hardly ever stop now.",
             "n6 and n7 count as well. But whoever reads elsewhere may miss what they have.",
@@ -83,20 +83,20 @@ static INFO: LabInfo = LabInfo {
         cost(Bugs::WAITS_FOR_ALL),
     ],
     params: &[
-        params::number("n", "Replicas (N)", 5, (1, 9), ""),
-        live(params::number("r", "Read quorum (R)", 3, (1, 9), "")),
-        live(params::number("w", "Write quorum (W)", 3, (1, 9), "")),
-        live(switch("write-back", "Write-back before a read answers", true)),
-        live(switch("read-repair", "Read repair", true)),
-        live(switch("hinted-handoff", "Hinted handoff", true)),
-        live(switch("anti-entropy", "Anti-entropy", true)),
-        live(switch("sloppy", "Sloppy quorum", false)),
-        switch("spread", "Writes spread beyond W", true),
-        params::number("spares", "Spare servers", 2, (0, 3), ""),
-        params::number("clients", "Clients", 3, (1, 4), ""),
-        params::number("keys", "Keys in use", 1, (1, KEYS_MAX), ""),
-        live(params::number("request-every-ms", "Client request interval (0 = off)", 100, (0, 60_000), "ms")),
-        live(params::number("timeout-ms", "Timeout", 100, (10, 10_000), "ms")),
+        param(Config::N),
+        param(Config::R),
+        param(Config::W),
+        param(Config::WRITE_BACK),
+        param(Config::READ_REPAIR),
+        param(Config::HINTED_HANDOFF),
+        param(Config::ANTI_ENTROPY),
+        param(Config::SLOPPY),
+        param(Config::SPREAD),
+        param(Config::SPARES),
+        param(Config::CLIENTS),
+        param(Config::KEYS),
+        param(Config::REQUEST_EVERY_MS),
+        param(Config::TIMEOUT_MS),
         LATENCY.by_default_range(2, 40),
         DISK_SYNC,
         params::DISTANCE,
@@ -106,7 +106,7 @@ static INFO: LabInfo = LabInfo {
         op("read", "Read", "A client reads a key.").with(&[KEY]).of_anybody(),
         op("delete", "Delete", "A client deletes a key, which leaves a tombstone.").with(&[KEY]).of_anybody(),
     ],
-    metrics: &METRICS,
+    metrics: QuorumMetrics::IDS,
     speed: 0.05,
     showcase: Showcase { from_us: 0, until_us: 1_500_000, still_us: 330_000, speed: 0.1, ..LabInfo::BASE.showcase },
     lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY)],
@@ -226,11 +226,11 @@ impl Lab for QuorumLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        Narration::new(words::tell(record, names)).counted(("message", "messages"))
+        words::narrate(record, names).counted(("message", "messages"))
     }
 
     fn metrics(oracle: &QuorumOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -15,16 +15,15 @@
 //! siblings (the larger version wins), the end of tombstones, and replicas that change.
 
 mod client;
-mod freshness;
 mod lab;
 mod oracle;
 mod panes;
-mod premise;
 mod replica;
 #[cfg(test)]
 mod tests;
 mod tree;
 mod words;
+mod workload;
 
 use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Set, Variants};
 
@@ -40,7 +39,7 @@ const KEYS_MAX: u64 = 16;
 /// From one comparison of trees to the next, in µs; hints are delivered then as well.
 const SYNC_US: u64 = 500_000;
 
-/// What draws are for.
+/// RNG stream ids.
 mod draw {
     pub const SESSION: u32 = 0;
     pub const WORKLOAD: u32 = 1;
@@ -51,36 +50,36 @@ mod draw {
 /// Nodes 0 to `n` − 1 are the replicas; spare servers come behind them, and then clients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Replicas (N)", default = 5, bounds = 1..=9)]
     n: u32,
-    #[param]
+    #[param(title = "Read quorum (R)", default = 3, bounds = 1..=9, live)]
     r: u32,
-    #[param]
+    #[param(title = "Write quorum (W)", default = 3, bounds = 1..=9, live)]
     w: u32,
-    #[param]
+    #[param(title = "Spare servers", default = 2, bounds = 0..=3)]
     spares: u32,
-    #[param]
+    #[param(title = "Clients", default = 3, bounds = 1..=4)]
     clients: u32,
-    #[param]
+    #[param(title = "Keys in use", default = 1, bounds = 1..=KEYS_MAX)]
     keys: u64,
-    #[param]
+    #[param(title = "Write-back before a read answers", default = true, live)]
     write_back: bool,
-    #[param]
+    #[param(title = "Read repair", default = true, live)]
     read_repair: bool,
-    #[param]
+    #[param(title = "Hinted handoff", default = true, live)]
     hinted_handoff: bool,
-    #[param]
+    #[param(title = "Anti-entropy", default = true, live)]
     anti_entropy: bool,
-    #[param]
+    #[param(title = "Sloppy quorum", default = false, live)]
     sloppy: bool,
     /// Off: a write goes to W replicas, a read asks R, and nothing brings the others up to date.
-    #[param]
+    #[param(title = "Writes spread beyond W", default = true)]
     spread: bool,
     /// From one operation of a client to its next, in µs; 0 for none of its own accord.
-    #[param("request-every-ms")]
+    #[param("request-every-ms", title = "Client request interval (0 = off)", default = 100, bounds = 0..=60_000, live)]
     request_us: u64,
     /// Whoever has not answered after so long is silent, in µs.
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Timeout", default = 100, bounds = 10..=10_000, live)]
     timeout_us: u64,
     bugs: Bugs,
 }
@@ -285,7 +284,7 @@ impl Protocol for Node {
     }
 
     fn load_timer(&self, me: NodeId, config: &Config) -> Option<(Timer, u64)> {
-        (client::makes_load(me, config) && config.request_us > 0).then_some((Timer::Request, 0))
+        (workload::makes_load(me, config) && config.request_us > 0).then_some((Timer::Request, 0))
     }
 
     sim::actors!(Replica, Client);

@@ -1,15 +1,17 @@
 //! What quorums promise, and what they do not: clients say what they were told and by whom, and replicas are looked at.
 
-use std::collections::VecDeque;
+mod freshness;
+mod premise;
 
+use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 use check::clients::{ClientHistory, LINEARIZABILITY};
 use check::linearizability::Model;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Presence, Record, Set, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Presence, Record, Set, World};
 
-use super::freshness::Writes;
-use super::{Node, Note, Op, Stored, Version, Why, premise};
+use self::freshness::Writes;
+use super::{Node, Note, Op, Stored, Version, Why};
 use crate::liveness::{self, Deadline, GRACE_US, Watch};
 
 /// Gifford, "Weighted Voting for Replicated Data", SOSP 1979: it follows from R + W > N.
@@ -53,19 +55,20 @@ const PROPERTIES: [Property; 9] = [
     ANTI_ENTROPY,
 ];
 
-/// The metric names. `mean-ms` includes failed and waiting operations. An operation fails if its
-/// client gives up or crashes.
-pub(super) const METRICS: [&str; 9] = [
-    "reads",
-    "fresh-reads",
-    "stale-reads",
-    "repairs",
-    "operations-answered",
-    "hints",
-    "mean-ms",
-    "operations-failed",
-    "operations-waiting",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct QuorumMetrics {
+    pub reads: u64,
+    pub fresh_reads: u64,
+    stale_reads: u64,
+    repairs: u64,
+    operations_answered: u64,
+    hints: u64,
+    /// The mean duration of all operations, including failed and waiting ones.
+    mean_ms: u64,
+    /// Operations whose client gave up or crashed.
+    operations_failed: u64,
+    operations_waiting: u64,
+}
 
 /// So many failed writes are remembered.
 const FAILED_MAX: usize = 256;
@@ -114,8 +117,22 @@ impl Model for Registers {
     }
 }
 
-/// An acknowledged write: its version, and who had it on disk by then.
-type Acked = (Version, Set<NodeId>);
+/// An acknowledged write.
+#[derive(Clone, Debug)]
+struct Acked {
+    version: Version,
+    /// The servers that had it on disk by then.
+    by: Set<NodeId>,
+    step: u64,
+}
+
+/// A client's latest read of a key.
+#[derive(Clone, Copy, Debug)]
+struct LastRead {
+    session: u64,
+    version: Option<Version>,
+    step: u64,
+}
 
 /// An operation that is not done.
 #[derive(Clone, Debug)]
@@ -138,6 +155,7 @@ struct Lag {
     key: u64,
     replica: NodeId,
     version: Version,
+    acked_step: u64,
     since_us: u64,
     deadline: Deadline,
 }
@@ -151,20 +169,18 @@ pub(super) struct QuorumOracle {
     open: Map<Origin, Open>,
     /// The newest acknowledged write of each key.
     acked: Map<u64, Acked>,
-    /// What each client has read last of each key, and in which session.
-    seen: Map<(NodeId, u64), (u64, Option<Version>)>,
-    failed: VecDeque<Version>,
+    /// By client and key.
+    seen: Map<(NodeId, u64), LastRead>,
+    /// The writes that were reported as failed, each with the step of the report.
+    failed: LastN<(Version, u64), FAILED_MAX>,
+    /// The latest replica to overwrite its data with a copy, and the step.
+    restored: Option<(NodeId, u64)>,
     writes: Map<u64, Writes>,
     /// By key and replica: an acknowledged write that the replica's disk lacks.
     behind: Map<(u64, NodeId), Lag>,
     watch: Watch,
     now_us: u64,
-    reads: u64,
-    fresh: u64,
-    repairs: u64,
-    hints: u64,
-    answered: u64,
-    unanswered: u64,
+    counts: QuorumMetrics,
     /// The total duration of the operations that have ended, answered or not.
     took_us: u64,
 }
@@ -178,48 +194,38 @@ impl QuorumOracle {
             open: Map::new(),
             acked: Map::new(),
             seen: Map::new(),
-            failed: VecDeque::new(),
+            failed: LastN::new(),
+            restored: None,
             behind: Map::new(),
             writes: Map::new(),
             watch: Watch::default(),
             now_us: 0,
-            reads: 0,
-            fresh: 0,
-            repairs: 0,
-            hints: 0,
-            answered: 0,
-            unanswered: 0,
+            counts: QuorumMetrics::default(),
             took_us: 0,
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
-        let waiting = self.open.len() as u64;
+    pub fn metrics(&self) -> QuorumMetrics {
+        let (counts, waiting) = (self.counts, self.open.len() as u64);
         let waited_us: u64 = self.open.values().map(|open| self.now_us - open.began.time_us).sum();
-        let mean_ms = (self.took_us + waited_us) / (self.answered + self.unanswered + waiting).max(1) / 1_000;
-        vec![
-            self.reads,
-            self.fresh,
-            self.reads - self.fresh,
-            self.repairs,
-            self.answered,
-            self.hints,
-            mean_ms,
-            self.unanswered,
-            waiting,
-        ]
+        let operations = counts.operations_answered + counts.operations_failed + waiting;
+        QuorumMetrics {
+            stale_reads: counts.reads - counts.fresh_reads,
+            mean_ms: (self.took_us + waited_us) / operations.max(1) / 1_000,
+            operations_waiting: waiting,
+            ..counts
+        }
     }
 
     /// The newest acknowledged version of a key.
     fn newest(&self, key: u64) -> Option<Version> {
-        self.acked.get(&key).map(|(version, _)| *version)
+        self.acked.get(&key).map(|acked| acked.version)
     }
 
     /// Ends the operations of a client that gives up or crashes.
     fn abandon(&mut self, at: At, client: NodeId) {
         for (_, open) in self.open.extract_if(.., |origin, _| origin.client == client) {
-            self.unanswered += 1;
+            self.counts.operations_failed += 1;
             self.took_us += at.time_us - open.began.time_us;
         }
     }
@@ -239,10 +245,15 @@ impl QuorumOracle {
             }
             Note::Collected { origin, from } => {
                 let floor = self.open.get(origin).and_then(|open| open.floor.as_ref());
-                if let Some((_, by)) = floor.filter(|(_, by)| by.intersection(from).next().is_none()) {
-                    self.board.violate(&INTERSECTION, at, |names| {
-                        let (who, from, by) = (names.of(node), names.list(from.iter()), names.list(by.iter()));
-                        format!("{who} has asked {from}; the newest write was acknowledged by {by}")
+                if let Some(acked) = floor
+                    && acked.by.intersection(from).next().is_none()
+                {
+                    self.board.violate_with(&INTERSECTION, at, |names| {
+                        let (who, asked, by) = (names.of(node), names.list(from.iter()), names.list(acked.by.iter()));
+                        Reason::new(format!("{who} has asked {asked}; the newest write was acknowledged by {by}"))
+                            .involves([node, acked.version.writer.client])
+                            .involves(from.iter().chain(acked.by.iter()).copied())
+                            .cites([acked.step])
                     });
                 }
             }
@@ -250,12 +261,11 @@ impl QuorumOracle {
             Note::Failed { origin, version, .. } => {
                 self.clients.give_up(at, *origin);
                 self.abandon(at, origin.client);
-                self.failed.push_back(*version);
-                self.failed.drain(..self.failed.len().saturating_sub(FAILED_MAX));
+                self.failed.push((*version, at.step));
             }
-            Note::HintKept { .. } => self.hints += 1,
+            Note::HintKept { .. } => self.counts.hints += 1,
             Note::CaughtUp { why, from, key } => {
-                self.repairs += 1;
+                self.counts.repairs += 1;
                 let property = match why {
                     Why::Handoff => &HANDED_OFF,
                     Why::AntiEntropy => &ANTI_ENTROPY,
@@ -265,7 +275,8 @@ impl QuorumOracle {
                     format!("{} gets a newer k{key} from {}", names.of(node), names.of(*from))
                 });
             }
-            Note::AskedAgain(_) | Note::Restored(_) => {}
+            Note::Restored(_) => self.restored = Some((node, at.step)),
+            Note::AskedAgain(_) => {}
         }
     }
 
@@ -276,34 +287,46 @@ impl QuorumOracle {
         }
         let read = matches!(op, Op::Read(_));
         let ret = read.then(|| stored.and_then(|stored| stored.value));
-        if let Some(witness) = self.clients.answer(at, origin, ret) {
-            self.board.violate(&LINEARIZABILITY, at, |_| witness.reason.clone());
+        if let Some(reason) = self.clients.check_answer(at, origin, ret) {
+            self.board.violate_with(&LINEARIZABILITY, at, |_| match self.restored {
+                Some((replica, step)) => reason.blames([replica]).cites([step]),
+                None => reason.involves(by.iter().copied()),
+            });
         }
         let Some(Open { began, barrier, .. }) = self.open.remove(&origin) else { return };
-        self.answered += 1;
+        self.counts.operations_answered += 1;
         self.took_us += at.time_us - began.time_us;
         let writes = self.writes.entry(key).or_default();
         if let Some(version) = version.filter(|_| !read) {
             writes.acknowledge(origin, began.step, at.step);
             if self.newest(key).is_none_or(|newest| newest < version) {
-                self.acked.insert(key, (version, by.clone()));
+                self.acked.insert(key, Acked { version, by: by.clone(), step: at.step });
             }
             return;
         }
         if let Some(barrier) = barrier {
-            self.reads += 1;
-            self.fresh += u64::from(!writes.is_stale(barrier, version.map(|version| version.writer)));
+            self.counts.reads += 1;
+            self.counts.fresh_reads += u64::from(!writes.is_stale(barrier, version.map(|version| version.writer)));
         }
-        let before = self.seen.insert((origin.client, key), (origin.session, version));
-        if before.is_some_and(|(session, before)| session == origin.session && version < before) {
-            self.board.violate(&MONOTONIC_READS, at, |names| {
-                format!("{} has read a newer k{key} before", names.of(origin.client))
+        let read = LastRead { session: origin.session, version, step: at.step };
+        if let Some(before) = self.seen.insert((origin.client, key), read)
+            && before.session == origin.session
+            && version < before.version
+        {
+            self.board.violate_with(&MONOTONIC_READS, at, |names| {
+                Reason::new(format!("{} has read a newer k{key} before", names.of(origin.client)))
+                    .involves([origin.client])
+                    .involves(by.iter().copied())
+                    .cites([before.step])
             });
         }
-        if let Some(version) = version.filter(|version| self.failed.contains(version)) {
-            self.board.violate(&NO_ABORTED_READS, at, |names| {
-                let (who, writer) = (names.of(origin.client), names.of(version.writer.client));
-                format!("{who} reads a write of k{key} that {writer} has reported as failed")
+        if let Some(&(failed, step)) = self.failed.iter().find(|(failed, _)| Some(*failed) == version) {
+            self.board.violate_with(&NO_ABORTED_READS, at, |names| {
+                let (who, writer) = (names.of(origin.client), names.of(failed.writer.client));
+                Reason::new(format!("{who} reads a write of k{key} that {writer} has reported as failed"))
+                    .blames([failed.writer.client])
+                    .involves([origin.client])
+                    .cites([step])
             });
         }
     }
@@ -316,26 +339,45 @@ impl QuorumOracle {
         let Some(health) = self.watch.observe(record, world, false) else { return };
 
         let waiting = self.open.values_mut().filter(|open| at.time_us >= open.began.time_us + GRACE_US);
-        let waits = waiting
-            .map(|open| (open.client, &mut open.deadline, premise::of_operation(&health, open.client, open.needed)));
-        liveness::judge(&mut self.board, &TERMINATION, at, waits, |names, client, bound_ms| {
-            format!("{} has waited for more than {bound_ms} ms, although it reaches a quorum", names.of(client))
+        let waits = waiting.map(|open| {
+            (
+                (open.client, open.began.step),
+                &mut open.deadline,
+                premise::of_operation(&health, open.client, open.needed),
+            )
+        });
+        liveness::judge(&mut self.board, &TERMINATION, at, waits, |names, (client, step), bound_ms| {
+            Reason::new(format!(
+                "{} has waited for more than {bound_ms} ms, although it reaches a quorum",
+                names.of(client)
+            ))
+            .involves([client])
+            .cites([step])
         });
 
         self.behind.retain(|&(key, replica), lag| premise::on_disk(world, replica, key) < Some(lag.version));
-        for (&key, &(version, _)) in &self.acked {
+        for (&key, &Acked { version, step: acked_step, .. }) in &self.acked {
             let present = config.replicas().filter(|&replica| world.presence(replica) != Presence::Removed);
             for replica in present.filter(|&replica| premise::on_disk(world, replica, key) < Some(version)) {
-                let lag = Lag { key, replica, version, since_us: at.time_us, deadline: Deadline::default() };
+                let lag =
+                    Lag { key, replica, version, acked_step, since_us: at.time_us, deadline: Deadline::default() };
                 self.behind.entry((key, replica)).or_insert(lag);
             }
         }
         let waiting = self.behind.values_mut().filter(|lag| at.time_us >= lag.since_us + GRACE_US);
         let waits = waiting.map(|lag| {
-            ((lag.key, lag.replica), &mut lag.deadline, premise::of_repair(&health, lag.replica, lag.key, lag.version))
+            (
+                (lag.key, lag.replica, lag.version.writer.client, lag.acked_step),
+                &mut lag.deadline,
+                premise::of_repair(&health, lag.replica, lag.key, lag.version),
+            )
         });
-        liveness::judge(&mut self.board, &CONVERGENCE, at, waits, |names, (key, replica), bound_ms| {
-            format!("{} lacks a write of k{key} that was acknowledged more than {bound_ms} ms ago", names.of(replica))
+        liveness::judge(&mut self.board, &CONVERGENCE, at, waits, |names, (key, replica, writer, step), bound_ms| {
+            let text = format!(
+                "{} lacks a write of k{key} that was acknowledged more than {bound_ms} ms ago",
+                names.of(replica)
+            );
+            Reason::new(text).involves([replica, writer]).cites([step])
         });
     }
 }
@@ -360,28 +402,28 @@ impl Oracle<Node> for QuorumOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
             LINEARIZABILITY => self.clients.basis(),
-            INTERSECTION | MONOTONIC_READS => format!("{} reads checked", self.reads),
+            INTERSECTION | MONOTONIC_READS => format!("{} reads checked", self.counts.reads),
             CONVERGENCE => format!("{} copies of acknowledged writes are missing", self.behind.len()),
-            TERMINATION => format!("{} operations answered, {} waiting", self.answered, self.open.len()),
-            HANDED_OFF => format!("{} hints kept", self.hints),
+            TERMINATION => {
+                format!("{} operations answered, {} waiting", self.counts.operations_answered, self.open.len())
+            }
+            HANDED_OFF => format!("{} hints kept", self.counts.hints),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use check::testing::at;
+    use testkit::{Scenario, Trace};
 
     use super::*;
+    use crate::quorum::ENTRY;
+    use crate::quorum::lab::QuorumLab;
 
     const C1: NodeId = NodeId(3);
     const VERSION: Version = Version { counter: 1, writer: origin(1) };
@@ -392,49 +434,47 @@ mod tests {
     }
 
     /// c1 has begun to write 7.
-    fn writing() -> QuorumOracle {
-        let mut oracle = QuorumOracle::new(Names::servers_and_clients(3, 1));
-        oracle.noted(at(1_000), C1, &Note::Asked { origin: origin(1), op: Op::Write(1, 7) });
-        oracle
+    fn writing() -> Trace<QuorumLab> {
+        let mut trace = Scenario::new(&ENTRY).set("n=3 spares=0 clients=1").trace();
+        trace.note("c1", Note::Asked { origin: origin(1), op: Op::Write(1, 7) });
+        trace
     }
 
     /// n1 has acknowledged that write.
-    fn written() -> QuorumOracle {
-        let mut oracle = writing();
-        oracle.answered(at(2_000), origin(1), Op::Write(1, 7), SEVEN, &[NodeId(0)].into_iter().collect());
-        oracle
+    fn written() -> Trace<QuorumLab> {
+        let (mut trace, by) = (writing(), [NodeId(0)].into_iter().collect());
+        trace.note("c1", Note::Answered { origin: origin(1), op: Op::Write(1, 7), stored: SEVEN, by });
+        trace
     }
 
-    fn read(oracle: &mut QuorumOracle, number: u64, replica: u32, stored: Option<Stored>) {
-        let (origin, op, at_us) = (origin(number), Op::Read(1), number * 10_000);
+    fn read(trace: &mut Trace<QuorumLab>, number: u64, replica: u32, stored: Option<Stored>) {
+        let (origin, op) = (origin(number), Op::Read(1));
         let from: Set<NodeId> = [NodeId(replica)].into_iter().collect();
-        oracle.noted(at(at_us), C1, &Note::Asked { origin, op });
-        oracle.noted(at(at_us + 1_000), C1, &Note::Collected { origin, from: from.clone() });
-        oracle.answered(at(at_us + 2_000), origin, op, stored, &from);
-    }
-
-    fn broken(oracle: &QuorumOracle) -> Vec<&'static str> {
-        PROPERTIES.iter().filter(|it| oracle.board.evidence(it).is_some()).map(|it| it.id).collect()
+        trace.at_ms(number * 10).note("c1", Note::Asked { origin, op });
+        trace.note("c1", Note::Collected { origin, from: from.clone() });
+        trace.note("c1", Note::Answered { origin, op, stored, by: from });
     }
 
     #[test]
     fn disjoint_quorums_and_a_read_that_goes_back_are_rejected() {
-        let mut oracle = written();
-        read(&mut oracle, 2, 0, SEVEN);
-        assert!(!oracle.violated());
-        read(&mut oracle, 3, 1, SEVEN);
-        assert_eq!(broken(&oracle), ["quorum-intersection"]);
-        read(&mut oracle, 4, 2, None);
-        assert_eq!(broken(&oracle), ["linearizability", "quorum-intersection", "monotonic-reads"]);
+        let mut trace = written();
+        read(&mut trace, 2, 0, SEVEN);
+        trace.assert_no_violation();
+        read(&mut trace, 3, 1, SEVEN);
+        assert_eq!(trace.violated(), ["quorum-intersection"]);
+        read(&mut trace, 4, 2, None);
+        assert_eq!(trace.violated(), ["linearizability", "quorum-intersection", "monotonic-reads"]);
     }
 
     #[test]
     fn a_read_of_a_failed_write_is_rejected() {
-        let mut oracle = writing();
-        oracle.noted(at(2_000), C1, &Note::Failed { origin: origin(1), key: 1, version: VERSION });
-        read(&mut oracle, 2, 0, None);
-        assert!(!oracle.violated());
-        read(&mut oracle, 3, 0, SEVEN);
-        assert_eq!(broken(&oracle), ["no-aborted-reads"]);
+        let mut trace = writing();
+        let reported = trace.note("c1", Note::Failed { origin: origin(1), key: 1, version: VERSION }).last_step();
+        read(&mut trace, 2, 0, None);
+        trace.assert_no_violation();
+        read(&mut trace, 3, 0, SEVEN);
+        assert_eq!(trace.violated(), ["no-aborted-reads"]);
+        let citations = trace.oracle().citations(&NO_ABORTED_READS, trace.time_us()).unwrap();
+        assert_eq!((citations.at_fault, citations.steps), (vec![C1], vec![reported]));
     }
 }

@@ -6,6 +6,7 @@ use lab::prelude::*;
 use view::pane::{Block, Cell, Fact, Facts, Grid, Group, Item, Line, Pattern, Sign};
 
 use super::lab::QuorumLab;
+use super::oracle::QuorumMetrics;
 use super::replica::Replica;
 use super::{Config, KEYS_MAX, Node, Op, Stored, Table, tree};
 
@@ -86,12 +87,12 @@ fn root(table: &Table, newest: &Table) -> Item {
 }
 
 /// How many reads are fresh, and how many would be if nothing spread.
-fn quorums(config: &Config, metrics: &[u64]) -> Facts {
+fn quorums(config: &Config, metrics: &QuorumMetrics) -> Facts {
     let (n, r, w) = (config.n.into(), config.read_quorum() as u64, config.write_quorum() as u64);
     let (sum, always) =
         if r + w > n { (">", "each read meets the newest write") } else { ("≤", "a read may miss it") };
     let percent = |ppm: u64| format!("{}.{} %", ppm / 10_000, ppm / 1_000 % 10);
-    let (reads, fresh) = (metrics[0], metrics[1]);
+    let (reads, fresh) = (metrics.reads, metrics.fresh_reads);
     let measured = (fresh * 1_000_000).checked_div(reads).map_or_else(|| "none yet".to_owned(), percent);
     let fact = |name: &str, value: String| Fact::new(name, Item::new(value));
     let facts = vec![

@@ -1,6 +1,6 @@
 //! A server: a replica, which stores keys and compares them with the others, or a spare server, which keeps hints.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug, cell};
 
 use super::{Cell, KEYS_MAX, Msg, Node, Note, Op, Ret, SYNC_US, Stored, Table, Timer, Why, draw, tree};
 
@@ -57,8 +57,8 @@ impl Replica {
 
 impl Actor<Node> for Replica {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let table = if let Some(Cell::Table(table)) = disk.cell("table") { table.clone() } else { Map::new() };
-        let hints = if let Some(Cell::Hints(hints)) = disk.cell("hints") { hints.clone() } else { Map::new() };
+        let table = cell!(disk, Cell::Table).cloned().unwrap_or_default();
+        let hints = cell!(disk, Cell::Hints).cloned().unwrap_or_default();
         let mut replica = Self { table, hints, turn: fx.draw(draw::SYNC, 0, KEYS_MAX) as u32 };
         let after_us = fx.draw(draw::SYNC, SYNC_US / 2, SYNC_US);
         fx.set_timer(Timer::Sync, after_us);
@@ -114,7 +114,8 @@ impl Actor<Node> for Replica {
                 let keys = self.table.iter().map(|(key, stored)| (*key, *stored)).collect();
                 fx.send(from, Msg::Copy(keys));
             }
-            Msg::Copy(keys) if fx.config().bugs.restore_from_old_replica => {
+            Msg::Copy(keys) if bug!(fx, restore_from_old_replica) => {
+                // The copy may be older, so acknowledged writes can disappear.
                 self.table = keys.into_iter().collect();
                 fx.save(Cell::Table(self.table.clone()));
                 fx.note(Note::Restored(from));

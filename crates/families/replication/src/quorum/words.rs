@@ -18,66 +18,65 @@ fn act(op: &Op) -> String {
     }
 }
 
-/// A step that boots a node, delivers a message, runs a timer or handles a request.
-pub(super) fn tell(record: &Record<Node>, names: &Names) -> (String, Weight) {
-    let refused = matches!(record.reply(), Some(Ret::Refused));
-    let otherwise = |me: &str| match &record.event {
-        Event::Boot(_) => format!("{me} starts"),
-        Event::Deliver { id, msg } => deliver(names.of(id.from), me, msg),
-        Event::Timer { timer: Timer::Silent(_), .. } => format!("{me} has waited for the last replicas"),
-        Event::Timer { timer: Timer::Sync, .. } => format!("{me} compares its tree with another replica’s"),
-        Event::Command(Command::Request { .. }) if refused => {
-            format!("{me} cannot do that: only clients read and write")
+/// Narrates a boot, a delivery, a timer or a request.
+pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
+    from_notes(record, |note| narrate_note(note, names)).unwrap_or_else(|| match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => narrate_delivery(msg, names.of(id.from), names.of(id.to)),
+        Event::Timer { timer: Timer::Silent(_), .. } => routine("has waited for the last replicas"),
+        Event::Timer { timer: Timer::Sync, .. } => routine("compares its tree with another replica’s"),
+        Event::Command(Command::Request { .. }) if matches!(record.reply(), Some(Ret::Refused)) => {
+            routine("cannot do that").because("only clients read and write")
         }
-        Event::Command(Command::Request { .. }) => format!("{me} does this next"),
-        _ => format!("{me} has nothing to ask for"),
-    };
-    told(record, names, |said, me| Some(note(said, me, names)), |me| (otherwise(me), Weight::Routine))
+        Event::Command(Command::Request { .. }) => routine("does this next"),
+        _ => routine("has nothing to ask for"),
+    })
 }
 
-pub(super) fn note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+pub(super) fn narrate_note(note: &Note, names: &Names) -> Narration {
     match note {
-        Note::Asked { op, .. } => (format!("{me} {}", act(op)), Weight::Event),
-        Note::Collected { from, .. } => (format!("{me} has answers from {}", names.list(from)), Weight::Routine),
-        Note::Answered { op: Op::Read(key), stored, .. } => {
-            let found = value(stored.and_then(|stored| stored.value));
-            (format!("{me} has read k{key}: {found}"), Weight::Event)
+        Note::Asked { op: op @ Op::Read(key), .. } => event(act(op)).plural(format!("read k{key}")),
+        Note::Asked { op, .. } => event(act(op)),
+        Note::Collected { from, .. } => routine(format!("has answers from {}", names.list(from))),
+        Note::Answered { op: Op::Read(key), stored, .. } => event(format!("has read k{key}"))
+            .plural(format!("have read k{key}"))
+            .because(value(stored.and_then(|stored| stored.value))),
+        Note::Answered { op, by, .. } => event(act(op)).because(format!("{} have it", names.list(by))),
+        Note::Failed { key, .. } => milestone(format!("reports its write of k{key} as failed")),
+        Note::AskedAgain(silent) => {
+            event("asks again").plural("ask again").because(format!("{silent} have not answered"))
         }
-        Note::Answered { op, by, .. } => (format!("{me} {}: {} have it", act(op), names.list(by)), Weight::Event),
-        Note::Failed { key, .. } => (format!("{me} reports its write of k{key} as failed"), Weight::Milestone),
-        Note::AskedAgain(silent) => (format!("{me} asks again: {silent} have not answered"), Weight::Event),
         Note::HintKept { replica, key } => {
-            (format!("{me} keeps k{key} as a hint for {}, which is silent", names.of(*replica)), Weight::Event)
+            let hint = format!("k{key} as a hint for {}, which is silent", names.of(*replica));
+            event(format!("keeps {hint}")).plural(format!("keep {hint}"))
         }
         Note::CaughtUp { why, from, key } => {
-            let (from, how) = (
-                names.of(*from),
-                match why {
-                    Why::Handoff => "which kept it as a hint",
-                    Why::AntiEntropy => "because their trees differ",
-                    _ => "which has read it elsewhere",
-                },
-            );
-            (format!("{me} gets a newer k{key} from {from}, {how}"), Weight::Event)
+            let how = match why {
+                Why::Handoff => "which kept it as a hint",
+                Why::AntiEntropy => "because their trees differ",
+                _ => "which has read it elsewhere",
+            };
+            let update = format!("a newer k{key} from {}, {how}", names.of(*from));
+            event(format!("gets {update}")).plural(format!("get {update}"))
         }
-        Note::Restored(from) => {
-            (format!("{me} copies the data of {} over its own", names.of(*from)), Weight::Milestone)
-        }
+        Note::Restored(from) => milestone(format!("copies the data of {} over its own", names.of(*from))),
     }
 }
 
-fn deliver(from: &str, me: &str, msg: &Msg) -> String {
+fn narrate_delivery(msg: &Msg, from: &str, me: &str) -> Narration {
     let version = |stored: &Stored| format!("version {}", stored.version.counter);
     match msg {
-        Msg::Read { key, .. } => format!("{from} asks {me} for k{key}"),
-        Msg::Answer { stored: Some(stored), .. } => format!("{from} tells {me} that it has {}", version(stored)),
-        Msg::Answer { stored: None, .. } => format!("{from} tells {me} that it has nothing"),
-        Msg::Store { key, stored, .. } => format!("{from} sends {me} {} of k{key}", version(stored)),
-        Msg::Hint { key, .. } => format!("{from} asks {me} to keep k{key}, which it does already"),
-        Msg::Ack { key, .. } => format!("{from} tells {me} that k{key} is on its disk"),
-        Msg::Compare(_) => format!("{me} compares its tree with that of {from}"),
-        Msg::Keys { .. } => format!("{me} has all that {from} sends"),
-        Msg::Restore => format!("{from} asks {me} for what it has missed"),
-        Msg::Copy(_) => format!("{me} has missed nothing that {from} has"),
+        Msg::Read { key, .. } => routine(format!("asks {me} for k{key}")).by(from),
+        Msg::Answer { stored: Some(stored), .. } => {
+            routine(format!("tells {me} that it has {}", version(stored))).by(from)
+        }
+        Msg::Answer { stored: None, .. } => routine(format!("tells {me} that it has nothing")).by(from),
+        Msg::Store { key, stored, .. } => routine(format!("sends {me} {} of k{key}", version(stored))).by(from),
+        Msg::Hint { key, .. } => routine(format!("asks {me} to keep k{key}, which it does already")).by(from),
+        Msg::Ack { key, .. } => routine(format!("tells {me} that k{key} is on its disk")).by(from),
+        Msg::Compare(_) => routine(format!("compares its tree with that of {from}")),
+        Msg::Keys { .. } => routine(format!("has all that {from} sends")),
+        Msg::Restore => routine(format!("asks {me} for what it has missed")).by(from),
+        Msg::Copy(_) => routine(format!("has missed nothing that {from} has")),
     }
 }

@@ -1,21 +1,20 @@
 //! A client: it posts something, and then reads the feed twice, as people do.
 
-use algorithms::client::{self, Origin, Workload};
+use algorithms::client::{self, Origin};
 use sim::{Actor, Disk, Fx, NodeId, RequestId};
 
-use super::{Config, Feed, Msg, Node, Note, Op, Position, Posts, Reads, Session, Timer};
+use super::{Feed, Msg, Node, Note, Op, Position, Posts, Reads, Session, Timer, workload};
 
 /// A client asks again after so long without an answer, in µs.
 const AGAIN_US: u64 = 250_000;
 
-/// What draws are for.
-const DRAW_POST: u32 = 10;
+/// The RNG stream that picks a replica to read from.
 const DRAW_REPLICA: u32 = 11;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Client {
     /// Its operations, each with when it was begun, by the clock of this machine, in µs.
-    ops: client::Client<Op>,
+    pub(super) ops: client::Client<Op>,
     since_us: u64,
     /// Whom it takes for the primary.
     primary: NodeId,
@@ -32,19 +31,8 @@ pub(crate) struct Client {
     pub missing: u64,
 }
 
-const fn workload(config: &Config) -> Workload {
-    Workload::Closed { every_us: config.post_us }
-}
-
-fn plan_post(fx: &mut Fx<'_, Node>) {
-    workload(fx.config()).arm(Timer::Post, DRAW_POST, fx);
-    if fx.config().post_us == 0 {
-        fx.set_timer(Timer::Idle, AGAIN_US);
-    }
-}
-
 impl Client {
-    fn submit(&mut self, request: Option<RequestId>, op: Op, fx: &mut Fx<'_, Node>) {
+    pub(super) fn submit(&mut self, request: Option<RequestId>, op: Op, fx: &mut Fx<'_, Node>) {
         // Who asks for too much at once gets nothing.
         let _ = self.ops.submit(request, op);
         self.start_next(fx);
@@ -92,7 +80,7 @@ impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         // Machines that come later are idle.
         if fx.me() < fx.config().monitor() {
-            plan_post(fx);
+            workload::schedule_post(fx);
         }
         Self {
             // A later session has a higher number, so that nobody takes an old post for a new one.
@@ -115,10 +103,7 @@ impl Actor<Node> for Client {
                 // Where an older one is lost, the primary counts less.
                 self.mine = posts.count.max(self.mine + 1);
                 fx.note(Note::Posted { count: posts.count, took_us: fx.monotonic_us() - self.since_us });
-                if self.ops.waiting() == 0 {
-                    self.submit(None, Op::Read, fx);
-                    self.submit(None, Op::Read, fx);
-                }
+                self.reload_feed(fx);
                 self.start_next(fx);
             }
             Msg::Feed { origin, feed, at } if self.finish(origin, at, fx) => {
@@ -137,17 +122,18 @@ impl Actor<Node> for Client {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if matches!(timer, Timer::Post | Timer::Idle) {
-            plan_post(fx);
-            if timer == Timer::Post && workload(fx.config()).asks(&self.ops) {
-                self.submit(None, Op::Post, fx);
+        match timer {
+            Timer::Post => self.on_post_timer(fx),
+            Timer::Idle => workload::schedule_post(fx),
+            Timer::Again => {
+                let Some(job) = self.ops.retry() else { return };
+                if job.op == Op::Post || fx.config().reads == Reads::Primary {
+                    self.tried = NodeId((self.tried.0 + 1) % (fx.config().replicas + 1));
+                    self.primary = self.tried;
+                }
+                self.ask(fx);
             }
-        } else if let Some(job) = self.ops.retry() {
-            if job.op == Op::Post || fx.config().reads == Reads::Primary {
-                self.tried = NodeId((self.tried.0 + 1) % (fx.config().replicas + 1));
-                self.primary = self.tried;
-            }
-            self.ask(fx);
+            Timer::Copy(_) | Timer::Watch => {}
         }
     }
 

@@ -7,9 +7,9 @@ use lab::history::{self, HISTORY};
 use lab::info::VariantKind;
 use lab::prelude::*;
 
-use super::oracle::{METRICS, ReplicationOracle};
+use super::oracle::{ReplicationMetrics, ReplicationOracle};
 use super::server::Role;
-use super::{Bugs, CLIENTS, Config, Feed, Mode, Msg, Node, Note, Op, Reads, Session, Timer, panes, words};
+use super::{Bugs, CLIENTS, Config, Feed, Mode, Msg, Node, Note, Reads, Session, panes, words};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<ReplicationLab>(&INFO);
@@ -17,19 +17,11 @@ pub static ENTRY: Entry = Entry::of::<ReplicationLab>(&INFO);
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<ReplicationLab>(&INFO);
 
-const REPLICAS: ParamInfo = params::number("replicas", "Replicas", 2, (1, 6), "");
-pub(crate) const FAILOVER: ParamInfo =
-    live(params::number("failover-after-ms", "Failover timeout", 500, (300, 60_000), "ms"));
-pub(crate) const POSTS: ParamInfo =
-    live(params::number("post-every-ms", "Post interval (0 = off)", 300, (0, 60_000), "ms"));
-
-/// What the other lab of this protocol leaves out, and how it is there; the last one is left out here.
-const NOT_OFFERED: [ParamInfo; 5] = [
-    params::number("mode", "", Mode::Majority as u64, (0, 3), ""),
-    params::number("reads", "", Reads::Primary as u64, (0, 1), ""),
-    params::number("session", "", Session::Wait as u64, (0, 2), ""),
-    params::number("copy-every-ms", "", 100, (100, 100), ""),
-    params::number("keep-entries", "", 32, (32, 32), ""),
+/// The settings of `primary-log-replication`, which does not offer them as parameters.
+const NOT_OFFERED: [ParamInfo; 3] = [
+    param(Config::MODE).by_default(Mode::Majority as u64),
+    param(Config::READS).by_default(Reads::Primary as u64),
+    param(Config::COPY_EVERY_MS).by_default(100),
 ];
 
 /// A mistake that only matters where a majority counts.
@@ -88,7 +80,7 @@ static INFO: LabInfo = LabInfo {
             "Every acknowledged post was already on a replica. What if the primary does not wait?",
         )
         .with_actions(&[action("Restart n1, go asynchronous", || {
-            vec![cmd::restart("n1"), cmd::set_text("mode", "async")]
+            vec![cmd::restart("n1"), cmd::set(Config::MODE, Mode::Async)]
         })]),
         hint(
             Trigger::Given("restart"),
@@ -110,35 +102,24 @@ static INFO: LabInfo = LabInfo {
             title: "asynchronous",
             summary: "The primary acknowledges a post before any replica has it. When it crashes, the latest posts are lost.",
             kind: VariantKind::Cost,
-            overrides: &[("mode", Setting::number(0))],
+            overrides: &[("mode", Setting::number(Mode::Async as u64))],
         },
         bug(Bugs::TWO_PRIMARIES),
     ],
     params: &[
-        REPLICAS,
-        live(
-            choice(
-                "mode",
-                "Replication",
-                &[("async", "asynchronous"), ("semi-sync", "semi-synchronous"), ("sync", "synchronous")],
-            )
-            .by_default(1),
-        ),
-        live(choice("reads", "Reads", &[("primary", "from the primary"), ("replica", "from a replica")]).by_default(1)),
-        live(choice(
-            "session",
-            "Session",
-            &[("wait", "wait to catch up"), ("sticky", "same replica each time"), ("off", "no guarantee")],
-        )),
-        live(params::number("copy-every-ms", "Replication interval (async)", 500, (10, 60_000), "ms")),
-        FAILOVER,
-        POSTS,
+        param(Config::REPLICAS),
+        param(Config::MODE),
+        param(Config::READS),
+        param(Config::SESSION),
+        param(Config::COPY_EVERY_MS),
+        param(Config::FAILOVER_AFTER_MS),
+        param(Config::POST_EVERY_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
     ],
     ops: &[POST, READ],
-    metrics: &METRICS,
+    metrics: ReplicationMetrics::IDS,
     speed: 0.1,
     roles: Some(&ROLES),
     showcase: Showcase {
@@ -178,9 +159,9 @@ impl Lab for ReplicationLab {
     type Oracle = ReplicationOracle;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
-        let servers = run.count(&REPLICAS) + 1;
-        let names = check::Names::servers_and_clients(servers, CLIENTS).and("m1");
         let config = Config { bugs: run.bugs(), ..run.config_with(&NOT_OFFERED) };
+        let servers = config.replicas + 1;
+        let names = check::Names::servers_and_clients(servers, CLIENTS).and("m1");
         let oracle = ReplicationOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
@@ -268,26 +249,7 @@ impl Lab for ReplicationLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => words::heard(msg, me, names.of(id.from), names),
-            Event::Timer { timer: Timer::Copy(replica), .. } => {
-                format!("{me} replicates its log to {}", names.of(*replica))
-            }
-            Event::Timer { timer: Timer::Watch, .. } => format!("{me} checks on the primary"),
-            Event::Timer { timer: Timer::Idle, .. } => format!("{me} is idle"),
-            Event::Command(Command::Request { .. }) if record.outcomes.is_empty() && !me.starts_with('c') => {
-                format!("{me} does nothing: ask c1 or c2 to post or read")
-            }
-            Event::Timer { timer: Timer::Post, .. } | Event::Command(Command::Request { op: Op::Post, .. }) => {
-                format!("{me} posts something")
-            }
-            Event::Timer { timer: Timer::Again, .. } => format!("{me} times out and retries"),
-            _ => format!("{me} reads the feed"),
-        };
-        let note = |note: &Note, me: &str| Some(words::note(note, me, names));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
-            .counted(("message", "messages"))
+        words::narrate(record, names).counted(("message", "messages"))
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {
@@ -299,7 +261,7 @@ impl Lab for ReplicationLab {
     }
 
     fn metrics(oracle: &ReplicationOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {

@@ -19,18 +19,15 @@
 //! What it survives: crashes, pauses, torn and slow disks; cuts, loss, duplicates, any delay. While m1 is down nobody takes
 //! over. Left out: to replace a server that is gone for good. With `sync`, writes wait for it.
 
-mod acknowledged;
-mod calls;
 mod client;
 pub(crate) mod lab;
-mod lag;
 mod log;
 mod monitor;
 pub(crate) mod oracle;
 pub(crate) mod panes;
-mod progress;
 mod server;
 mod words;
+mod workload;
 
 use algorithms::client::Origin;
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
@@ -49,25 +46,31 @@ const HEARTBEAT_US: u64 = 100_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub(crate) struct Config {
-    #[param]
+    #[param(title = "Replicas", default = 2, bounds = 1..=6)]
     replicas: u32,
-    #[param]
+    /// `Mode::Majority` is not offered as a choice: it is the lab `primary-log-replication`.
+    #[param(
+        title = "Replication",
+        default = Mode::SemiSync,
+        choices = [("async", "asynchronous"), ("semi-sync", "semi-synchronous"), ("sync", "synchronous")],
+        live
+    )]
     mode: Mode,
-    #[param]
+    #[param(title = "Reads", default = Reads::Replica, live)]
     reads: Reads,
-    #[param]
+    #[param(title = "Session", live)]
     session: Session,
     /// Where nobody waits for replicas, how often they get what is new, in µs.
-    #[param("copy-every-ms")]
+    #[param("copy-every-ms", title = "Replication interval (async)", default = 500, bounds = 10..=60_000, live)]
     copy_us: u64,
     /// A primary that is silent for so long is given up, in µs.
-    #[param("failover-after-ms")]
+    #[param("failover-after-ms", title = "Failover timeout", default = 500, bounds = 300..=60_000, live)]
     failover_us: u64,
     /// From post to post of each client, in µs; 0 for none.
-    #[param("post-every-ms")]
+    #[param("post-every-ms", title = "Post interval (0 = off)", default = 300, bounds = 0..=60_000, live)]
     post_us: u64,
     /// So many entries stay in the log after they are committed. Who lacks older ones gets a copy of it all.
-    #[param("keep-entries")]
+    #[param("keep-entries", title = "Entries kept after compaction", default = 32, bounds = 1..=100)]
     kept: u32,
     bugs: Bugs,
 }
@@ -100,8 +103,10 @@ pub(crate) enum Mode {
 /// Who is asked for the feed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 pub(crate) enum Reads {
+    #[choice("from the primary")]
     Primary,
     #[default]
+    #[choice("from a replica")]
     Replica,
 }
 
@@ -110,9 +115,12 @@ pub(crate) enum Reads {
 pub(crate) enum Session {
     /// Whoever is asked waits until it has what the client has seen.
     #[default]
+    #[choice("wait to catch up")]
     Wait,
     /// The client asks the same replica each time.
+    #[choice("same replica each time")]
     Sticky,
+    #[choice("no guarantee")]
     Off,
 }
 

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Cell, HEARTBEAT_US, Mode, Msg, Node, Note, Op, Position, Timer};
 
@@ -44,10 +44,8 @@ impl Monitor {
 
 impl Actor<Node> for Monitor {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let (epoch, primary) = match disk.cell("chosen") {
-            Some(&Cell::Chosen { epoch, primary }) => (epoch, primary),
-            _ => (1, Some(NodeId(0))),
-        };
+        let (epoch, primary) =
+            cell!(disk, Cell::Chosen { epoch, primary } => (*epoch, *primary)).unwrap_or((1, Some(NodeId(0))));
         fx.set_timer(Timer::Watch, 0);
         Self { epoch, primary, heard_us: fx.monotonic_us(), sealed: Map::new() }
     }

@@ -1,20 +1,25 @@
 //! What replication promises to who posts and who reads. Which posts are acknowledged this hears from clients; what servers
 //! have, it sees for itself.
 
+mod acknowledged;
+mod calls;
+mod lag;
+mod progress;
 #[cfg(test)]
 mod tests;
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use algorithms::traffic::Histogram;
 use check::sessions::{MONOTONIC_READS, MONOTONIC_WRITES, READ_YOUR_WRITES, Sessions, WRITES_FOLLOW_READS};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Presence, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Presence, Record, World, cell};
 
-use super::acknowledged::{Acknowledged, Loss};
-use super::calls::Calls;
-use super::lag::{LagMeter, Lags};
-use super::progress::{AVAILABILITY, Progress, RECOVERY, Request};
+use self::acknowledged::{Ack, Acknowledged, Loss};
+use self::calls::Calls;
+use self::lag::{LagMeter, Lags};
+use self::progress::{AVAILABILITY, Progress, RECOVERY, Request};
 use super::{Cell, Feed, Log, Msg, Node, Note, Op, Position, Posts, Reads};
 
 const DURABILITY: Property =
@@ -45,19 +50,20 @@ const PROPERTIES: [Property; 10] = [
     FAILOVER,
 ];
 
-/// The metric names. The percentiles include the posts that still wait or whose client has crashed.
-/// A read is stale if it lacks a post that was acknowledged before it began.
-pub(crate) const METRICS: [&str; 9] = [
-    "acknowledged",
-    "lost-after-failover",
-    "lag-us-max",
-    "failovers",
-    "ack-us-p50",
-    "ack-us-p99",
-    "stale-reads",
-    "requests-waiting",
-    "requests-abandoned",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(crate) struct ReplicationMetrics {
+    pub acknowledged: u64,
+    pub lost_after_failover: u64,
+    lag_us_max: u64,
+    failovers: u64,
+    /// The percentiles include the posts that still wait or whose client has crashed.
+    pub ack_us_p50: u64,
+    pub ack_us_p99: u64,
+    /// Reads that lack a post which was acknowledged before they began.
+    stale_reads: u64,
+    requests_waiting: u64,
+    requests_abandoned: u64,
+}
 
 /// So many acknowledged posts are remembered for people.
 const KEPT: usize = 64;
@@ -65,6 +71,7 @@ const KEPT: usize = 64;
 /// The state of the cluster when a read began.
 #[derive(Clone, Debug)]
 struct ReadStart {
+    step: u64,
     /// How many posts of each client were acknowledged.
     posts: Vec<(NodeId, u64)>,
     /// The newest epoch with its primary, if the read is meant for the primary.
@@ -78,9 +85,13 @@ pub(crate) struct ReplicationOracle {
     sessions: Sessions<NodeId, u64>,
     acknowledged: Map<NodeId, Acknowledged>,
     /// The latest acknowledged posts, for people.
-    pub latest: VecDeque<Posts>,
+    pub latest: LastN<Posts, KEPT>,
     /// The newest epoch that has a primary, and who that is.
     primary: (u64, NodeId),
+    /// The step in which that server took over.
+    takeover_step: u64,
+    /// The step of each node's latest crash.
+    crash_steps: Map<NodeId, u64>,
     /// Whether that server was leading after its last step.
     leading: bool,
     reads: Map<NodeId, ReadStart>,
@@ -89,19 +100,15 @@ pub(crate) struct ReplicationOracle {
     /// How long posts took until they were acknowledged or abandoned, in µs.
     took: Histogram,
     now_us: u64,
-    count: u64,
-    lost: u64,
-    failovers: u64,
+    counts: ReplicationMetrics,
     primary_reads: u64,
-    stale_reads: u64,
-    abandoned: u64,
 }
 
 /// A server's log: in memory while it runs, and on its disk while it is down.
 fn log_of(world: &World<Node>, node: NodeId) -> Option<&Log> {
-    match (world.node(node), world.disk(node).cell("log")) {
+    match (world.node(node), cell!(world.disk(node), Cell::Log)) {
         (Some(Node::Server(server)), _) => Some(&server.log),
-        (None, Some(Cell::Log(log))) if world.presence(node) == Presence::Present => Some(log),
+        (None, Some(log)) if world.presence(node) == Presence::Present => Some(log),
         _ => None,
     }
 }
@@ -117,54 +124,51 @@ impl ReplicationOracle {
             calls: Calls::default(),
             sessions: Sessions::default(),
             acknowledged: Map::new(),
-            latest: VecDeque::new(),
+            latest: LastN::new(),
             primary: (0, NodeId(0)),
+            takeover_step: 0,
+            crash_steps: Map::new(),
             leading: false,
             reads: Map::new(),
             progress: Progress::default(),
             lag: LagMeter::default(),
             took: Histogram::new(),
             now_us: 0,
-            count: 0,
-            lost: 0,
-            failovers: 0,
+            counts: ReplicationMetrics::default(),
             primary_reads: 0,
-            stale_reads: 0,
-            abandoned: 0,
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> ReplicationMetrics {
         let (mut took, requests) = (self.took.clone(), &self.progress.requests);
         for post in requests.values().filter(|request| request.op == Op::Post) {
-            took.record(self.now_us - post.since_us);
+            took.record(self.now_us - post.began.time_us);
         }
-        let [p50_us, p99_us] = [500_000, 990_000].map(|ppm| took.quantile(ppm).unwrap_or(0));
-        let waiting = requests.len() as u64;
-        vec![
-            self.count,
-            self.lost,
-            self.lag.max_us,
-            self.failovers,
-            p50_us,
-            p99_us,
-            self.stale_reads,
-            waiting,
-            self.abandoned,
-        ]
+        let [ack_us_p50, ack_us_p99] = [500_000, 990_000].map(|ppm| took.quantile(ppm).unwrap_or(0));
+        ReplicationMetrics {
+            lag_us_max: self.lag.max_us,
+            ack_us_p50,
+            ack_us_p99,
+            requests_waiting: requests.len() as u64,
+            ..self.counts
+        }
     }
 
-    pub(super) const fn lag_samples(&self) -> &VecDeque<(u64, Lags)> {
+    pub(super) fn lag_samples(&self) -> &VecDeque<(u64, Lags)> {
         &self.lag.samples
     }
 
-    fn lose(&mut self, at: At, client: NodeId, Loss { posts, first }: Loss) {
+    fn lose(&mut self, at: At, client: NodeId, Loss { posts, first, ack }: Loss) {
         let (epoch, primary) = self.primary;
-        self.lost += posts;
-        self.board.violate(&DURABILITY, at, |names| {
-            let (client, primary) = (names.of(client), names.of(primary));
-            format!("{client}’s post {first} was acknowledged, and {primary}, the primary of epoch {epoch}, lacks it")
+        self.counts.lost_after_failover += posts;
+        self.board.violate_with(&DURABILITY, at, |names| {
+            let (author, successor) = (names.of(client), names.of(primary));
+            let text = format!(
+                "{author}’s post {first} was acknowledged, and {successor}, the primary of epoch {epoch}, lacks it"
+            );
+            let reason = Reason::new(text).involves([client, primary]).cites([self.takeover_step]);
+            let Some(Ack { server, step }) = ack else { return reason };
+            reason.blames([server]).cites([step]).cites(self.crash_steps.get(&server).copied())
         });
     }
 
@@ -172,9 +176,10 @@ impl ReplicationOracle {
     fn leads(&mut self, at: At, node: NodeId, epoch: u64, log: &Log) {
         if epoch > self.primary.0 {
             self.primary = (epoch, node);
+            self.takeover_step = at.step;
             self.lag.restart();
             if epoch > 1 {
-                self.failovers += 1;
+                self.counts.failovers += 1;
                 self.board.see(&FAILOVER, at, |names| format!("{} takes over in epoch {epoch}", names.of(node)));
             }
         }
@@ -190,43 +195,53 @@ impl ReplicationOracle {
     fn acknowledges(&mut self, at: At, node: NodeId, posts: Posts, log: &Log) {
         let (epoch, primary) = self.primary;
         if node != primary && !log.has_post(posts.newest) {
-            self.board.violate(&SINGLE_PRIMARY, at, |names| {
-                let (client, primary) = (names.of(posts.newest.client), names.of(primary));
-                let (node, count) = (names.of(node), posts.count);
-                format!("{node} acknowledges post {count} of {client}, but {primary} leads epoch {epoch}, and lacks it")
+            self.board.violate_with(&SINGLE_PRIMARY, at, |names| {
+                let (client, count) = (posts.newest.client, posts.count);
+                let [old, new, author] = [node, primary, client].map(|node| names.of(node));
+                let text =
+                    format!("{old} acknowledges post {count} of {author}, but {new} leads epoch {epoch}, and lacks it");
+                Reason::new(text).blames([node]).involves([primary, client]).cites([self.takeover_step])
             });
         }
     }
 
-    /// A client hears that its post is acknowledged. `log` is that of the newest primary, unless its disk is gone.
-    fn posted(&mut self, at: At, posts: Posts, log: Option<&Log>) {
+    /// A client hears from `server` that its post is acknowledged. `log` is that of the newest primary, unless its disk is gone.
+    fn posted(&mut self, at: At, server: NodeId, posts: Posts, log: Option<&Log>) {
         let (client, count) = (posts.newest.client, posts.count);
-        self.count += 1;
-        self.latest.push_back(posts);
-        self.latest.drain(..self.latest.len().saturating_sub(KEPT));
+        self.counts.acknowledged += 1;
+        self.latest.push(posts);
+        let ack = Ack { server, step: at.step };
         let acknowledged = self.acknowledged.entry(client).or_default();
         match log {
             // It comes from a replaced primary, or was lost while the answer was on its way.
-            Some(log) if !log.has_post(posts.newest) => self.lose(at, client, Loss { posts: 1, first: count }),
-            _ => acknowledged.push(posts.newest, log.map_or(count, |log| log.posts_of(client))),
+            Some(log) if !log.has_post(posts.newest) => {
+                self.lose(at, client, Loss { posts: 1, first: count, ack: Some(ack) })
+            }
+            _ => acknowledged.push(posts.newest, log.map_or(count, |log| log.posts_of(client)), ack),
         }
         for broken in self.sessions.write(at, client, client, count) {
             let did = if broken.guarantee == MONOTONIC_WRITES { "written" } else { "read" };
-            self.board.violate(&broken.guarantee, at, |names| {
+            self.board.violate_with(&broken.guarantee, at, |names| {
                 let who = names.of(client);
-                format!("{who}’s new post is saved as its post {count}, without posts that {who} had {did} before")
+                let text =
+                    format!("{who}’s new post is saved as its post {count}, without posts that {who} had {did} before");
+                let earlier = broken.reason(names, |_, _| String::new());
+                Reason::new(text)
+                    .involves([client, server])
+                    .cites([self.takeover_step])
+                    .cites(earlier.citations().steps.iter().copied())
             });
         }
     }
 
-    /// A client sees a feed.
-    fn saw(&mut self, at: At, client: NodeId, feed: &Feed) {
+    /// A client gets a feed from `server`.
+    fn saw(&mut self, at: At, client: NodeId, server: NodeId, feed: &Feed) {
         // Of whom there is nothing, there are 0 posts.
         let seen: Vec<(NodeId, u64)> =
             self.acknowledged.keys().map(|&of| (of, feed.get(&of).map_or(0, |posts| posts.count))).collect();
         for broken in self.sessions.read(at, client, &seen) {
-            self.board.violate(&broken.guarantee, at, |names| {
-                broken.words(names, |&client, count| posts_by(names, client, count))
+            self.board.violate_with(&broken.guarantee, at, |names| {
+                broken.reason(names, |&client, count| posts_by(names, client, count)).involves([server])
             });
         }
     }
@@ -237,16 +252,24 @@ impl ReplicationOracle {
         self.primary_reads += u64::from(start.primary.is_some());
         let shown = |author: NodeId| feed.get(&author).map_or(0, |posts| posts.count);
         let Some(&(author, count)) = start.posts.iter().find(|&&(author, count)| shown(author) < count) else { return };
-        self.stale_reads += 1;
+        self.counts.stale_reads += 1;
         let Some((epoch, primary)) = start.primary else { return };
         let reason = |names: &Names| {
-            let (client, server, shown) = (names.of(client), names.of(server), posts_by(names, author, shown(author)));
-            format!("{client} reads {shown} at {server}, but post {count} was acknowledged before the read began")
+            let (reader, source, shown) = (names.of(client), names.of(server), posts_by(names, author, shown(author)));
+            let text =
+                format!("{reader} reads {shown} at {source}, but post {count} was acknowledged before the read began");
+            let acknowledged = self.acknowledged.get(&author).and_then(|posts| posts.step_of(count));
+            Reason::new(text).blames([server]).involves([client, author]).cites([start.step]).cites(acknowledged)
         };
         if server != primary && position.epoch < epoch {
-            self.board.concede(&FRESH_READS, at, "a replaced primary answers until it hears of the failover", reason);
+            self.board.concede_with(
+                &FRESH_READS,
+                at,
+                "a replaced primary answers until it hears of the failover",
+                reason,
+            );
         } else {
-            self.board.violate(&FRESH_READS, at, reason);
+            self.board.violate_with(&FRESH_READS, at, reason);
         }
     }
 
@@ -255,12 +278,15 @@ impl ReplicationOracle {
         if self.progress.requests.contains_key(&client) {
             return;
         }
-        self.progress.requests.insert(client, Request::new(client, op, at.time_us));
+        self.progress.requests.insert(client, Request::new(client, op, at));
         if op == Op::Post {
             self.acknowledged.entry(client).or_default();
         } else {
             let posts = self.acknowledged.iter().map(|(&author, posts)| (author, posts.count())).collect();
-            self.reads.insert(client, ReadStart { posts, primary: (reads == Reads::Primary).then_some(self.primary) });
+            self.reads.insert(
+                client,
+                ReadStart { step: at.step, posts, primary: (reads == Reads::Primary).then_some(self.primary) },
+            );
         }
     }
 
@@ -268,7 +294,7 @@ impl ReplicationOracle {
     fn end_request(&mut self, client: NodeId) -> bool {
         let Some(request) = self.progress.requests.remove(&client) else { return false };
         if request.op == Op::Post {
-            self.took.record(self.now_us - request.since_us);
+            self.took.record(self.now_us - request.began.time_us);
         }
         true
     }
@@ -282,9 +308,9 @@ impl ReplicationOracle {
         let at = At::of(record);
         self.end_request(id.to);
         match msg {
-            Msg::Posted(posts) => self.posted(at, *posts, log_of(world, self.primary.1)),
+            Msg::Posted(posts) => self.posted(at, id.from, *posts, log_of(world, self.primary.1)),
             Msg::Feed { feed, at: position, .. } => {
-                self.saw(at, id.to, feed);
+                self.saw(at, id.to, id.from, feed);
                 self.check_recency(at, id.to, id.from, feed, *position);
             }
             _ => {}
@@ -319,8 +345,9 @@ impl Observer<Node> for ReplicationOracle {
         self.lag.sample(world, self.primary.1);
         match record.event {
             Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => {
-                self.abandoned += u64::from(self.end_request(node));
+                self.counts.requests_abandoned += u64::from(self.end_request(node));
                 self.reads.remove(&node);
+                self.crash_steps.insert(node, at.step);
             }
             Event::Command(Command::Set { .. }) if reads == Reads::Replica => {
                 self.reads.values_mut().for_each(|start| start.primary = None);
@@ -347,14 +374,16 @@ impl Observer<Node> for ReplicationOracle {
                 _ => {}
             }
         }
-        self.progress.observe(&mut self.board, record, world, self.primary);
+        self.progress.observe(&mut self.board, record, world, self.primary, self.takeover_step);
     }
 }
 
 impl Oracle<Node> for ReplicationOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            DURABILITY => format!("{} posts acknowledged, {} lost", self.count, self.lost),
+            DURABILITY => {
+                format!("{} posts acknowledged, {} lost", self.counts.acknowledged, self.counts.lost_after_failover)
+            }
             FRESH_READS => format!("{} reads from the primary", self.primary_reads),
             AVAILABILITY => format!("{} requests waiting", self.progress.requests.len()),
             RECOVERY => format!("epoch {}", self.primary.0),
@@ -362,11 +391,7 @@ impl Oracle<Node> for ReplicationOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }

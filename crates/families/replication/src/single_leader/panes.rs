@@ -3,10 +3,12 @@
 use check::sessions::GUARANTEES;
 use check::transcript::{CALLS_MAX, Call, Datum};
 use lab::prelude::*;
+use sim::cell;
 use view::pane::{Block, Cell, Chart, Fact, Facts, Grid, Group, Item, Line, Mark, Pattern, Series, Sign};
 
 use super::lab::ReplicationLab;
-use super::{Entry, Log, Node};
+use super::oracle::ReplicationMetrics;
+use super::{Cell as DiskCell, Entry, Log, Node};
 
 pub(crate) const LOG: PaneInfo = PaneInfo { id: "log", title: "Log", heading: "Who has which post" };
 pub(crate) const LAG: PaneInfo = PaneInfo { id: "lag", title: "Lag", heading: "How far replicas are behind" };
@@ -22,9 +24,9 @@ pub(super) fn log(look: LabContext<'_, ReplicationLab>) -> Pane {
     let LabContext { world, names, oracle } = look;
     let config = world.config();
     // Of who is down one sees the disk.
-    let log_of = |id: NodeId| match (world.node(id), world.disk(id).cell("log")) {
+    let log_of = |id: NodeId| match (world.node(id), cell!(world.disk(id), DiskCell::Log)) {
         (Some(Node::Server(server)), _) => Some(&server.log),
-        (None, Some(super::Cell::Log(log))) => Some(log),
+        (None, saved) => saved,
         _ => None,
     };
     let leads = |id: &NodeId| world.node(*id).and_then(Node::server).is_some_and(|server| server.leads());
@@ -42,7 +44,7 @@ pub(super) fn log(look: LabContext<'_, ReplicationLab>) -> Pane {
         let cell = |index: u64| {
             let entry = log_of(id).and_then(|log| Some((find(log, index)?, log.committed())));
             let Some((entry, committed)) = entry else { return Cell::new(Item::default()) };
-            let (pattern, standing) = if !world.is_up(id) {
+            let (pattern, status) = if !world.is_up(id) {
                 (Pattern::Down, "on disk")
             } else if entry.at <= committed {
                 (Pattern::Plain, "committed")
@@ -50,7 +52,7 @@ pub(super) fn log(look: LabContext<'_, ReplicationLab>) -> Pane {
                 (Pattern::Tentative, "uncommitted")
             };
             let (item, what) = item(entry);
-            Cell::new(item.pattern(pattern).full(format!("{what}, {standing}")))
+            Cell::new(item.pattern(pattern).full(format!("{what}, {status}")))
         };
         let down = if world.is_up(id) { Pattern::Plain } else { Pattern::Down };
         let head = Item::node(names.of(id)).pattern(down).mark(leads(&id).then_some(Mark::Leads));
@@ -63,9 +65,9 @@ pub(super) fn log(look: LabContext<'_, ReplicationLab>) -> Pane {
         let (item, what) = item(Entry { at: posts.at, post: Some(posts.newest) });
         let lost = newest.and_then(|log| Some(find(log, index)?.at != posts.at)).unwrap_or(false)
             || newest.is_some_and(|log| log.end().index < index);
-        let (pattern, standing) =
+        let (pattern, status) =
             if lost { (Pattern::Fault, "acknowledged, and lost") } else { (Pattern::Plain, "acknowledged") };
-        Cell::new(item.pattern(pattern).full(format!("{what}, {standing}"))).sign(Sign::Below, !lost)
+        Cell::new(item.pattern(pattern).full(format!("{what}, {status}"))).sign(Sign::Below, !lost)
     };
     let told = Line { head: Item::new("clients"), cells: indices().map(told).collect() };
     let sample = |text: &str, pattern| Cell::new(Item::new(text).pattern(pattern));
@@ -108,13 +110,11 @@ pub(super) fn lag(look: LabContext<'_, ReplicationLab>) -> Pane {
         series: world.config().servers().map(series).collect(),
         ..Chart::default()
     };
-    let [acknowledged, lost, _, _, p50_us, p99_us, ..] = oracle.metrics()[..] else {
-        unreachable!("there are so many metrics")
-    };
+    let ReplicationMetrics { acknowledged, lost_after_failover, ack_us_p50, ack_us_p99, .. } = oracle.metrics();
     let facts = vec![
         Fact::new("Posts acknowledged", Item::new(acknowledged.to_string())),
-        Fact::new("Lost in failovers", Item::new(lost.to_string())),
-        Fact::new("Write latency", Item::new(format!("{} ms, p99 {} ms", p50_us / 1_000, p99_us / 1_000))),
+        Fact::new("Lost in failovers", Item::new(lost_after_failover.to_string())),
+        Fact::new("Write latency", Item::new(format!("{} ms, p99 {} ms", ack_us_p50 / 1_000, ack_us_p99 / 1_000))),
     ];
     Pane::of([Block::Chart(chart), Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })])
 }

@@ -1,14 +1,14 @@
 //! A server: the primary, or a replica.
 
 use algorithms::client::Origin;
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug, cell};
 
 use super::{Cell, HEARTBEAT_US, Log, Mode, Msg, Node, Note, Op, Position, Reads, Timer};
 
 /// A primary takes no more posts while so many entries are not committed. Clients ask again.
 const PENDING_MAX: usize = 64;
 
-/// What a draw is for.
+/// The RNG stream of the replication intervals.
 const DRAW_COPY: u32 = 12;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -48,7 +48,7 @@ impl Server {
         fx.save(Cell::Log(self.log.clone()));
     }
 
-    fn lead(&mut self, epoch: u64, fx: &mut Fx<'_, Node>) {
+    fn become_primary(&mut self, epoch: u64, fx: &mut Fx<'_, Node>) {
         self.epoch = epoch;
         fx.save(Cell::Epoch(epoch));
         fx.note(Note::Leads { epoch });
@@ -97,7 +97,10 @@ impl Server {
         let index = match fx.config().mode {
             Mode::Async => end,
             Mode::SemiSync => has[1],
-            Mode::Majority if fx.config().bugs.commits_on_append => end,
+            Mode::Majority if bug!(fx, commits_on_append) => {
+                // No replica may have the entry yet, so a failover can lose it.
+                end
+            }
             Mode::Majority => has[has.len() / 2],
             Mode::Sync => has[has.len() - 1],
         };
@@ -155,15 +158,15 @@ impl Server {
 
     /// Whether it takes something from the primary of an epoch, which it then follows.
     fn follow(&mut self, primary: NodeId, epoch: u64, fx: &mut Fx<'_, Node>) -> bool {
-        let lax = fx.config().bugs.two_primaries;
-        if lax && self.leads() {
+        if bug!(fx, two_primaries) && self.leads() {
+            // A replaced primary ignores its successor.
             return false;
         }
-        if epoch < self.epoch && !lax {
+        if epoch < self.epoch && !bug!(fx, two_primaries) {
             fx.send(primary, Msg::Fenced(self.epoch));
             return false;
         }
-        self.hear_of(epoch, fx);
+        self.enter_epoch(epoch, fx);
         if self.role != Role::Follows(Some(primary)) {
             self.role = Role::Follows(Some(primary));
             fx.note(Note::Follows { epoch, primary });
@@ -171,8 +174,8 @@ impl Server {
         true
     }
 
-    /// Takes nothing from older primaries any more, and is none itself.
-    fn hear_of(&mut self, epoch: u64, fx: &mut Fx<'_, Node>) {
+    /// Moves to a newer epoch: steps down, and rejects older primaries from now on.
+    fn enter_epoch(&mut self, epoch: u64, fx: &mut Fx<'_, Node>) {
         if epoch > self.epoch {
             self.epoch = epoch;
             self.role = Role::Follows(None);
@@ -196,8 +199,8 @@ impl Server {
 
 impl Actor<Node> for Server {
     fn boot(disk: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        let epoch = if let Some(Cell::Epoch(epoch)) = disk.cell("epoch") { *epoch } else { 0 };
-        let log = if let Some(Cell::Log(log)) = disk.cell("log") { log.clone() } else { Log::default() };
+        let epoch = cell!(disk, Cell::Epoch).copied().unwrap_or(0);
+        let log = cell!(disk, Cell::Log).cloned().unwrap_or_default();
         Self { epoch, log, role: Role::Follows(None), waiting: Map::new(), inherited: Position::default() }
     }
 
@@ -238,10 +241,13 @@ impl Actor<Node> for Server {
                     self.send_to(from, fx);
                 }
             }
-            Msg::Fenced(epoch) if !fx.config().bugs.two_primaries => self.hear_of(epoch, fx),
+            Msg::Fenced(_) if bug!(fx, two_primaries) => {
+                // A replaced primary does not step down.
+            }
+            Msg::Fenced(epoch) => self.enter_epoch(epoch, fx),
             Msg::Seal(epoch) => {
-                if !fx.config().bugs.two_primaries {
-                    self.hear_of(epoch, fx);
+                if !bug!(fx, two_primaries) {
+                    self.enter_epoch(epoch, fx);
                 }
                 if epoch >= self.epoch {
                     fx.send_durable(from, Msg::Sealed { epoch, end: self.log.end() });
@@ -249,7 +255,7 @@ impl Actor<Node> for Server {
             }
             Msg::Lead(epoch) if epoch >= self.epoch => {
                 if !self.leads() || epoch > self.epoch {
-                    self.lead(epoch, fx);
+                    self.become_primary(epoch, fx);
                 }
                 fx.send(from, Msg::Leads(epoch));
             }

@@ -2,26 +2,49 @@
 
 use lab::prelude::*;
 
-use super::{Msg, Note};
+use super::{Msg, Node, Note, Op, Timer};
 
-/// What a node hears, where it has nothing to say of itself.
-pub(super) fn heard(msg: &Msg, me: &str, from: &str, names: &Names) -> String {
+/// Narrates a boot, a delivery, a timer or a request.
+pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
+    from_notes(record, |note| narrate_note(note, names)).unwrap_or_else(|| match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => routine(delivery_action(msg, names.of(id.from), names)),
+        Event::Timer { timer: Timer::Copy(replica), .. } => {
+            routine(format!("replicates its log to {}", names.of(*replica)))
+        }
+        Event::Timer { timer: Timer::Watch, .. } => routine("checks on the primary"),
+        Event::Timer { timer: Timer::Idle, .. } => routine("is idle"),
+        Event::Command(Command::Request { node, .. })
+            if record.outcomes.is_empty() && !matches!(names.of(*node), "c1" | "c2") =>
+        {
+            routine("does nothing").because("ask c1 or c2 to post or read")
+        }
+        Event::Timer { timer: Timer::Post, .. } | Event::Command(Command::Request { op: Op::Post, .. }) => {
+            routine("posts something")
+        }
+        Event::Timer { timer: Timer::Again, .. } => routine("times out and retries"),
+        _ => routine("reads the feed"),
+    })
+}
+
+/// The receiver's action in a delivery that has no note.
+fn delivery_action(msg: &Msg, from: &str, names: &Names) -> String {
     match msg {
-        Msg::Post(_) => format!("{me} gets a post from {from}"),
-        Msg::Posted(_) | Msg::Feed { .. } => format!("{me} ignores a duplicate response from {from}"),
-        Msg::Read { .. } => format!("{me} gets a read request from {from}"),
-        Msg::NotPrimary(Some(primary)) => format!("{me} hears from {from} that {} is the primary", names.of(*primary)),
-        Msg::NotPrimary(None) => format!("{me} hears from {from} that no primary is known"),
-        Msg::Append { entries, .. } if entries.is_empty() => format!("{me} gets a heartbeat from {from}"),
-        Msg::Append { entries, .. } => format!("{me} gets entries up to {} from {from}", last(entries)),
-        Msg::Copy { log, .. } => format!("{me} gets a snapshot from {from}, up to entry {}", log.end().index),
-        Msg::Has { end, .. } => format!("{me} hears that {from} has everything up to {}", end.index),
-        Msg::Lacks { committed, .. } => format!("{me} hears that {from} needs the entries after {}", committed.index),
-        Msg::Fenced(epoch) => format!("{me} is fenced off by {from}, which is in epoch {epoch}"),
-        Msg::Seal(epoch) => format!("{me} is told about epoch {epoch}"),
-        Msg::Sealed { end, .. } => format!("{me} hears that the log of {from} ends at {}", end.index),
-        Msg::Lead(_) => format!("{me} gets a health check from {from}"),
-        Msg::Leads(_) => format!("{me} hears that {from} leads"),
+        Msg::Post(_) => format!("gets a post from {from}"),
+        Msg::Posted(_) | Msg::Feed { .. } => format!("ignores a duplicate response from {from}"),
+        Msg::Read { .. } => format!("gets a read request from {from}"),
+        Msg::NotPrimary(Some(primary)) => format!("hears from {from} that {} is the primary", names.of(*primary)),
+        Msg::NotPrimary(None) => format!("hears from {from} that no primary is known"),
+        Msg::Append { entries, .. } if entries.is_empty() => format!("gets a heartbeat from {from}"),
+        Msg::Append { entries, .. } => format!("gets entries up to {} from {from}", last(entries)),
+        Msg::Copy { log, .. } => format!("gets a snapshot from {from}, up to entry {}", log.end().index),
+        Msg::Has { end, .. } => format!("hears that {from} has everything up to {}", end.index),
+        Msg::Lacks { committed, .. } => format!("hears that {from} needs the entries after {}", committed.index),
+        Msg::Fenced(epoch) => format!("is fenced off by {from}, which is in epoch {epoch}"),
+        Msg::Seal(epoch) => format!("is told about epoch {epoch}"),
+        Msg::Sealed { end, .. } => format!("hears that the log of {from} ends at {}", end.index),
+        Msg::Lead(_) => format!("gets a health check from {from}"),
+        Msg::Leads(_) => format!("hears that {from} leads"),
     }
 }
 
@@ -29,24 +52,28 @@ fn last(entries: &[super::Entry]) -> u64 {
     entries.last().map_or(0, |entry| entry.at.index)
 }
 
-/// What a node says of itself.
-pub(super) fn note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+fn narrate_note(note: &Note, names: &Names) -> Narration {
     match note {
         Note::GivesUp(primary) => {
-            (format!("{me} starts a failover: {} has been silent for too long", names.of(*primary)), Weight::Milestone)
+            milestone("starts a failover").because(format!("{} has been silent for too long", names.of(*primary)))
         }
-        Note::Promotes { node, epoch } => {
-            let node = names.of(*node);
-            (format!("{me} makes {node} the primary of epoch {epoch}: its log is the most up to date"), Weight::Event)
+        Note::Promotes { node, epoch } => event(format!("makes {} the primary of epoch {epoch}", names.of(*node)))
+            .because("its log is the most up to date"),
+        Note::Leads { epoch } => milestone(format!("is the primary of epoch {epoch}")),
+        Note::Sealed { epoch } => event(format!("enters epoch {epoch} and now rejects older primaries"))
+            .plural(format!("enter epoch {epoch} and now reject older primaries")),
+        Note::Follows { primary, .. } => {
+            let primary = names.of(*primary);
+            event(format!("follows {primary}")).plural(format!("follow {primary}"))
         }
-        Note::Leads { epoch } => (format!("{me} is the primary of epoch {epoch}"), Weight::Milestone),
-        Note::Sealed { epoch } => (format!("{me} enters epoch {epoch} and now rejects older primaries"), Weight::Event),
-        Note::Follows { primary, .. } => (format!("{me} follows {}", names.of(*primary)), Weight::Event),
-        Note::Drops(1) => (format!("{me} drops a post that the primary does not have"), Weight::Milestone),
-        Note::Drops(posts) => (format!("{me} drops {posts} posts that the primary does not have"), Weight::Milestone),
-        Note::Posted { count, .. } => (format!("{me}’s post {count} is acknowledged"), Weight::Event),
-        Note::Saw { missing: 0 } => (format!("{me} sees the feed"), Weight::Routine),
-        Note::Saw { missing: 1 } => (format!("{me} does not see its own latest post"), Weight::Event),
-        Note::Saw { missing } => (format!("{me} does not see its own latest {missing} posts"), Weight::Event),
+        Note::Drops(1) => milestone("drops a post that the primary does not have"),
+        Note::Drops(posts) => milestone(format!("drops {posts} posts that the primary does not have")),
+        Note::Posted { count, .. } => event(format!("post {count} is acknowledged")).possessive_curly(),
+        Note::Saw { missing: 0 } => routine("sees the feed"),
+        Note::Saw { missing: 1 } => {
+            event("does not see its own latest post").plural("do not see their own latest post")
+        }
+        Note::Saw { missing } => event(format!("does not see its own latest {missing} posts"))
+            .plural(format!("do not see their own latest {missing} posts")),
     }
 }

@@ -1,11 +1,11 @@
 //! What one server does, event by event, and what is said of several.
 
-use serde_json::{Value, json};
-use session::{Run, Session};
+use lab::cmd::{self, LabCommand};
 use sim::NodeId;
 use sim::testing::{Bench, Unsynced};
+use testkit::{Scenario, Trial};
 
-use super::super::{Config, ENTRY, Leader, Msg, Note, Op, Timer, Topology, neighbours};
+use super::super::{Config, Conflicts, ENTRY, Leader, Msg, Note, Op, Timer, Topology, neighbours};
 use super::LeadersLab;
 
 const N2: NodeId = NodeId(1);
@@ -42,12 +42,12 @@ fn whoever_writes_after_a_conflict_ends_it() {
     n2.request(Op::Write("Start".into()));
     let from_n1 = copies(&mut n1).remove(0);
     assert!(matches!(n2.message(NodeId(0), from_n1).notes()[..], [Note::Conflict(..), Note::CaughtUp]));
-    assert_eq!(n2.node().title(super::super::Conflicts::Keep), "Home | Start");
-    assert_eq!(n2.node().title(super::super::Conflicts::Merge), "Home Start");
+    assert_eq!(n2.node().title(Conflicts::Keep), "Home | Start");
+    assert_eq!(n2.node().title(Conflicts::Merge), "Home Start");
     n2.request(Op::Write("Welcome".into()));
     let from_n2 = copies(&mut n2).remove(0);
     assert_eq!(n1.message(N2, from_n2).notes(), [&Note::CaughtUp]);
-    assert_eq!(n1.node().title(super::super::Conflicts::Keep), "Welcome");
+    assert_eq!(n1.node().title(Conflicts::Keep), "Welcome");
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn what_is_acknowledged_survives_a_crash() {
     n1.sync();
     n1.request(Op::Write("Start".into()));
     n1.reboot(Unsynced::Lost);
-    assert_eq!(n1.node().title(super::super::Conflicts::Keep), "Home");
+    assert_eq!(n1.node().title(Conflicts::Keep), "Home");
     assert_eq!(copies(&mut n1).len(), 2, "nobody has acknowledged it");
 }
 
@@ -75,85 +75,79 @@ fn each_topology_reaches_everybody() {
     }
 }
 
-/// A run in which servers write nothing by themselves.
-fn play(variant: &str, settings: &[(&str, &str)], commands: &Value, until_us: u64) -> Session {
-    let mut run = Run { variant: ENTRY.info.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.iter().chain(&[("write-every-ms", "0")]) {
-        run.settings.set(ENTRY.info.params, key, value).unwrap();
-    }
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_us);
-    session
+/// A run in which servers generate no writes.
+fn quiet(settings: &str) -> Scenario<LeadersLab> {
+    Scenario::new(&ENTRY).set("write-every-ms=0").set(settings)
 }
 
-fn titles(session: &Session) -> Vec<String> {
-    let nodes = session.state().nodes.into_iter();
-    nodes.map(|node| node.detail["title"].as_str().unwrap_or_default().to_owned()).collect()
+/// The title at each server; empty if it is down.
+fn titles(run: &Trial<LeadersLab>) -> Vec<String> {
+    let title = |id| run.world().node(id).map(|leader| leader.title(Conflicts::Keep)).unwrap_or_default();
+    run.world().node_ids().map(title).collect()
 }
 
-fn write(at_ms: u64, node: &str, text: &str) -> Value {
-    json!({"at_us": at_ms * 1_000, "do": "request", "node": node, "op": {"write": text}})
+fn write(node: &str, text: &str) -> LabCommand {
+    cmd::request(node, Op::Write(text.into()))
+}
+
+fn concurrent_writes(settings: &str) -> Scenario<LeadersLab> {
+    quiet(settings).at_ms(100, write("n1", "Home")).at_ms(100, write("n2", "Start"))
 }
 
 #[test]
 fn the_later_write_loses_to_the_faster_clock() {
     // n1 is two seconds fast. A second after its change, n2 has seen that and replaces it.
-    let commands = json!([
-        {"at_us": 0, "do": "clock", "node": "n1", "offset_us": 2_000_000},
-        write(100, "n1", "Draft"),
-        write(1_100, "n2", "Final"),
-    ]);
-    let broken = play("lww-with-skew", &[], &commands, 3_000_000);
-    assert_eq!((titles(&broken), &broken.metrics()["lost-updates"]), (vec!["Draft".to_owned(); 3], &json!(1)));
+    let skewed = quiet("")
+        .at_ms(0, cmd::clock("n1", 2_000_000, 0))
+        .at_ms(100, write("n1", "Draft"))
+        .at_ms(1_100, write("n2", "Final"));
+    let broken = skewed.clone().variant("lww-with-skew").run_until_ms(3_000);
+    assert_eq!((titles(&broken), broken.metric("lost-updates")), (vec!["Draft".to_owned(); 3], 1));
     // A clock that never falls behind what it has seen mends that.
-    let mended = play("correct", &[("conflicts", "last-write-wins")], &commands, 3_000_000);
-    assert_eq!((titles(&mended), &mended.metrics()["lost-updates"]), (vec!["Final".to_owned(); 3], &json!(0)));
+    let mended = skewed.set("conflicts=last-write-wins").run_until_ms(3_000);
+    assert_eq!((titles(&mended), mended.metric("lost-updates")), (vec!["Final".to_owned(); 3], 0));
 }
 
 #[test]
 fn two_counts_of_one_hide_a_conflict_for_ever() {
-    let commands = json!([write(100, "n1", "Home"), write(100, "n2", "Start")]);
-    assert_eq!(titles(&play("correct", &[], &commands, 3_000_000)), ["Home | Start"; 3]);
-    let different = titles(&play("counter-called-vector-clock", &[], &commands, 3_000_000));
+    assert_eq!(titles(&concurrent_writes("").run_until_ms(3_000)), ["Home | Start"; 3]);
+    let different = titles(&concurrent_writes("").variant("counter-called-vector-clock").run_until_ms(3_000));
     assert_eq!((different[0].as_str(), different[1].as_str()), ("Home", "Start"));
 }
 
 #[test]
 fn a_ring_is_broken_by_one_server_and_an_all_to_all_network_is_not() {
     let reached = |topology: &str| {
-        let commands = json!([{"at_us": 0, "do": "crash", "node": "n2"}, write(100, "n1", "Home")]);
-        titles(&play("correct", &[("topology", topology)], &commands, 3_000_000))[2] == "Home"
+        let scenario =
+            quiet(&format!("topology={topology}")).at_ms(0, cmd::crash("n2")).at_ms(100, write("n1", "Home"));
+        titles(&scenario.run_until_ms(3_000))[2] == "Home"
     };
     assert_eq!(["all", "ring", "star"].map(reached), [true, false, true]);
 }
 
 #[test]
 fn a_workload_that_was_off_can_be_switched_on() {
-    let on = json!([{"at_us": 1_000_000, "do": "set", "key": "write-every-ms", "value": 300}]);
-    assert_ne!(play("correct", &[], &on, 3_000_000).metrics()["writes"], 0);
+    let run = quiet("").at_ms(1_000, cmd::set(Config::WRITE_EVERY_MS, 300)).run_until_ms(3_000);
+    assert_ne!(run.metric("writes"), 0);
 }
 
 #[test]
 fn a_server_that_is_added_later_gets_the_title() {
-    let commands = json!([write(100, "n1", "Home"), {"at_us": 1_000_000, "do": "add-node", "node": "n4"}]);
-    let session = play("correct", &[], &commands, 6_000_000);
-    assert_eq!(titles(&session), ["Home"; 4]);
-    assert!(session.violation().is_none());
+    let run = quiet("").at_ms(100, write("n1", "Home")).at_ms(1_000, cmd::add_node("n4")).run_until_ms(6_000);
+    assert_eq!(titles(&run), ["Home"; 4]);
+    run.assert_no_violation();
 }
 
 #[test]
 fn last_write_wins_violates_no_lost_update() {
-    let commands = json!([write(100, "n1", "Home"), write(100, "n2", "Start")]);
-    let verdicts = play("correct", &[("conflicts", "last-write-wins")], &commands, 1_000_000).verdicts();
-    assert_eq!((verdicts[0].property, verdicts[0].status), ("no-lost-update", "violated"));
+    assert_eq!(concurrent_writes("conflicts=last-write-wins").run_until_ms(1_000).violated(), ["no-lost-update"]);
 }
 
 #[test]
 fn a_shorter_delay_applies_to_writes_that_already_wait() {
-    let commands =
-        json!([write(100, "n1", "Home"), {"at_us": 200_000, "do": "set", "key": "copy-after-ms", "value": 10}]);
-    assert_eq!(titles(&play("correct", &[("copy-after-ms", "10000")], &commands, 1_000_000)), ["Home"; 3]);
+    let scenario =
+        quiet("copy-after-ms=10000").at_ms(100, write("n1", "Home")).at_ms(200, cmd::set(Config::COPY_AFTER_MS, 10));
+    assert_eq!(titles(&scenario.run_until_ms(1_000)), ["Home"; 3]);
 }
 
 #[test]

@@ -3,10 +3,11 @@
 use algorithms::clocks::Dotted;
 use algorithms::crdt::Stamp;
 use check::testing::at;
+use sim::{Command, MessageAct};
+use testkit::Scenario;
 
-use sim::{ClusterConfig, Command, Driver, Stamped};
-
-use super::super::{Config, Conflicts, Op};
+use super::super::lab::LeadersLab;
+use super::super::{ENTRY, Op};
 use super::*;
 
 /// A change by somebody who had seen so many of n1's.
@@ -29,7 +30,12 @@ fn a_change_that_is_dropped_unseen_is_lost_once() {
     (0..2).for_each(|node| oracle.dropped(at(3_000), NodeId(node), &one, &two));
     let wanted = "n1 drops “by 0” from n1 for “by 1” from n2, whose author never saw it";
     assert_eq!(reason(&oracle, &NO_LOST_UPDATE).unwrap(), wanted);
-    assert_eq!((reason(&oracle, &WRITES_FOLLOW_READS), oracle.metrics()), (None, vec![2, 1, 1, 0, 0, 0]));
+    assert_eq!((reason(&oracle, &WRITES_FOLLOW_READS), oracle.metrics().values()), (None, vec![2, 1, 1, 0, 0, 0]));
+    let citations = oracle.citations(&NO_LOST_UPDATE, 3_000).unwrap();
+    assert_eq!(
+        (citations.at_fault, citations.involved, citations.steps),
+        (vec![NodeId(0)], vec![NodeId(1)], vec![1, 2])
+    );
 }
 
 #[test]
@@ -45,46 +51,29 @@ fn what_somebody_has_replaced_is_not_lost_but_the_replacement_may_be() {
     assert_eq!(reason(&oracle, &WRITES_FOLLOW_READS).unwrap(), wanted);
 }
 
-/// Shows the oracle altered records.
-#[derive(Clone)]
-struct Mutant(LeadersOracle, fn(&mut Record<Leader>));
-
-impl Observer<Leader> for Mutant {
-    fn observe(&mut self, record: &Record<Leader>, world: &World<Leader>) {
-        let mut record = record.clone();
-        self.1(&mut record);
-        self.0.observe(&record, world);
-    }
+fn write(node: u32) -> Command<Op> {
+    Command::Request { node: NodeId(node), op: Op::Write(format!("by {node}")) }
 }
 
-fn write(node: u32) -> Stamped<Op> {
-    Stamped::at(100_000, Command::Request { node: NodeId(node), op: Op::Write(format!("by {node}")) })
-}
-
-fn config() -> Config {
-    Config { nodes: 3, copy_us: 100_000, ..Config::default() }
-}
-
-fn violated(config: Config, commands: &[Stamped<Op>], mutate: fn(&mut Record<Leader>)) -> Vec<&'static str> {
-    let mutant = Mutant(LeadersOracle::new(Names::servers(3)), mutate);
-    let mut driver = Driver::new(1, config, ClusterConfig::of(3), mutant);
-    driver.run_until(commands, 5_000_000);
-    PROPERTIES[..4].iter().filter(|it| reason(&driver.observer.0, it).is_some()).map(|it| it.id).collect()
+/// Three servers that generate no writes.
+fn quiet() -> Scenario<LeadersLab> {
+    Scenario::new(&ENTRY).set("write-every-ms=0")
 }
 
 #[test]
 fn violates_no_lost_update_when_the_server_does_not_report_the_drop() {
-    let silent = |record: &mut Record<Leader>| {
+    let silent = |record: &mut Record<Leader>, _: &World<Leader>| {
         record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Noted(Note::Dropped { .. })));
     };
-    let last_write_wins = Config { conflicts: Conflicts::LastWriteWins, ..config() };
-    assert_eq!(violated(last_write_wins, &[write(0), write(1)], silent), ["no-lost-update"]);
-    assert!(violated(config(), &[write(0), write(1)], silent).is_empty());
+    let concurrent = quiet().at_ms(100, write(0)).at_ms(100, write(1));
+    concurrent.mutant_until_ms(5_000, silent).assert_no_violation();
+    let mut last_write_wins = concurrent.set("conflicts=last-write-wins").start();
+    assert_eq!(last_write_wins.tamper(silent).run_until_ms(5_000).violated(), ["no-lost-update"]);
 }
 
 #[test]
 fn violates_no_lost_update_when_a_write_is_acknowledged_before_it_is_on_disk() {
-    let early = |record: &mut Record<Leader>| {
+    let early = |record: &mut Record<Leader>, _: &World<Leader>| {
         record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Replied { .. }));
         if matches!(record.event, Event::Command(Command::Request { .. })) {
             record.outcomes.push(Outcome::Replied {
@@ -93,27 +82,24 @@ fn violates_no_lost_update_when_a_write_is_acknowledged_before_it_is_on_disk() {
             });
         }
     };
-    assert_eq!(violated(config(), &[write(0)], early), ["no-lost-update"]);
-    assert!(violated(config(), &[write(0)], |_| ()).is_empty());
+    assert_eq!(quiet().at_ms(100, write(0)).mutant_until_ms(5_000, early).violated(), ["no-lost-update"]);
 }
 
 /// Drops each copy on its way, unseen by the oracle.
 #[test]
 fn violates_eventual_delivery_between_two_servers_while_the_third_is_down() {
     for drops in [true, false] {
-        let mut oracle = LeadersOracle::new(Names::servers(3));
-        let mut world = World::<Leader>::new(1, config(), ClusterConfig::of(3), &mut oracle);
-        world.command(&Command::Crash(NodeId(2)), &mut oracle);
-        world.command(&write(0).command, &mut oracle);
-        while world.time_us() < 5_000_000 {
-            world.step(&mut oracle);
-            let flights: Vec<_> = world.flights().iter().map(|flight| flight.id).collect();
+        let mut run = quiet().start();
+        run.apply(Command::<Op>::Crash(NodeId(2))).apply(write(0));
+        for time_ms in 1..=5_000 {
+            run.run_until_ms(time_ms);
             if drops {
+                let flights: Vec<_> = run.world().flights().iter().map(|flight| flight.id).collect();
                 for id in flights {
-                    world.command(&Command::Message { id, act: sim::MessageAct::Drop }, &mut ());
+                    run.apply_unobserved(Command::<Op>::Message { id, act: MessageAct::Drop });
                 }
             }
         }
-        assert_eq!(reason(&oracle, &EVENTUAL_DELIVERY).is_some(), drops);
+        assert_eq!(reason(run.oracle(), &EVENTUAL_DELIVERY).is_some(), drops);
     }
 }

@@ -1,31 +1,22 @@
 //! What is said of a majority, held against the lab.
 
-use serde_json::{Value, json};
-use session::{Run, Session};
+use lab::cmd;
+use testkit::Scenario;
 
 use super::super::ENTRY;
 use crate::single_leader::lab::ReplicationLab;
 
-fn play(variant: &str, commands: &Value, until_us: u64) -> Session {
-    let mut run = Run { variant: ENTRY.info.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_us);
-    session
-}
-
-fn crash(at_ms: u64, node: &str) -> Value {
-    json!({"at_us": at_ms * 1_000, "do": "crash", "node": node})
+fn majority() -> Scenario<ReplicationLab> {
+    Scenario::new(&ENTRY)
 }
 
 #[test]
 fn two_of_five_may_be_down_and_a_third_one_stops_it() {
     let posts = |crashed: usize| {
-        let crashes = ["n5", "n4", "n3"].iter().take(crashed).map(|node| crash(2_000, node));
-        let mut session = play("correct", &crashes.collect(), 2_100_000);
-        let before = session.metrics()["acknowledged"].as_u64().unwrap();
-        session.seek(8_000_000);
-        session.metrics()["acknowledged"].as_u64().unwrap() - before
+        let crashes = ["n5", "n4", "n3"].into_iter().take(crashed).map(|node| cmd::crash(node).at_ms(2_000));
+        let mut run = majority().commands(crashes).run_until_ms(2_100);
+        let before = run.metric("acknowledged");
+        run.run_until_ms(8_000).metric("acknowledged") - before
     };
     assert!(posts(2) > 20);
     assert_eq!(posts(3), 0);
@@ -34,8 +25,8 @@ fn two_of_five_may_be_down_and_a_third_one_stops_it() {
 #[test]
 fn whoever_lacks_what_the_log_has_forgotten_gets_a_snapshot() {
     let copied = |back_ms: u64| {
-        let restart = json!({"at_us": back_ms * 1_000, "do": "restart", "node": "n5"});
-        let mut session = play("correct", &json!([crash(1_000, "n5"), restart]), back_ms * 1_000);
+        let scenario = majority().at_ms(1_000, cmd::crash("n5")).at_ms(back_ms, cmd::restart("n5"));
+        let mut session = scenario.session_at_ms(back_ms);
         let mut copied = false;
         while session.time_us() < (back_ms + 500) * 1_000 {
             session.step();
@@ -50,12 +41,12 @@ fn whoever_lacks_what_the_log_has_forgotten_gets_a_snapshot() {
 
 #[test]
 fn what_is_committed_when_appended_goes_with_the_primary() {
-    let cut = ["n2", "n3", "n4", "n5"].map(|other| json!({"at_us": 1_000_000, "do": "cut", "from": "n1", "to": other}));
-    let commands: Vec<Value> = cut.into_iter().chain([crash(1_500, "n1")]).collect();
+    let cuts = ["n2", "n3", "n4", "n5"].map(|other| cmd::cut("n1", other).at_ms(1_000));
+    let scenario = majority().commands(cuts).at_ms(1_500, cmd::crash("n1"));
     for (variant, violated) in [("correct", false), ("commits-on-append", true)] {
-        let session = play(variant, &json!(commands), 4_000_000);
-        assert_eq!(session.metrics()["lost-after-failover"].as_u64().unwrap() > 0, violated, "{variant}");
-        assert_eq!(session.verdicts()[0].status == "violated", violated, "{variant}");
+        let run = scenario.clone().variant(variant).run_until_ms(4_000);
+        assert_eq!(run.metric("lost-after-failover") > 0, violated, "{variant}");
+        assert_eq!(run.violated().contains(&"durability"), violated, "{variant}");
     }
 }
 

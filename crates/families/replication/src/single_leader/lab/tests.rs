@@ -1,10 +1,10 @@
 //! What is said of replication, held against the lab, and what one server does, event by event.
 
 use algorithms::client::Origin;
-use serde_json::{Value, json};
-use session::{Run, Session};
+use lab::cmd;
 use sim::NodeId;
 use sim::testing::{Bench, Unsynced};
+use testkit::Scenario;
 
 use super::super::{Config, Entry, Mode, Msg, Node, Note, Position};
 use super::{ENTRY, ReplicationLab};
@@ -14,33 +14,16 @@ const N2: NodeId = NodeId(1);
 const C1: NodeId = NodeId(3);
 const M1: NodeId = NodeId(5);
 
-/// A run of some seed with some settings, played for so many seconds.
-fn play(seed: u64, settings: &str, commands: &Value, until_s: u64) -> Session {
-    let mut run = Run { seed, ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(ENTRY.info.params, key, value).unwrap();
-    }
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_s * 1_000_000);
-    session
-}
-
-fn metric(session: &Session, key: &str) -> u64 {
-    session.metrics()[key].as_u64().unwrap()
-}
-
-fn violated(session: &Session) -> Vec<&'static str> {
-    let verdicts = session.verdicts().into_iter().filter(|verdict| verdict.status == "violated");
-    verdicts.map(|verdict| verdict.property).collect()
+fn replication(settings: &str) -> Scenario<ReplicationLab> {
+    Scenario::new(&ENTRY).set(settings)
 }
 
 #[test]
 fn only_an_asynchronous_primary_takes_acknowledged_posts_with_it() {
     let lost = |mode: &str| {
-        let crash = |at_ms: u64| json!([{"at_us": at_ms * 1_000, "do": "crash", "node": "n1"}]);
-        let runs = (0..20).map(|seed| play(seed, &format!("mode={mode}"), &crash(2_000 + 37 * seed), 5));
-        runs.map(|session| metric(&session, "lost-after-failover")).collect::<Vec<_>>()
+        let scenario =
+            |seed| replication(&format!("mode={mode}")).seed(seed).at_ms(2_000 + 37 * seed, cmd::crash("n1"));
+        (0..20).map(|seed| scenario(seed).run_until_ms(5_000).metric("lost-after-failover")).collect::<Vec<_>>()
     };
     let lossy = lost("async").into_iter().filter(|&lost| lost > 0).count();
     assert!(lossy >= 10, "{lossy} of 20");
@@ -50,19 +33,17 @@ fn only_an_asynchronous_primary_takes_acknowledged_posts_with_it() {
 #[test]
 fn the_more_replicas_a_post_waits_for_the_longer_it_takes() {
     let [one, two, all] = ["async", "semi-sync", "sync"]
-        .map(|mode| metric(&play(1, &format!("mode={mode} replicas=4"), &json!([]), 60), "ack-us-p50"));
+        .map(|mode| replication(&format!("mode={mode} replicas=4")).run_until_ms(60_000).metric("ack-us-p50"));
     // One way there and back is 20 ms on average; to wait for replicas takes another one.
     assert!((15_000..27_000).contains(&one) && two > one + 10_000 && all > two + 5_000, "{one} {two} {all}");
 }
 
 #[test]
 fn one_silent_replica_stops_a_synchronous_primary_and_no_other() {
-    let crash = json!([{"at_us": 5_000_000, "do": "crash", "node": "n3"}]);
     let posts = |mode: &str| {
-        let mut session = play(1, &format!("mode={mode}"), &crash, 6);
-        let before = metric(&session, "acknowledged");
-        session.seek(16_000_000);
-        metric(&session, "acknowledged") - before
+        let mut run = replication(&format!("mode={mode}")).at_ms(5_000, cmd::crash("n3")).run_until_ms(6_000);
+        let before = run.metric("acknowledged");
+        run.run_until_ms(16_000).metric("acknowledged") - before
     };
     assert_eq!(posts("sync"), 0);
     let others = posts("semi-sync");
@@ -71,7 +52,7 @@ fn one_silent_replica_stops_a_synchronous_primary_and_no_other() {
 
 #[test]
 fn a_sticky_client_does_not_go_back_but_may_miss_its_own_post() {
-    let broken = |settings: &str| violated(&play(1, settings, &json!([]), 30));
+    let broken = |settings: &str| replication(settings).run_until_ms(30_000).violated();
     assert_eq!(broken("session=off mode=async"), ["read-your-writes", "monotonic-reads"]);
     assert_eq!(broken("session=sticky mode=async"), ["read-your-writes"]);
     assert!(broken("session=wait").is_empty() && broken("session=off reads=primary").is_empty());
@@ -117,19 +98,19 @@ fn who_has_heard_of_an_epoch_takes_nothing_from_older_primaries_even_after_a_cra
 
 #[test]
 fn a_workload_that_was_off_can_be_switched_on() {
-    let on = json!([{"at_us": 1_000_000, "do": "set", "key": "post-every-ms", "value": 300}]);
-    assert!(metric(&play(1, "post-every-ms=0", &on, 3), "acknowledged") > 3);
+    let scenario = replication("post-every-ms=0").at_ms(1_000, cmd::set(Config::POST_EVERY_MS, 300));
+    assert!(scenario.run_until_ms(3_000).metric("acknowledged") > 3);
 }
 
 #[test]
 fn the_lag_of_a_replica_counts_before_it_catches_up() {
-    let cut = json!([{"at_us": 1_000_000, "do": "cut", "from": "n1", "to": "n3"}]);
-    assert!(metric(&play(1, "", &cut, 4), "lag-us-max") > 2_000_000);
+    let run = replication("").at_ms(1_000, cmd::cut("n1", "n3")).run_until_ms(4_000);
+    assert!(run.metric("lag-us-max") > 2_000_000);
 }
 
 #[test]
 fn disks_that_are_slow_from_the_start_excuse_recovery() {
-    assert!(violated(&play(1, "disk-sync-ms=10000", &json!([]), 8)).is_empty());
+    replication("disk-sync-ms=10000").run_until_ms(8_000).assert_no_violation();
 }
 
 #[test]

@@ -2,10 +2,10 @@
 
 use algorithms::client::Origin;
 use check::testing::at;
-use sim::{Outcome, Stamped};
+use sim::Outcome;
+use testkit::Scenario;
 
 use super::*;
-use crate::mutant;
 use crate::single_leader::lab::ReplicationLab;
 use crate::{primary_log_replication, single_leader};
 
@@ -32,7 +32,7 @@ fn oracle(posts: u64) -> ReplicationOracle {
     oracle.leads(at(0), N1, 1, &log([]));
     for count in 1..=posts {
         let log = log(1..=count);
-        oracle.posted(at(1_000 * count), newest(&log), Some(&log));
+        oracle.posted(at(1_000 * count), N1, newest(&log), Some(&log));
     }
     oracle
 }
@@ -45,21 +45,23 @@ fn reason<'a>(oracle: &'a ReplicationOracle, property: &Property) -> &'a str {
 fn a_primary_that_lacks_acknowledged_posts_is_rejected() {
     let mut fine = oracle(3);
     fine.leads(at(9_000), N2, 2, &log(1..=3));
-    assert!(!fine.violated() && fine.lost == 0);
+    assert!(!fine.violated() && fine.metrics().lost_after_failover == 0);
     let mut oracle = oracle(3);
     oracle.leads(at(9_000), N2, 2, &log([1]));
     let wanted = "c1’s post 2 was acknowledged, and n2, the primary of epoch 2, lacks it";
-    assert_eq!((reason(&oracle, &DURABILITY), oracle.lost), (wanted, 2));
+    assert_eq!((reason(&oracle, &DURABILITY), oracle.metrics().lost_after_failover), (wanted, 2));
+    let citations = oracle.citations(&DURABILITY, 9_000).unwrap();
+    assert_eq!((citations.at_fault, citations.involved, citations.steps), (vec![N1], vec![N2, C1], vec![2, 9]));
     // They are lost once, and new ones count again.
     let next = log([1, 4]);
-    oracle.posted(at(10_000), newest(&next), Some(&next));
+    oracle.posted(at(10_000), N2, newest(&next), Some(&next));
     let wanted = "c1’s new post is saved as its post 2, without posts that c1 had written before";
     assert_eq!(reason(&oracle, &MONOTONIC_WRITES), wanted);
     oracle.leads(at(19_000), N3, 3, &next);
-    assert_eq!(oracle.lost, 2);
+    assert_eq!(oracle.metrics().lost_after_failover, 2);
     // The log of n1 is longer, and yet it lacks the new post.
     oracle.leads(at(29_000), N1, 4, &log(1..=3));
-    assert_eq!(oracle.lost, 3);
+    assert_eq!(oracle.metrics().lost_after_failover, 3);
 }
 
 #[test]
@@ -67,7 +69,7 @@ fn more_lost_posts_than_are_known_by_name_are_all_counted() {
     let mut oracle = oracle(100);
     oracle.leads(at(200_000), N2, 2, &log(1..=10));
     oracle.leads(at(300_000), N3, 3, &log(1..=10));
-    assert_eq!(oracle.lost, 90);
+    assert_eq!(oracle.metrics().lost_after_failover, 90);
 }
 
 #[test]
@@ -85,52 +87,48 @@ fn an_old_primary_may_only_acknowledge_what_the_new_one_has() {
 #[test]
 fn who_does_not_see_its_own_post_is_told_so() {
     let mut oracle = oracle(3);
-    oracle.saw(at(4_000), C1, log(1..=3).feed());
+    oracle.saw(at(4_000), C1, N2, log(1..=3).feed());
     // Somebody else may be late.
-    oracle.saw(at(5_000), NodeId(4), log(1..=2).feed());
+    oracle.saw(at(5_000), NodeId(4), N2, log(1..=2).feed());
     assert!(!oracle.violated());
-    oracle.saw(at(6_000), C1, log(1..=2).feed());
+    oracle.saw(at(6_000), C1, N2, log(1..=2).feed());
     assert_eq!(reason(&oracle, &READ_YOUR_WRITES), "c1 reads 2 posts by c1, but has written 3 posts by c1 at 3 ms");
 }
 
 #[test]
 fn violates_recovery_when_an_old_primary_keeps_leading_while_another_server_is_down() {
-    let commands = [
-        Stamped::at(500_000, Command::Crash(NodeId(4))),
-        Stamped::at(1_000_000, Command::Pause(N1)),
-        Stamped::at(3_000_000, Command::Resume(N1)),
-    ];
+    let scenario = Scenario::<ReplicationLab>::new(&primary_log_replication::ENTRY)
+        .set("post-every-ms=0")
+        .at_ms(500, Command::<Op>::Crash(NodeId(4)))
+        .at_ms(1_000, Command::<Op>::Pause(N1))
+        .at_ms(3_000, Command::<Op>::Resume(N1));
     for two_primaries in [false, true] {
-        let mut setup = mutant::setup::<ReplicationLab>(&primary_log_replication::ENTRY);
-        (setup.config.bugs.two_primaries, setup.config.post_us) = (two_primaries, 0);
+        let scenario = scenario.clone().adjust(move |setup| setup.config.bugs.two_primaries = two_primaries);
         let wanted: &[&str] = if two_primaries { &["recovery"] } else { &[] };
-        assert_eq!(mutant::violated(setup, &commands, |_| {}), wanted);
+        assert_eq!(scenario.run_until_ms(20_000).violated(), wanted);
     }
 }
 
 #[test]
 fn violates_availability_when_no_post_is_acknowledged_while_a_replica_is_down() {
     for entry in [&single_leader::ENTRY, &primary_log_replication::ENTRY] {
-        let crash = [Stamped::at(0, Command::Crash(N3))];
-        let violated = |alter| mutant::violated(mutant::setup::<ReplicationLab>(entry), &crash, alter);
-        assert_eq!(violated(|_| {}), [""; 0]);
-        let unanswered = |record: &mut Record<Node>| {
+        let scenario = Scenario::<ReplicationLab>::new(entry).at_ms(0, Command::<Op>::Crash(N3));
+        let unanswered = |record: &mut Record<Node>, _: &World<Node>| {
             record
                 .outcomes
                 .retain(|outcome| !matches!(outcome, Outcome::Noted(Note::Posted { .. } | Note::Saw { .. })));
         };
-        assert_eq!(violated(unanswered), ["availability"]);
+        assert_eq!(scenario.mutant_until_ms(20_000, unanswered).violated(), ["availability"]);
     }
 }
 
 #[test]
 fn violates_fresh_primary_reads_when_the_primary_hides_the_posts_of_others() {
-    let setup = || mutant::setup::<ReplicationLab>(&primary_log_replication::ENTRY);
-    assert_eq!(mutant::violated(setup(), &[], |_| {}), [""; 0]);
-    let own_posts_only = |record: &mut Record<Node>| {
+    let scenario = Scenario::<ReplicationLab>::new(&primary_log_replication::ENTRY);
+    let own_posts_only = |record: &mut Record<Node>, _: &World<Node>| {
         if let Event::Deliver { id, msg: Msg::Feed { feed, .. } } = &mut record.event {
             feed.retain(|&author, _| author == id.to);
         }
     };
-    assert_eq!(mutant::violated(setup(), &[], own_posts_only), ["fresh-primary-reads"]);
+    assert_eq!(scenario.mutant_until_ms(20_000, own_posts_only).violated(), ["fresh-primary-reads"]);
 }

@@ -1,11 +1,11 @@
 //! The liveness checks: servers follow one primary, and clients are answered.
 
-use check::{At, Board, Property};
+use check::{At, Board, Property, Reason};
 use sim::{Map, NodeId, Record, Set, World};
 
-use super::server::Role;
-use super::{Config, Mode, Node, Op, Reads, Timer};
 use crate::liveness::{self, Deadline, GRACE_US, Health, Premise, Watch};
+use crate::single_leader::server::Role;
+use crate::single_leader::{Config, Mode, Node, Op, Reads, Timer};
 
 pub(super) const RECOVERY: Property = Property::eventually(
     "recovery",
@@ -30,13 +30,13 @@ const RANDOM_ROUNDS: u64 = 21;
 pub(super) struct Request {
     client: NodeId,
     pub op: Op,
-    pub since_us: u64,
+    pub began: At,
     deadline: Deadline,
 }
 
 impl Request {
-    pub fn new(client: NodeId, op: Op, since_us: u64) -> Self {
-        Self { client, op, since_us, deadline: Deadline::default() }
+    pub fn new(client: NodeId, op: Op, began: At) -> Self {
+        Self { client, op, began, deadline: Deadline::default() }
     }
 }
 
@@ -141,8 +141,16 @@ fn follows(world: &World<Node>, node: NodeId, (epoch, primary): (u64, NodeId)) -
 }
 
 impl Progress {
-    /// Checks both properties. `primary` is the newest epoch that has a primary, and that server.
-    pub fn observe(&mut self, board: &mut Board, record: &Record<Node>, world: &World<Node>, primary: (u64, NodeId)) {
+    /// Checks both properties. `primary` is the newest epoch that has a primary, and that server, which took over
+    /// in `takeover_step`.
+    pub fn observe(
+        &mut self,
+        board: &mut Board,
+        record: &Record<Node>,
+        world: &World<Node>,
+        primary: (u64, NodeId),
+        takeover_step: u64,
+    ) {
         let Some(health) = self.watch.observe(record, world, false) else { return };
         let at = At::of(record);
 
@@ -153,7 +161,7 @@ impl Progress {
         for server in world.config().servers().filter(is_stray) {
             self.strays.entry(server).or_default();
         }
-        let is_waiting = |request: &Request| at.time_us >= request.since_us + GRACE_US;
+        let is_waiting = |request: &Request| at.time_us >= request.began.time_us + GRACE_US;
         if self.strays.is_empty() && !self.requests.values().any(is_waiting) {
             board.meet(&RECOVERY);
             return board.meet(&AVAILABILITY);
@@ -172,15 +180,19 @@ impl Progress {
             (server, deadline, premise)
         });
         liveness::judge(board, &RECOVERY, at, waits, |names, server, bound_ms| {
-            format!("{} works, and has followed another primary, or none, for {bound_ms} ms", names.of(server))
+            let text =
+                format!("{} works, and has followed another primary, or none, for {bound_ms} ms", names.of(server));
+            Reason::new(text).involves([server, primary.1]).cites([takeover_step])
         });
 
         let waits = self.requests.values_mut().filter(|request| is_waiting(request)).map(|request| {
             let premise = group.and_then(|group| group.premise_of(&health, request.client, request.op));
-            (request.client, &mut request.deadline, premise)
+            ((request.client, request.began.step), &mut request.deadline, premise)
         });
-        liveness::judge(board, &AVAILABILITY, at, waits, |names, client, bound_ms| {
-            format!("{} has waited for more than {bound_ms} ms, although enough servers work", names.of(client))
+        liveness::judge(board, &AVAILABILITY, at, waits, |names, (client, step), bound_ms| {
+            let text =
+                format!("{} has waited for more than {bound_ms} ms, although enough servers work", names.of(client));
+            Reason::new(text).involves([client, primary.1]).cites([step])
         });
     }
 }

@@ -1,10 +1,9 @@
 //! Replication lag: the age of the oldest entry that a replica lacks.
 
-use std::collections::VecDeque;
-
+use algorithms::bounded::LastN;
 use sim::{NodeId, World};
 
-use super::{Node, Position};
+use crate::single_leader::{Node, Position};
 
 /// So many of the primary's entries are remembered with their times.
 const KEPT: usize = 64;
@@ -20,11 +19,11 @@ pub(super) type Lags = [Option<u64>; SERVERS_MAX];
 #[derive(Clone, Debug, Default)]
 pub(super) struct LagMeter {
     /// The last entries of the primary, and when each was written, in µs.
-    written: VecDeque<(Position, u64)>,
+    written: LastN<(Position, u64), KEPT>,
     /// Since when each server lacks something that the primary has, in µs.
     behind_us: Lags,
     peaks: Lags,
-    pub samples: VecDeque<(u64, Lags)>,
+    pub samples: LastN<(u64, Lags), PARTS>,
     pub max_us: u64,
 }
 
@@ -39,8 +38,7 @@ impl LagMeter {
     pub fn ends(&mut self, now_us: u64, node: NodeId, primary: NodeId, end: Position) {
         if node == primary {
             if self.written.back().is_none_or(|last| last.0 < end) {
-                self.written.push_back((end, now_us));
-                self.written.drain(..self.written.len().saturating_sub(KEPT));
+                self.written.push((end, now_us));
                 self.behind_us.iter_mut().for_each(|since| *since = since.or(Some(now_us)));
             }
             self.behind_us[node.index()] = None;
@@ -69,8 +67,7 @@ impl LagMeter {
             *lag = (node != primary && world.is_up(node)).then(|| lag.unwrap_or(0).max(lag_us));
             self.max_us = self.max_us.max(lag.unwrap_or(0));
         }
-        self.samples.push_back((part_us, lags));
-        self.samples.drain(..self.samples.len().saturating_sub(PARTS));
+        self.samples.push((part_us, lags));
     }
 }
 

@@ -2,7 +2,7 @@
 
 use sim::{NodeId, Set};
 
-use super::{Node, Op};
+use crate::chain::{Node, Op};
 use crate::liveness::{Health, Premise};
 
 /// A client retries at least this often, in µs, even if its clock is slow.

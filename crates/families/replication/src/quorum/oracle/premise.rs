@@ -1,9 +1,9 @@
 //! The premises of Termination and Convergence: the nodes and links that each wait depends on, and the time that it may take.
 
-use sim::{NodeId, Presence, Set, World};
+use sim::{NodeId, Presence, Set, World, cell};
 
-use super::{Cell, Config, Node, Op, Timer, Version};
 use crate::liveness::{Health, Premise};
+use crate::quorum::{Cell, Config, Node, Op, Timer, Version};
 
 /// The number of replicas that an operation needs under these settings.
 pub(super) fn replicas_needed(config: &Config, op: Op) -> usize {
@@ -33,13 +33,12 @@ pub(super) fn of_operation(health: &Health<'_, Node>, client: NodeId, needed: us
 
 /// The version of a key on a replica's disk.
 pub(super) fn on_disk(world: &World<Node>, replica: NodeId, key: u64) -> Option<Version> {
-    let Some(Cell::Table(table)) = world.disk(replica).cell("table") else { return None };
-    table.get(&key).map(|stored| stored.version)
+    cell!(world.disk(replica), Cell::Table)?.get(&key).map(|stored| stored.version)
 }
 
 /// The replicas for which a server's disk keeps this version of a key, or a newer one, as a hint.
 fn hinted_for(world: &World<Node>, server: NodeId, key: u64, version: Version) -> Vec<NodeId> {
-    let Some(Cell::Hints(hints)) = world.disk(server).cell("hints") else { return Vec::new() };
+    let Some(hints) = cell!(world.disk(server), Cell::Hints) else { return Vec::new() };
     let covering = hints.iter().filter(|((_, hinted), stored)| *hinted == key && stored.version >= version);
     covering.map(|((replica, _), _)| *replica).collect()
 }

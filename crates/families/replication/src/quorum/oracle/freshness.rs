@@ -3,8 +3,7 @@
 //! A write is *superseded* once another write of its key has begun after its acknowledgement and has been acknowledged too. A read
 //! is stale if it returns a write that was superseded before the read began.
 
-use std::collections::VecDeque;
-
+use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 
 /// The number of writes that are remembered for each key.
@@ -20,17 +19,14 @@ struct Write {
 /// The latest writes of one key.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Writes {
-    recent: VecDeque<Write>,
+    recent: LastN<Write, WRITES_MAX>,
     /// Writes that were acknowledged before this step are superseded. `None` until a write is acknowledged.
     pub barrier: Option<u64>,
 }
 
 impl Writes {
     pub fn begin(&mut self, origin: Origin, step: u64) {
-        if self.recent.len() == WRITES_MAX {
-            self.recent.pop_front();
-        }
-        self.recent.push_back(Write { origin, began_step: step, acked_step: None });
+        self.recent.push(Write { origin, began_step: step, acked_step: None });
     }
 
     pub fn acknowledge(&mut self, origin: Origin, began_step: u64, step: u64) {

@@ -1,18 +1,18 @@
 //! What clients have asked and were told. Each client's posts are one key: its value is the newest post, its version their number.
 
-use std::collections::VecDeque;
 use std::rc::Rc;
 
+use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 use check::At;
 use check::transcript::{CALLS_MAX, Call, Datum};
 use sim::{Command, Event, NodeId, Record, World};
 
-use super::{Msg, Node, Note, Posts};
+use crate::single_leader::{Msg, Node, Note, Posts};
 
 /// The latest operations, without their words.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Calls(pub VecDeque<(Origin, Rc<Call>)>);
+pub(crate) struct Calls(pub LastN<(Origin, Rc<Call>), CALLS_MAX>);
 
 fn datum(client: NodeId, posts: Option<&Posts>) -> Datum {
     let (value, count) = (posts.map(|posts| posts.newest.number as i64), posts.map_or(0, |posts| posts.count));
@@ -44,10 +44,7 @@ impl Calls {
                 let post = Datum { key: client.0.into(), value: Some(origin.number as i64), version: None };
                 let data = if writes { vec![post] } else { Vec::new() };
                 let call = Call { client, writes, data, asked: at, ended: None, answered: false, words: String::new() };
-                if self.0.len() == CALLS_MAX {
-                    self.0.pop_front();
-                }
-                self.0.push_back((origin, Rc::new(call)));
+                self.0.push((origin, Rc::new(call)));
             }
         }
     }

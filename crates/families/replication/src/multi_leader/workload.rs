@@ -1,0 +1,33 @@
+//! The writes that servers generate by themselves.
+
+use sim::Fx;
+
+use super::{Leader, Timer};
+
+/// RNG stream ids.
+const DRAW_WRITE: u32 = 1;
+const DRAW_WORD: u32 = 2;
+
+/// The titles of generated writes.
+const WORDS: [&str; 8] = ["Home", "Start", "Welcome", "News", "About", "Shop", "Index", "Hello"];
+
+impl Leader {
+    /// Sets the timer for the next generated write, unless it is running.
+    pub(super) fn schedule_write(&mut self, fx: &mut Fx<'_, Self>) {
+        let write_us = fx.config().write_us;
+        if write_us > 0 && !self.writes {
+            let after_us = fx.draw(DRAW_WRITE, write_us / 2, write_us + write_us / 2);
+            fx.set_timer(Timer::Write, after_us);
+            self.writes = true;
+        }
+    }
+
+    /// Writes a random title, unless the workload has been switched off.
+    pub(super) fn on_write_timer(&mut self, fx: &mut Fx<'_, Self>) {
+        self.writes = false;
+        if fx.config().write_us > 0 {
+            let word = WORDS[fx.draw(DRAW_WORD, 0, WORDS.len() as u64 - 1) as usize];
+            self.write(word.to_owned(), fx);
+        }
+    }
+}
