@@ -194,12 +194,13 @@ impl ElectionOracle {
             self.board.violate_with(&FENCED, at, |names| {
                 let writer = names.of(write.from);
                 let (successor, newer_step) = self.highest_write.unzip();
+                let expired_step = term_of(&self.terms, write.from, token).and_then(|term| term.expired_step);
                 Reason::new(format!("db applies a write from {writer} with token {token} after seeing token {highest}"))
                     .blames([write.to])
                     .involves([write.from])
                     .involves(successor)
                     .cites(newer_step)
-                    .cites(sent_step)
+                    .cites(expired_step.or(sent_step))
             });
         } else if token > highest {
             (self.highest, self.highest_write) = (token, Some((write.from, at.step)));

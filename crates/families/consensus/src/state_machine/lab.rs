@@ -144,7 +144,7 @@ impl Lab for MachineLab {
                 }
                 Some(Node::Log(log)) => {
                     node.role = "log".into();
-                    let last = log.entries.last().map(|last| format!("entry {}: {}", log.last_index(), last.op.name()));
+                    let last = log.entries.back().map(|last| format!("entry {}: {}", log.last_index(), last.op.name()));
                     node.remark = Some(last.unwrap_or_else(|| "no commands yet".into()));
                 }
                 None => {}

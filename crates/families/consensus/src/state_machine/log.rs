@@ -1,5 +1,6 @@
 //! The log gives each command one index, and hands out only what is on its disk.
 
+use algorithms::bounded::LastN;
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Cell, Input, Machine, Msg, Node, Note, Op, Serial};
@@ -25,7 +26,7 @@ impl Snapshot {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Log {
     pub snapshot: Snapshot,
-    pub entries: Vec<Input>,
+    pub entries: LastN<Input, ENTRIES_MAX>,
 }
 
 impl Log {
@@ -42,9 +43,7 @@ impl Log {
         if self.snapshot.covers(&input) || self.entries.iter().any(covers) {
             return;
         }
-        self.entries.push(input);
-        if self.entries.len() > ENTRIES_MAX {
-            let oldest = self.entries.remove(0);
+        if let Some(oldest) = self.entries.push(input) {
             self.snapshot.index += 1;
             self.snapshot.machine.apply(oldest.op, oldest.time_ms);
             self.snapshot.serials.insert(oldest.origin, oldest.serial);
@@ -59,7 +58,7 @@ impl Log {
     fn send_after(&self, index: u64, replica: NodeId, fx: &mut Fx<'_, Node>) {
         let after = index.max(self.snapshot.index);
         let snapshot = (index < after).then(|| self.snapshot.clone());
-        let entries = self.entries[(after - self.snapshot.index) as usize..].to_vec();
+        let entries = self.entries.range((after - self.snapshot.index) as usize..).copied().collect();
         fx.send_durable(replica, Msg::Entries { after, snapshot, entries });
     }
 }

@@ -147,8 +147,8 @@ impl MachineOracle {
 
     /// Checks the newest entry of a log that `node` writes to disk.
     fn saved(&mut self, at: At, node: NodeId, log: &Log) {
-        let Some((newest, earlier)) = log.entries.split_last() else { return };
-        if earlier.contains(newest) || log.snapshot.covers(newest) {
+        let Some(newest) = log.entries.back() else { return };
+        if log.entries.iter().rev().skip(1).any(|earlier| earlier == newest) || log.snapshot.covers(newest) {
             self.board.violate_with(&ONCE, at, |names| {
                 let (index, op, origin) = (log.last_index(), newest.op.name(), names.of(newest.origin));
                 let original = self.appended.iter().find(|(input, _)| input == newest);

@@ -94,7 +94,7 @@ impl Liveness {
             } else {
                 Some(NO_MAJORITY)
             };
-            self.expect_leader(board, at, obstacle, led, net.nodes().filter(|&node| world.is_up(node)));
+            self.expect_leader(board, at, obstacle, led, net.nodes());
             self.steady.look(at, net.is_whole(world), disturbed);
         }
         if let Some(node) = record.event.node() {
