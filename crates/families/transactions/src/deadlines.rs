@@ -10,17 +10,30 @@ pub(crate) type Allowance = Result<u64, &'static str>;
 /// The reason to suspend a wait while [`check::works::Backlogs`] lists a disk that it depends on.
 pub(crate) const BACKLOG: &str = "a disk is still catching up after a fault";
 
+/// Something that is outstanding.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Wait<K> {
+    pub key: K,
+    pub allowance: Allowance,
+    /// The nodes that a missed deadline involves, such as a client and its server.
+    pub nodes: [NodeId; 2],
+    /// The step that a missed deadline cites, such as the request. Only the value at the start of the deadline is used.
+    pub step: u64,
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Deadline {
     since_us: u64,
     bound_us: u64,
+    nodes: [NodeId; 2],
+    step: u64,
 }
 
 /// One deadline per key, so that a suspended wait does not hide an overdue one.
 #[derive(Clone, Debug)]
 pub(crate) struct Deadlines<K> {
     property: Property,
-    /// The two halves of a violation's reason; see [`Board::wait`].
+    /// The two halves of a violation's reason; see [`Board::wait_for`].
     premise: &'static str,
     missing: &'static str,
     running: Map<K, Deadline>,
@@ -33,12 +46,13 @@ impl<K: Ord> Deadlines<K> {
 
     /// Takes everything that is outstanding, and puts the earliest deadline on the board. A running deadline never gets
     /// shorter, because timers and queued writes outlive the setting that they started under.
-    pub fn update(&mut self, board: &mut Board, at: At, outstanding: impl IntoIterator<Item = (K, Allowance)>) {
+    pub fn update(&mut self, board: &mut Board, at: At, outstanding: impl IntoIterator<Item = Wait<K>>) {
         let (mut running, mut suspended) = (Map::new(), None);
-        for (key, allowance) in outstanding {
+        for Wait { key, allowance, nodes, step } in outstanding {
             match allowance {
                 Ok(bound_us) => {
-                    let old = self.running.get(&key).copied().unwrap_or(Deadline { since_us: at.time_us, bound_us });
+                    let new = Deadline { since_us: at.time_us, bound_us, nodes, step };
+                    let old = self.running.get(&key).copied().unwrap_or(new);
                     running.insert(key, Deadline { bound_us: bound_us.max(old.bound_us), ..old });
                 }
                 Err(why) => suspended = suspended.or(Some(why)),
@@ -47,8 +61,8 @@ impl<K: Ord> Deadlines<K> {
         self.running = running;
         board.meet(&self.property);
         if let Some(first) = self.running.values().min_by_key(|it| it.since_us + it.bound_us) {
-            let since = At { time_us: first.since_us, ..at };
-            board.wait(&self.property, since, first.bound_us, self.premise, self.missing);
+            let since = At { step: first.step, time_us: first.since_us };
+            board.wait_for(&self.property, since, first.bound_us, self.premise, self.missing, first.nodes);
         } else if let Some(why) = suspended {
             board.excuse(&self.property, why);
         }
@@ -89,12 +103,14 @@ mod tests {
     use super::*;
 
     const LIVE: Property = Property::eventually("live", "Live", "It ends");
+    const NODES: [NodeId; 2] = [NodeId(0), NodeId(1)];
 
     /// The board after these updates, each at a time in µs.
     fn after(updates: &[(u64, &[(char, Allowance)])]) -> Board {
-        let (mut board, mut deadlines) = (Board::new(&[LIVE], Names::servers(1)), Deadlines::new(LIVE, "", ""));
+        let (mut board, mut deadlines) = (Board::new(&[LIVE], Names::servers(2)), Deadlines::new(LIVE, "", ""));
         for &(time_us, outstanding) in updates {
-            deadlines.update(&mut board, at(time_us), outstanding.iter().copied());
+            let wait = |&(key, allowance)| Wait { key, allowance, nodes: NODES, step: 100 + time_us };
+            deadlines.update(&mut board, at(time_us), outstanding.iter().map(wait));
         }
         board
     }
@@ -114,6 +130,12 @@ mod tests {
         assert!(is_due_at(&after(&[(0, &[('a', Ok(10)), ('b', Ok(10))]), (5, &[('b', Ok(10))])]), 10));
         assert!(is_due_at(&after(&[(0, &[('a', Ok(10))]), (4, &[('a', Err("down"))]), (5, &[('a', Ok(10))])]), 15));
         assert_eq!(after(&[(0, &[('a', Ok(10))]), (5, &[])]).status(&LIVE, 99), Status::Met);
+    }
+
+    #[test]
+    fn a_missed_deadline_cites_its_nodes_and_its_first_step() {
+        let citations = after(&[(1, &[('a', Ok(10))]), (5, &[('a', Ok(10))])]).citations(&LIVE, 99).unwrap();
+        assert_eq!((citations.involved, citations.steps), (NODES.to_vec(), vec![101]));
     }
 
     #[test]

@@ -5,9 +5,7 @@
 
 mod commitment;
 mod deadlines;
-#[cfg(test)]
-#[path = "common/mutants.rs"]
-mod mutants;
+mod outages;
 
 pub mod two_phase_commit;
 
@@ -20,3 +18,15 @@ pub mod idempotency;
 pub mod distributed_lock;
 
 pub mod lock_ordering;
+
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[
+        &two_phase_commit::ENTRY,
+        &three_phase_commit::ENTRY,
+        &saga::ENTRY,
+        &idempotency::ENTRY,
+        &distributed_lock::ENTRY,
+        &lock_ordering::ENTRY,
+    ]);
+}

@@ -9,24 +9,19 @@
 //! abort and presumed commit.
 
 mod account;
-mod changes;
 pub(crate) mod lab;
 mod log;
+pub(crate) mod oracle;
 mod panes;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod scope;
-mod witness;
-mod words;
+pub(crate) mod words;
 pub(crate) mod workload;
 
 use sim::{Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Shared};
 
 pub(crate) use account::Account;
 pub(crate) use log::{CoordinatorLog, Records};
-pub(crate) use witness::{
-    ATOMIC_COMMITMENT, COMMIT_NEEDS_ALL, EXACT_BALANCES, LEARNED_FROM_PEER, Lock, Recovery, STRICTNESS, TERMINATION,
-    Witness, linked, teller,
-};
 
 pub(crate) const COORDINATOR: NodeId = NodeId(0);
 
@@ -73,13 +68,13 @@ pub(crate) trait Commitment:
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub(crate) struct Config<B: Flags> {
-    #[param]
+    #[param(title = "Participants", default = 4, bounds = 2..=8)]
     pub participants: u32,
     /// How long a participant in doubt waits before it asks for the decision.
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Timeout", default = 150, bounds = 10..=10_000)]
     pub timeout_us: u64,
     /// The mean time between random transfers; 0 for none.
-    #[param("transfer-every-ms")]
+    #[param("transfer-every-ms", title = "Transfer interval (0 = off)", default = 120, bounds = 0..=60_000, live)]
     pub workload_us: u64,
     pub bugs: B,
 }
@@ -204,31 +199,32 @@ pub(crate) enum Reason {
     TotalFailure,
 }
 
+/// The events that nodes report for narration, hints and scripts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 pub(crate) enum Note {
-    /// The coordinator asks for votes.
+    /// The coordinator has begun a transaction and asked for votes.
     Began { tx: Tx, parts: Parts },
-    /// The coordinator counts a yes.
+    /// The coordinator has counted a yes vote; these participants have not voted yet.
     Counted { tx: Tx, missing: Vec<NodeId> },
-    /// A node decides.
+    /// A node has committed or aborted.
     #[named(if *commit { "committed" } else { "aborted" })]
     Decided { tx: Tx, commit: bool, why: Reason },
-    /// Everybody has acknowledged, and the coordinator forgets.
+    /// All participants have acknowledged the decision, so the coordinator drops its record.
     Ended { tx: Tx },
-    /// A participant votes yes and locks its account.
+    /// A participant has locked its account and voted yes.
     Prepared { tx: Tx },
-    /// A participant boots, and its disk says that it has voted yes.
+    /// A participant has restarted and found a prepared transaction in its log.
     InDoubt { tx: Tx },
-    /// Somebody asks everybody for the outcome.
+    /// A node has sent a decision request to the others.
     Asked { tx: Tx },
-    /// All other participants have said that they are in doubt too, and the coordinator has said nothing.
+    /// All peers are in doubt too, and the coordinator has not answered.
     Blocked { tx: Tx },
-    /// A coordinator tells that everybody has voted yes, before it commits.
+    /// 3PC: the coordinator or its replacement has sent a pre-commit.
     PreCommits { tx: Tx },
-    /// A participant has heard that everybody has voted yes.
+    /// 3PC: a participant has logged a pre-commit.
     PreCommitted { tx: Tx },
-    /// A participant has lost its coordinator and wants another one.
+    /// 3PC: a participant has timed out and asked `leader` to replace the coordinator.
     Elected { tx: Tx, leader: NodeId },
-    /// A participant takes the coordinator's place.
+    /// 3PC: a participant has replaced the coordinator and started the termination protocol.
     TookOver { tx: Tx },
 }

@@ -1,95 +1,82 @@
-//! What happens in atomic commitment, in words.
+//! Narration: one sentence for each step of two-phase and three-phase commit.
 
-use super::{COORDINATOR, Commitment, Msg, Note, Parts, Reason, Ret};
 use lab::prelude::*;
 
-/// What a transaction does: "n2 −10, n3 +10".
-pub fn changes(parts: &Parts, names: &Names) -> String {
-    let each = |(&node, &by): (&NodeId, &i64)| {
-        format!("{} {}{}", names.of(node), if by < 0 { "−" } else { "+" }, by.unsigned_abs())
+use super::{COORDINATOR, Commitment, Msg, Note, Parts, Reason, Ret, Tx};
+
+/// A transaction's display name, such as "T3".
+pub(crate) fn tx_name(tx: Tx) -> String {
+    format!("T{tx}")
+}
+
+pub(super) const fn decision_name(commit: bool) -> &'static str {
+    if commit { "commit" } else { "abort" }
+}
+
+/// Lists a transaction's changes: "n2 −10, n3 +10".
+pub(super) fn describe_parts(parts: &Parts, names: &Names) -> String {
+    let describe = |(&node, &change): (&NodeId, &i64)| {
+        let sign = if change < 0 { "−" } else { "+" };
+        format!("{} {sign}{}", names.of(node), change.unsigned_abs())
     };
-    parts.iter().map(each).collect::<Vec<_>>().join(", ")
+    parts.iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
-/// A step in which a node acts.
-pub fn tell<P: Commitment>(record: &Record<P>, names: &Names) -> Narration {
-    let text = told(
-        record,
-        names,
-        |note, me| Some(tell_note(note, me, names)),
-        |me| match &record.event {
-            Event::Boot(_) => (format!("{me} starts"), Weight::Routine),
-            Event::Deliver { id, msg } => (tell_delivery(names.of(id.from), me, msg), Weight::Routine),
-            Event::Command(Command::Request { .. }) => {
-                (format!("{me} {}", tell_refusal(record.reply())), Weight::Event)
-            }
-            Event::Command(_) => (format!("{me} restarts with nothing in doubt"), Weight::Event),
-            _ => (format!("{me} resends what has not been acknowledged"), Weight::Routine),
-        },
-    );
+pub(super) fn narrate<P: Commitment>(record: &Record<P>, names: &Names) -> Narration {
+    let at_coordinator = record.event.node() == Some(COORDINATOR);
     let label = record.notes().last().map(|note| note.name().to_owned());
-    Narration::new(text).labelled(label).counted(topic(record))
+    from_notes(record, |note| narrate_note(note, at_coordinator, names))
+        .unwrap_or_else(|| narrate_event(record, names))
+        .labelled(label)
+        .counted(topic(&record.event))
 }
 
-fn topic<P: Commitment>(record: &Record<P>) -> Topic {
-    match record.event {
-        Event::Deliver { msg: Msg::Ack { .. }, .. } => ("acknowledgement", "acknowledgements"),
-        Event::Deliver {
-            msg: Msg::DecisionRequest { .. } | Msg::InDoubtToo { .. } | Msg::StateRequest { .. } | Msg::Recovered { .. },
-            ..
-        } => ("question", "questions"),
-        _ => OTHER,
-    }
-}
-
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+fn narrate_note(note: &Note, at_coordinator: bool, names: &Names) -> Narration {
     match note {
         Note::Began { tx, parts } => {
-            let (all, changes) = (names.list(parts.keys()), changes(parts, names));
-            (format!("{me} begins T{tx} ({changes}) and asks {all} for their votes"), Weight::Event)
+            let changes = describe_parts(parts, names);
+            event(format!("begins T{tx} ({changes}) and asks {} for their votes", names.list(parts.keys())))
         }
-        Note::Counted { tx, missing } if missing.is_empty() => (format!("{me} has every vote on T{tx}"), Weight::Event),
+        Note::Counted { tx, missing } if missing.is_empty() => event(format!("has every vote on T{tx}")),
         Note::Counted { tx, missing } => {
-            let waits = if missing.len() == 1 { "has" } else { "have" };
-            (format!("{me} counts a yes to T{tx}; {} {waits} yet to vote", names.list(missing)), Weight::Event)
+            let have = if missing.len() == 1 { "has" } else { "have" };
+            event(format!("counts a yes to T{tx}; {} {have} yet to vote", names.list(missing)))
         }
         Note::Decided { tx, commit, why } => {
-            let what = if *commit { "commits" } else { "aborts" };
-            let weight = if me == names.of(COORDINATOR) { Weight::Milestone } else { Weight::Event };
-            (format!("{me} {what} T{tx}: {}", tell_why(why, names)), weight)
+            let verb = decision_name(*commit);
+            let weight = if at_coordinator { Weight::Milestone } else { Weight::Event };
+            let narration = Narration::of(weight, format!("{verb}s T{tx}")).because(describe_reason(why, names));
+            // The other reasons speak of a single node: "its account is locked".
+            if matches!(why, Reason::Told(_)) { narration.plural(format!("{verb} T{tx}")) } else { narration }
         }
-        Note::Ended { tx } => (format!("{me} forgets T{tx}: every participant has acknowledged it"), Weight::Event),
-        Note::Prepared { tx } => (format!("{me} votes yes to T{tx} and locks its account"), Weight::Event),
-        Note::InDoubt { tx } => {
-            let text =
-                format!("{me} boots in doubt: its disk says that it has voted yes to T{tx}; it asks for the outcome");
-            (text, Weight::Milestone)
+        Note::Ended { tx } => event(format!("forgets T{tx}")).because("every participant has acknowledged it"),
+        Note::Prepared { tx } => event(format!("votes yes to T{tx} and locks its account"))
+            .plural(format!("vote yes to T{tx} and lock their accounts")),
+        Note::InDoubt { tx } => milestone("boots in doubt")
+            .because(format!("its disk says that it has voted yes to T{tx}; it asks for the outcome")),
+        Note::Asked { tx } if at_coordinator => {
+            event(format!("has no outcome for T{tx} on its disk, and asks the others"))
         }
-        Note::Asked { tx } if me == names.of(COORDINATOR) => {
-            (format!("{me} has no outcome for T{tx} on its disk, and asks the others"), Weight::Event)
-        }
-        Note::Asked { tx } => (format!("{me} has waited for the outcome of T{tx}, and asks the others"), Weight::Event),
-        Note::Blocked { tx } => {
-            let silent = names.of(COORDINATOR);
-            let text = format!("{me} is blocked: all others have voted yes to T{tx} too, and {silent} is silent");
-            (text, Weight::Milestone)
-        }
-        Note::PreCommits { tx } => {
-            (format!("{me} tells the others that everybody has voted yes to T{tx}"), Weight::Event)
-        }
+        Note::Asked { tx } => event(format!("has waited for the outcome of T{tx}, and asks the others"))
+            .plural(format!("have waited for the outcome of T{tx}, and ask the others")),
+        Note::Blocked { tx } => milestone("is blocked")
+            .because(format!("all others have voted yes to T{tx} too, and {} is silent", names.of(COORDINATOR))),
+        Note::PreCommits { tx } => event(format!("tells the others that everybody has voted yes to T{tx}")),
         Note::PreCommitted { tx } => {
-            (format!("{me} is pre-committed: it knows that everybody has voted yes to T{tx}"), Weight::Event)
+            event("is pre-committed").because(format!("it knows that everybody has voted yes to T{tx}"))
         }
         Note::Elected { tx, leader } => {
-            (format!("{me} has lost its coordinator for T{tx}, and elects {}", names.of(*leader)), Weight::Event)
+            let leader = names.of(*leader);
+            event(format!("has lost its coordinator for T{tx}, and elects {leader}"))
+                .plural(format!("have lost their coordinator for T{tx}, and elect {leader}"))
         }
         Note::TookOver { tx } => {
-            (format!("{me} takes the coordinator’s place for T{tx}, and asks how the others stand"), Weight::Milestone)
+            milestone(format!("takes the coordinator’s place for T{tx}, and asks how the others stand"))
         }
     }
 }
 
-fn tell_why(why: &Reason, names: &Names) -> String {
+fn describe_reason(why: &Reason, names: &Names) -> String {
     match why {
         Reason::AllYes => "every participant has voted yes".into(),
         Reason::No(node) => format!("{} has voted no", names.of(*node)),
@@ -112,31 +99,59 @@ fn tell_why(why: &Reason, names: &Names) -> String {
     }
 }
 
-fn tell_delivery(from: &str, me: &str, msg: &Msg) -> String {
-    match msg {
-        Msg::Prepare { tx, .. } => format!("{from} asks {me} once more for its vote on T{tx}"),
-        Msg::Vote { tx, yes } => {
-            format!("{me} hears {from}’s {} to T{tx}, too late to matter", if *yes { "yes" } else { "no" })
-        }
-        Msg::Decision { tx, commit } => {
-            format!("{from} tells {me} to {} T{tx}, which it knows", if *commit { "commit" } else { "abort" })
-        }
-        Msg::Ack { tx, .. } => format!("{me} hears that {from} has the outcome of T{tx} on disk"),
-        Msg::DecisionRequest { tx } => format!("{from} asks {me} for the outcome of T{tx}"),
-        Msg::InDoubtToo { tx } => format!("{from} tells {me} that it is in doubt about T{tx} too"),
-        Msg::PreCommit { tx } => format!("{from} tells {me} once more that everybody has voted yes to T{tx}"),
-        Msg::PreCommitted { tx } => format!("{from} tells {me} that it is pre-committed for T{tx}"),
-        Msg::Elect { tx } => format!("{from} wants {me} in the coordinator’s place for T{tx}"),
-        Msg::Recovered { tx, .. } => format!("{from} tells {me} that it has crashed too, and is in doubt about T{tx}"),
-        Msg::StateRequest { tx } => format!("{from} asks {me} how it stands with T{tx}"),
+/// Narrates a step that has no notes.
+fn narrate_event<P: Commitment>(record: &Record<P>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => narrate_delivery(msg, names.of(id.from), names.of(id.to)),
+        Event::Command(Command::Request { .. }) => narrate_refusal(record.reply()),
+        Event::Command(_) => event("restarts with nothing in doubt").plural("restart with nothing in doubt"),
+        _ => routine("resends what has not been acknowledged"),
     }
 }
 
-const fn tell_refusal(answer: Option<&Ret>) -> &'static str {
-    match answer {
-        Some(Ret::NotTheCoordinator) => "begins no transactions; only the coordinator does",
-        Some(Ret::NoSuchAccounts) => "refuses a transfer: it names an account twice, or one that is not there",
-        Some(Ret::Busy) => "refuses a transfer: too many transactions are open",
-        Some(Ret::Decided { .. }) | None => "is down and does not answer",
+fn narrate_delivery(msg: &Msg, from: &str, to: &str) -> Narration {
+    let by_sender = |action: String| routine(action).by(from);
+    match *msg {
+        Msg::Prepare { tx, .. } => by_sender(format!("asks {to} once more for its vote on T{tx}")),
+        Msg::Vote { tx, yes } => {
+            let vote = if yes { "yes" } else { "no" };
+            routine(format!("hears {from}’s {vote} to T{tx}, too late to matter"))
+        }
+        Msg::Decision { tx, commit } => {
+            by_sender(format!("tells {to} to {} T{tx}, which it knows", decision_name(commit)))
+        }
+        Msg::Ack { tx, .. } => routine(format!("hears that {from} has the outcome of T{tx} on disk")),
+        Msg::DecisionRequest { tx } => by_sender(format!("asks {to} for the outcome of T{tx}")),
+        Msg::InDoubtToo { tx } => by_sender(format!("tells {to} that it is in doubt about T{tx} too")),
+        Msg::PreCommit { tx } => by_sender(format!("tells {to} once more that everybody has voted yes to T{tx}")),
+        Msg::PreCommitted { tx } => by_sender(format!("tells {to} that it is pre-committed for T{tx}")),
+        Msg::Elect { tx } => by_sender(format!("wants {to} in the coordinator’s place for T{tx}")),
+        Msg::StateRequest { tx } => by_sender(format!("asks {to} how it stands with T{tx}")),
+        Msg::Recovered { tx, .. } => {
+            by_sender(format!("tells {to} that it has crashed too, and is in doubt about T{tx}"))
+        }
+    }
+}
+
+fn narrate_refusal(reply: Option<&Ret>) -> Narration {
+    match reply {
+        Some(Ret::NotTheCoordinator) => event("begins no transactions; only the coordinator does"),
+        Some(Ret::NoSuchAccounts) => {
+            event("refuses a transfer").because("it names an account twice, or one that is not there")
+        }
+        Some(Ret::Busy) => event("refuses a transfer").because("too many transactions are open"),
+        Some(Ret::Decided { .. }) | None => event("is down and does not answer"),
+    }
+}
+
+fn topic<P: Commitment>(trigger: &Event<P>) -> Topic {
+    let Event::Deliver { msg, .. } = trigger else { return OTHER };
+    match msg {
+        Msg::Ack { .. } => ("acknowledgement", "acknowledgements"),
+        Msg::DecisionRequest { .. } | Msg::InDoubtToo { .. } | Msg::StateRequest { .. } | Msg::Recovered { .. } => {
+            ("question", "questions")
+        }
+        _ => OTHER,
     }
 }

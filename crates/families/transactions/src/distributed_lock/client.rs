@@ -1,6 +1,6 @@
 //! A client waits for the lock, then loops: check the lease, prepare a write, send it.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
 
 use super::{Answer, DATABASE, Msg, Node, Note, Op, Owner, Timer};
 
@@ -33,7 +33,9 @@ pub(super) struct Client {
 }
 
 fn broadcast(msg: &Msg, fx: &mut Fx<'_, Node>) {
-    fx.config().stores().for_each(|store| fx.send(store, msg.clone()));
+    for store in fx.config().stores() {
+        fx.send(store, msg.clone());
+    }
 }
 
 impl Client {
@@ -57,12 +59,16 @@ impl Client {
             return fx.set_timer(Timer::Retry, backoff_us);
         }
         let waited_us = now_us - *self.waiting_since_us.get_or_insert(now_us);
-        let stale_us = if config.bugs.stale_now { waited_us } else { 0 };
-        if waited_us - stale_us >= config.deadline_us {
+        if waited_us >= config.deadline_us && !bug!(fx, stale_now) {
             return self.rest(Note::TimedOut, fx);
         }
         self.asked_us = now_us;
-        broadcast(&Msg::Acquire { owner: self.owner, stale_us }, fx);
+        if bug!(fx, stale_now) {
+            // The request carries the time at which the wait began.
+            broadcast(&Msg::Acquire { owner: self.owner, stale_us: waited_us }, fx);
+        } else {
+            broadcast(&Msg::Acquire { owner: self.owner, stale_us: 0 }, fx);
+        }
         fx.set_timer(Timer::Retry, config.ttl_us / 3);
     }
 
@@ -91,6 +97,17 @@ impl Client {
         fx.set_timer(Timer::Retry, REST_US);
     }
 
+    /// The stores have refused a renewal, or the database has rejected a write.
+    fn on_lease_lost(&mut self, fx: &mut Fx<'_, Node>) {
+        if bug!(fx, silent_renewal_loss) {
+            // The code that does the work is never told.
+            return;
+        }
+        if self.lease.is_some() {
+            self.rest(Note::Lost, fx);
+        }
+    }
+
     /// Sends the write that is ready, and starts the next one if the lease leaves time for it. A pause between that check and
     /// the write is what no client can guard against.
     fn work(&mut self, fx: &mut Fx<'_, Node>) {
@@ -98,7 +115,7 @@ impl Client {
         let (now_us, config) = (fx.monotonic_us(), fx.config());
         let work_us = config.ttl_us / WRITES_PER_TTL;
         fx.send(DATABASE, Msg::Write(lease.token));
-        if now_us + work_us >= lease.until_us && !config.bugs.silent_renewal_loss {
+        if now_us + work_us >= lease.until_us && !bug!(fx, silent_renewal_loss) {
             self.rest(Note::Lost, fx);
         } else if config.hold_us > 0 && now_us >= lease.since_us + config.hold_us {
             self.rest(Note::Released, fx);
@@ -143,7 +160,6 @@ impl Actor<Node> for Client {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         let config = fx.config();
-        let listens = self.lease.is_some() && !config.bugs.silent_renewal_loss;
         match msg {
             Msg::Answer(Answer { owner, round, token }) if (owner, round) == (self.owner, self.round) => {
                 self.answers.insert(from, token);
@@ -152,15 +168,15 @@ impl Actor<Node> for Client {
                     self.granted(fx);
                 } else if self.lease.is_none() && token.is_none() {
                     fx.set_timer(Timer::Retry, config.retry_us);
-                } else if listens && self.answers.len() - yes >= config.quorum() {
-                    self.rest(Note::Lost, fx);
+                } else if self.answers.len() - yes >= config.quorum() {
+                    self.on_lease_lost(fx);
                 }
             }
             // A grant that comes too late would block everybody for a whole TTL.
             Msg::Answer(Answer { owner, token: Some(_), .. }) if owner != self.owner => {
                 broadcast(&Msg::Release(owner), fx);
             }
-            Msg::Rejected(token) if listens && token == self.token => self.rest(Note::Lost, fx),
+            Msg::Rejected(token) if token == self.token => self.on_lease_lost(fx),
             _ => {}
         }
     }

@@ -2,9 +2,9 @@
 
 use lab::prelude::*;
 
-use super::oracle::{LockOracle, METRICS, bound_us};
-use super::store::Duty;
-use super::{Answer, Bugs, Config, DATABASE, Msg, Node, Note, Op, PRIMARY, Timer, Topology, panes};
+use super::oracle::{LockMetrics, LockOracle, bound_us};
+use super::store::Role;
+use super::{Bugs, Config, DATABASE, Msg, Node, Note, Op, PRIMARY, Topology, panes, words};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry {
@@ -69,17 +69,13 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::ASYNC_FAILOVER).with(&[("store", Setting::number(Topology::Replicated as u64))]),
     ],
     params: &[
-        live(switch("fencing", "Fencing", true)),
-        choice(
-            "store",
-            "Lock store",
-            &[("single", "single store"), ("replicated", "primary and replica"), ("majority", "majority of three")],
-        ),
-        params::number("ttl-ms", "Lease TTL", 5_000, (500, 60_000), "ms"),
-        params::number("skew-ms", "Clock skew allowance", 100, (0, 250), "ms"),
-        params::number("retry-ms", "Retry interval", 100, (50, 5_000), "ms"),
-        params::number("deadline-ms", "Give up waiting after", 30_000, (500, 600_000), "ms"),
-        live(params::number("hold-ms", "Release after (0 = never)", 0, (0, 60_000), "ms")),
+        param(Config::FENCING),
+        param(Config::STORE),
+        param(Config::TTL_MS),
+        param(Config::SKEW_MS),
+        param(Config::RETRY_MS),
+        param(Config::DEADLINE_MS),
+        param(Config::HOLD_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
@@ -89,7 +85,7 @@ static INFO: LabInfo = LabInfo {
         op("acquire", "Ask for the lock", "A client tries to get the lock right now."),
         op("extend", "Extend the lease", "The holder renews its lease right now."),
     ],
-    metrics: &METRICS,
+    metrics: LockMetrics::IDS,
     speed: 0.6,
     roles: Some(&Roles {
         holder: "holder",
@@ -194,9 +190,9 @@ impl Lab for LockLab {
                     }
                 }
                 Node::Store(store) => {
-                    let what = match store.duty {
-                        Duty::Deposed => return "old primary".into(),
-                        Duty::Replica => "replica",
+                    let what = match store.role {
+                        Role::Deposed => return "old primary".into(),
+                        Role::Replica => "replica",
                         _ if config.store == Topology::Replicated => "primary",
                         _ => "lock store",
                     };
@@ -238,22 +234,7 @@ impl Lab for LockLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
-            Event::Timer { timer: Timer::Retry, .. } => format!("{me} tries to get the lock"),
-            Event::Timer { timer: Timer::Renew, .. } => format!("{me} asks to renew its lease"),
-            Event::Timer { timer: Timer::Work, .. } => format!("{me} sends a write and starts on the next one"),
-            Event::Timer { timer: Timer::Heartbeat, .. } => format!("{me} sends its state to the replica"),
-            Event::Timer { .. } => format!("{me} checks for an expired lease"),
-            _ if record.reply() == Some(&true) => format!("{me} contacts the lock store"),
-            _ => format!(
-                "{me} ignores the request: only a holder can extend or release, and only another client can acquire"
-            ),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
-            .counted(("message", "messages"))
+        words::narrate(record, names)
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {
@@ -265,7 +246,7 @@ impl Lab for LockLab {
     }
 
     fn metrics(oracle: &LockOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     /// By then there is a holder to pause.
@@ -275,40 +256,6 @@ impl Lab for LockLab {
 
     fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::DISKS.id { panes::disks(look) } else { panes::leases(look) }
-    }
-}
-
-fn heard(msg: &Msg, me: &str, from: &str) -> String {
-    match msg {
-        Msg::Acquire { .. } => format!("{from} asks {me} for the lock"),
-        Msg::Extend { .. } => format!("{from} asks {me} to extend its lease"),
-        Msg::Release(_) => format!("{from} asks {me} to release the lock"),
-        Msg::Answer(Answer { token: Some(_), .. }) => format!("{me} gets a yes from {from}"),
-        Msg::Answer(Answer { round: 0, .. }) => format!("{from} tells {me} that the lock is taken"),
-        Msg::Answer(_) => format!("{from} has no lease to extend for {me}"),
-        Msg::Replicate(..) => format!("{me} gets a copy of the lock from {from}"),
-        Msg::StepDown => format!("{me} steps down: {from} has taken over"),
-        Msg::Write(_) => format!("{me} gets a write from {from}"),
-        Msg::Rejected(token) => format!("{me} learns that token {token} is too old"),
-    }
-}
-
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
-    let write = |client, token: u64| format!("write from {} with token {token}", names.of(client));
-    match *note {
-        Note::Acquired(_, token) => (format!("{me} gets the lock with token {token}"), Weight::Milestone),
-        Note::Renewed => (format!("{me} has renewed its lease"), Weight::Event),
-        Note::Released => (format!("{me} releases the lock"), Weight::Event),
-        Note::Lost => (format!("{me} finds that its lease is gone, and stops"), Weight::Milestone),
-        Note::TimedOut => (format!("{me} hits its deadline and stops waiting for now"), Weight::Event),
-        Note::Expired(owner) => (format!("{me} drops {}'s expired lease", names.of(owner.client)), Weight::Milestone),
-        Note::Promoted => (format!("{me} hears nothing from the primary and takes over"), Weight::Milestone),
-        Note::Applied(client, token) => (format!("{me} applies a {}", write(client, token)), Weight::Routine),
-        Note::NewToken(token) => (format!("{me} applies the first write with token {token}"), Weight::Event),
-        Note::Overwritten(client, token) => {
-            (format!("{me} applies a stale {}", write(client, token)), Weight::Milestone)
-        }
-        Note::Fenced(client, token) => (format!("{me} rejects a stale {}", write(client, token)), Weight::Milestone),
     }
 }
 

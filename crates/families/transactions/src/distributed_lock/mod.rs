@@ -13,16 +13,19 @@
 //! queue of waiters, failing back to the old primary, replacing a dead replica.
 
 mod client;
+mod database;
 mod lab;
 mod oracle;
 mod panes;
 #[cfg(not(target_family = "wasm"))]
 mod scope;
 mod store;
+mod words;
 
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants};
+use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
 use client::Client;
+use database::Database;
 pub use lab::{ENTRY, PANES};
 use store::{Lock, Store};
 
@@ -33,20 +36,20 @@ const REPLICA: NodeId = NodeId(4);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Lock store")]
     store: Topology,
-    #[param]
+    #[param(title = "Fencing", default = true, live)]
     fencing: bool,
-    #[param("ttl-ms")]
+    #[param("ttl-ms", title = "Lease TTL", default = 5_000, bounds = 500..=60_000)]
     ttl_us: u64,
-    #[param("skew-ms")]
+    #[param("skew-ms", title = "Clock skew allowance", default = 100, bounds = 0..=250)]
     skew_us: u64,
-    #[param("retry-ms")]
+    #[param("retry-ms", title = "Retry interval", default = 100, bounds = 50..=5_000)]
     retry_us: u64,
-    #[param("deadline-ms")]
+    #[param("deadline-ms", title = "Give up waiting after", default = 30_000, bounds = 500..=600_000)]
     deadline_us: u64,
     /// How long a client keeps the lock; 0 for as long as it can.
-    #[param("hold-ms")]
+    #[param("hold-ms", title = "Release after (0 = never)", default = 0, bounds = 0..=60_000, live)]
     hold_us: u64,
     bugs: Bugs,
 }
@@ -84,12 +87,15 @@ impl Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Topology {
     #[default]
+    #[choice("single store")]
     Single,
+    #[choice("primary and replica")]
     Replicated,
+    #[choice("majority of three")]
     Majority,
 }
 
-/// Known mistakes. All off is as published.
+/// Known mistakes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// The database ignores tokens. A holder that wakes up from a long pause overwrites its successor's data.
@@ -134,7 +140,7 @@ struct Answer {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 enum Msg {
-    /// `stale_us` is the age of the "now" that the request goes by: 0, except in `stale-now`.
+    /// `stale_us` is the age of the client's clock reading, which a correct client takes afresh for each request.
     Acquire {
         owner: Owner,
         stale_us: u64,
@@ -225,46 +231,4 @@ impl Protocol for Node {
     }
 
     sim::actors!(Client, Database, Store);
-}
-
-/// The data and the highest token go to disk in one write: a crash undoes both or neither.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-struct Database {
-    highest: u64,
-    /// The token of the write that it holds.
-    written: u64,
-}
-
-impl Database {
-    fn on(disk: &Disk<Node>) -> Self {
-        if let Some(Cell::Data(data)) = disk.cell("data") { *data } else { Self::default() }
-    }
-}
-
-impl Actor<Node> for Database {
-    fn boot(disk: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        Self::on(disk)
-    }
-
-    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        let Msg::Write(token) = msg else { return };
-        if token < self.highest {
-            if fx.config().fencing && !fx.config().bugs.no_fencing {
-                fx.note(Note::Fenced(from, token));
-                return fx.send(from, Msg::Rejected(token));
-            }
-            fx.note(Note::Overwritten(from, token));
-        }
-        if token > self.highest {
-            self.highest = token;
-            fx.note(Note::NewToken(token));
-        }
-        self.written = token;
-        fx.save(Cell::Data(*self));
-        fx.note(Note::Applied(from, token));
-    }
-
-    fn on_request(&mut self, id: RequestId, _: Op, fx: &mut Fx<'_, Node>) {
-        fx.reply(id, false);
-    }
 }

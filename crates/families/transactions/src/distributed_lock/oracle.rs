@@ -1,15 +1,17 @@
 //! What a lock promises. Two clients may both *believe* that they hold it; only one of them may have time left on its lease.
 
+use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Outcome, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
-use super::{Config, DATABASE, Database, Msg, Node, Note, Owner, PRIMARY, REPLICA, Timer, Topology};
+use super::{Cell, Config, DATABASE, Msg, Node, Note, Owner, PRIMARY, REPLICA, Timer, Topology};
 use crate::deadlines::{BACKLOG, process_fault};
+use crate::outages::Outages;
 
 const FENCED: Property =
     Property::always("fenced-writes", "Fenced Writes", "The database applies no token lower than one it has seen");
-const EXCLUSION: Property =
+pub(super) const EXCLUSION: Property =
     Property::always("mutual-exclusion", "Mutual Exclusion", "At most one client has an unexpired lease");
 const MONOTONIC: Property =
     Property::always("monotonic-tokens", "Monotonic Tokens", "Each holder gets a larger token than the one before");
@@ -24,17 +26,18 @@ const TWO: Property = Property::sometimes("two-holders", "Two Holders", "Two cli
 
 /// A write is *stale* if the database has seen a higher token. It is *late* if a higher token has been granted that the
 /// database has not seen yet: fencing cannot stop that one.
-pub(super) const METRICS: [&str; 9] = [
-    "acquired",
-    "renewals",
-    "released",
-    "expired",
-    "timed-out",
-    "writes",
-    "stale-writes-rejected",
-    "stale-writes-applied",
-    "late-writes-applied",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct LockMetrics {
+    pub acquired: u64,
+    pub renewals: u64,
+    pub released: u64,
+    pub expired: u64,
+    pub timed_out: u64,
+    pub writes: u64,
+    pub stale_writes_rejected: u64,
+    pub stale_writes_applied: u64,
+    pub late_writes_applied: u64,
+}
 
 /// How many holds and stale writes are kept for the pane.
 const KEPT: usize = 40;
@@ -48,6 +51,8 @@ pub(super) struct Hold {
     /// When its lease runs out, in true time.
     pub expires_us: u64,
     pub until_us: Option<u64>,
+    granted_step: u64,
+    renewed_step: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -58,28 +63,20 @@ pub(super) struct StaleWrite {
     pub applied: bool,
 }
 
-#[derive(Clone, Debug, Default)]
-pub(super) struct Counts {
-    acquired: u64,
-    renewals: u64,
-    released: u64,
-    expired: u64,
-    timed_out: u64,
-    writes: u64,
-    pub rejected: u64,
-    pub stale: u64,
-    pub late: u64,
-}
-
 #[derive(Clone, Debug)]
 pub(super) struct LockOracle {
     board: Board,
     backlogs: Backlogs,
     pub holds: Vec<Hold>,
-    pub stale_writes: Vec<StaleWrite>,
-    pub counts: Counts,
+    pub stale_writes: LastN<StaleWrite, KEPT>,
+    counts: LockMetrics,
+    outages: Outages,
     /// The highest token applied.
     pub highest: u64,
+    /// The step of the first write with that token.
+    highest_step: Option<u64>,
+    /// The latest step in which a store freed the lock or took over from the primary.
+    freed_step: Option<u64>,
     /// The highest token that has been on the database's disk.
     durable: u64,
     /// The latest holder until its lease expires, so that several stores count that once.
@@ -101,9 +98,12 @@ impl LockOracle {
             board: Board::new(&[FENCED, EXCLUSION, MONOTONIC, VALIDITY, HOLDER, TWO], names),
             backlogs: Backlogs::default(),
             holds: Vec::new(),
-            stale_writes: Vec::new(),
-            counts: Counts::default(),
+            stale_writes: LastN::new(),
+            counts: LockMetrics::default(),
+            outages: Outages::default(),
             highest: 0,
+            highest_step: None,
+            freed_step: None,
             durable: 0,
             latest: None,
             drifted: Map::new(),
@@ -111,9 +111,8 @@ impl LockOracle {
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
-        let Counts { acquired, renewals, released, expired, timed_out, writes, rejected, stale, late } = self.counts;
-        vec![acquired, renewals, released, expired, timed_out, writes, rejected, stale, late]
+    pub const fn metrics(&self) -> LockMetrics {
+        self.counts
     }
 
     fn open(&self) -> impl DoubleEndedIterator<Item = Hold> {
@@ -135,78 +134,129 @@ impl LockOracle {
         }
     }
 
-    /// Reports a conflict between two clients' leases, unless their clocks or a store's explain it.
-    fn conflict(&mut self, property: &Property, at: At, clients: [NodeId; 2], config: &Config, reason: String) {
-        let drifted = |node: NodeId| self.drifted.get(&node).is_some_and(|&until_us| at.time_us <= until_us);
+    /// Returns the clock drift that explains a conflict between two clients' leases, if there is any.
+    fn drift_excuse(&self, now_us: u64, clients: [NodeId; 2], config: &Config) -> Option<&'static str> {
+        let drifted = |node: NodeId| self.drifted.get(&node).is_some_and(|&until_us| now_us <= until_us);
         if clients.into_iter().any(drifted) {
-            self.board.concede(property, at, "a holder's clock ran slower than the skew allowance covers", |_| reason);
+            Some("a holder's clock ran slower than the skew allowance covers")
         } else if config.stores().any(drifted) {
-            self.board.concede(property, at, "a store's clock ran faster than the skew allowance covers", |_| reason);
+            Some("a store's clock ran faster than the skew allowance covers")
         } else {
-            self.board.violate(property, at, |_| reason);
+            None
+        }
+    }
+
+    /// Reports a grant to `client` that conflicts with an earlier one, unless clock drift explains it.
+    fn report_conflict(
+        &mut self,
+        property: &Property,
+        at: At,
+        client: NodeId,
+        earlier: Hold,
+        config: &Config,
+        text: impl FnOnce(&Names) -> String,
+    ) {
+        let excuse = self.drift_excuse(at.time_us, [client, earlier.client], config);
+        let reason = |names: &Names| {
+            // Among several stores, the oracle cannot tell which one was wrong.
+            Reason::new(text(names))
+                .blames((config.store == Topology::Single).then_some(PRIMARY))
+                .involves([client, earlier.client])
+                .involves(config.stores())
+                .cites([earlier.granted_step])
+                .cites(self.freed_step.filter(|&step| step > earlier.granted_step))
+        };
+        match excuse {
+            Some(why) => self.board.concede_with(property, at, why, reason),
+            None => self.board.violate_with(property, at, reason),
         }
     }
 
     fn acquires(&mut self, at: At, client: NodeId, token: u64, config: &Config) {
         self.counts.acquired += 1;
-        let name = self.board.names().of(client).to_owned();
         let believer = self.open().next_back();
         if let Some(other) = believer {
-            self.board
-                .see(&TWO, at, |names| format!("{} and {name} both believe they hold it", names.of(other.client)));
+            self.board.see(&TWO, at, |names| {
+                format!("{} and {} both believe they hold it", names.of(other.client), names.of(client))
+            });
         }
         let rival = self.open().find(|hold| hold.expires_us > at.time_us);
         if let Some(rival) = rival {
-            let (other, left_ms) = (self.board.names().of(rival.client), (rival.expires_us - at.time_us) / 1_000);
-            let reason = format!("{name} gets the lock while {other} has {left_ms} ms left on its lease");
-            self.conflict(&EXCLUSION, at, [client, rival.client], config, reason);
+            self.report_conflict(&EXCLUSION, at, client, rival, config, |names| {
+                let (name, other) = (names.of(client), names.of(rival.client));
+                let left_ms = (rival.expires_us - at.time_us) / 1_000;
+                format!("{name} gets the lock while {other} has {left_ms} ms left on its lease")
+            });
         } else if let Some(&last) = self.holds.last().filter(|last| last.token >= token) {
-            let reason = format!("{name} gets token {token} after token {}", last.token);
-            self.conflict(&MONOTONIC, at, [client, last.client], config, reason);
+            self.report_conflict(&MONOTONIC, at, client, last, config, |names| {
+                format!("{} gets token {token} after token {}", names.of(client), last.token)
+            });
         }
         let oldest = self.holds.iter().position(|hold| hold.until_us.is_some());
         if let Some(oldest) = oldest.filter(|_| self.holds.len() >= KEPT) {
             self.holds.remove(oldest);
         }
-        self.holds.push(Hold { client, token, from_us: at.time_us, expires_us: u64::MAX, until_us: None });
+        self.holds.push(Hold {
+            client,
+            token,
+            from_us: at.time_us,
+            expires_us: u64::MAX,
+            until_us: None,
+            granted_step: at.step,
+            renewed_step: None,
+        });
     }
 
     fn applies(&mut self, at: At, client: NodeId, token: u64) {
         self.counts.writes += 1;
         let highest = self.highest;
         if token < highest {
-            self.counts.stale += 1;
-            self.keep(StaleWrite { client, token, at_us: at.time_us, applied: true });
-            self.board.violate(&FENCED, at, |names| {
-                format!("db applies a write from {} with token {token} after seeing token {highest}", names.of(client))
+            self.counts.stale_writes_applied += 1;
+            self.stale_writes.push(StaleWrite { client, token, at_us: at.time_us, applied: true });
+            self.board.violate_with(&FENCED, at, |names| {
+                let hold_with = |token| self.holds.iter().rfind(|hold| hold.token == token);
+                let (stale, successor) = (hold_with(token), hold_with(highest));
+                let name = names.of(client);
+                Reason::new(format!("db applies a write from {name} with token {token} after seeing token {highest}"))
+                    .blames([DATABASE])
+                    .involves([client])
+                    .involves(successor.map(|hold| hold.client))
+                    .cites(self.outages.after(client, stale.map_or(at.step, |hold| hold.granted_step)))
+                    .cites(successor.map(|hold| hold.granted_step))
+                    .cites(self.highest_step)
             });
         } else if self.holds.last().is_some_and(|latest| latest.token > token) {
-            self.counts.late += 1;
+            self.counts.late_writes_applied += 1;
         }
-        self.highest = highest.max(token);
-    }
-
-    fn keep(&mut self, write: StaleWrite) {
-        if self.stale_writes.len() >= KEPT {
-            self.stale_writes.remove(0);
+        if token > highest {
+            self.highest = token;
+            self.highest_step = Some(at.step);
         }
-        self.stale_writes.push(write);
     }
 
     /// A client has had its chance to check its lease.
     fn works(&mut self, at: At, client: NodeId) {
-        if self.open().any(|hold| hold.client == client && hold.expires_us <= at.time_us) {
-            self.board
-                .violate(&VALIDITY, at, |names| format!("{} keeps working on an expired lease", names.of(client)));
+        let expired = self.open().find(|hold| hold.client == client && hold.expires_us <= at.time_us);
+        if let Some(hold) = expired {
+            self.board.violate_with(&VALIDITY, at, |names| {
+                Reason::new(format!("{} keeps working on an expired lease", names.of(client)))
+                    .blames([client])
+                    .cites([hold.granted_step])
+                    .cites(hold.renewed_step)
+            });
         }
     }
 
     fn vacant(&mut self, at: At, bound_us: u64) {
         self.board.lack(&HOLDER);
         if at.time_us > *self.vacant_us.get_or_insert(at.time_us) + bound_us {
-            self.board.miss(&HOLDER, at, |names| {
-                let last = self.holds.last().map(|hold| format!("; {} had it last", names.of(hold.client)));
-                format!("nobody has been able to get the lock for {} ms{}", bound_us / 1_000, last.unwrap_or_default())
+            self.board.miss_with(&HOLDER, at, |names| {
+                let text = format!("nobody has been able to get the lock for {} ms", bound_us / 1_000);
+                let Some(last) = self.holds.last() else { return Reason::new(text).involves([PRIMARY]) };
+                Reason::new(format!("{text}; {} had it last", names.of(last.client)))
+                    .involves([PRIMARY, last.client])
+                    .cites([last.granted_step])
+                    .cites(self.outages.after(last.client, last.granted_step))
             });
         }
     }
@@ -216,15 +266,16 @@ impl LockOracle {
         let at = At::of(record);
         match record.event {
             Event::Deliver { id, msg: Msg::Write(token) } => {
-                if record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Wrote { .. })) {
+                if writes_to_disk(record) {
                     self.applies(at, id.from, token);
                 } else {
-                    self.counts.rejected += 1;
-                    self.keep(StaleWrite { client: id.from, token, at_us: at.time_us, applied: false });
+                    self.counts.stale_writes_rejected += 1;
+                    self.stale_writes.push(StaleWrite { client: id.from, token, at_us: at.time_us, applied: false });
                 }
             }
             Event::Synced(DATABASE) | Event::Command(Command::Crash(DATABASE)) => {
-                self.durable = self.durable.max(Database::on(world.disk(DATABASE)).written);
+                let on_disk = cell!(world.disk(DATABASE), Cell::Data).map_or(0, |data| data.written);
+                self.durable = self.durable.max(on_disk);
                 // A write that a crash undoes has not been applied.
                 if !world.is_up(DATABASE) {
                     self.highest = self.durable;
@@ -296,18 +347,32 @@ impl LockOracle {
     }
 }
 
+fn writes_to_disk(record: &Record<Node>) -> bool {
+    record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Wrote { .. }))
+}
+
 impl Observer<Node> for LockOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let (at, config) = (At::of(record), world.config());
         self.board.observe(at);
         self.backlogs.observe(record, world);
+        self.outages.observe(record);
+        let released = matches!(record.event, Event::Deliver { msg: Msg::Release(_), .. }) && writes_to_disk(record);
+        if released || record.notes().any(|note| matches!(note, Note::Expired(_) | Note::Promoted)) {
+            self.freed_step = Some(at.step);
+        }
         for (node, note) in record.noted() {
             match *note {
                 Note::Acquired(owner, token) => {
                     self.latest = Some(owner);
                     self.acquires(at, node, token, config);
                 }
-                Note::Renewed => self.counts.renewals += 1,
+                Note::Renewed => {
+                    self.counts.renewals += 1;
+                    if let Some(hold) = self.holds.iter_mut().rfind(|hold| hold.client == node) {
+                        hold.renewed_step = Some(at.step);
+                    }
+                }
                 Note::Released => self.counts.released += 1,
                 Note::TimedOut => self.counts.timed_out += 1,
                 Note::Expired(owner) if self.latest == Some(owner) => {
@@ -347,12 +412,8 @@ impl Oracle<Node> for LockOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

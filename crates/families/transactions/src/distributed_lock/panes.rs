@@ -49,12 +49,13 @@ pub(super) fn leases(LabContext { world, oracle, names }: LabContext<'_, LockLab
     };
     let shown = world.node_ids().filter(|&id| id < PRIMARY || config.stores().all(|store| store != id));
     let lanes = Lanes::recent("Leases, and stale writes that reach db", now_us, window_us, shown.map(lane).collect());
-    let damage = if oracle.counts.stale > 0 { Pattern::Fault } else { Pattern::Plain };
+    let metrics = oracle.metrics();
+    let damage = if metrics.stale_writes_applied > 0 { Pattern::Fault } else { Pattern::Plain };
     let facts = vec![
         Fact::new("Highest token at db", Item::new(oracle.highest.to_string()).hue(hue(oracle.highest))),
-        Fact::new("Stale writes rejected", Item::new(oracle.counts.rejected.to_string())),
-        Fact::new("Stale writes applied", Item::new(oracle.counts.stale.to_string()).pattern(damage)),
-        Fact::new("Late writes applied", Item::new(oracle.counts.late.to_string())),
+        Fact::new("Stale writes rejected", Item::new(metrics.stale_writes_rejected.to_string())),
+        Fact::new("Stale writes applied", Item::new(metrics.stale_writes_applied.to_string()).pattern(damage)),
+        Fact::new("Late writes applied", Item::new(metrics.late_writes_applied.to_string())),
     ];
     Pane::of([Block::Lanes(lanes), Block::Facts(Facts { groups: vec![Group { title: String::new(), facts }] })])
 }

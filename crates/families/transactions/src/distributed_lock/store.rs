@@ -1,6 +1,6 @@
 //! A lock store. Nothing is granted before it is on disk.
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
 use super::{Answer, Cell, Msg, Node, Note, Op, Owner, PRIMARY, REPLICA, Timer, Topology};
 
@@ -21,7 +21,7 @@ pub(super) struct Lock {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Duty {
+pub(super) enum Role {
     /// Answers by itself.
     Alone,
     Primary,
@@ -32,7 +32,7 @@ pub(super) enum Duty {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Store {
     pub lock: Lock,
-    pub duty: Duty,
+    pub role: Role,
     /// On its monotonic clock.
     pub expires_us: u64,
 }
@@ -44,8 +44,13 @@ impl Store {
     }
 
     fn expire(&mut self, now_us: u64, fx: &mut Fx<'_, Node>) {
-        let over = now_us >= self.expires_us && !fx.config().bugs.no_ttl;
-        if let Some(owner) = self.lock.owner.take_if(|_| over) {
+        if bug!(fx, no_ttl) {
+            // The lock outlives a holder that has died.
+            return;
+        }
+        if now_us >= self.expires_us
+            && let Some(owner) = self.lock.owner.take()
+        {
             fx.note(Note::Expired(owner));
             self.save(fx);
         }
@@ -59,7 +64,7 @@ impl Store {
             self.save(fx);
         }
         let answer = Answer { owner, round, token: owns.then_some(self.lock.token) };
-        if self.duty == Duty::Primary && !fx.config().bugs.async_failover {
+        if self.role == Role::Primary && !bug!(fx, async_failover) {
             fx.send_durable(REPLICA, Msg::Replicate(self.lock, Some(answer)));
         } else {
             fx.send_durable(owner.client, Msg::Answer(answer));
@@ -67,8 +72,13 @@ impl Store {
     }
 
     fn serve(&mut self, msg: &Msg, fx: &mut Fx<'_, Node>) {
-        let stale_us = if let Msg::Acquire { stale_us, .. } = *msg { stale_us } else { 0 };
-        let (now_us, bugs) = (fx.monotonic_us().saturating_sub(stale_us), fx.config().bugs);
+        let now_us = if bug!(fx, stale_now) {
+            // The store goes by the client's old clock reading.
+            let stale_us = if let Msg::Acquire { stale_us, .. } = *msg { stale_us } else { 0 };
+            fx.monotonic_us().saturating_sub(stale_us)
+        } else {
+            fx.monotonic_us()
+        };
         self.expire(now_us, fx);
         match *msg {
             Msg::Acquire { owner, .. } => {
@@ -76,7 +86,12 @@ impl Store {
                 let abandoned = |old: Owner| old < owner && Owner { attempt: owner.attempt, ..old } == owner;
                 if self.lock.owner.is_none_or(abandoned) {
                     self.lock.owner = Some(owner);
-                    self.lock.token = if bugs.clock_based_version { fx.wall_us() / 1_000 } else { self.lock.token + 1 };
+                    if bug!(fx, clock_based_version) {
+                        // A wall clock can be set back.
+                        self.lock.token = fx.wall_us() / 1_000;
+                    } else {
+                        self.lock.token += 1;
+                    }
                 }
                 self.answer(owner, 0, now_us, fx);
             }
@@ -86,7 +101,7 @@ impl Store {
                 }
                 self.answer(owner, round, now_us, fx);
             }
-            Msg::Release(owner) if self.lock.owner == Some(owner) || bugs.delete_without_owner_check => {
+            Msg::Release(owner) if self.lock.owner == Some(owner) || bug!(fx, delete_without_owner_check) => {
                 self.lock.owner = None;
                 self.save(fx);
             }
@@ -97,24 +112,24 @@ impl Store {
 
 impl Actor<Node> for Store {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let lock = if let Some(Cell::Lock(lock)) = disk.cell("lock") { *lock } else { Lock::default() };
-        let duty = if fx.config().store != Topology::Replicated || lock.promoted {
-            Duty::Alone
+        let lock = cell!(disk, Cell::Lock).copied().unwrap_or_default();
+        let role = if fx.config().store != Topology::Replicated || lock.promoted {
+            Role::Alone
         } else if fx.me() == PRIMARY {
             fx.set_timer(Timer::Heartbeat, HEARTBEAT_US);
-            Duty::Primary
+            Role::Primary
         } else {
             fx.set_timer(Timer::Failover, FAILOVER_US);
-            Duty::Replica
+            Role::Replica
         };
         fx.set_timer(Timer::CleanUp, CLEAN_UP_US);
         // It cannot tell how long it was down, so a lease on disk gets a full TTL.
-        Self { lock, duty, expires_us: fx.monotonic_us() + fx.config().ttl_us }
+        Self { lock, role, expires_us: fx.monotonic_us() + fx.config().ttl_us }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        match (msg, self.duty) {
-            (Msg::Replicate(lock, answer), Duty::Replica) => {
+        match (msg, self.role) {
+            (Msg::Replicate(lock, answer), Role::Replica) => {
                 fx.set_timer(Timer::Failover, FAILOVER_US);
                 if lock.version > self.lock.version {
                     (self.lock, self.expires_us) = (lock, fx.monotonic_us() + fx.config().ttl_us);
@@ -126,10 +141,10 @@ impl Actor<Node> for Store {
             }
             (Msg::Replicate(..), _) => fx.send_durable(from, Msg::StepDown),
             (Msg::StepDown, _) => {
-                self.duty = Duty::Deposed;
+                self.role = Role::Deposed;
                 fx.cancel_timer(Timer::Heartbeat);
             }
-            (msg, Duty::Alone | Duty::Primary) => self.serve(&msg, fx),
+            (msg, Role::Alone | Role::Primary) => self.serve(&msg, fx),
             _ => {}
         }
     }
@@ -141,12 +156,12 @@ impl Actor<Node> for Store {
                 fx.set_timer(timer, HEARTBEAT_US);
             }
             Timer::Failover => {
-                (self.duty, self.lock.promoted) = (Duty::Alone, true);
+                (self.role, self.lock.promoted) = (Role::Alone, true);
                 self.save(fx);
                 fx.note(Note::Promoted);
             }
             _ => {
-                if matches!(self.duty, Duty::Alone | Duty::Primary) {
+                if matches!(self.role, Role::Alone | Role::Primary) {
                     self.expire(fx.monotonic_us(), fx);
                 }
                 fx.set_timer(timer, CLEAN_UP_US);

@@ -8,36 +8,33 @@
 //! It survives any fault of machines, disks and links, provided that no try arrives after its key has expired. Left out: backoff,
 //! declined cards, and charges in an outside system that cannot share the transaction.
 
+mod client;
 mod lab;
 mod oracle;
+mod panes;
+mod server;
+mod words;
+mod workload;
 
-use sim::{
-    Actor, Disk, Flags, Fx, LinkProfile, Map, Named, NodeId, Operation, ParamKey, Params, Protocol, RequestId, Variants,
-};
+use sim::{Actor, Disk, Flags, Fx, LinkProfile, Named, NodeId, Operation, ParamKey, Params, Protocol, Variants};
 
+use client::Client;
 pub use lab::{ENTRY, PANES};
+use server::{Ledger, Server};
 
 const SERVER: NodeId = NodeId(0);
 const CLIENTS: u32 = 2;
 
-/// How long a transaction takes, in µs.
-const TRANSACTION_US: u64 = 60_000;
-/// Clients retry for this long, in µs.
-const RETRY_FOR_US: u64 = 30_000_000;
-/// A client has at most this many payments open.
-const OPEN_MAX: usize = 8;
-const DRAW_AMOUNT: u32 = 1;
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
     /// Whether requests carry their key.
-    #[param]
+    #[param(title = "Idempotency keys", default = true, live)]
     key: bool,
-    #[param("key-ttl-ms")]
+    #[param("key-ttl-ms", title = "Keys expire after", default = 60_000, bounds = 1..=120_000)]
     ttl_us: u64,
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Retry timeout", default = 250, bounds = 10..=10_000)]
     timeout_us: u64,
-    #[param("pay-every-ms")]
+    #[param("pay-every-ms", title = "Payment interval (0 = off)", default = 400, bounds = 0..=60_000)]
     pay_us: u64,
     bugs: Bugs,
 }
@@ -152,184 +149,4 @@ impl Protocol for Node {
     }
 
     sim::actors!(Server, Client);
-}
-
-/// A row of the key table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Stored {
-    amount: u32,
-    receipt: u64,
-    expires_us: u64,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Ledger {
-    charges: u64,
-    keys: Map<Key, Stored>,
-}
-
-impl Ledger {
-    fn on(disk: &Disk<Node>) -> Option<&Self> {
-        if let Some(Cell::Ledger(ledger)) = disk.cell("ledger") { Some(ledger) } else { None }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Server {
-    ledger: Ledger,
-    /// Open transactions, which a crash rolls back. One that has a receipt has only its key left to store.
-    running: Map<u64, (Charge, Option<u64>)>,
-    transactions: u64,
-}
-
-impl Server {
-    fn begin(&mut self, charge: Charge, receipt: Option<u64>, fx: &mut Fx<'_, Node>) {
-        self.transactions += 1;
-        self.running.insert(self.transactions, (charge, receipt));
-        fx.set_timer(Timer::Commit(self.transactions), TRANSACTION_US);
-    }
-}
-
-impl Actor<Node> for Server {
-    fn boot(disk: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        Self { ledger: Ledger::on(disk).cloned().unwrap_or_default(), running: Map::new(), transactions: 0 }
-    }
-
-    fn on_message(&mut self, client: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        let Msg::Charge(charge) = msg else { return };
-        self.ledger.keys.retain(|_, stored| stored.expires_us > fx.monotonic_us());
-        let Some(key) = charge.key else {
-            fx.note(Note::NoKey);
-            return self.begin(charge, None, fx);
-        };
-        let bugs = fx.config().bugs;
-        // The unique constraint also covers rows that are not committed yet.
-        let claimed = !bugs.key_after_charge && self.running.values().any(|(other, _)| other.key == charge.key);
-        let (note, reply) = match self.ledger.keys.get(&key) {
-            Some(stored) if stored.amount == charge.amount || bugs.key_ignores_payload => {
-                (Note::Replayed(charge), Msg::Receipt(charge.intent, stored.receipt))
-            }
-            Some(_) => (Note::Mismatch(charge), Msg::Mismatch(charge.intent)),
-            None if claimed => (Note::Conflict(charge), Msg::InProgress),
-            None => return self.begin(charge, None, fx),
-        };
-        fx.note(note);
-        fx.send_durable(client, reply);
-    }
-
-    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        let Timer::Commit(transaction) = timer else { return };
-        let Some((charge, charged)) = self.running.remove(&transaction) else { return };
-        if charged.is_none() {
-            self.ledger.charges += 1;
-            fx.note(Note::Charged(charge));
-            if fx.config().bugs.key_after_charge {
-                fx.save(Cell::Ledger(self.ledger.clone()));
-                return self.begin(charge, Some(self.ledger.charges), fx);
-            }
-        }
-        let receipt = charged.unwrap_or(self.ledger.charges);
-        if let Some(key) = charge.key {
-            let expires_us = fx.monotonic_us() + fx.config().ttl_us;
-            self.ledger.keys.insert(key, Stored { amount: charge.amount, receipt, expires_us });
-        }
-        fx.save(Cell::Ledger(self.ledger.clone()));
-        fx.send_durable(charge.intent.0, Msg::Receipt(charge.intent, receipt));
-    }
-
-    fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Payment {
-    key: u64,
-    amount: u32,
-    tries: u32,
-    deadline_us: u64,
-}
-
-/// A client's state. It is on disk, so a retry after a crash still has its key.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Client {
-    intents: u64,
-    open: Map<u64, Payment>,
-    /// Key and amount of the newest payment.
-    last: (u64, u32),
-}
-
-impl Client {
-    fn pay(&mut self, op: Op, fx: &mut Fx<'_, Node>) {
-        if self.open.len() == OPEN_MAX {
-            return;
-        }
-        self.intents += 1;
-        let (key, amount) = match op {
-            Op::Pay(amount) => (self.intents, amount),
-            Op::ReuseKey => (self.last.0, self.last.1 + 10),
-        };
-        self.last = (key, amount);
-        self.open
-            .insert(self.intents, Payment { key, amount, tries: 0, deadline_us: fx.monotonic_us() + RETRY_FOR_US });
-        fx.save(Cell::Payments(self.clone()));
-        self.attempt(self.intents, fx);
-    }
-
-    fn attempt(&mut self, number: u64, fx: &mut Fx<'_, Node>) {
-        let Some(payment) = self.open.get_mut(&number) else { return };
-        let (intent, config) = ((fx.me(), number), fx.config());
-        if fx.monotonic_us() >= payment.deadline_us {
-            return self.end(intent, End::GaveUp, fx);
-        }
-        payment.tries += 1;
-        let key = (config.key && !config.bugs.no_key).then_some((fx.me(), payment.key));
-        let charge = Charge { intent, key, amount: payment.amount };
-        fx.note(Note::Tried(charge, payment.tries));
-        fx.send_durable(SERVER, Msg::Charge(charge));
-        fx.set_timer(Timer::Retry(number), config.timeout_us);
-    }
-
-    fn end(&mut self, intent: Intent, end: End, fx: &mut Fx<'_, Node>) {
-        let Some(Payment { amount, .. }) = self.open.remove(&intent.1) else { return };
-        fx.save(Cell::Payments(self.clone()));
-        fx.cancel_timer(Timer::Retry(intent.1));
-        fx.note(Note::Ended { intent, amount, end });
-    }
-}
-
-impl Actor<Node> for Client {
-    fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut client =
-            if let Some(Cell::Payments(saved)) = disk.cell("payments") { saved.clone() } else { Self::default() };
-        for number in client.open.clone().into_keys() {
-            client.attempt(number, fx);
-        }
-        if fx.me().0 <= CLIENTS && fx.config().pay_us > 0 {
-            fx.set_timer(Timer::NextPayment, fx.config().pay_us * u64::from(fx.me().0));
-        }
-        client
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        match msg {
-            Msg::Receipt(intent, _) => self.end(intent, End::Paid, fx),
-            Msg::Mismatch(intent) => self.end(intent, End::Rejected, fx),
-            Msg::InProgress | Msg::Charge(_) => {}
-        }
-    }
-
-    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if let Timer::Retry(number) = timer {
-            return self.attempt(number, fx);
-        }
-        fx.set_timer(Timer::NextPayment, fx.config().pay_us * u64::from(CLIENTS));
-        if self.open.is_empty() {
-            let amount = fx.draw(DRAW_AMOUNT, 5, 45) as u32;
-            self.pay(Op::Pay(amount), fx);
-        }
-    }
-
-    fn on_request(&mut self, request: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        self.pay(op, fx);
-        fx.reply_durable(request, ());
-    }
 }

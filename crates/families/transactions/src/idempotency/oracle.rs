@@ -3,11 +3,12 @@
 use std::collections::VecDeque;
 
 use check::works::Backlogs;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Outcome, Record, Set, World, Write};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write, cell};
 
-use super::{Cell, Charge, End, Intent, Ledger, Msg, Node, Note, SERVER, Timer};
-use crate::deadlines::{BACKLOG, Deadlines, any_latency, write_delay_us};
+use super::{Cell, Charge, End, Intent, Key, Msg, Node, Note, SERVER, Timer};
+use crate::deadlines::{BACKLOG, Deadlines, Wait, any_latency, write_delay_us};
+use crate::outages::Outages;
 
 const AT_MOST_ONCE: Property = Property::always("at-most-once", "At Most Once", "No payment is charged twice");
 const PAID: Property =
@@ -17,8 +18,18 @@ const ANSWERED: Property =
 const DEDUPLICATION: Property =
     Property::sometimes("deduplication", "Deduplication", "A retry gets the stored receipt");
 
-pub(super) const METRICS: [&str; 9] =
-    ["intents", "charges", "double-charges", "replayed", "paid", "rejected", "gave-up", "under-way", "refused"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct ChargeMetrics {
+    pub intents: u64,
+    pub charges: u64,
+    pub double_charges: u64,
+    pub replayed: u64,
+    pub paid: u64,
+    pub rejected: u64,
+    pub gave_up: u64,
+    pub under_way: u64,
+    pub refused: u64,
+}
 
 /// This many ended payments are remembered.
 const KEPT: usize = 200;
@@ -27,7 +38,7 @@ const ANSWER_US: u64 = 1_000_000;
 
 /// What is known about a payment.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Seen {
+pub(super) struct PaymentHistory {
     pub intent: Intent,
     pub amount: u32,
     pub tries: u32,
@@ -39,29 +50,37 @@ pub(super) struct Seen {
     tried_us: (u64, u64),
     /// The latest charge, in µs on the server's clock.
     charged_us: u64,
+    /// The steps of the latest charge and of the latest stored receipt that the server resent.
+    charged_step: Option<u64>,
+    replayed_step: Option<u64>,
+}
+
+/// A charge that the server has written to its ledger.
+#[derive(Clone, Copy, Debug)]
+struct WrittenCharge {
+    charge: Charge,
+    step: u64,
+    /// On the server's clock.
+    written_us: u64,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct ChargeOracle {
     board: Board,
     /// The newest last.
-    pub payments: VecDeque<Seen>,
+    pub payments: VecDeque<PaymentHistory>,
     /// How many intents each client has had.
     intents: Map<NodeId, u64>,
     /// The request behind each of the server's open transactions.
     transactions: Map<u64, Charge>,
-    /// The charges that are written and not yet durable, each with the server's clock at the write, in µs.
-    unsynced: VecDeque<(Charge, u64)>,
-    /// The client and key of each request that the server has received and not yet answered.
-    unanswered: Set<(NodeId, u64)>,
-    deadlines: Deadlines<(NodeId, u64)>,
+    /// The charges that are written and not yet durable.
+    unsynced: VecDeque<WrittenCharge>,
+    /// The keys that the server has received and not yet answered, each with the step of its first request.
+    unanswered: Map<Key, u64>,
+    deadlines: Deadlines<Key>,
     backlogs: Backlogs,
-    refused: u64,
-    charges: u64,
-    doubles: u64,
-    replayed: u64,
-    /// Counts by [`End`].
-    ended: [u64; 3],
+    outages: Outages,
+    counts: ChargeMetrics,
 }
 
 impl ChargeOracle {
@@ -72,25 +91,22 @@ impl ChargeOracle {
             intents: Map::new(),
             transactions: Map::new(),
             unsynced: VecDeque::new(),
-            unanswered: Set::new(),
+            unanswered: Map::new(),
             deadlines: Deadlines::new(ANSWERED, "the server has had a request", "it has not answered"),
             backlogs: Backlogs::default(),
-            refused: 0,
-            charges: 0,
-            doubles: 0,
-            replayed: 0,
-            ended: [0; 3],
+            outages: Outages::default(),
+            counts: ChargeMetrics::default(),
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
-        let (intents, [paid, rejected, gave_up]) = (self.intents.values().sum::<u64>(), self.ended);
-        let open = intents - paid - rejected - gave_up;
-        vec![intents, self.charges, self.doubles, self.replayed, paid, rejected, gave_up, open, self.refused]
+    pub fn metrics(&self) -> ChargeMetrics {
+        let ChargeMetrics { paid, rejected, gave_up, .. } = self.counts;
+        let intents = self.intents.values().sum();
+        ChargeMetrics { intents, under_way: intents - paid - rejected - gave_up, ..self.counts }
     }
 
-    fn find(&mut self, intent: Intent) -> Option<&mut Seen> {
-        self.payments.iter_mut().rev().find(|seen| seen.intent == intent)
+    fn find(&mut self, intent: Intent) -> Option<&mut PaymentHistory> {
+        self.payments.iter_mut().rev().find(|history| history.intent == intent)
     }
 
     fn intend(&mut self, intent: Intent, (key, amount): (u64, u32), now_us: u64) {
@@ -99,66 +115,98 @@ impl ChargeOracle {
         }
         self.intents.insert(intent.0, intent.1);
         let tried_us = (now_us, now_us);
-        self.payments.push_back(Seen { intent, amount, tries: 1, charges: 0, end: None, key, tried_us, charged_us: 0 });
-        let oldest = self.payments.iter().position(|seen| seen.end.is_some());
+        self.payments.push_back(PaymentHistory {
+            intent,
+            amount,
+            tries: 1,
+            charges: 0,
+            end: None,
+            key,
+            tried_us,
+            charged_us: 0,
+            charged_step: None,
+            replayed_step: None,
+        });
+        let oldest = self.payments.iter().position(|history| history.end.is_some());
         if let Some(index) = oldest.filter(|_| self.payments.len() > KEPT) {
             self.payments.remove(index);
         }
     }
 
-    fn charge(&mut self, at: At, (Charge { intent, key, amount }, written_us): (Charge, u64), ttl_us: u64) {
-        self.charges += 1;
-        let Some(seen) = self.find(intent) else { return };
-        let gap_us = written_us - std::mem::replace(&mut seen.charged_us, written_us);
-        let retried_for_us = seen.tried_us.1 - seen.tried_us.0;
-        seen.charges += 1;
-        if seen.charges == 1 {
-            return;
-        }
-        self.doubles += 1;
+    fn charge(&mut self, at: At, written: WrittenCharge, ttl_us: u64) {
+        let WrittenCharge { charge: Charge { intent, key, amount }, step, written_us } = written;
+        self.counts.charges += 1;
+        let Some(history) = self.find(intent) else { return };
+        let gap_us = written_us - std::mem::replace(&mut history.charged_us, written_us);
+        let retried_for_us = history.tried_us.1 - history.tried_us.0;
+        let earlier_step = history.charged_step.replace(step);
+        history.charges += 1;
+        let Some(earlier_step) = earlier_step else { return };
+        self.counts.double_charges += 1;
         let reason = |names: &Names| {
-            format!("{} charges {} twice for one payment of ${amount}", names.of(SERVER), names.of(intent.0))
+            let client = intent.0;
+            let at_fault = match key {
+                None => Some(client),
+                Some(_) if gap_us < ttl_us => Some(SERVER),
+                // The key has expired, which is no node's mistake.
+                Some(_) => None,
+            };
+            Reason::new(format!("{} charges {} twice for one payment of ${amount}", names.of(SERVER), names.of(client)))
+                .blames(at_fault)
+                .involves([SERVER, client])
+                .cites([earlier_step, step])
+                .cites(self.outages.after(SERVER, earlier_step))
         };
         // A lifetime shorter than the retries is a bad setting, not bad luck.
         if key.is_some() && retried_for_us < ttl_us && gap_us >= ttl_us {
-            self.board.concede(&AT_MOST_ONCE, at, "a request was delayed until its key had expired", reason);
+            self.board.concede_with(&AT_MOST_ONCE, at, "a request was delayed until its key had expired", reason);
         } else {
-            self.board.violate(&AT_MOST_ONCE, at, reason);
+            self.board.violate_with(&AT_MOST_ONCE, at, reason);
         }
     }
 
     fn end(&mut self, at: At, intent: Intent, end: End) {
-        let Some(seen) = self.find(intent).filter(|seen| seen.end.is_none()) else { return };
-        seen.end = Some(end);
-        let Seen { amount, charges, .. } = *seen;
-        self.ended[end as usize] += 1;
+        let Some(history) = self.find(intent).filter(|history| history.end.is_none()) else { return };
+        history.end = Some(end);
+        let PaymentHistory { amount, charges, key, replayed_step, .. } = *history;
+        match end {
+            End::Paid => self.counts.paid += 1,
+            End::Rejected => self.counts.rejected += 1,
+            End::GaveUp => self.counts.gave_up += 1,
+        }
         if end == End::Paid && charges == 0 {
-            self.board.violate(&PAID, at, |names| {
-                format!("{} believes it paid ${amount}, which {} never charged", names.of(intent.0), names.of(SERVER))
+            self.board.violate_with(&PAID, at, |names| {
+                let (client, server) = (names.of(intent.0), names.of(SERVER));
+                let same_key = self.payments.iter().filter(|other| other.intent.0 == intent.0 && other.key == key);
+                Reason::new(format!("{client} believes it paid ${amount}, which {server} never charged"))
+                    .blames([SERVER])
+                    .involves([intent.0])
+                    .cites(same_key.filter_map(|other| other.charged_step).next_back())
+                    .cites(replayed_step)
             });
         }
     }
 
     /// The client and key number that a payment's requests are answered under.
-    fn key_of(&mut self, intent: Intent) -> Option<(NodeId, u64)> {
-        self.find(intent).map(|seen| (intent.0, seen.key))
+    fn key_of(&mut self, intent: Intent) -> Option<Key> {
+        self.find(intent).map(|history| (intent.0, history.key))
     }
 
     fn observe_client(&mut self, node: NodeId, record: &Record<Node>, world: &World<Node>) {
         let now_us = world.clock(node).monotonic_us(record.time_us);
-        if let Some(Cell::Payments(client)) = world.disk(node).cell("payments") {
+        if let Some(client) = cell!(world.disk(node), Cell::Payments) {
             for (&number, payment) in &client.open {
                 self.intend((node, number), (payment.key, payment.amount), now_us);
             }
         }
         if matches!(record.event, Event::Command(Command::Request { .. })) && record.notes().next().is_none() {
-            self.refused += 1;
+            self.counts.refused += 1;
         }
         for note in record.notes() {
             match *note {
                 Note::Tried(charge, tries) => {
-                    if let Some(seen) = self.find(charge.intent) {
-                        (seen.tries, seen.tried_us.1) = (seen.tries.max(tries), now_us);
+                    if let Some(history) = self.find(charge.intent) {
+                        (history.tries, history.tried_us.1) = (history.tries.max(tries), now_us);
                     }
                 }
                 Note::Ended { intent, end, .. } => self.end(At::of(record), intent, end),
@@ -181,13 +229,14 @@ impl ChargeOracle {
                 }
                 (Outcome::Wrote { write: Write::Save(Cell::Ledger(ledger)), .. }, Some(request)) => {
                     let now_us = world.clock(SERVER).monotonic_us(record.time_us);
-                    let known = self.charges + self.unsynced.len() as u64;
-                    self.unsynced.extend((known..ledger.charges).map(|_| (request, now_us)));
+                    let known = self.counts.charges + self.unsynced.len() as u64;
+                    let written = WrittenCharge { charge: request, step: record.step, written_us: now_us };
+                    self.unsynced.extend((known..ledger.charges).map(|_| written));
                 }
                 _ => {}
             }
         }
-        for _ in self.charges..Ledger::on(world.disk(SERVER)).map_or(0, |ledger| ledger.charges) {
+        for _ in self.counts.charges..cell!(world.disk(SERVER), Cell::Ledger).map_or(0, |ledger| ledger.charges) {
             let Some(charge) = self.unsynced.pop_front() else { break };
             self.charge(At::of(record), charge, world.config().ttl_us);
         }
@@ -198,7 +247,7 @@ impl ChargeOracle {
         if let Event::Deliver { msg: Msg::Charge(charge), .. } = record.event
             && let Some(key) = self.key_of(charge.intent)
         {
-            self.unanswered.insert(key);
+            self.unanswered.entry(key).or_insert(record.step);
         }
         for (_, msg) in record.sent(world) {
             if let Msg::Receipt(intent, _) | Msg::Mismatch(intent) = *msg
@@ -215,7 +264,10 @@ impl ChargeOracle {
         self.follow_answers(record, world);
         for note in record.notes() {
             if let Note::Replayed(Charge { intent, .. }) = *note {
-                self.replayed += 1;
+                self.counts.replayed += 1;
+                if let Some(history) = self.find(intent) {
+                    history.replayed_step = Some(at.step);
+                }
                 self.board.see(&DEDUPLICATION, at, |names| {
                     format!("{} sends {} a stored receipt", names.of(SERVER), names.of(intent.0))
                 });
@@ -228,7 +280,8 @@ impl ChargeOracle {
         }
         let fault = any_latency(world).node_fault(world, SERVER).or(self.backlogs.contains(SERVER).then_some(BACKLOG));
         let allowance = fault.map_or_else(|| Ok(ANSWER_US + 2 * write_delay_us(world, SERVER)), Err);
-        self.deadlines.update(&mut self.board, at, self.unanswered.iter().map(|&key| (key, allowance)));
+        let waits = self.unanswered.iter().map(|(&key, &step)| Wait { key, allowance, nodes: [SERVER, key.0], step });
+        self.deadlines.update(&mut self.board, at, waits);
     }
 }
 
@@ -236,6 +289,7 @@ impl Observer<Node> for ChargeOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         self.board.observe(At::of(record));
         self.backlogs.observe(record, world);
+        self.outages.observe(record);
         match record.event.node() {
             Some(SERVER) => self.observe_server(record, world),
             Some(client) => self.observe_client(client, record, world),
@@ -247,18 +301,14 @@ impl Observer<Node> for ChargeOracle {
 impl Oracle<Node> for ChargeOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            AT_MOST_ONCE => format!("{} charged", self.charges),
-            PAID => format!("{} paid", self.ended[End::Paid as usize]),
+            AT_MOST_ONCE => format!("{} charged", self.counts.charges),
+            PAID => format!("{} paid", self.counts.paid),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
@@ -273,8 +323,9 @@ mod tests {
         let (mut oracle, intent) = (ChargeOracle::new(Names::servers_and_clients(1, 1)), (NodeId(1), 1));
         oracle.intend(intent, (1, 50), 0);
         for seconds in charges {
-            let at = At { time_us: seconds * 1_000_000, ..at(0) };
-            oracle.charge(at, (Charge { intent, key: Some(intent), amount: 50 }, at.time_us), 60_000_000);
+            let at = at(seconds * 1_000_000);
+            let charge = Charge { intent, key: Some(intent), amount: 50 };
+            oracle.charge(at, WrittenCharge { charge, step: at.step, written_us: at.time_us }, 60_000_000);
         }
         oracle.end(at(0), intent, End::Paid);
         oracle.board

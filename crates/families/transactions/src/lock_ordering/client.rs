@@ -1,14 +1,11 @@
 //! A client runs one transfer at a time, and starts it over if it is aborted.
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
-use super::{ACCOUNTS, Account, DATABASE, Msg, Node, Op, Timer, Tx};
+use super::{ACCOUNTS, Account, DATABASE, Msg, Node, Op, Timer, Tx, workload};
 
-/// When regular transfers start.
-const START_US: u64 = 400_000;
 const RESEND_US: u64 = 500_000;
 const BACKOFF_US: (u64, u64) = (100_000, 300_000);
-const AMOUNT: u32 = 10;
 const QUEUE_MAX: usize = 8;
 const DRAW_BACKOFF: u32 = 1;
 
@@ -31,7 +28,7 @@ pub(super) struct Client {
 }
 
 impl Client {
-    fn submit(&mut self, transfer: Transfer, fx: &mut Fx<'_, Node>) {
+    pub fn submit(&mut self, transfer: Transfer, fx: &mut Fx<'_, Node>) {
         self.transfers.push(transfer);
         if self.transfers.len() == 1 {
             self.proceed(fx);
@@ -42,8 +39,8 @@ impl Client {
     fn proceed(&mut self, fx: &mut Fx<'_, Node>) {
         let Some(&Transfer { from, to, amount }) = self.transfers.first() else { return };
         if self.plan.is_empty() {
-            self.plan = if fx.config().sorts() { vec![from.min(to), from.max(to)] } else { vec![from, to] };
-            if from == to && !fx.config().bugs.self_transfer {
+            self.plan = if fx.config().locks_in_order() { vec![from.min(to), from.max(to)] } else { vec![from, to] };
+            if from == to && !bug!(fx, self_transfer) {
                 self.plan.pop();
             }
         }
@@ -74,11 +71,7 @@ impl Client {
 
 impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let every_us = fx.config().every_us;
-        if every_us > 0 && fx.me().0 <= fx.config().clients {
-            // In step with the others, even after a restart.
-            fx.set_timer(Timer::Transfer, START_US + (every_us - fx.monotonic_us() % every_us) % every_us);
-        }
+        workload::schedule_first_transfer(fx);
         Self { tx: (fx.incarnation(), 0), ..Self::default() }
     }
 
@@ -105,13 +98,10 @@ impl Actor<Node> for Client {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if timer != Timer::Transfer {
-            return self.proceed(fx);
-        }
-        fx.set_timer(timer, fx.config().every_us);
-        if self.transfers.is_empty() {
-            let (from, to) = ((fx.me().0 - 1) as Account, (fx.me().0 % fx.config().clients) as Account);
-            self.submit(Transfer { from, to, amount: AMOUNT }, fx);
+        match timer {
+            Timer::Proceed | Timer::Resend => self.proceed(fx),
+            Timer::Transfer => self.next_transfer(fx),
+            Timer::Check => {}
         }
     }
 

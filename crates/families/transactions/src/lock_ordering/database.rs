@@ -1,6 +1,6 @@
 //! Balances, and a table of exclusive locks that are granted first come, first served. Locks are not reentrant.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Account, Cell, Config, Msg, Node, Note, OPENING_BALANCE, Op, Strategy, Timer, Tx};
 
@@ -60,9 +60,9 @@ impl Locks {
 struct Session {
     tx: Tx,
     open: bool,
-    heard_us: u64,
+    last_request_us: u64,
     /// When the transfer was first tried. A victim keeps its age, so it is not the youngest forever.
-    born_us: Option<u64>,
+    first_attempt_us: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -115,7 +115,12 @@ impl Database {
         }
         let (session, now_us) = (self.sessions.entry(client).or_default(), fx.monotonic_us());
         if is_new {
-            *session = Session { tx, open: true, heard_us: now_us, born_us: session.born_us.or(Some(now_us)) };
+            *session = Session {
+                tx,
+                open: true,
+                last_request_us: now_us,
+                first_attempt_us: session.first_attempt_us.or(Some(now_us)),
+            };
         }
         if !std::mem::replace(&mut self.checking, true) {
             fx.set_timer(Timer::Check, CHECK_US);
@@ -124,7 +129,7 @@ impl Database {
             fx.send(client, Msg::Aborted { tx, epoch: fx.incarnation() });
             return false;
         }
-        session.heard_us = now_us;
+        session.last_request_us = now_us;
         true
     }
 
@@ -147,22 +152,25 @@ impl Database {
             Strategy::Timeout if now_us >= since_us + config.timeout_us => Some(client),
             Strategy::Detect if now_us >= since_us + config.detect_us => {
                 let cycle = self.locks.cycle_through(client)?;
-                cycle.into_iter().max_by_key(|member| self.sessions.get(member).map(|session| session.born_us))
+                cycle.into_iter().max_by_key(|member| self.sessions.get(member).map(|session| session.first_attempt_us))
             }
             // Only a transaction from before ordering was switched on can be out of order.
-            _ => (config.sorts() && self.locks.held(client).any(|held| held > account)).then_some(client),
+            _ => (config.locks_in_order() && self.locks.held(client).any(|held| held > account)).then_some(client),
         })
     }
 
     fn silent(&self, now_us: u64) -> Option<NodeId> {
-        self.sessions.iter().find(|(_, it)| it.open && now_us >= it.heard_us + IDLE_US).map(|(client, _)| *client)
+        self.sessions
+            .iter()
+            .find(|(_, it)| it.open && now_us >= it.last_request_us + IDLE_US)
+            .map(|(client, _)| *client)
     }
 }
 
 impl Actor<Node> for Database {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let ledger = match disk.cell("ledger") {
-            Some(Cell::Ledger(ledger)) => ledger.clone(),
+        let ledger = match cell!(disk, Cell::Ledger) {
+            Some(ledger) => ledger.clone(),
             None => Ledger { balances: vec![OPENING_BALANCE; fx.config().clients as usize], committed: Map::new() },
         };
         Self { ledger, ..Self::default() }
@@ -180,7 +188,7 @@ impl Actor<Node> for Database {
                 self.ledger.committed.insert(client, tx);
                 fx.save(Cell::Ledger(self.ledger.clone()));
                 fx.send_durable(client, Msg::Committed { tx });
-                self.sessions.entry(client).or_default().born_us = None;
+                self.sessions.entry(client).or_default().first_attempt_us = None;
                 self.close(client, fx);
                 fx.note(Note::Finished(client));
             }

@@ -2,8 +2,8 @@
 
 use lab::prelude::*;
 
-use super::oracle::{BankOracle, METRICS, progress_us};
-use super::{ACCOUNTS, Bugs, Config, DATABASE, Msg, Node, Note, Op, Strategy, Timer, name, panes};
+use super::oracle::{BankMetrics, BankOracle, progress_us};
+use super::{ACCOUNTS, Bugs, Config, DATABASE, Msg, Node, Op, Strategy, Timer, name, panes, words};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<BankLab>(&INFO);
@@ -32,7 +32,7 @@ static INFO: LabInfo = LabInfo {
         "Cause a deadlock.",
         "c1 moves money from A to B, c2 from B to A. Both lock A first. What if each starts with its payer?",
     ),
-    actions: &[action("Lock the payer first", || vec![cmd::set_text("strategy", "none")])],
+    actions: &[action("Lock the payer first", || vec![cmd::set(Config::STRATEGY, Strategy::None)])],
     hints: &[
         hint(
             Trigger::Given("strategy"),
@@ -44,14 +44,14 @@ static INFO: LabInfo = LabInfo {
             "Deadlock.",
             "Each has the lock that the other needs. Nothing has crashed, and nothing moves.",
         )
-        .with_actions(&[action("Detect deadlocks", || vec![cmd::set_text("strategy", "detect")])])
+        .with_actions(&[action("Detect deadlocks", || vec![cmd::set(Config::STRATEGY, Strategy::Detect)])])
         .expecting_violation(),
         hint(
             Trigger::Note("victim"),
             "One has to lose.",
             "The database aborts a victim, which starts over. The next pair will deadlock too.",
         )
-        .with_actions(&[action("Sort the locks", || vec![cmd::set_text("strategy", "ordered")])])
+        .with_actions(&[action("Sort the locks", || vec![cmd::set(Config::STRATEGY, Strategy::Ordered)])])
         .expecting_violation(),
         hint(
             Trigger::Given("strategy"),
@@ -67,19 +67,12 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::SELF_TRANSFER),
     ],
     params: &[
-        live(
-            choice(
-                "strategy",
-                "Strategy",
-                &[("timeout", "time out"), ("detect", "detect cycles"), ("ordered", "lock in order"), ("none", "none")],
-            )
-            .by_default(Strategy::Ordered as u64),
-        ),
-        params::number("clients", "Clients and accounts", 2, (2, ACCOUNTS.len() as u64), ""),
-        params::number("transfer-every-ms", "Transfer interval (0 = off)", 1_500, (0, 60_000), "ms"),
-        params::number("work-ms", "Work per account", 200, (10, 1_000), "ms"),
-        params::number("timeout-ms", "Lock wait timeout", 1_000, (100, 10_000), "ms"),
-        params::number("detect-ms", "Look for a cycle after", 300, (0, 10_000), "ms"),
+        param(Config::STRATEGY),
+        param(Config::CLIENTS),
+        param(Config::TRANSFER_EVERY_MS),
+        param(Config::WORK_MS),
+        param(Config::TIMEOUT_MS),
+        param(Config::DETECT_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
@@ -87,10 +80,10 @@ static INFO: LabInfo = LabInfo {
     ops: &[op("transfer", "Transfer", "A client locks both accounts and moves the money, if the payer has enough.")
         .with(&[text("from", "A", 1), text("to", "B", 1), ops::number("amount", 10, (1, 100))])
         .of_anybody()],
-    metrics: &METRICS,
+    metrics: BankMetrics::IDS,
     speed: 0.3,
     showcase: Showcase {
-        commands: || vec![cmd::set_text("strategy", "detect").at_ms(100)],
+        commands: || vec![cmd::set(Config::STRATEGY, Strategy::Detect).at_ms(100)],
         from_us: 300_000,
         until_us: 1_800_000,
         still_us: 800_000,
@@ -198,23 +191,11 @@ impl Lab for BankLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
-            Event::Timer { timer: Timer::Transfer, .. } => format!("{me} is due for its next transfer"),
-            Event::Timer { timer: Timer::Proceed, .. } => format!("{me} takes the next step of its transfer"),
-            Event::Timer { timer: Timer::Resend, .. } => format!("{me} is still waiting, and asks again"),
-            Event::Timer { timer: Timer::Check, .. } => format!("{me} checks on its open transactions"),
-            _ if record.reply() == Some(&true) => format!("{me} accepts a transfer"),
-            _ => format!("{me} refuses: a transfer needs existing accounts, and a client with room in its queue"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
-            .counted(("message", "messages"))
+        words::narrate(record, names)
     }
 
     fn metrics(oracle: &BankOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -223,33 +204,6 @@ impl Lab for BankLab {
 
     fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::LOCKS.id { panes::locks(look) } else { panes::wait_for(look) }
-    }
-}
-
-fn heard(msg: &Msg, me: &str, from: &str) -> String {
-    match *msg {
-        Msg::Lock { account, .. } => format!("{from} asks {me} for the lock on {}", name(account)),
-        Msg::Granted { account, balance, .. } => format!("{me} reads a balance of {balance} in {}", name(account)),
-        Msg::Commit { .. } => format!("{from} asks {me} to commit a transaction that has already ended"),
-        Msg::Committed { .. } => format!("{me} hears that its transfer has committed"),
-        Msg::Aborted { .. } => format!("{me} hears that its transaction was aborted"),
-    }
-}
-
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
-    let aborts = |client, why: &str| (format!("{me} aborts {}, {why}", names.of(client)), Weight::Milestone);
-    match *note {
-        Note::Locked(client, account) => (format!("{} locks {}", names.of(client), name(account)), Weight::Event),
-        Note::Waits(client, account) => (format!("{} waits for {}", names.of(client), name(account)), Weight::Event),
-        Note::Deadlocked(client, account) => (
-            format!("{} waits for {}, which closes a cycle: deadlock", names.of(client), name(account)),
-            Weight::Milestone,
-        ),
-        Note::Victim(client, Strategy::Timeout) => aborts(client, "which has waited too long"),
-        Note::Victim(client, Strategy::Detect) => aborts(client, "the youngest transaction in the cycle"),
-        Note::Victim(client, _) => aborts(client, "which is taking its locks out of order"),
-        Note::Abandoned(client) => aborts(client, "which has gone silent"),
-        Note::Finished(client) => (format!("{} commits and releases its locks", names.of(client)), Weight::Event),
     }
 }
 

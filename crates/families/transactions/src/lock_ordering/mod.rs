@@ -14,8 +14,10 @@ mod database;
 mod lab;
 mod oracle;
 mod panes;
+mod words;
+mod workload;
 
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
+use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants, bug};
 
 use client::Client;
 use database::{Database, Ledger};
@@ -38,40 +40,48 @@ type Tx = (u32, u64);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(
+        title = "Strategy",
+        default = Strategy::Ordered,
+        live
+    )]
     strategy: Strategy,
     /// Each has an account, and pays the next one.
-    #[param]
+    #[param(title = "Clients and accounts", default = 2, bounds = 2..=ACCOUNTS.len() as u64)]
     clients: u32,
-    #[param("transfer-every-ms")]
+    #[param("transfer-every-ms", title = "Transfer interval (0 = off)", default = 1_500, bounds = 0..=60_000)]
     every_us: u64,
     /// What a client spends on each account once it has the lock.
-    #[param("work-ms")]
+    #[param("work-ms", title = "Work per account", default = 200, bounds = 10..=1_000)]
     work_us: u64,
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Lock wait timeout", default = 1_000, bounds = 100..=10_000)]
     timeout_us: u64,
-    #[param("detect-ms")]
+    #[param("detect-ms", title = "Look for a cycle after", default = 300, bounds = 0..=10_000)]
     detect_us: u64,
     bugs: Bugs,
 }
 
 impl Config {
-    fn sorts(&self) -> bool {
-        self.strategy == Strategy::Ordered && !self.bugs.no_order
+    fn locks_in_order(&self) -> bool {
+        self.strategy == Strategy::Ordered && !bug!(self, no_order)
     }
 }
 
 /// What is done about deadlocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Strategy {
+    #[choice("time out")]
     Timeout,
+    #[choice("detect cycles")]
     Detect,
     #[default]
+    #[choice("lock in order")]
     Ordered,
+    #[choice("none")]
     None,
 }
 
-/// Known mistakes. All off is as published.
+/// Known mistakes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// Each transfer locks the payer first and the payee second. Two in opposite directions wait for each other forever.
@@ -115,13 +125,13 @@ enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 enum Timer {
-    /// Of clients: a regular transfer is due.
+    /// A client's next regular transfer is due.
     Transfer,
-    /// Of clients: work or backoff is over.
+    /// A client's work or backoff is over.
     Proceed,
-    /// Of clients: repeat the request, which also keeps the transaction alive.
+    /// A client repeats its request, which also keeps the transaction alive.
     Resend,
-    /// Of the database: look for somebody to abort.
+    /// The database looks for transactions to abort.
     Check,
 }
 

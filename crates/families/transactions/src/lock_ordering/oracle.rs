@@ -1,17 +1,16 @@
 //! What locking promises. Progress is judged from the clients alone, so it does not rely on the database finding its own cycles.
 
-use std::collections::VecDeque;
-
+use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Outcome, Record, World, Write};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write, cell};
 
 use super::client::Transfer;
 use super::database::{IDLE_US, Locks};
-use super::{Account, Cell, Config, DATABASE, Msg, Node, Note, OPENING_BALANCE, Tx, name};
-use crate::deadlines::{Allowance, BACKLOG, Deadlines, process_fault, round_trip_us, write_delay_us};
+use super::{Account, Cell, Config, DATABASE, Msg, Node, Note, OPENING_BALANCE, Strategy, Tx, name};
+use crate::deadlines::{Allowance, BACKLOG, Deadlines, Wait, process_fault, round_trip_us, write_delay_us};
 
-const FREEDOM: Property =
+pub(super) const FREEDOM: Property =
     Property::eventually("deadlock-freedom", "Deadlock Freedom", "No cycle stays in the wait-for graph");
 const PROGRESS: Property =
     Property::eventually("progress", "Progress", "While transfers are pending, some of them finish");
@@ -22,7 +21,15 @@ const SERIALIZABILITY: Property =
 const CONTENTION: Property = Property::sometimes("contention", "Contention", "A transfer has to wait for a lock");
 
 /// `finished`, `pending` and `refused` count transfers as the clients see them.
-pub(super) const METRICS: [&str; 6] = ["finished", "deadlocks", "victims", "waits", "pending", "refused"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct BankMetrics {
+    pub finished: u64,
+    pub deadlocks: u64,
+    pub victims: u64,
+    pub waits: u64,
+    pub pending: u64,
+    pub refused: u64,
+}
 
 /// How many claims are kept for the pane, and how many commit requests.
 const KEPT: usize = 100;
@@ -32,7 +39,7 @@ const ROUND_TRIPS: u64 = 6;
 const WAY_MAX_US: u64 = 1_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(super) enum ClaimState {
     Holds,
     Waits,
     Deadlocked,
@@ -43,9 +50,18 @@ pub(super) enum Standing {
 pub(super) struct Claim {
     pub client: NodeId,
     pub account: Account,
-    pub standing: Standing,
-    pub from_us: u64,
+    pub state: ClaimState,
+    pub from: At,
     pub until_us: Option<u64>,
+}
+
+/// A client's request to commit, and the transfer behind it.
+#[derive(Clone, Copy, Debug)]
+struct CommitRequest {
+    client: NodeId,
+    tx: Tx,
+    transfer: Transfer,
+    step: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -55,20 +71,16 @@ pub(super) struct BankOracle {
     pub claims: Vec<Claim>,
     /// The balances as the database last wrote them.
     balances: Vec<u32>,
-    /// The transfer behind each of the latest commit requests, oldest first.
-    commits: VecDeque<(NodeId, Tx, Transfer)>,
+    /// The step of that write.
+    written_step: Option<u64>,
+    commits: LastN<CommitRequest, KEPT>,
     /// The commit request that each client awaits an answer to.
     awaited: Map<NodeId, Tx>,
     /// Since when the database has been running on time.
     running_us: Option<u64>,
     progress: Deadlines<()>,
     written: u64,
-    pub finished: u64,
-    pub deadlocks: u64,
-    pub victims: u64,
-    waits: u64,
-    pending: u64,
-    refused: u64,
+    counts: BankMetrics,
 }
 
 /// How long a cycle may last.
@@ -94,6 +106,15 @@ pub(super) fn chain<'a>(cycle: &[NodeId], name: &dyn Fn(NodeId) -> &'a str) -> S
     }
 }
 
+/// Returns whether a client waits for a lock that does not come after all the locks that it holds.
+fn is_out_of_order(locks: &Locks, client: NodeId) -> bool {
+    locks.blocker(client).is_some_and(|(wanted, _)| locks.held(client).any(|held| held >= wanted))
+}
+
+fn has_transfers(world: &World<Node>, id: NodeId) -> bool {
+    world.node(id).and_then(Node::client).is_some_and(|client| !client.transfers.is_empty())
+}
+
 impl BankOracle {
     pub fn new(names: Names, accounts: usize) -> Self {
         Self {
@@ -101,35 +122,31 @@ impl BankOracle {
             backlogs: Backlogs::default(),
             claims: Vec::new(),
             balances: vec![OPENING_BALANCE; accounts],
-            commits: VecDeque::new(),
+            written_step: None,
+            commits: LastN::new(),
             awaited: Map::new(),
             running_us: None,
             progress: Deadlines::new(PROGRESS, "transfers have been pending", "none has finished"),
             written: 0,
-            finished: 0,
-            deadlocks: 0,
-            victims: 0,
-            waits: 0,
-            pending: 0,
-            refused: 0,
+            counts: BankMetrics::default(),
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
-        vec![self.finished, self.deadlocks, self.victims, self.waits, self.pending, self.refused]
+    pub const fn metrics(&self) -> BankMetrics {
+        self.counts
     }
 
     /// Follows the clients' requests and the answers that they get. Returns whether a transfer has finished.
     fn follow_clients(&mut self, record: &Record<Node>, world: &World<Node>) -> bool {
         let transfers = |id| world.node(id).and_then(Node::client).map_or(&[][..], |client| &client.transfers);
-        self.pending = world.node_ids().map(|id| transfers(id).len() as u64).sum();
+        self.counts.pending = world.node_ids().map(|id| transfers(id).len() as u64).sum();
         let is_refusal = |it: &&Outcome<Node>| matches!(it, Outcome::Refused(_) | Outcome::Replied { ret: false, .. });
-        self.refused += record.outcomes.iter().filter(is_refusal).count() as u64;
+        self.counts.refused += record.outcomes.iter().filter(is_refusal).count() as u64;
         let mut finished = false;
         match record.event {
             Event::Deliver { id, msg: Msg::Committed { tx } } if self.awaited.get(&id.to) == Some(&tx) => {
                 self.awaited.remove(&id.to);
-                self.finished += 1;
+                self.counts.finished += 1;
                 finished = true;
             }
             Event::Command(Command::Crash(client) | Command::RemoveNode(client)) => drop(self.awaited.remove(&client)),
@@ -139,10 +156,7 @@ impl BankOracle {
             if let (&Msg::Commit { tx, .. }, Some(&transfer)) = (msg, transfers(id.from).first())
                 && self.awaited.insert(id.from, tx) != Some(tx)
             {
-                if self.commits.len() >= KEPT {
-                    self.commits.pop_front();
-                }
-                self.commits.push_back((id.from, tx, transfer));
+                self.commits.push(CommitRequest { client: id.from, tx, transfer, step: record.step });
             }
         }
         finished
@@ -151,8 +165,8 @@ impl BankOracle {
     /// Checks each ledger that the database writes against the one before it.
     fn follow_ledger(&mut self, record: &Record<Node>, world: &World<Node>) {
         if let Event::Command(Command::Crash(DATABASE)) = record.event {
-            match world.disk(DATABASE).cell("ledger") {
-                Some(Cell::Ledger(ledger)) => self.balances.clone_from(&ledger.balances),
+            match cell!(world.disk(DATABASE), Cell::Ledger) {
+                Some(ledger) => self.balances.clone_from(&ledger.balances),
                 None => self.balances.fill(OPENING_BALANCE),
             }
         }
@@ -161,41 +175,66 @@ impl BankOracle {
             let (at, before) = (At::of(record), std::mem::replace(&mut self.balances, ledger.balances.clone()));
             self.written += 1;
             let (total, due) = (ledger.balances.iter().sum::<u32>(), OPENING_BALANCE * before.len() as u32);
+            let request = match record.event {
+                Event::Deliver { id, msg: Msg::Commit { tx, .. } } => {
+                    self.commits.iter().find(|request| request.client == id.from && request.tx == tx).copied()
+                }
+                _ => None,
+            };
             if total != due {
-                self.board.violate(&CONSERVATION, at, |_| format!("the balances add up to {total} instead of {due}"));
+                self.board.violate_with(&CONSERVATION, at, |_| {
+                    Reason::new(format!("the balances add up to {total} instead of {due}"))
+                        .involves([DATABASE])
+                        .involves(request.map(|request| request.client))
+                        .cites(self.written_step)
+                        .cites(request.map(|request| request.step))
+                });
             }
-            if let Event::Deliver { id, msg: Msg::Commit { tx, .. } } = record.event
-                && let Some(&(client, _, transfer)) = self.commits.iter().find(|it| (it.0, it.1) == (id.from, tx))
-            {
-                self.check_commit(at, client, transfer, before);
+            if let Some(request) = request {
+                self.check_commit(at, request, before);
             }
+            self.written_step = Some(at.step);
         }
     }
 
-    fn check_commit(&mut self, at: At, client: NodeId, Transfer { from, to, amount }: Transfer, mut due: Vec<u32>) {
+    fn check_commit(&mut self, at: At, request: CommitRequest, mut due: Vec<u32>) {
+        let CommitRequest { client, transfer: Transfer { from, to, amount }, step, .. } = request;
         if due[usize::from(from)] >= amount {
             due[usize::from(from)] -= amount;
             due[usize::from(to)] += amount;
         }
         if let Some((account, (is, due))) = (0..).zip(self.balances.iter().zip(due)).find(|(_, (is, due))| *is != due) {
-            self.board.violate(&SERIALIZABILITY, at, |names| {
-                format!("the commit of {} leaves {is} in {} instead of {due}", names.of(client), name(account))
+            self.board.violate_with(&SERIALIZABILITY, at, |names| {
+                let (client_name, account) = (names.of(client), name(account));
+                Reason::new(format!("the commit of {client_name} leaves {is} in {account} instead of {due}"))
+                    .involves([DATABASE, client])
+                    .cites(self.written_step)
+                    .cites([step])
             });
         }
     }
 
-    /// Minds the oldest cycle in the claims, counting only the time since the database has been running.
-    fn judge(&mut self, at: At, locks: &Locks, bound_us: u64) {
+    /// Checks the age of the oldest cycle, counting only the time since the database has been running.
+    fn check_cycles(&mut self, at: At, locks: &Locks, strategy: Strategy, bound_us: u64) {
         let running_us = *self.running_us.get_or_insert(at.time_us);
-        let Some(oldest) = self.claims.iter().find(|it| it.standing == Standing::Deadlocked && it.until_us.is_none())
+        let Some(oldest) = self.claims.iter().find(|it| it.state == ClaimState::Deadlocked && it.until_us.is_none())
         else {
             return self.board.meet(&FREEDOM);
         };
         self.board.lack(&FREEDOM);
-        if at.time_us > oldest.from_us.max(running_us) + bound_us {
-            let cycle = locks.cycle_through(oldest.client).unwrap_or_default();
-            self.board.miss(&FREEDOM, at, |names| {
-                format!("{}, and nothing breaks the cycle", chain(&cycle, &|id| names.of(id)))
+        if at.time_us > oldest.from.time_us.max(running_us) + bound_us {
+            self.board.miss_with(&FREEDOM, at, |names| {
+                let cycle = locks.cycle_through(oldest.client).unwrap_or_default();
+                let at_fault = match strategy {
+                    Strategy::Ordered => cycle.iter().copied().filter(|&id| is_out_of_order(locks, id)).collect(),
+                    Strategy::Timeout | Strategy::Detect => vec![DATABASE],
+                    Strategy::None => Vec::new(),
+                };
+                let claims = self.claims.iter().filter(|it| it.until_us.is_none() && cycle.contains(&it.client));
+                Reason::new(format!("{}, and nothing breaks the cycle", chain(&cycle, &|id| names.of(id))))
+                    .blames(at_fault)
+                    .involves(cycle.iter().copied())
+                    .cites(claims.map(|claim| claim.from.step))
             });
         }
     }
@@ -206,8 +245,7 @@ impl BankOracle {
         let bounds = Bounds { way_us: WAY_MAX_US, ..Bounds::configured(world) };
         let (mut round_trip, mut silent) = (None, None);
         for id in world.node_ids() {
-            let has_transfers = world.node(id).and_then(Node::client).is_some_and(|it| !it.transfers.is_empty());
-            if !has_transfers && !self.awaited.contains_key(&id) {
+            if !has_transfers(world, id) && !self.awaited.contains_key(&id) {
                 continue;
             }
             let link_fault =
@@ -229,23 +267,23 @@ impl BankOracle {
     }
 
     /// Brings the claims in line with the lock table.
-    fn track(&mut self, now_us: u64, locks: &Locks) {
+    fn track(&mut self, at: At, locks: &Locks) {
         let waiting =
-            |client| if locks.cycle_through(client).is_some() { Standing::Deadlocked } else { Standing::Waits };
-        let held = locks.holders.iter().map(|(account, client)| (*client, *account, Standing::Holds));
+            |client| if locks.cycle_through(client).is_some() { ClaimState::Deadlocked } else { ClaimState::Waits };
+        let held = locks.holders.iter().map(|(account, client)| (*client, *account, ClaimState::Holds));
         let mut new: Vec<_> =
             held.chain(locks.waits.iter().map(|it| (it.client, it.account, waiting(it.client)))).collect();
         for claim in self.claims.iter_mut().filter(|claim| claim.until_us.is_none()) {
             let before = new.len();
-            new.retain(|it| *it != (claim.client, claim.account, claim.standing));
-            claim.until_us = (new.len() == before).then_some(now_us);
+            new.retain(|it| *it != (claim.client, claim.account, claim.state));
+            claim.until_us = (new.len() == before).then_some(at.time_us);
         }
-        for (client, account, standing) in new {
+        for (client, account, state) in new {
             let oldest = self.claims.iter().position(|claim| claim.until_us.is_some());
             if let Some(oldest) = oldest.filter(|_| self.claims.len() >= KEPT) {
                 self.claims.remove(oldest);
             }
-            self.claims.push(Claim { client, account, standing, from_us: now_us, until_us: None });
+            self.claims.push(Claim { client, account, state, from: at, until_us: None });
         }
     }
 }
@@ -258,12 +296,12 @@ impl Observer<Node> for BankOracle {
         for note in record.notes() {
             match *note {
                 Note::Waits(client, account) | Note::Deadlocked(client, account) => {
-                    self.waits += 1;
-                    self.deadlocks += u64::from(matches!(note, Note::Deadlocked(..)));
+                    self.counts.waits += 1;
+                    self.counts.deadlocks += u64::from(matches!(note, Note::Deadlocked(..)));
                     self.board
                         .see(&CONTENTION, at, |names| format!("{} waits for {}", names.of(client), name(account)));
                 }
-                Note::Victim(..) => self.victims += 1,
+                Note::Victim(..) => self.counts.victims += 1,
                 Note::Locked(..) | Note::Abandoned(_) | Note::Finished(_) => {}
             }
         }
@@ -271,25 +309,28 @@ impl Observer<Node> for BankOracle {
         let finished = self.follow_clients(record, world);
         let (database, none) = (world.node(DATABASE).and_then(Node::database), Locks::default());
         let locks = database.map_or(&none, |database| &database.locks);
-        self.track(at.time_us, locks);
+        self.track(at, locks);
         if let Some(why) = process_fault(world, DATABASE) {
             self.running_us = None;
             self.board.excuse(&FREEDOM, why);
         } else {
-            self.judge(at, locks, cycle_us(world.config()));
+            self.check_cycles(at, locks, world.config().strategy, cycle_us(world.config()));
         }
         // A fault or a new setting also restarts the wait for progress.
         if finished || matches!(&record.event, Event::Command(command) if !matches!(command, Command::Request { .. })) {
             self.progress.update(&mut self.board, at, None);
         }
-        let allowance = self.allowance(world);
-        self.progress.update(&mut self.board, at, allowance.map(|allowance| ((), allowance)));
+        let wait = self.allowance(world).map(|allowance| {
+            let client = world.node_ids().find(|&id| has_transfers(world, id)).unwrap_or(DATABASE);
+            Wait { key: (), allowance, nodes: [DATABASE, client], step: at.step }
+        });
+        self.progress.update(&mut self.board, at, wait);
     }
 }
 
 impl Oracle<Node> for BankOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        let deadlocked = self.claims.iter().any(|it| it.standing == Standing::Deadlocked && it.until_us.is_none());
+        let deadlocked = self.claims.iter().any(|it| it.state == ClaimState::Deadlocked && it.until_us.is_none());
         self.board.verdicts(now_us, |property| match *property {
             FREEDOM if deadlocked => "there is a cycle right now".into(),
             CONSERVATION | SERIALIZABILITY => format!("commits checked: {}", self.written),
@@ -297,12 +338,8 @@ impl Oracle<Node> for BankOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

@@ -5,7 +5,7 @@ use view::pane::{self, Block, Edge, Graph, Item, Lane, Lanes, Layout, Pattern, S
 
 use super::database::Locks;
 use super::lab::BankLab;
-use super::oracle::{Claim, Standing, chain};
+use super::oracle::{BankMetrics, Claim, ClaimState, chain};
 use super::{Account, DATABASE, Node, name};
 
 pub(super) const WAIT_FOR: PaneInfo =
@@ -55,8 +55,8 @@ pub(super) fn wait_for(LabContext { world, oracle, names }: LabContext<'_, BankL
     } else {
         Item::new(format!("Deadlock: {}.", chain(&cycle, &|id| names.of(id)))).pattern(Pattern::Fault)
     };
-    let counts =
-        format!("Finished: {}. Deadlocks: {}. Victims: {}.", oracle.finished, oracle.deadlocks, oracle.victims);
+    let BankMetrics { finished, deadlocks, victims, .. } = oracle.metrics();
+    let counts = format!("Finished: {finished}. Deadlocks: {deadlocks}. Victims: {victims}.");
     Pane::of([Block::Graph(graph), Block::text([verdict, Item::new(counts)])])
 }
 
@@ -65,23 +65,21 @@ pub(super) fn locks(LabContext { world, oracle, names }: LabContext<'_, BankLab>
     let now_us = world.time_us();
     let span = |claim: &Claim| {
         let needs = Item::new(format!("needs {}", name(claim.account)));
-        let item = match claim.standing {
-            Standing::Holds => Item::node(names.of(claim.client)).hue(hue_of(claim.client)),
-            Standing::Waits => needs.pattern(Pattern::Tentative),
-            Standing::Deadlocked => needs.pattern(Pattern::Fault),
+        let item = match claim.state {
+            ClaimState::Holds => Item::node(names.of(claim.client)).hue(hue_of(claim.client)),
+            ClaimState::Waits => needs.pattern(Pattern::Tentative),
+            ClaimState::Deadlocked => needs.pattern(Pattern::Fault),
         };
-        Span { item, from: claim.from_us, until: claim.until_us }
+        Span { item, from: claim.from.time_us, until: claim.until_us }
     };
     let lane = |head, belongs: &dyn Fn(&Claim) -> bool| {
         let shown = |claim: &&Claim| belongs(claim) && claim.until_us.is_none_or(|until| until + WINDOW_US > now_us);
         Lane { head, depth: 0, spans: oracle.claims.iter().filter(shown).map(span).collect(), points: Vec::new() }
     };
     let of_lock = |account| {
-        lane(Item::new(format!("lock {}", name(account))), &|it| {
-            it.account == account && it.standing == Standing::Holds
-        })
+        lane(Item::new(format!("lock {}", name(account))), &|it| it.account == account && it.state == ClaimState::Holds)
     };
-    let of_client = |id| lane(Item::node(names.of(id)), &|it| it.client == id && it.standing != Standing::Holds);
+    let of_client = |id| lane(Item::node(names.of(id)), &|it| it.client == id && it.state != ClaimState::Holds);
     let clients = world.node_ids().filter(|&id| id != DATABASE).map(of_client);
     let lanes = (0..world.config().clients as Account).map(of_lock).chain(clients).collect();
     Pane::of([Block::Lanes(Lanes::recent("Locks held, and clients kept waiting", now_us, WINDOW_US, lanes))])

@@ -14,8 +14,11 @@
 mod lab;
 mod oracle;
 mod orders;
+mod panes;
+mod words;
+mod workload;
 
-use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Set};
+use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Set, bug, cell};
 
 pub use lab::{ENTRY, PANES};
 
@@ -33,16 +36,16 @@ const KEPT: u64 = 2 * WINDOW;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Style")]
     style: Style,
-    #[param("step-order")]
+    #[param("step-order", title = "Order of steps")]
     route: Route,
-    #[param("fail-at")]
+    #[param("fail-at", title = "Step that fails", live)]
     fail_at: FailAt,
     /// Orders arrive automatically until there have been this many.
-    #[param]
+    #[param(title = "Automatic orders", default = 1, bounds = 0..=10_000)]
     sagas: u64,
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Retry timeout", default = 200, bounds = 20..=10_000)]
     timeout_us: u64,
     bugs: Bugs,
 }
@@ -60,7 +63,9 @@ impl Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Style {
     #[default]
+    #[choice("Orchestrated")]
     Orchestrated,
+    #[choice("Choreographed")]
     Choreographed,
 }
 
@@ -68,7 +73,9 @@ enum Style {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Route {
     #[default]
+    #[choice("Charge first")]
     ChargeFirst,
+    #[choice("Reserve first")]
     ReserveFirst,
 }
 
@@ -94,9 +101,13 @@ impl Route {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum FailAt {
     #[default]
+    #[choice("None")]
     None,
+    #[choice("Payment")]
     Payment,
+    #[choice("Inventory")]
     Inventory,
+    #[choice("Shipping")]
     Shipping,
 }
 
@@ -197,7 +208,7 @@ enum Note {
     Duplicate(u64),
 }
 
-/// Where a saga stands. Only an orchestrator tracks the step.
+/// A saga's progress. Only an orchestrator tracks the step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 enum Phase {
     Running(u32),
@@ -271,11 +282,14 @@ impl Node {
             self.db.log.retain(|id, _| *id > forgotten);
             self.db.work.retain(|id, _| *id > forgotten);
             self.db.outbox.retain(|event| event.order.id > forgotten);
-            let mut saved = self.db.clone();
-            if fx.config().bugs.no_log {
+            if bug!(fx, no_log) {
+                // Running sagas stay in memory, so a restart does not resume them.
+                let mut saved = self.db.clone();
                 saved.log.retain(|_, saga| !saga.phase.is_open());
+                fx.save(Cell::Database(saved));
+            } else {
+                fx.save(Cell::Database(self.db.clone()));
             }
-            fx.save(Cell::Database(saved));
         }
         for (to, msg) in self.staged.drain(..) {
             fx.send_durable(to, msg);
@@ -292,11 +306,12 @@ impl Node {
     fn deliver(&mut self, event: Report, fx: &mut Fx<'_, Self>) {
         let to = if fx.me() == BROKER { event.subscriber(fx.config().route) } else { BROKER };
         self.staged.push((to, Msg::Event(event)));
-        if fx.config().bugs.stops_at_first_failed_compensation && event.status != Status::Done {
+        if bug!(fx, stops_at_first_failed_compensation) && event.status != Status::Done {
+            // The event is sent only once. If it is lost, the remaining compensations never run.
             self.db.outbox.remove(&event);
-        } else {
-            fx.set_timer(Timer::Redeliver(event), fx.config().timeout_us);
+            return;
         }
+        fx.set_timer(Timer::Redeliver(event), fx.config().timeout_us);
     }
 
     /// Runs this service's step (`forward`) or its compensation, at most once each, and reports the result.
@@ -307,7 +322,6 @@ impl Node {
         }
         self.db.newest = self.db.newest.max(id);
         let work = self.db.work.entry(id).or_default();
-        let repeats = fx.config().bugs.compensation_not_idempotent && work.executed > 0;
         let (status, note) = match (forward, work.status) {
             (true, None) if order.fails_at == step => (Status::Declined, Note::Declined(id)),
             (true, None) => {
@@ -316,7 +330,13 @@ impl Node {
                 (Status::Done, Note::Executed(id))
             }
             (false, None) => (Status::Compensated, Note::Tombstoned(id)),
-            (false, Some(_)) if work.in_effect() || repeats => {
+            (false, Some(Status::Compensated)) if bug!(fx, compensation_not_idempotent) && work.executed > 0 => {
+                // A retry is taken for a new compensation.
+                work.compensated += 1;
+                self.db.net -= 1;
+                (Status::Compensated, Note::Compensated(id))
+            }
+            (false, Some(_)) if work.in_effect() => {
                 work.compensated += 1;
                 self.db.net -= 1;
                 (Status::Compensated, Note::Compensated(id))
@@ -348,7 +368,7 @@ impl Protocol for Node {
     type Note = Note;
 
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-        let db = disk.cell("database").map(|Cell::Database(db)| db.clone()).unwrap_or_default();
+        let db = cell!(disk, Cell::Database).cloned().unwrap_or_default();
         let mut node = Self { db, staged: Vec::new() };
         node.transact(fx, |node, fx| {
             for event in node.db.outbox.clone() {

@@ -1,16 +1,13 @@
 //! The order service. As an orchestrator it drives every step; in a choreography it only starts sagas and cancels overdue ones.
 
-use sim::{Fx, NodeId};
+use sim::{Fx, NodeId, bug};
 
-use super::{Msg, Node, Note, Op, Order, Phase, Report, Route, STEPS, Saga, Status, Timer, WINDOW};
+use super::{Msg, Node, Note, Op, Order, Phase, Report, Route, STEPS, Saga, Status, Timer, WINDOW, workload};
 
 /// An orchestrator tries a step this often. Compensations have no limit.
 const TRIES: u32 = 3;
 /// A choreographed order is cancelled after this many timeouts.
 pub(super) const DEADLINE_TIMEOUTS: u64 = 6;
-/// When automatic orders arrive, in µs.
-const FIRST_ORDER_US: u64 = 50_000;
-const ORDER_EVERY_US: u64 = 500_000;
 
 /// What comes next once `step` is known to have no effect.
 const fn back_from(step: u32, route: Route) -> Phase {
@@ -23,14 +20,7 @@ impl Node {
             fx.note(Note::Resumed(saga.order.id));
             self.enter(saga, saga.phase, fx);
         }
-        fx.set_timer(Timer::NextOrder, FIRST_ORDER_US);
-    }
-
-    pub(super) fn next_order(&mut self, fx: &mut Fx<'_, Self>) {
-        if self.db.newest < fx.config().sagas {
-            self.start(Op::Order, fx);
-        }
-        fx.set_timer(Timer::NextOrder, ORDER_EVERY_US);
+        workload::schedule_first_order(fx);
     }
 
     pub(super) fn start(&mut self, op: Op, fx: &mut Fx<'_, Self>) {
@@ -98,20 +88,21 @@ impl Node {
 
     pub(super) fn time_out(&mut self, id: u64, fx: &mut Fx<'_, Self>) {
         let Some(mut saga) = self.db.log.get(&id).copied() else { return };
-        let bugs = fx.config().bugs;
         let next = match saga.phase {
             Phase::Running(step) if saga.tries == TRIES || fx.config().has_broker() => {
                 saga.timed_out = true;
                 fx.note(Note::TimedOut(id));
-                if bugs.cancelled_context {
-                    Phase::Aborted
-                } else if bugs.failed_means_not_done {
-                    back_from(step, fx.config().route)
-                } else {
-                    Phase::Compensating(step)
+                if bug!(fx, cancelled_context) {
+                    // The timeout has cancelled the context that the compensations would use.
+                    return self.enter(saga, Phase::Aborted, fx);
                 }
+                if bug!(fx, failed_means_not_done) {
+                    // The step is not compensated, although it may have run.
+                    return self.enter(saga, back_from(step, fx.config().route), fx);
+                }
+                Phase::Compensating(step)
             }
-            Phase::Compensating(_) if bugs.stops_at_first_failed_compensation => Phase::Aborted,
+            Phase::Compensating(_) if bug!(fx, stops_at_first_failed_compensation) => Phase::Aborted,
             same => same,
         };
         self.enter(saga, next, fx);

@@ -1,44 +1,43 @@
-//! The coordinator: with the last yes it tells everybody to pre-commit, and commits once whoever runs has done so.
+//! The coordinator sends a pre-commit after the last yes vote, and commits once all running participants have acknowledged it.
 
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set};
 
 use super::Node;
 use crate::commitment::{Commitment, CoordinatorLog, Msg, Note, Reason, Ret, Timer, Transfer, Tx, workload};
 
-/// So many transactions may follow one that the coordinator knows no outcome of, though the participants may. These remember twice as
-/// many outcomes, so that it is still there to be asked for.
+/// The number of transactions that may follow one whose decision the coordinator is still asking for. Participants remember twice
+/// as many decisions, so they can still answer.
 const AHEAD_MAX: Tx = 32;
 
-/// The coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Coordinator {
-    /// Its transactions.
     pub log: CoordinatorLog,
-    /// Where everybody has voted yes: who has not said yet that it is pre-committed.
+    /// The participants that still have to acknowledge a pre-commit.
     pub pre_committing: Map<Tx, Set<NodeId>>,
-    /// What it had begun before it crashed and knows no outcome of; which participants have said since that they have crashed as
-    /// well, and whether they were pre-committed.
+    /// The transactions that were undecided at its crash. Each maps the participants that have also crashed to whether they were
+    /// pre-committed.
     pub recovered: Map<Tx, Map<NodeId, bool>>,
 }
 
 impl Actor<Node> for Coordinator {
-    /// What has an outcome is told again. Of what has none, the participants may have made an end: it asks them.
+    /// Recovery: resends logged decisions. The participants may have decided the other transactions, so it asks them.
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let mut this = Self { log: CoordinatorLog::recover(disk), pre_committing: Map::new(), recovered: Map::new() };
-        for (tx, outcome) in this.log.open_transactions() {
-            if outcome.is_some() { this.log.send_decision(tx, fx) } else { this.ask(tx, fx) }
+        let mut coordinator =
+            Self { log: CoordinatorLog::recover(disk), pre_committing: Map::new(), recovered: Map::new() };
+        for (tx, outcome) in coordinator.log.open_transactions() {
+            if outcome.is_some() { coordinator.log.send_decision(tx, fx) } else { coordinator.request_decision(tx, fx) }
         }
         workload::schedule_transfer(fx);
-        this
+        coordinator
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
-            // These votes are for the coordinator that it was.
+            // After a restart it is too late for votes: the participants may have decided without it.
             Msg::Vote { tx, .. } if self.recovered.contains_key(&tx) => {}
             Msg::Decision { tx, commit } => self.decide(tx, commit, Reason::Told(from), fx),
-            Msg::PreCommitted { tx } => self.count_pre_committed(from, tx, fx),
-            Msg::Recovered { tx, pre_committed } => self.count_recovered(from, (tx, pre_committed), fx),
+            Msg::PreCommitted { tx } => self.on_pre_committed(from, tx, fx),
+            Msg::Recovered { tx, pre_committed } => self.on_recovered(from, tx, pre_committed, fx),
             Msg::Vote { tx, yes: true } => {
                 let all_voted_yes = self.log.count_yes(from, tx, fx);
                 if all_voted_yes {
@@ -57,7 +56,7 @@ impl Actor<Node> for Coordinator {
             Timer::Workload if self.is_far_ahead() => workload::schedule_transfer(fx),
             Timer::Workload => workload::begin_transfer(&mut self.log, fx),
             Timer::Timeout(tx) if !self.log.is_undecided(tx) => self.log.send_decision(tx, fx),
-            Timer::Timeout(tx) if self.recovered.contains_key(&tx) => self.ask(tx, fx),
+            Timer::Timeout(tx) if self.recovered.contains_key(&tx) => self.request_decision(tx, fx),
             Timer::Timeout(tx) if self.pre_committing.contains_key(&tx) => self.commit(tx, fx),
             Timer::Timeout(tx) => self.log.abort_for_missing_votes(tx, fx),
         }
@@ -72,49 +71,52 @@ impl Actor<Node> for Coordinator {
 }
 
 impl Coordinator {
-    /// Whether it has to hear of an old transaction before it begins another one.
+    /// Returns whether it must learn an old decision before it begins another transaction.
     fn is_far_ahead(&self) -> bool {
         let oldest = self.recovered.keys().next();
         oldest.is_some_and(|oldest| self.log.records.newest >= oldest + AHEAD_MAX)
     }
 
-    /// The phase between votes and outcome.
+    /// Phase two: tells every participant that all have voted yes.
     fn pre_commit(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
-        let parts: Set<NodeId> = self.log.participants(tx).collect();
-        parts.iter().for_each(|&node| fx.send(node, Msg::PreCommit { tx }));
-        self.pre_committing.insert(tx, parts);
+        let participants: Set<NodeId> = self.log.participants(tx).collect();
+        for &participant in &participants {
+            fx.send(participant, Msg::PreCommit { tx });
+        }
+        self.pre_committing.insert(tx, participants);
         fx.set_timer(Timer::Timeout(tx), Node::reply_timeout_us(fx.config()));
         fx.note(Note::PreCommits { tx });
     }
 
-    fn count_pre_committed(&mut self, from: NodeId, tx: Tx, fx: &mut Fx<'_, Node>) {
+    fn on_pre_committed(&mut self, from: NodeId, tx: Tx, fx: &mut Fx<'_, Node>) {
         let Some(missing) = self.pre_committing.get_mut(&tx) else { return };
         if missing.remove(&from) && missing.is_empty() {
             self.commit(tx, fx);
         }
     }
 
-    /// Whoever has not said by now that it is pre-committed has crashed.
+    /// Phase three. Participants that have not acknowledged the pre-commit are presumed to have crashed.
     fn commit(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
         let silent = self.pre_committing.remove(&tx).into_iter().flatten().collect();
         self.decide(tx, true, Reason::PreCommitted(silent), fx);
     }
 
-    /// A participant has crashed as well. Once all have, none of them has decided, and none ever will but by what is decided
-    /// here.
-    fn count_recovered(&mut self, from: NodeId, (tx, pre_committed): (Tx, bool), fx: &mut Fx<'_, Node>) {
-        let Some(heard) = self.recovered.get_mut(&tx) else { return };
-        heard.insert(from, pre_committed);
-        if heard.len() == self.log.participants(tx).count() {
-            let commit = heard.values().any(|&pre_committed| pre_committed);
+    /// Total failure: once all participants report that they crashed while in doubt, no node has decided, so the coordinator may.
+    fn on_recovered(&mut self, from: NodeId, tx: Tx, pre_committed: bool, fx: &mut Fx<'_, Node>) {
+        let Some(reports) = self.recovered.get_mut(&tx) else { return };
+        reports.insert(from, pre_committed);
+        if reports.len() == self.log.participants(tx).count() {
+            let commit = reports.values().any(|&pre_committed| pre_committed);
             self.decide(tx, commit, Reason::TotalFailure, fx);
         }
     }
 
-    /// Asks everybody for an outcome.
-    fn ask(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
+    /// Asks every participant for the decision.
+    fn request_decision(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
         self.recovered.entry(tx).or_default();
-        self.log.participants(tx).for_each(|node| fx.send(node, Msg::DecisionRequest { tx }));
+        for participant in self.log.participants(tx) {
+            fx.send(participant, Msg::DecisionRequest { tx });
+        }
         fx.set_timer(Timer::Timeout(tx), fx.config().timeout_us);
         fx.note(Note::Asked { tx });
     }

@@ -1,4 +1,4 @@
-//! Three-phase commit, as a lab.
+//! The three-phase commit lab: its catalog entry, hints, challenges and fault model.
 
 #[cfg(test)]
 mod tests;
@@ -6,21 +6,22 @@ mod tests;
 use lab::prelude::*;
 
 use super::participant::Doubt;
-use super::{Bugs, Config, Node, ThreePhaseOracle, way_max_us};
+use super::{Bugs, Config, Node, ThreePhaseOracle, latency_max_us};
 use crate::commitment::Tx;
-use crate::commitment::lab::{BASE, CommitLab, PARTICIPANTS, Staged, TIMEOUT, TRANSFERS, title};
+use crate::commitment::lab::{BASE, CommitLab, LabProtocol, tolerating};
+use crate::commitment::oracle::CommitOracle;
+use crate::commitment::words::tx_name;
 
-/// The lab's line in the catalogue.
+/// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
     scopes: Some(lab::erased::scopes::Scopes::of::<CommitLab<Node>>()),
     ..Entry::of::<CommitLab<Node>>(&INFO)
 };
 
-/// What stands in its panes.
+/// The lab's panes.
 pub static PANES: Panes = Panes::of::<CommitLab<Node>>(&INFO);
 
-/// The lab.
 static INFO: LabInfo = LabInfo {
     id: "three-phase-commit",
     title: "Three-phase commit",
@@ -64,7 +65,14 @@ static INFO: LabInfo = LabInfo {
         correct("Machines crash, and messages are in time: whoever is silent for a timeout has crashed."),
         bug(Bugs::PARTITION),
     ],
-    params: &[PARTICIPANTS, TRANSFERS, TIMEOUT, LATENCY, DISK_SYNC, DISTANCE],
+    params: &[
+        param(Config::PARTICIPANTS),
+        param(Config::TRANSFER_EVERY_MS),
+        param(Config::TIMEOUT_MS),
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
     showcase: Showcase {
         commands: || vec![cmd::crash("n1").at_ms(170)],
         from_us: 145_000,
@@ -75,12 +83,8 @@ static INFO: LabInfo = LabInfo {
     ..BASE
 };
 
-/// How long sweeps make faults, in µs, and how long they wait after that.
-const CHAOS_US: u64 = 3_000_000;
-const CALM_US: u64 = 8_000_000;
-
-/// What it survives: crashes, and whatever does not make a machine that runs look crashed.
-const SURVIVED: [FaultKind; 9] = [
+/// Crashes, and the faults that do not make a running node look crashed.
+const TOLERATED: [FaultKind; 9] = [
     FaultKind::Crash,
     FaultKind::ClockDrift,
     FaultKind::ClockOffset,
@@ -92,42 +96,46 @@ const SURVIVED: [FaultKind; 9] = [
     FaultKind::DuplicateMessage,
 ];
 
-impl Staged for Node {
+impl LabProtocol for Node {
     type Oracle = ThreePhaseOracle;
 
     fn oracle(names: check::Names, faults: &FaultModel) -> ThreePhaseOracle {
         ThreePhaseOracle::new(names, faults.kinds.contains(&FaultKind::Partition))
     }
 
-    fn fault_model(config: &Config) -> FaultModel {
-        let more: &[FaultKind] = if config.bugs.partition { &[FaultKind::Partition] } else { &[] };
-        let kinds = [&SURVIVED, more].concat();
-        FaultModel { spike_us_max: way_max_us(config), ..FaultModel::of(&kinds, CHAOS_US, CALM_US) }
+    fn shared_oracle(oracle: &ThreePhaseOracle) -> &CommitOracle {
+        &oracle.shared
     }
 
-    fn state(&self, tx: Tx) -> &'static str {
+    fn fault_model(config: &Config) -> FaultModel {
+        let more: &[FaultKind] = if config.bugs.partition { &[FaultKind::Partition] } else { &[] };
+        let kinds = [&TOLERATED, more].concat();
+        FaultModel { spike_us_max: latency_max_us(config), ..tolerating(&kinds) }
+    }
+
+    fn status(&self, tx: Tx) -> Option<&'static str> {
         match self {
-            Self::Coordinator(coordinator) if coordinator.recovered.contains_key(&tx) => "asks",
-            Self::Coordinator(coordinator) if coordinator.pre_committing.contains_key(&tx) => "pre-commit",
-            Self::Coordinator(_) => "",
-            Self::Participant(participant) => match &participant.doubt {
+            Self::Coordinator(coordinator) if coordinator.recovered.contains_key(&tx) => Some("asks"),
+            Self::Coordinator(coordinator) if coordinator.pre_committing.contains_key(&tx) => Some("pre-commit"),
+            Self::Coordinator(_) => None,
+            Self::Participant(participant) => Some(match &participant.doubt {
                 Some(Doubt { recovered: true, .. }) => "back, asks",
                 Some(Doubt { poll: Some(_), .. }) => "leads",
                 Some(Doubt { pre_committed: true, .. }) => "pre-committed",
                 _ => "uncertain",
-            },
+            }),
         }
     }
 
-    fn leads(&self) -> bool {
+    fn is_coordinating(&self) -> bool {
         self.participant()
             .is_none_or(|participant| participant.doubt.as_ref().is_some_and(|doubt| doubt.poll.is_some()))
     }
 
-    /// What it is `pre_committed` for, and whether it `leads` in the coordinator's place.
-    fn detail(&self) -> Vec<(&'static str, Value)> {
+    /// Adds the transaction that is `pre_committed`, and whether the participant `leads` the termination protocol.
+    fn extend_detail(&self, detail: &mut Value) {
         let doubt = self.participant().and_then(|participant| participant.doubt.as_ref());
-        let pre_committed = doubt.filter(|doubt| doubt.pre_committed).map(|doubt| title(&doubt.tx));
-        vec![("pre_committed", pre_committed.into()), ("leads", self.leads().into())]
+        detail["pre_committed"] = doubt.filter(|doubt| doubt.pre_committed).map(|doubt| tx_name(doubt.tx)).into();
+        detail["leads"] = self.is_coordinating().into();
     }
 }

@@ -1,55 +1,53 @@
-//! Three-phase commit: before anybody commits, everybody who runs knows that everybody has voted yes. So whoever is left after
-//! a crash can tell what the others may have done, and nobody waits for a machine that is down.
+//! Three-phase commit (3PC) adds a pre-commit phase to two-phase commit: no node commits until every running participant knows that
+//! all have voted yes. The survivors of a crash can therefore decide without waiting for a node that is down.
 //!
-//! Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; Skeen and Stonebraker, "A Formal Model of Crash Recovery in a
-//! Distributed System", 1983, for why no protocol does this when the network can be split; Bernstein, Hadzilacos and Goodman,
-//! "Concurrency Control and Recovery in Database Systems", 1987, ch. 7.5 (BHG below), whose termination rules these are.
-//!
-//! Accounts, votes and how an outcome is told are those of every protocol for [atomic commitment](crate::commitment).
+//! Sources: Skeen, "Nonblocking Commit Protocols", 1981; Skeen and Stonebraker, "A Formal Model of Crash Recovery in a Distributed
+//! System", 1983, for why no protocol can do this under partitions; Bernstein, Hadzilacos and Goodman, "Concurrency Control and
+//! Recovery in Database Systems", 1987, ch. 7.5 (BHG), for the termination rules. The types and steps shared with two-phase commit
+//! are in [`crate::commitment`].
 //!
 //! # States
 //!
-//! | a participant is | since | while it is so, another one may have | so without its coordinator |
+//! | A participant is | Meaning | Another participant may have | Without a coordinator it |
 //! | --- | --- | --- | --- |
-//! | free | it has not voted | aborted, never committed | it aborts |
-//! | uncertain | its yes | aborted, never committed | it asks the others |
-//! | pre-committed | it knows that all have voted yes | committed, or be uncertain | it asks the others |
-//! | committed, aborted | for good | the same | it tells the others |
+//! | free | it has not voted | aborted, but not committed | aborts |
+//! | uncertain | it has voted yes | aborted, but not committed | asks its peers |
+//! | pre-committed | it knows that all voted yes | committed, or be uncertain | asks its peers |
+//! | committed, aborted | it has decided | the same decision | tells its peers |
 //!
-//! In two-phase commit the second line reads "aborted or committed": that is why one blocks there. The third phase is what takes
-//! "committed" out of it.
+//! In two-phase commit the second row reads "aborted or committed", which is why that protocol blocks.
 //!
-//! | the coordinator | with | does |
+//! | While the coordinator | On | It |
 //! | --- | --- | --- |
-//! | counts votes | a no, or silence | aborts |
-//! | | the last yes | tells everybody to pre-commit |
-//! | waits for them | the last answer, or silence | commits: whoever is silent has crashed |
+//! | collects votes | a no vote or a timeout | aborts |
+//! | | the last yes vote | sends a pre-commit |
+//! | collects acknowledgements | the last one or a timeout | commits, presuming that silent participants have crashed |
 //!
-//! # Termination
+//! # Termination protocol
 //!
-//! A participant that has not heard from its coordinator for a timeout takes it for dead and elects the next one in order:
-//! n2, n3 and so on. Who is elected asks the others how they stand, waits for half a timeout, and goes by the textbook (TR1–TR4):
+//! A participant that times out presumes that its coordinator has crashed, and elects the next node in order: n2, n3 and so on. The
+//! new coordinator asks its peers for their states, waits for half a timeout, and applies the rules TR1 to TR4:
 //!
-//! | if among those who answer | then |
+//! | Among those that answer | Result |
 //! | --- | --- |
-//! | somebody knows the outcome, or has not voted | that is the outcome, or it is abort |
-//! | nobody is pre-committed | abort |
-//! | somebody is pre-committed, and somebody uncertain | these pre-commit first, then commit |
-//! | everybody is pre-committed | commit |
+//! | one has decided, or has not voted | that decision, or abort |
+//! | none is pre-committed | abort |
+//! | some are pre-committed and some uncertain | pre-commit, then commit |
+//! | all are pre-committed | commit |
 //!
-//! Should it crash as well, the next one begins anew. Whoever has crashed since its yes comes back *recovered*: the others may have
-//! gone on without it, so it takes no part in this any more and only asks for the outcome. Only if all have crashed, the
-//! coordinator too, nobody is left to know: then all have to be back, and the coordinator decides by what their disks say.
+//! If it crashes too, the next node starts over. A participant that crashed after its yes vote is *recovered*: the others may have
+//! decided without it, so it only asks for the decision. After a total failure, all nodes must restart, and the coordinator decides
+//! from their logs.
 //!
-//! # What it survives
+//! # Fault model
 //!
-//! Crashes with any loss of unsynced writes, of all but one or of all; slow and full disks, since whatever a decision depends on is
-//! told before it is on disk; clocks that drift by a twentieth; duplicates; and any latency up to a fifth of the timeout.
+//! Tolerates: crashes of any number of nodes that lose unsynced writes; slow and full disks, because the states that a decision
+//! depends on are reported before they are on disk; clock drift of 5 %; duplicates; and latency up to a fifth of the timeout.
 //!
-//! What it does not: whatever makes a machine that runs look like one that has crashed. That is a cut link or a partition, a lost
-//! message, a pause, a message that takes too long. Then two sides decide without each other.
+//! Does not tolerate anything that makes a running node look crashed: cut links, partitions, lost or late messages, and pauses. Two
+//! groups can then decide differently.
 //!
-//! Left out, besides what no protocol here has: after a total failure the book waits only for those who failed last, not for all.
+//! Left out: after a total failure, BHG waits only for the nodes that failed last.
 
 mod coordinator;
 mod lab;
@@ -70,10 +68,8 @@ pub use lab::{ENTRY, PANES};
 pub(crate) use oracle::ThreePhaseOracle;
 pub(crate) use participant::Participant;
 
-/// What all nodes know from the start.
 pub(crate) type Config = commitment::Config<Bugs>;
 
-/// Known mistakes. All off is what the papers say.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 pub(crate) struct Bugs {
     /// The same protocol where partitions can happen, which it is not made for. Each side takes the other for dead, and decides.
@@ -81,17 +77,14 @@ pub(crate) struct Bugs {
     pub partition: bool,
 }
 
-/// The longest that a message may take, in µs: an answer is there before anybody who waits for it loses patience, whatever the clocks.
-pub(crate) const fn way_max_us(config: &Config) -> u64 {
+/// The highest latency at which every reply arrives before its timeout, even with clock drift.
+pub(crate) const fn latency_max_us(config: &Config) -> u64 {
     config.timeout_us / 5
 }
 
-/// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]
 pub(crate) enum Node {
-    /// n1.
     Coordinator(Coordinator),
-    /// Any other.
     Participant(Participant),
 }
 
@@ -131,7 +124,7 @@ impl Commitment for Node {
         self.participant().map(|participant| &participant.account)
     }
 
-    /// So that participants, who wait for twice as long, hear from a coordinator that runs.
+    /// Half the participants' timeout, so that they hear from a running coordinator before they replace it.
     fn reply_timeout_us(config: &Config) -> u64 {
         config.timeout_us / 2
     }

@@ -1,20 +1,19 @@
 //! Checks that three-phase commit is non-blocking: a participant that never crashed waits for nobody. Atomic
 //! commitment rests on the fault model, so this also tracks which transactions were hit by a fault outside it.
 
-use std::ops::Deref;
-
 use check::works::Bounds;
-use check::{At, Names, Oracle, Property, Verdict};
+use check::{At, Board, Names, Oracle, Property, Verdict};
 use sim::{Command, Event, MessageAct, NodeId, Observer, Outcome, Record, World};
 
-use super::{Config, Node, way_max_us};
-use crate::commitment::{
-    ATOMIC_COMMITMENT, COMMIT_NEEDS_ALL, COORDINATOR, EXACT_BALANCES, LEARNED_FROM_PEER, Lock, Note, Reason, Recovery,
-    STRICTNESS, TERMINATION, Tx, Witness,
+use super::{Config, Node, latency_max_us};
+use crate::commitment::oracle::properties::{
+    ATOMIC_COMMITMENT, COMMIT_NEEDS_ALL, EXACT_BALANCES, LEARNED_FROM_PEER, STRICTNESS, TERMINATION,
 };
-use crate::deadlines::{Allowance, Deadlines};
+use crate::commitment::oracle::{CommitOracle, Lock, RecoveryNeeds, Waiter};
+use crate::commitment::{COORDINATOR, Note, Reason};
+use crate::deadlines::{Allowance, Deadlines, Wait};
 
-/// Whoever has not crashed decides in time, whoever else has (Skeen 1981).
+/// A participant that has not crashed decides in bounded time, however many other nodes crash (Skeen 1981).
 const NON_BLOCKING: Property = Property::eventually(
     "non-blocking",
     "Non-blocking",
@@ -25,11 +24,11 @@ const NON_BLOCKING: Property = Property::eventually(
 const TERMINATED: Property =
     Property::sometimes("terminated", "Termination Protocol", "Participants decide without their coordinator");
 
-/// Everybody who took part has crashed, and with them all knowledge of how the others stood.
+/// All nodes of a transaction have crashed, so it can be decided only from their logs.
 const TOTAL_FAILURE: Property =
     Property::sometimes("total-failure", "Total Failure", "All crashed, and all had to come back");
 
-/// What is checked, in the order in which people read it.
+/// All properties, in display order.
 const PROPERTIES: [Property; 9] = [
     ATOMIC_COMMITMENT,
     COMMIT_NEEDS_ALL,
@@ -51,22 +50,20 @@ const fn bound_us(config: &Config) -> u64 {
     3 * config.timeout_us * (config.participants as u64 + 1)
 }
 
-/// All oracles of three-phase commit.
 #[derive(Clone, Debug)]
 pub(crate) struct ThreePhaseOracle {
-    witness: Witness,
+    pub shared: CommitOracle,
     /// Whether the fault model includes cut links, so that they excuse nothing.
     claims_cuts: bool,
     /// Whether a fault outside the model is in effect anywhere. Only boots and commands change that.
     outside_model: bool,
-    deadlines: Deadlines<(Tx, NodeId)>,
+    deadlines: Deadlines<Waiter>,
 }
 
 impl ThreePhaseOracle {
-    /// The oracles, before the first step.
     pub fn new(names: Names, claims_cuts: bool) -> Self {
         Self {
-            witness: Witness::new(&PROPERTIES, names, Recovery::Everybody),
+            shared: CommitOracle::new(&PROPERTIES, names, RecoveryNeeds::AllNodes),
             claims_cuts,
             outside_model: false,
             deadlines: Deadlines::new(NON_BLOCKING, "a participant has been in doubt", "it has not decided"),
@@ -75,10 +72,11 @@ impl ThreePhaseOracle {
 
     /// Excuses the unsettled transactions whose own nodes or links suffer a fault outside the model.
     fn excuse_affected(&mut self, world: &World<Node>) {
-        let unsettled = self.witness.said.iter().filter(|(_, said)| !said.is_settled());
-        let affected = unsettled.filter_map(|(&tx, said)| Some((tx, self.beyond(world, &said.nodes())?)));
+        let unsettled = self.shared.transactions.iter().filter(|(_, history)| !history.is_settled());
+        let affected =
+            unsettled.filter_map(|(&tx, history)| Some((tx, self.fault_outside_model(world, &history.nodes())?)));
         for (tx, why) in affected.collect::<Vec<_>>() {
-            self.witness.excuse(tx, why);
+            self.shared.excuse(tx, why);
         }
     }
 
@@ -86,29 +84,29 @@ impl ThreePhaseOracle {
     fn excuse_message(&mut self, record: &Record<Node>, world: &World<Node>) {
         match (&record.event, record.outcomes.first()) {
             (Event::Command(Command::Message { act: MessageAct::Drop, .. }), Some(Outcome::Lost { msg, .. })) => {
-                self.witness.excuse(msg.tx(), "a message was lost");
+                self.shared.excuse(msg.tx(), "a message was lost");
             }
             (Event::Command(Command::Message { id, act: MessageAct::Hold }), _) => {
                 if let Some(flight) = world.flights().iter().find(|flight| flight.id == *id) {
-                    self.witness.excuse(flight.msg.tx(), "a message was held");
+                    self.shared.excuse(flight.msg.tx(), "a message was held");
                 }
             }
             _ => {}
         }
     }
 
-    /// A fault among these nodes that the protocol does not claim to survive. A crash is none.
-    fn beyond(&self, world: &World<Node>, nodes: &[NodeId]) -> Option<&'static str> {
+    /// Returns a fault among these nodes that the protocol does not claim to tolerate. Crashes are tolerated.
+    fn fault_outside_model(&self, world: &World<Node>, nodes: &[NodeId]) -> Option<&'static str> {
         if nodes.iter().any(|&node| world.is_paused(node)) {
             return Some("somebody was paused");
         }
         if nodes.iter().any(|&node| drifts(world, node)) {
             return Some("a clock ran wild");
         }
-        let way_us = way_max_us(world.config());
+        let way_us = latency_max_us(world.config());
         let bounds = Bounds { way_us, ..Bounds::GENEROUS };
-        let mut ways = nodes.iter().flat_map(|&from| nodes.iter().map(move |&to| (from, to)));
-        ways.find_map(|(from, to)| match world.link_up(from, to) {
+        let mut links = nodes.iter().flat_map(|&from| nodes.iter().map(move |&to| (from, to)));
+        links.find_map(|(from, to)| match world.link_up(from, to) {
             _ if from == to => None,
             false => (!self.claims_cuts).then_some("links were cut"),
             true if world.longest_way_us(from, to) > way_us => Some("latency exceeded a fifth of the timeout"),
@@ -116,9 +114,9 @@ impl ThreePhaseOracle {
         })
     }
 
-    /// A node says something about itself.
-    fn hear(&mut self, at: At, node: NodeId, note: &Note) {
-        let (Note::Decided { tx, why, .. }, board) = (note, &mut self.witness.board) else { return };
+    fn on_note(&mut self, at: At, node: NodeId, note: &Note) {
+        let Note::Decided { tx, why, .. } = note else { return };
+        let board = &mut self.shared.board;
         if node != COORDINATOR && matches!(why, Reason::PreCommitted(_) | Reason::Uncertain(_)) {
             board.see(&TERMINATED, at, |names| {
                 format!("{} decides on T{tx} without {}", names.of(node), names.of(COORDINATOR))
@@ -147,78 +145,64 @@ fn allowance(lock: Lock, world: &World<Node>) -> Allowance {
     }
 }
 
-impl Deref for ThreePhaseOracle {
-    type Target = Witness;
-
-    fn deref(&self) -> &Witness {
-        &self.witness
-    }
-}
-
 impl Observer<Node> for ThreePhaseOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let at = At::of(record);
         if matches!(record.event, Event::Command(_) | Event::Boot(_)) {
-            self.outside_model = self.beyond(world, &world.config().nodes()).is_some();
+            self.outside_model = self.fault_outside_model(world, &world.config().nodes()).is_some();
             self.excuse_message(record, world);
         }
-        self.witness.observe(record, world);
-        record.noted().for_each(|(node, note)| self.hear(at, node, note));
-        if !self.witness.has_changed() {
+        self.shared.observe(record, world);
+        for (node, note) in record.noted() {
+            self.on_note(at, node, note);
+        }
+        if !self.shared.waits_changed() {
             return;
         }
         if self.outside_model {
             self.excuse_affected(world);
         }
-        let waiting: Vec<_> = self.witness.held().map(|lock| ((lock.tx, lock.node), allowance(lock, world))).collect();
-        self.deadlines.update(&mut self.witness.board, at, waiting);
+        let waits = self.shared.locks.held().map(|lock| Wait {
+            key: lock.waiter(),
+            allowance: allowance(lock, world),
+            nodes: [lock.node, COORDINATOR],
+            step: lock.acquired.step,
+        });
+        self.deadlines.update(&mut self.shared.board, at, waits);
     }
 }
 
 impl Oracle<Node> for ThreePhaseOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.witness.verdicts(now_us)
+        self.shared.verdicts(now_us)
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.shared.board)
     }
 }
 
 #[cfg(test)]
-mod traces {
+mod tests {
     use check::Status;
-    use check::testing::at;
+    use testkit::Scenario;
 
     use super::*;
-
-    const N2: NodeId = NodeId(1);
-    const N3: NodeId = NodeId(2);
-
-    fn oracle() -> ThreePhaseOracle {
-        ThreePhaseOracle::new(Names::servers(3), false)
-    }
-
-    fn decided(why: Reason) -> Note {
-        Note::Decided { tx: 1, commit: false, why }
-    }
+    use crate::commitment::lab::CommitLab;
+    use crate::commitment::oracle::testing::N3;
+    use crate::three_phase_commit::ENTRY;
 
     #[test]
-    fn who_decides_without_whom_is_seen() {
-        let uncertain = || decided(Reason::Uncertain(vec![N3]));
-        for (node, note, seen) in [
-            (N2, uncertain(), [Status::Met, Status::Unseen]),
-            (N2, decided(Reason::Told(N3)), [Status::Unseen; 2]),
-            (COORDINATOR, decided(Reason::PreCommitted(vec![])), [Status::Unseen; 2]),
-            (COORDINATOR, decided(Reason::TotalFailure), [Status::Unseen, Status::Met]),
+    fn decisions_without_the_coordinator_and_after_a_total_failure_are_seen() {
+        for (node, why, expected) in [
+            ("n2", Reason::Uncertain(vec![N3]), [Status::Met, Status::Unseen]),
+            ("n2", Reason::Told(N3), [Status::Unseen; 2]),
+            ("n1", Reason::PreCommitted(vec![]), [Status::Unseen; 2]),
+            ("n1", Reason::TotalFailure, [Status::Unseen, Status::Met]),
         ] {
-            let mut oracle = oracle();
-            oracle.hear(at(1_000), node, &note);
-            assert_eq!([&TERMINATED, &TOTAL_FAILURE].map(|property| oracle.board.status(property, 2_000)), seen);
+            let mut trace = Scenario::<CommitLab<Node>>::new(&ENTRY).trace();
+            trace.note(node, Note::Decided { tx: 1, commit: false, why });
+            assert_eq!([&TERMINATED, &TOTAL_FAILURE].map(|property| trace.status(property)), expected);
         }
     }
 }

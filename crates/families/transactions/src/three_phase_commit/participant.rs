@@ -1,44 +1,37 @@
-//! A participant: whoever has voted yes and loses its coordinator elects another one, or is elected.
+//! A participant that has voted yes and loses its coordinator elects a new one, which runs the termination protocol.
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId, Set};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, Set, cell};
 
 use super::Node;
 use crate::commitment::{Account, COORDINATOR, Cell, Commitment, Msg, Note, Parts, Reason, Ret, Timer, Transfer, Tx};
 
-/// A participant.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Participant {
-    /// What is on its disk, or on its way there.
     pub account: Account,
-    /// How it stands with the transaction that it is in doubt about: there is one at most, since its account is locked.
+    /// The transaction in doubt. There is at most one, because it holds the lock.
     pub doubt: Option<Doubt>,
 }
 
-/// How a participant in doubt stands.
+/// A participant's state in a transaction between its yes vote and the decision.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Doubt {
-    /// Which transaction.
     pub tx: Tx,
-    /// Whether it knows that everybody has voted yes.
+    /// Whether it knows that all participants have voted yes.
     pub pre_committed: bool,
-    /// Whether it has crashed since it voted: then it only asks.
+    /// Whether it has crashed since its vote. If so, it only asks for the decision.
     pub recovered: bool,
-    /// Who it thinks is in charge.
+    /// The coordinator, or the participant that has replaced it.
     leader: NodeId,
-    /// What it has heard from the others, if that is itself.
+    /// Its peers' states, if it has replaced the coordinator itself.
     pub poll: Option<Poll>,
 }
 
-/// What a participant in the coordinator's place has heard.
+/// The answers to a state request or a pre-commit.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Poll {
-    /// Whose answers are missing.
     missing: Set<NodeId>,
-    /// Who has answered.
-    heard: Set<NodeId>,
-    /// Whether anybody is pre-committed.
+    answered: Set<NodeId>,
     any_pre_committed: bool,
-    /// Whether anybody who has answered is not.
     any_uncertain: bool,
 }
 
@@ -47,13 +40,13 @@ impl Doubt {
         Self { tx, pre_committed: false, recovered: false, leader: COORDINATOR, poll: None }
     }
 
-    /// What it says when it is asked how it stands.
+    /// Returns its answer to a state request.
     const fn state(&self) -> Msg {
         let tx = self.tx;
         if self.pre_committed { Msg::PreCommitted { tx } } else { Msg::InDoubtToo { tx } }
     }
 
-    /// Waits for this one to end the transaction.
+    /// Accepts a node as coordinator, and restarts the timeout.
     fn follow(&mut self, leader: NodeId, fx: &mut Fx<'_, Node>) {
         (self.leader, self.poll) = (leader, None);
         fx.set_timer(Timer::Timeout(self.tx), fx.config().timeout_us);
@@ -69,12 +62,12 @@ impl Doubt {
 }
 
 impl Poll {
-    /// Takes an answer. True with the last one.
+    /// Counts an answer, and returns true if it was the last one missing.
     fn count(&mut self, from: NodeId, pre_committed: bool) -> bool {
         if !self.missing.remove(&from) {
             return false;
         }
-        self.heard.insert(from);
+        self.answered.insert(from);
         self.any_pre_committed |= pre_committed;
         self.any_uncertain |= !pre_committed;
         self.missing.is_empty()
@@ -85,15 +78,15 @@ impl Actor<Node> for Participant {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         let account = Account::recover(disk);
         let doubt = account.locked_by().map(|tx| {
-            let pre_committed = disk.cell("pre-committed") == Some(&Cell::PreCommitted(tx));
+            let pre_committed = cell!(disk, Cell::PreCommitted) == Some(&tx);
             Doubt { pre_committed, recovered: true, ..Doubt::new(tx) }
         });
-        let this = Self { account, doubt };
-        if let Some(Doubt { tx, .. }) = this.doubt {
+        let participant = Self { account, doubt };
+        if let Some(Doubt { tx, .. }) = participant.doubt {
             fx.note(Note::InDoubt { tx });
-            this.ask(tx, fx);
+            participant.request_decision(tx, fx);
         }
-        this
+        participant
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
@@ -103,7 +96,7 @@ impl Actor<Node> for Participant {
             (Msg::Prepare { parts, .. }, _) => self.on_prepare(tx, parts, fx),
             (Msg::Decision { commit, .. }, doubt) => {
                 if doubt.is_some_and(|doubt| doubt.poll.is_some()) {
-                    self.conclude(tx, commit, Reason::Told(from), fx);
+                    self.decide_and_broadcast(tx, commit, Reason::Told(from), fx);
                 }
                 self.account.on_decision(from, tx, commit, fx);
             }
@@ -127,11 +120,11 @@ impl Actor<Node> for Participant {
                 doubt.pre_commit(fx);
                 fx.send_durable(from, doubt.state());
             }
-            (Msg::PreCommitted { .. }, Some(_)) => self.count(from, (tx, true), fx),
-            (Msg::InDoubtToo { .. }, Some(_)) => self.count(from, (tx, false), fx),
+            (Msg::PreCommitted { .. }, Some(_)) => self.on_peer_state(from, tx, true, fx),
+            (Msg::InDoubtToo { .. }, Some(_)) => self.on_peer_state(from, tx, false, fx),
             _ => {}
         }
-        self.mind_lock();
+        self.update_doubt();
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
@@ -140,9 +133,9 @@ impl Actor<Node> for Participant {
             None => {}
             Some(doubt) if doubt.recovered => {
                 fx.note(Note::Asked { tx });
-                self.ask(tx, fx);
+                self.request_decision(tx, fx);
             }
-            Some(Doubt { poll: Some(_), .. }) => self.go_on(tx, fx),
+            Some(Doubt { poll: Some(_), .. }) => self.apply_termination_rule(tx, fx),
             Some(doubt) => {
                 let next = self.account.prepared[&tx].keys().find(|&&node| node > doubt.leader);
                 match next {
@@ -155,7 +148,7 @@ impl Actor<Node> for Participant {
                 }
             }
         }
-        self.mind_lock();
+        self.update_doubt();
     }
 
     fn on_request(&mut self, id: RequestId, _: Transfer, fx: &mut Fx<'_, Node>) {
@@ -179,62 +172,67 @@ impl Participant {
         self.account.send_vote(tx, fx);
     }
 
-    /// Asks whoever may know an outcome.
-    fn ask(&self, tx: Tx, fx: &mut Fx<'_, Node>) {
+    /// Asks the coordinator and every peer for the decision.
+    fn request_decision(&self, tx: Tx, fx: &mut Fx<'_, Node>) {
         fx.send(COORDINATOR, Msg::DecisionRequest { tx });
-        self.account.peers(tx, fx.me()).into_iter().for_each(|node| fx.send(node, Msg::DecisionRequest { tx }));
+        for peer in self.account.peers(tx, fx.me()) {
+            fx.send(peer, Msg::DecisionRequest { tx });
+        }
         fx.set_timer(Timer::Timeout(tx), fx.config().timeout_us);
     }
 
-    /// Takes the coordinator's place, and asks the others how they stand.
+    /// Replaces the coordinator, and asks every peer for its state.
     fn take_over(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
         let Some(doubt) = &mut self.doubt else { return };
-        let others = self.account.peers(tx, fx.me());
-        others.iter().for_each(|&node| fx.send(node, Msg::StateRequest { tx }));
-        let missing = others.into_iter().collect();
+        let peers = self.account.peers(tx, fx.me());
+        for &peer in &peers {
+            fx.send(peer, Msg::StateRequest { tx });
+        }
+        let missing = peers.into_iter().collect();
         doubt.leader = fx.me();
         doubt.poll = Some(Poll { missing, any_pre_committed: doubt.pre_committed, ..Poll::default() });
         fx.set_timer(Timer::Timeout(tx), Node::reply_timeout_us(fx.config()));
         fx.note(Note::TookOver { tx });
     }
 
-    /// Somebody says how it stands.
-    fn count(&mut self, from: NodeId, (tx, pre_committed): (Tx, bool), fx: &mut Fx<'_, Node>) {
+    fn on_peer_state(&mut self, from: NodeId, tx: Tx, pre_committed: bool, fx: &mut Fx<'_, Node>) {
         if let Some(Doubt { poll: Some(poll), .. }) = &mut self.doubt
             && poll.count(from, pre_committed)
         {
-            self.go_on(tx, fx);
+            self.apply_termination_rule(tx, fx);
         }
     }
 
-    /// Everybody who runs has answered (BHG 7.5, TR3 and TR4; TR1 and TR2 are answers with an outcome).
-    fn go_on(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
+    /// Applies TR3 and TR4 (BHG 7.5) once all running peers have answered. Under TR1 and TR2 a peer answers with a decision.
+    fn apply_termination_rule(&mut self, tx: Tx, fx: &mut Fx<'_, Node>) {
         let Some(Doubt { poll: Some(poll), .. }) = &mut self.doubt else { return };
         let silent = poll.missing.iter().copied().collect();
         if !poll.any_pre_committed {
-            self.conclude(tx, false, Reason::Uncertain(silent), fx);
+            self.decide_and_broadcast(tx, false, Reason::Uncertain(silent), fx);
         } else if !poll.any_uncertain {
-            self.conclude(tx, true, Reason::PreCommitted(silent), fx);
+            self.decide_and_broadcast(tx, true, Reason::PreCommitted(silent), fx);
         } else {
             poll.any_uncertain = false;
-            poll.missing = std::mem::take(&mut poll.heard);
-            poll.missing.iter().for_each(|&node| fx.send(node, Msg::PreCommit { tx }));
+            poll.missing = std::mem::take(&mut poll.answered);
+            for &peer in &poll.missing {
+                fx.send(peer, Msg::PreCommit { tx });
+            }
             fx.set_timer(Timer::Timeout(tx), Node::reply_timeout_us(fx.config()));
             fx.note(Note::PreCommits { tx });
         }
     }
 
-    /// Decides in the coordinator's place, and tells everybody; the coordinator may be back.
-    fn conclude(&mut self, tx: Tx, commit: bool, why: Reason, fx: &mut Fx<'_, Node>) {
-        let others = self.account.peers(tx, fx.me());
+    /// Decides as the new coordinator. The old one is told too, because it may have restarted.
+    fn decide_and_broadcast(&mut self, tx: Tx, commit: bool, why: Reason, fx: &mut Fx<'_, Node>) {
+        let peers = self.account.peers(tx, fx.me());
         self.account.decide(tx, commit, why, fx);
-        for node in [COORDINATOR].into_iter().chain(others) {
+        for node in [COORDINATOR].into_iter().chain(peers) {
             fx.send_durable(node, Msg::Decision { tx, commit });
         }
     }
 
-    /// It is in doubt about whatever its account is locked for.
-    fn mind_lock(&mut self) {
+    /// Keeps `doubt` on the transaction that holds the lock.
+    fn update_doubt(&mut self) {
         let locked = self.account.locked_by();
         if self.doubt.as_ref().map(|doubt| doubt.tx) != locked {
             self.doubt = locked.map(Doubt::new);

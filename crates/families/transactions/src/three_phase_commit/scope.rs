@@ -4,13 +4,17 @@
 use check::exhaustive::{Bounds, Fault, Identity, Network, Scope, Searchable};
 use sim::{NodeId, World};
 
-use super::{Config, Node, ThreePhaseOracle, way_max_us};
+use super::{Config, Node, ThreePhaseOracle, latency_max_us};
 use crate::commitment::COORDINATOR;
 use crate::commitment::scope::{self, THREE_NODES, transfers};
 
 /// A message arrives at once or one tick later.
 const fn network(config: &Config) -> Network {
-    Network::Timely { latency_us: way_max_us(config), tick_us: config.timeout_us / 6, partition: config.bugs.partition }
+    Network::Timely {
+        latency_us: latency_max_us(config),
+        tick_us: config.timeout_us / 6,
+        partition: config.bugs.partition,
+    }
 }
 
 impl Searchable<Node> for ThreePhaseOracle {
@@ -34,18 +38,19 @@ impl Searchable<Node> for ThreePhaseOracle {
     ];
 
     fn identify(&self, identity: &mut Identity) {
-        scope::identify(self, identity);
+        scope::identify(&self.shared, identity);
     }
 
-    /// Only the background load draws random numbers.
+    /// Only the workload draws random numbers.
     fn uses_incarnation(config: &Config, _: NodeId) -> bool {
         config.workload_us > 0
     }
 
     fn landmarks(&self, _: &World<Node>) -> Vec<(&'static str, bool)> {
-        let mut decisions = self.said.values().map(|said| &said.decided);
-        let alone = decisions.any(|all| !all.contains_key(&COORDINATOR) && all.values().any(|&commit| commit));
-        scope::landmarks(self, ("committed-without-coordinator", alone))
+        let alone = self.shared.transactions.values().any(|history| {
+            history.decision(COORDINATOR).is_none() && history.decisions.values().any(|decision| decision.commit)
+        });
+        scope::landmarks(&self.shared, ("committed-without-coordinator", alone))
     }
 }
 

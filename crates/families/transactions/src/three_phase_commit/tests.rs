@@ -16,7 +16,7 @@ const PRE_COMMIT: Msg = Msg::PreCommit { tx: 1 };
 const PRE_COMMITTED: Msg = Msg::PreCommitted { tx: 1 };
 const UNCERTAIN: Msg = Msg::InDoubtToo { tx: 1 };
 const STATE_REQUEST: Msg = Msg::StateRequest { tx: 1 };
-const PATIENCE: Timer = Timer::Timeout(1);
+const TIMEOUT: Timer = Timer::Timeout(1);
 
 /// A node of four on the bench; nobody begins anything of his own accord.
 fn bench(node: NodeId) -> Bench<Node> {
@@ -65,17 +65,17 @@ fn the_coordinator_commits_only_once_whoever_runs_is_pre_committed() {
         assert!(bench.message(node, PRE_COMMITTED).sent().is_empty());
     }
     let commit = decided(true, Reason::PreCommitted(vec![N4]));
-    assert_eq!(bench.fire(PATIENCE).notes(), [&commit], "n4 is silent, so it has crashed");
+    assert_eq!(bench.fire(TIMEOUT).notes(), [&commit], "n4 is silent, so it has crashed");
 }
 
 #[test]
 fn who_loses_its_coordinator_elects_the_next_in_order() {
-    assert_eq!(voted(N2).fire(PATIENCE).notes(), [&Note::TookOver { tx: 1 }]);
+    assert_eq!(voted(N2).fire(TIMEOUT).notes(), [&Note::TookOver { tx: 1 }]);
     let mut bench = voted(N4);
     for next in [N2, N3] {
-        assert_eq!(bench.fire(PATIENCE).sent(), [Sent::now(next, Msg::Elect { tx: 1 })]);
+        assert_eq!(bench.fire(TIMEOUT).sent(), [Sent::now(next, Msg::Elect { tx: 1 })]);
     }
-    assert_eq!(bench.fire(PATIENCE).sent(), [N2, N3].map(|node| Sent::now(node, STATE_REQUEST)));
+    assert_eq!(bench.fire(TIMEOUT).sent(), [N2, N3].map(|node| Sent::now(node, STATE_REQUEST)));
     let mut elected = voted(N3);
     assert_eq!(elected.message(N4, Msg::Elect { tx: 1 }).notes(), [&Note::TookOver { tx: 1 }]);
     assert!(elected.message(N2, Msg::Elect { tx: 1 }).sent().is_empty(), "it is at it already");
@@ -85,7 +85,7 @@ fn who_loses_its_coordinator_elects_the_next_in_order() {
 #[test]
 fn nobody_pre_committed_means_abort() {
     let mut bench = voted(N2);
-    bench.fire(PATIENCE);
+    bench.fire(TIMEOUT);
     assert!(bench.message(N3, UNCERTAIN).notes().is_empty());
     let aborted = bench.message(N4, UNCERTAIN);
     assert_eq!(aborted.notes(), [&decided(false, Reason::Uncertain(vec![]))]);
@@ -95,11 +95,11 @@ fn nobody_pre_committed_means_abort() {
 #[test]
 fn with_one_pre_committed_all_pre_commit_before_anybody_commits() {
     let mut bench = voted(N2);
-    bench.fire(PATIENCE);
+    bench.fire(TIMEOUT);
     bench.message(N3, PRE_COMMITTED);
     assert_eq!(bench.message(N4, UNCERTAIN).sent(), [N3, N4].map(|node| Sent::now(node, PRE_COMMIT)));
     assert!(bench.message(N3, PRE_COMMITTED).notes().is_empty());
-    let committed = bench.fire(PATIENCE);
+    let committed = bench.fire(TIMEOUT);
     assert_eq!(committed.notes(), [&decided(true, Reason::PreCommitted(vec![N4]))], "n4 has crashed meanwhile");
     assert_eq!(bench.node().account().unwrap().balance, BALANCE - 20);
 }
@@ -108,7 +108,7 @@ fn with_one_pre_committed_all_pre_commit_before_anybody_commits() {
 fn an_outcome_that_somebody_knows_is_the_outcome_of_all() {
     for commit in [true, false] {
         let mut bench = voted(N2);
-        bench.fire(PATIENCE);
+        bench.fire(TIMEOUT);
         let told = bench.message(N4, outcome(commit));
         assert_eq!(told.notes(), [&decided(commit, Reason::Told(N4))]);
         assert_eq!(told.to(), [COORDINATOR, N3, N4]);
@@ -130,7 +130,7 @@ fn who_has_crashed_takes_no_part_and_keeps_its_lock() {
         bench.message(COORDINATOR, Msg::DecisionRequest { tx: 1 }).sent(),
         [Sent::now(COORDINATOR, recovered(false))]
     );
-    uncertain = bench.fire(PATIENCE);
+    uncertain = bench.fire(TIMEOUT);
     assert_eq!(uncertain.notes(), [&Note::Asked { tx: 1 }]);
     assert_eq!(bench.node().account().unwrap().locked_by(), Some(1));
     let mut sure = voted(N3);
@@ -153,7 +153,7 @@ fn a_coordinator_that_comes_back_asks_and_decides_only_if_all_have_crashed() {
         }
         bench.message(N2, recovered(false));
         bench.message(N3, recovered(commit));
-        assert_eq!(bench.fire(PATIENCE).to(), [N2, N3, N4], "as long as one is missing, that one may know");
+        assert_eq!(bench.fire(TIMEOUT).to(), [N2, N3, N4], "as long as one is missing, that one may know");
         let all = bench.message(N4, recovered(false));
         assert_eq!(all.notes(), [&decided(commit, Reason::TotalFailure)]);
     }

@@ -1,22 +1,23 @@
-//! Two-phase commit, as a lab.
+//! The two-phase commit lab: its catalog entry, hints, challenges and fault model.
 
 use lab::prelude::*;
 
 use super::{Bugs, Config, Node, TwoPhaseOracle};
 use crate::commitment::Tx;
-use crate::commitment::lab::{BASE, CommitLab, PARTICIPANTS, Staged, TIMEOUT, TRANSFERS, title};
+use crate::commitment::lab::{BASE, CommitLab, LabProtocol, tolerating};
+use crate::commitment::oracle::CommitOracle;
+use crate::commitment::words::tx_name;
 
-/// The lab's line in the catalogue.
+/// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
     scopes: Some(lab::erased::scopes::Scopes::of::<CommitLab<Node>>()),
     ..Entry::of::<CommitLab<Node>>(&INFO)
 };
 
-/// What stands in its panes.
+/// The lab's panes.
 pub static PANES: Panes = Panes::of::<CommitLab<Node>>(&INFO);
 
-/// The lab.
 static INFO: LabInfo = LabInfo {
     id: "two-phase-commit",
     title: "Two-phase commit",
@@ -69,37 +70,42 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::UNLOCKS_EARLY),
         bug(Bugs::RESTARTS_ANEW),
     ],
-    params: &[PARTICIPANTS, TRANSFERS, live(TIMEOUT), LATENCY, DISK_SYNC, DISTANCE],
+    params: &[
+        param(Config::PARTICIPANTS),
+        param(Config::TRANSFER_EVERY_MS),
+        live(param(Config::TIMEOUT_MS)),
+        LATENCY,
+        DISK_SYNC,
+        DISTANCE,
+    ],
     showcase: Showcase { from_us: 60_000, until_us: 460_000, still_us: 100_000, speed: 0.05, ..LabInfo::BASE.showcase },
     ..BASE
 };
 
-/// How long sweeps make faults, in µs, and how long they wait after that.
-const CHAOS_US: u64 = 3_000_000;
-const CALM_US: u64 = 8_000_000;
-
-impl Staged for Node {
+impl LabProtocol for Node {
     type Oracle = TwoPhaseOracle;
 
     fn oracle(names: check::Names, _: &FaultModel) -> TwoPhaseOracle {
         TwoPhaseOracle::new(names)
     }
 
+    fn shared_oracle(oracle: &TwoPhaseOracle) -> &CommitOracle {
+        &oracle.shared
+    }
+
     fn fault_model(_: &Config) -> FaultModel {
-        FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US)
+        tolerating(&FaultKind::ALL)
     }
 
-    fn state(&self, tx: Tx) -> &'static str {
-        match self {
-            Self::Coordinator(_) => "",
-            Self::Participant(participant) if participant.blocked.contains(&tx) => "blocked",
-            Self::Participant(_) => "locked",
+    fn status(&self, tx: Tx) -> Option<&'static str> {
+        let participant = self.participant()?;
+        Some(if participant.blocked.contains(&tx) { "blocked" } else { "locked" })
+    }
+
+    /// Adds the transactions in which the participant is `blocked`.
+    fn extend_detail(&self, detail: &mut Value) {
+        if let Some(participant) = self.participant() {
+            detail["blocked"] = participant.blocked.iter().copied().map(tx_name).collect();
         }
-    }
-
-    /// Where it is `blocked`.
-    fn detail(&self) -> Vec<(&'static str, Value)> {
-        let blocked = self.participant().into_iter().flat_map(|participant| participant.blocked.iter().map(title));
-        vec![("blocked", blocked.collect())]
     }
 }

@@ -34,13 +34,13 @@ pub(crate) type Config = commitment::Config<Bugs>;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 pub(crate) struct Bugs {
-    /// The coordinator sends its decision without logging it. After a crash it aborts a transaction that it had committed.
+    /// The coordinator tells the outcome without having it on disk. Back from a crash it aborts what it had committed.
     #[title("keeps the outcome in memory")]
     pub forgets_decision: bool,
     /// A participant that has voted yes and hears nothing aborts. The others may have committed.
     #[title("aborts when nobody answers")]
     pub times_out_to_abort: bool,
-    /// A participant releases its lock once it has voted, so the next transaction relies on a balance that may still change.
+    /// A participant releases its lock once it has voted, and the next transaction relies on what may yet change.
     #[title("unlocks with its vote")]
     pub unlocks_early: bool,
     /// After a crash the coordinator knows nothing and counts from T1 again; old votes count for new transactions.

@@ -1,4 +1,4 @@
-//! The small scopes of two-phase commit: one transfer under a crash and a lost message, and two that compete for locks.
+//! Scopes for exhaustive search: one transfer under a crash and message loss, and two transfers that compete for locks.
 
 use check::exhaustive::{Bounds, Fault, Identity, Network, Scope, Searchable};
 use sim::{NodeId, World};
@@ -32,15 +32,15 @@ impl Searchable<Node> for TwoPhaseOracle {
     ];
 
     fn identify(&self, identity: &mut Identity) {
-        scope::identify(self, identity);
+        scope::identify(&self.shared, identity);
     }
 
-    /// Only the background load draws random numbers.
+    /// Only the workload draws random numbers.
     fn uses_incarnation(config: &Config, _: NodeId) -> bool {
         config.workload_us > 0
     }
 
-    /// A node that has decided is never undecided again, unless it is a coordinator without a disk.
+    /// A decision is final, so late votes and answers change nothing. The exception is a coordinator that logs nothing.
     fn is_obsolete(config: &Config, from: NodeId, msg: &Msg, receiver: &Node) -> bool {
         match receiver {
             Node::Coordinator(_) if config.bugs.restarts_anew => false,
@@ -49,8 +49,9 @@ impl Searchable<Node> for TwoPhaseOracle {
                 open.is_none_or(|open| open.outcome.is_some() && matches!(msg, Msg::Vote { .. }))
             }
             Node::Participant(participant) => {
-                let answer = from != COORDINATOR && matches!(msg, Msg::Decision { .. } | Msg::InDoubtToo { .. });
-                answer && participant.account.outcomes.contains_key(&msg.tx())
+                let is_peer_answer =
+                    from != COORDINATOR && matches!(msg, Msg::Decision { .. } | Msg::InDoubtToo { .. });
+                is_peer_answer && participant.account.outcomes.contains_key(&msg.tx())
             }
         }
     }
@@ -58,7 +59,7 @@ impl Searchable<Node> for TwoPhaseOracle {
     fn landmarks(&self, world: &World<Node>) -> Vec<(&'static str, bool)> {
         let mut participants = world.node_ids().filter_map(|id| world.node(id)?.participant());
         let blocked = !world.is_up(COORDINATOR) && participants.all(|participant| !participant.blocked.is_empty());
-        scope::landmarks(self, ("blocked", blocked))
+        scope::landmarks(&self.shared, ("blocked", blocked))
     }
 }
 

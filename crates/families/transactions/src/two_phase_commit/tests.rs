@@ -1,5 +1,4 @@
-//! What BHG, ch. 7, says of each participant and of the coordinator, one claim a test; a node on the bench. What it says of
-//! all of them is in the scripts.
+//! Unit tests of one node at a time, each for a rule in BHG, ch. 7. The scripts test whole clusters.
 
 use sim::NodeId;
 use sim::testing::{Bench, Sent, Unsynced};
@@ -11,7 +10,7 @@ const N2: NodeId = NodeId(1);
 const N3: NodeId = NodeId(2);
 const N4: NodeId = NodeId(3);
 
-/// A node of four on the bench; nobody begins anything of his own accord.
+/// Boots one node of a cluster of four, without a workload.
 fn bench(node: NodeId) -> Bench<Node> {
     Bench::boot(node, 4, Config { participants: 3, timeout_us: 100_000, ..Config::default() }).0
 }
@@ -43,7 +42,7 @@ fn a_vote_waits_for_the_disk_and_survives_a_crash_with_its_lock() {
     bench.sync();
     let booted = bench.reboot(Unsynced::Lost);
     assert_eq!(booted.notes(), [&Note::InDoubt { tx: 1 }]);
-    assert_eq!(booted.to(), [COORDINATOR, N3, N4], "whoever may know is asked");
+    assert_eq!(booted.to(), [COORDINATOR, N3, N4], "it asks every node that may know");
     assert_eq!(
         bench.message(COORDINATOR, prepare(2)).sent(),
         [Sent::durable(COORDINATOR, no(2))],
@@ -52,7 +51,7 @@ fn a_vote_waits_for_the_disk_and_survives_a_crash_with_its_lock() {
 }
 
 #[test]
-fn who_has_not_voted_aborts_when_asked_and_then_votes_no() {
+fn a_participant_that_has_not_voted_aborts_when_asked_and_then_votes_no() {
     let mut bench = bench(N2);
     let abort = Msg::Decision { tx: 1, commit: false };
     assert_eq!(bench.message(N3, Msg::DecisionRequest { tx: 1 }).sent(), [Sent::durable(N3, abort)]);
@@ -60,7 +59,7 @@ fn who_has_not_voted_aborts_when_asked_and_then_votes_no() {
 }
 
 #[test]
-fn who_has_voted_yes_asks_for_ever_and_is_blocked_once_all_others_are_in_doubt() {
+fn a_prepared_participant_keeps_asking_and_is_blocked_once_all_peers_are_in_doubt() {
     let mut bench = bench(N2);
     bench.message(COORDINATOR, prepare(1));
     for _ in 0..50 {
@@ -68,29 +67,29 @@ fn who_has_voted_yes_asks_for_ever_and_is_blocked_once_all_others_are_in_doubt()
     }
     assert!(bench.message(N3, Msg::InDoubtToo { tx: 1 }).notes().is_empty());
     assert_eq!(bench.message(N4, Msg::InDoubtToo { tx: 1 }).notes(), [&Note::Blocked { tx: 1 }]);
-    let told = bench.message(N4, Msg::Decision { tx: 1, commit: true });
-    assert_eq!(told.notes(), [&Note::Decided { tx: 1, commit: true, why: Reason::Told(N4) }]);
+    let learned = bench.message(N4, Msg::Decision { tx: 1, commit: true });
+    assert_eq!(learned.notes(), [&Note::Decided { tx: 1, commit: true, why: Reason::Told(N4) }]);
     assert_eq!(balance(&bench), BALANCE - 20);
-    let copies = bench.message(COORDINATOR, Msg::Decision { tx: 1, commit: true });
-    assert_eq!(copies.sent(), [Sent::durable(COORDINATOR, Msg::Ack { tx: 1, commit: true })]);
-    assert!(bench.message(COORDINATOR, prepare(1)).sent().is_empty(), "a late copy of the question asks nothing");
-    assert_eq!(balance(&bench), BALANCE - 20, "it counts once");
+    let duplicate = bench.message(COORDINATOR, Msg::Decision { tx: 1, commit: true });
+    assert_eq!(duplicate.sent(), [Sent::durable(COORDINATOR, Msg::Ack { tx: 1, commit: true })]);
+    assert!(bench.message(COORDINATOR, prepare(1)).sent().is_empty(), "a late duplicate prepare is ignored");
+    assert_eq!(balance(&bench), BALANCE - 20, "the commit is applied once");
 }
 
 #[test]
-fn the_coordinator_commits_only_with_every_vote_and_tells_only_what_is_on_disk() {
+fn the_coordinator_commits_only_with_every_vote_and_logs_the_decision_before_sending_it() {
     let mut bench = bench(COORDINATOR);
-    let (id, asked) = bench.request(transfer());
-    assert_eq!(asked.sent(), [N2, N3, N4].map(|node| Sent::durable(node, prepare(1))));
+    let (id, began) = bench.request(transfer());
+    assert_eq!(began.sent(), [N2, N3, N4].map(|node| Sent::durable(node, prepare(1))));
     for node in [N2, N3, N2] {
-        assert!(bench.message(node, yes(1)).sent().is_empty(), "a copy of a vote is no vote");
+        assert!(bench.message(node, yes(1)).sent().is_empty(), "a duplicate vote does not count");
     }
     let decided = bench.message(N4, yes(1));
     assert_eq!(decided.replies(), [(id, &Ret::Decided { tx: 1, commit: true })]);
-    let told = [N2, N3, N4].map(|node| Sent::durable(node, Msg::Decision { tx: 1, commit: true }));
-    assert_eq!(decided.sent(), told);
+    let commits = [N2, N3, N4].map(|node| Sent::durable(node, Msg::Decision { tx: 1, commit: true }));
+    assert_eq!(decided.sent(), commits);
     bench.sync();
-    assert_eq!(bench.reboot(Unsynced::Lost).sent(), told, "and goes on until everybody has acknowledged");
+    assert_eq!(bench.reboot(Unsynced::Lost).sent(), commits, "it resends until all have acknowledged");
     for node in [N2, N3, N4] {
         bench.message(node, Msg::Ack { tx: 1, commit: true });
     }
@@ -98,7 +97,7 @@ fn the_coordinator_commits_only_with_every_vote_and_tells_only_what_is_on_disk()
 }
 
 #[test]
-fn a_coordinator_without_an_outcome_on_disk_aborts() {
+fn a_coordinator_that_restarts_without_a_logged_decision_aborts() {
     for unsynced_votes in [0, 3] {
         let mut bench = bench(COORDINATOR);
         bench.request(transfer());
@@ -109,15 +108,15 @@ fn a_coordinator_without_an_outcome_on_disk_aborts() {
         let booted = bench.reboot(Unsynced::Lost);
         assert_eq!(booted.notes(), [&Note::Decided { tx: 1, commit: false, why: Reason::Restarted }]);
         assert_eq!(bench.request(transfer()).1.notes().len(), 1);
-        assert_eq!(bench.node().coordinator().unwrap().log.records.newest, 2, "numbers are not used twice");
+        assert_eq!(bench.node().coordinator().unwrap().log.records.newest, 2, "transaction numbers are not reused");
     }
 }
 
 #[test]
-fn silence_and_a_no_are_aborts() {
+fn a_no_vote_or_a_missing_vote_aborts() {
     let mut bench = bench(COORDINATOR);
     bench.request(transfer());
-    assert_eq!(bench.message(N3, no(1)).to(), [N2, N4], "n3 knows");
+    assert_eq!(bench.message(N3, no(1)).to(), [N2, N4], "n3 has aborted already");
     bench.request(transfer());
     bench.message(N2, yes(2));
     let silent = Reason::Silent(vec![N3, N4]);
@@ -125,7 +124,7 @@ fn silence_and_a_no_are_aborts() {
 }
 
 #[test]
-fn what_cannot_be_done_is_refused() {
+fn invalid_and_excess_transfers_are_refused() {
     let transfers = [(N2, vec![N2]), (N2, vec![COORDINATOR]), (N2, vec![N3, N4, N3]), (NodeId(9), vec![N3])];
     for (from, to) in transfers {
         let mut bench = bench(COORDINATOR);
@@ -136,7 +135,7 @@ fn what_cannot_be_done_is_refused() {
     assert_eq!(effects.replies(), [(id, &Ret::NotTheCoordinator)]);
     let mut bench = bench(COORDINATOR);
     let busy = (0..100).filter(|_| bench.request(transfer()).1.replies().len() == 1).count();
-    assert_eq!(busy, 100 - 32, "so many are open, and each asks for an answer");
+    assert_eq!(busy, 100 - 32, "at most 32 transactions are open");
 }
 
 #[test]

@@ -1,11 +1,11 @@
 //! The oracle on hand-built traces and on altered runs.
 
 use check::testing::at;
+use testkit::Scenario;
 
-use super::super::ENTRY;
 use super::super::lab::LockLab;
+use super::super::{ENTRY, Op};
 use super::*;
-use crate::mutants;
 
 const C1: NodeId = NodeId(0);
 const C2: NodeId = NodeId(1);
@@ -46,13 +46,15 @@ fn work_without_a_lease_and_a_lock_without_a_holder_are_rejected() {
 
 #[test]
 fn violates_fenced_writes_although_the_database_reports_nothing() {
-    let pause = [sim::Stamped::at(1_000_000, Command::Pause(C1)), sim::Stamped::at(7_000_000, Command::Resume(C1))];
     let violated = |settings| {
-        mutants::violated(mutants::setup::<LockLab>(&ENTRY, settings), &pause, |record| {
+        let scenario = Scenario::<LockLab>::new(&ENTRY).set(settings);
+        let mut run = scenario.at_ms(1_000, Command::<Op>::Pause(C1)).at_ms(7_000, Command::<Op>::Resume(C1)).start();
+        run.tamper(|record, _| {
             if record.event.node() == Some(DATABASE) {
                 record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Noted(_)));
             }
-        })
+        });
+        run.run_until_ms(30_000).violated()
     };
     assert_eq!(["fencing=on", "fencing=off"].map(violated), [&[][..], &["fenced-writes"]]);
 }

@@ -1,30 +1,23 @@
 //! Charges against intents under loss, and what the server does with a key it knows.
 
-use check::Oracle;
 use sim::testing::{Bench, Sent, Unsynced};
+use testkit::Scenario;
 
+use super::super::{Charge, Note};
 use super::*;
-use crate::mutants;
 
-/// The metrics after a minute, and whether a check failed.
-fn play(settings: &str) -> ([u64; METRICS.len()], bool) {
-    let mut run = session::Run::of_entry(&ENTRY);
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<IdempotencyLab>::of(run.config());
-    let mut world = World::new(run.seed, config, cluster, &mut oracle);
-    while world.next_event_us().is_some_and(|at_us| at_us <= 60_000_000) {
-        world.step(&mut oracle);
-    }
-    (oracle.metrics().try_into().unwrap(), oracle.violated())
+const MINUTE_MS: u64 = 60_000;
+
+fn payments(settings: &str) -> Scenario<IdempotencyLab> {
+    Scenario::new(&ENTRY).set(settings)
 }
 
 #[test]
 fn with_keys_charges_equal_intents_at_any_loss() {
     for loss in [0, 100_000, 300_000, 500_000] {
-        let ([intents, charges, .., under_way, _], violated) = play(&format!("key=on loss-ppm={loss}"));
-        assert!(!violated && intents > 50 && under_way <= 2, "{loss}");
+        let run = payments(&format!("key=on loss-ppm={loss}")).run_until_ms(MINUTE_MS);
+        let ChargeMetrics { intents, charges, under_way, .. } = run.assert_no_violation().oracle().metrics();
+        assert!(intents > 50 && under_way <= 2, "{loss}");
         assert!((intents - under_way..=intents).contains(&charges), "{loss}: {charges} of {intents}");
     }
 }
@@ -32,9 +25,10 @@ fn with_keys_charges_equal_intents_at_any_loss() {
 #[test]
 fn retries_charge_again_without_keys_or_after_they_expire() {
     for weakened in ["key=off", "key-ttl-ms=100"] {
-        let ([intents, charges, ..], violated) = play(&format!("{weakened} loss-ppm=300000"));
-        assert!(violated && charges > intents, "{weakened}");
-        assert!(!play(&format!("{weakened} loss-ppm=0")).1);
+        let run = payments(weakened).set("loss-ppm=300000").run_until_ms(MINUTE_MS);
+        assert_eq!(run.violated(), ["at-most-once"], "{weakened}");
+        assert!(run.metric("charges") > run.metric("intents"), "{weakened}");
+        payments(weakened).set("loss-ppm=0").run_until_ms(MINUTE_MS).assert_no_violation();
     }
 }
 
@@ -53,24 +47,22 @@ fn a_known_key_gets_a_conflict_then_its_receipt_and_never_another_amount() {
     assert_eq!(server.node().server().unwrap().ledger.charges, 1);
 }
 
-fn violated(settings: &str, mutate: fn(&mut Record<Node>)) -> Vec<&'static str> {
-    mutants::violated(mutants::setup::<IdempotencyLab>(&ENTRY, settings), &[], mutate)
-}
-
 #[test]
 fn violates_answered_when_the_server_stays_silent() {
-    let silent = |record: &mut Record<Node>| {
+    let mutant = payments("").mutant_until_ms(30_000, |record, _| {
         if record.event.node() == Some(SERVER) {
             record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Sent { .. } | Outcome::Lost { .. }));
         }
-    };
-    assert_eq!([violated("", |_| {}), violated("", silent)], [&[][..], &["answered"]]);
+    });
+    assert_eq!(mutant.violated(), ["answered"]);
 }
 
 #[test]
 fn violates_at_most_once_although_the_server_reports_no_charge() {
-    let reports_nothing = |record: &mut Record<Node>| {
-        record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Noted(Note::Charged(_))));
+    let violated = |settings| {
+        let mut run = payments(settings).start();
+        run.tamper(|record, _| record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Noted(Note::Charged(_)))));
+        run.run_until_ms(30_000).violated()
     };
-    assert_eq!(["key=on", "key=off"].map(|key| violated(key, reports_nothing)), [&[][..], &["at-most-once"]]);
+    assert_eq!(["key=on", "key=off"].map(violated), [&[][..], &["at-most-once"]]);
 }

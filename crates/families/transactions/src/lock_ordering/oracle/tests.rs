@@ -1,13 +1,12 @@
 //! The oracle on hand-built lock tables and on altered runs.
 
 use check::testing::at;
-use sim::Stamped;
+use testkit::Scenario;
 
-use super::super::ENTRY;
 use super::super::database::Wait;
 use super::super::lab::BankLab;
+use super::super::{ENTRY, Op};
 use super::*;
-use crate::mutants;
 
 #[test]
 fn a_cycle_that_stays_is_rejected_and_a_chain_is_not() {
@@ -16,8 +15,8 @@ fn a_cycle_that_stays_is_rejected_and_a_chain_is_not() {
         let locks = Locks { holders: [(0, NodeId(1)), (1, NodeId(2))].into_iter().collect(), waits: waits.collect() };
         let mut oracle = BankOracle::new(Names::servers_and_clients(1, 3), 3);
         for time_us in [0, until_us] {
-            oracle.track(time_us, &locks);
-            oracle.judge(at(time_us), &locks, 5);
+            oracle.track(at(time_us), &locks);
+            oracle.check_cycles(at(time_us), &locks, Strategy::Ordered, 5);
         }
         oracle.board.evidence(&FREEDOM).map(|evidence| evidence.reason.clone()).unwrap_or_default()
     };
@@ -27,10 +26,20 @@ fn a_cycle_that_stays_is_rejected_and_a_chain_is_not() {
     assert!(judged(&[(1, 0)], 6).starts_with("c1 waits for itself"));
 }
 
+#[test]
+fn a_deadlock_blames_the_client_that_locks_out_of_order() {
+    let run = Scenario::<BankLab>::new(&ENTRY).variant("no-order").run_until_ms(5_000);
+    let citations = run.oracle().citations(&FREEDOM, run.time_us()).unwrap();
+    assert_eq!((citations.at_fault, citations.involved), (vec![run.id("c2")], vec![run.id("c1")]));
+    assert_eq!(citations.steps.len(), 3, "the two grants, and the request that closes the cycle");
+}
+
 /// The properties violated by the default run, and by one in which c2 is paused for good while it has a transfer pending.
 fn violated(mutate: fn(&mut Record<Node>)) -> Vec<&'static str> {
-    let [calm, paused] = [&[][..], &[Stamped::at(500_000, Command::Pause(NodeId(2)))]]
-        .map(|commands| mutants::violated(mutants::setup::<BankLab>(&ENTRY, ""), commands, mutate));
+    let calm = Scenario::<BankLab>::new(&ENTRY);
+    let paused = calm.clone().at_ms(500, Command::<Op>::Pause(NodeId(2)));
+    let [calm, paused] =
+        [calm, paused].map(|scenario| scenario.mutant_until_ms(30_000, move |record, _| mutate(record)).violated());
     assert_eq!(calm, paused, "a silent client excuses nothing");
     calm
 }

@@ -1,73 +1,86 @@
 //! The saga guarantee in both styles: T1 … Tn, or T1 … Tj followed by Cj … C1.
 
-use check::Oracle;
 use sim::testing::{Bench, Unsynced};
+use testkit::{Scenario, Trial};
 
-use super::super::Order;
+use super::super::{Order, Route};
 use super::*;
-use crate::mutants;
 
-/// Plays 20 s with these commands, at times in ms.
-fn play(style: &str, settings: &str, commands: &[(u64, Command<Op>)]) -> SagaOracle {
-    let mut run = session::Run::of_entry(&ENTRY);
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')).chain([("style", style)]) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    let Setup { config, cluster, mut oracle, .. } = Setup::<SagaLab>::of(run.config());
-    let mut world = World::new(run.seed, config, cluster, &mut oracle);
-    for (at_ms, command) in commands.iter().chain([&(20_000, Command::HealAll)]) {
-        while world.next_event_us().is_some_and(|at_us| at_us <= at_ms * 1_000) {
-            world.step(&mut oracle);
-        }
-        world.command(command, &mut oracle);
-    }
-    assert!(!oracle.violated(), "{style} {settings}");
-    oracle
+const STYLES: [&str; 2] = ["orchestrated", "choreographed"];
+
+fn saga(style: &str, settings: &str) -> Scenario<SagaLab> {
+    Scenario::new(&ENTRY).set(&format!("style={style} {settings}"))
+}
+
+/// Runs until every saga has ended, and asserts that no property is violated.
+fn finish(scenario: Scenario<SagaLab>) -> Trial<SagaLab> {
+    let run = scenario.run_until_ms(20_000);
+    run.assert_no_violation();
+    run
+}
+
+fn metrics(scenario: Scenario<SagaLab>) -> SagaMetrics {
+    finish(scenario).oracle().metrics()
+}
+
+fn completed(sagas: u64) -> SagaMetrics {
+    let steps = 3 * sagas;
+    SagaMetrics { started: sagas, completed: sagas, executed: steps, net_effects: steps, ..SagaMetrics::default() }
+}
+
+/// The metrics of one saga that executes and then compensates this many steps.
+fn aborted_after(steps: u64) -> SagaMetrics {
+    SagaMetrics { started: 1, aborted: 1, executed: steps, compensated: steps, ..SagaMetrics::default() }
+}
+
+/// Returns when the first order was charged, reserved, refunded and released.
+fn times_us(run: &Trial<SagaLab>) -> [u64; 4] {
+    let [payment, inventory, _] = run.oracle().orders[&1].steps;
+    [payment.executed, inventory.executed, payment.compensated, inventory.compensated].map(|at| at.unwrap().time_us)
 }
 
 #[test]
 fn the_steps_before_a_failure_are_compensated_in_reverse() {
-    for (style, _) in STYLES {
-        assert_eq!(play(style, "sagas=30", &[]).metrics(), [30, 30, 0, 90, 0, 90, 0, 0]);
-        assert_eq!(play(style, "fail-at=payment", &[]).metrics(), [1, 0, 1, 0, 0, 0, 0, 0]);
-        assert_eq!(play(style, "fail-at=inventory", &[]).metrics(), [1, 0, 1, 1, 1, 0, 0, 0]);
-        let oracle = play(style, "sagas=1 fail-at=shipping", &[]);
-        assert_eq!(oracle.metrics(), [1, 0, 1, 2, 2, 0, 0, 0]);
-        let [payment, inventory, _] = oracle.orders[&1].times_us;
-        assert!(payment.0 < inventory.0 && inventory.1 < payment.1);
+    for style in STYLES {
+        assert_eq!(metrics(saga(style, "sagas=30")), completed(30));
+        assert_eq!(metrics(saga(style, "fail-at=payment")), aborted_after(0));
+        assert_eq!(metrics(saga(style, "fail-at=inventory")), aborted_after(1));
+        let run = finish(saga(style, "fail-at=shipping"));
+        assert_eq!(run.oracle().metrics(), aborted_after(2));
+        let [charged, reserved, refunded, released] = times_us(&run);
+        assert!(charged < reserved && released < refunded);
     }
 }
 
 #[test]
 fn reserve_charge_and_a_failed_shipment_end_in_refund_then_release() {
-    for (style, _) in STYLES {
-        let failing = |step| play(style, &format!("step-order=reserve-first fail-at={step}"), &[]);
-        assert_eq!(failing("none").metrics(), [1, 1, 0, 3, 0, 3, 0, 0]);
-        assert_eq!(failing("inventory").metrics(), [1, 0, 1, 0, 0, 0, 0, 0]);
-        assert_eq!(failing("payment").metrics(), [1, 0, 1, 1, 1, 0, 0, 0]);
-        let oracle = failing("shipping");
-        assert_eq!(oracle.metrics(), [1, 0, 1, 2, 2, 0, 0, 0]);
-        let [(charged, refunded), (reserved, released), _] = oracle.orders[&1].times_us;
-        assert!(reserved < charged && Some(charged) < refunded && refunded < released);
-        let hanging = [(10, Command::Request { node: ORDERS, op: Op::HangingOrder })];
-        assert_eq!(play(style, "step-order=reserve-first sagas=0", &hanging).metrics(), [1, 0, 1, 2, 2, 0, 0, 0]);
+    for style in STYLES {
+        let failing = |step| saga(style, &format!("step-order=reserve-first fail-at={step}"));
+        assert_eq!(metrics(failing("none")), completed(1));
+        assert_eq!(metrics(failing("inventory")), aborted_after(0));
+        assert_eq!(metrics(failing("payment")), aborted_after(1));
+        let run = finish(failing("shipping"));
+        assert_eq!(run.oracle().metrics(), aborted_after(2));
+        let [charged, reserved, refunded, released] = times_us(&run);
+        assert!(reserved < charged && charged < refunded && refunded < released);
+        let hanging = saga(style, "step-order=reserve-first sagas=0").at_ms(10, cmd::request("n1", Op::HangingOrder));
+        assert_eq!(metrics(hanging), aborted_after(2));
     }
 }
 
 #[test]
 fn a_payment_that_timed_out_is_refunded() {
-    for (style, _) in STYLES {
-        let order = Command::Request { node: ORDERS, op: Op::HangingOrder };
-        assert_eq!(play(style, "sagas=0", &[(10, order)]).metrics(), [1, 0, 1, 1, 1, 0, 0, 0]);
+    for style in STYLES {
+        assert_eq!(metrics(saga(style, "sagas=0").at_ms(10, cmd::request("n1", Op::HangingOrder))), aborted_after(1));
     }
 }
 
 #[test]
 fn a_saga_resumes_whenever_the_orchestrator_or_the_broker_crashes() {
     for (style, node) in [("orchestrated", ORDERS), ("choreographed", BROKER)] {
-        for at_ms in (60..500).step_by(20) {
-            let crash = [(at_ms, Command::Crash(node)), (at_ms + 100, Command::Restart(node))];
-            assert_eq!(play(style, "fail-at=shipping", &crash).metrics(), [1, 0, 1, 2, 2, 0, 0, 0]);
+        for crash_ms in (60..500).step_by(20) {
+            let outage = [cmd::crash(node).at_ms(crash_ms), cmd::restart(node).at_ms(crash_ms + 100)];
+            assert_eq!(metrics(saga(style, "fail-at=shipping").commands(outage)), aborted_after(2));
         }
     }
 }
@@ -84,8 +97,9 @@ fn a_step_that_arrives_after_its_compensation_is_blocked() {
 
 #[test]
 fn violates_reverse_order_when_the_steps_run_in_another_order() {
-    let setup = |order: &str| mutants::setup::<SagaLab>(&ENTRY, &format!("fail-at=shipping step-order={order}"));
-    let judged_as =
-        |order| mutants::violated(Setup { oracle: setup(order).oracle, ..setup("charge-first") }, &[], |_| {});
-    assert_eq!(["charge-first", "reserve-first"].map(judged_as), [&[][..], &["reverse-order"]]);
+    let violated = |expected_order| {
+        let scenario = saga("orchestrated", &format!("fail-at=shipping step-order={expected_order}"));
+        scenario.adjust(|setup| setup.config.route = Route::ChargeFirst).run_until_ms(30_000).violated()
+    };
+    assert_eq!(["charge-first", "reserve-first"].map(violated), [&[][..], &["reverse-order"]]);
 }

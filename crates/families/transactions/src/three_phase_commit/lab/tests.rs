@@ -1,13 +1,12 @@
-//! What BHG, ch. 7.5, says of all nodes at any moment, in runs under the fault plans of sweeps.
+//! Checks the non-blocking property of BHG 7.5 on runs with the fault plans that sweeps use.
 
-use session::Run;
 use sim::{Driver, Observer};
+use testkit::Scenario;
 
 use super::*;
 use crate::commitment::Note;
 
-/// Holds BHG's property NB against a run: when anybody commits, nobody who has not crashed is uncertain. A participant that is
-/// left can go by that.
+/// Asserts BHG's property NB: when any node commits, no participant that has not crashed is uncertain.
 #[derive(Clone, Default)]
 struct NoCommitInDoubt {
     commits: u32,
@@ -35,19 +34,16 @@ fn nobody_commits_while_anybody_who_runs_is_uncertain() {
     let settings = expected["settings"].as_array().unwrap().iter().filter_map(|settings| settings.as_str());
     let mut commits = 0;
     for settings in settings.chain([""]) {
-        let mut run = Run::of_entry(&ENTRY);
-        for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-            run.settings.set(run.entry.info.params, key, value).unwrap();
-        }
+        let scenario = Scenario::<CommitLab<Node>>::new(&ENTRY).set(settings);
         for seed in 0..60 {
-            let Setup { config, cluster, oracle, fault_model, .. } = Setup::<CommitLab<Node>>::of(run.config());
+            let Setup { config, cluster, oracle, fault_model, .. } = scenario.setup();
             let plan = fault_model.plan(seed, cluster.nodes);
             let mut driver = Driver::new(seed, config, cluster, (oracle, NoCommitInDoubt::default()));
             driver.run_until(&plan, fault_model.horizon_us);
             let (oracle, seen) = &driver.observer;
             commits += seen.commits;
             // Otherwise a sweep would prove nothing.
-            assert_eq!(oracle.excused(), 0, "{settings}, seed {seed}: left what the protocol claims to survive");
+            assert_eq!(oracle.shared.excused(), 0, "{settings}, seed {seed}: left what the protocol claims to survive");
         }
     }
     assert!(commits > 10_000, "only {commits}");

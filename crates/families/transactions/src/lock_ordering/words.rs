@@ -1,0 +1,55 @@
+//! Narration: one sentence for each step of a transfer.
+
+use lab::prelude::*;
+
+use super::{Msg, Node, Note, Strategy, Timer, name};
+
+pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
+    from_notes(record, |note| narrate_note(note, names))
+        .unwrap_or_else(|| narrate_event(record, names))
+        .counted(("message", "messages"))
+}
+
+/// All notes come from the database, but most are told with the client as their subject.
+fn narrate_note(note: &Note, names: &Names) -> Narration {
+    let aborts = |client, why: &str| milestone(format!("aborts {}, {why}", names.of(client)));
+    match *note {
+        Note::Locked(client, account) => event(format!("locks {}", name(account))).by(names.of(client)),
+        Note::Waits(client, account) => event(format!("waits for {}", name(account)))
+            .plural(format!("wait for {}", name(account)))
+            .by(names.of(client)),
+        Note::Deadlocked(client, account) => milestone(format!("waits for {}, which closes a cycle", name(account)))
+            .because("deadlock")
+            .by(names.of(client)),
+        Note::Victim(client, Strategy::Timeout) => aborts(client, "which has waited too long"),
+        Note::Victim(client, Strategy::Detect) => aborts(client, "the youngest transaction in the cycle"),
+        Note::Victim(client, _) => aborts(client, "which is taking its locks out of order"),
+        Note::Abandoned(client) => aborts(client, "which has gone silent"),
+        Note::Finished(client) => {
+            event("commits and releases its locks").plural("commit and release their locks").by(names.of(client))
+        }
+    }
+}
+
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => narrate_delivery(msg, names.of(id.from), names.of(id.to)),
+        Event::Timer { timer: Timer::Transfer, .. } => routine("is due for its next transfer"),
+        Event::Timer { timer: Timer::Proceed, .. } => routine("takes the next step of its transfer"),
+        Event::Timer { timer: Timer::Resend, .. } => routine("is still waiting, and asks again"),
+        Event::Timer { timer: Timer::Check, .. } => routine("checks on its open transactions"),
+        _ if record.reply() == Some(&true) => routine("accepts a transfer"),
+        _ => routine("refuses").because("a transfer needs existing accounts, and a client with room in its queue"),
+    }
+}
+
+fn narrate_delivery(msg: &Msg, from: &str, to: &str) -> Narration {
+    match *msg {
+        Msg::Lock { account, .. } => routine(format!("asks {to} for the lock on {}", name(account))).by(from),
+        Msg::Granted { account, balance, .. } => routine(format!("reads a balance of {balance} in {}", name(account))),
+        Msg::Commit { .. } => routine(format!("asks {to} to commit a transaction that has already ended")).by(from),
+        Msg::Committed { .. } => routine("hears that its transfer has committed"),
+        Msg::Aborted { .. } => routine("hears that its transaction was aborted"),
+    }
+}
