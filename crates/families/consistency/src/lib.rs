@@ -10,3 +10,8 @@ pub mod consistency_models;
 pub mod crdt;
 
 pub mod mvcc;
+
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[&cap::ENTRY, &consistency_models::ENTRY, &crdt::ENTRY, &mvcc::ENTRY]);
+}

@@ -46,7 +46,7 @@ impl Site {
         self.deal = Some(Deal { ticket, ballot, promises: Map::new(), owner: None, accepted: Set::new() });
         self.ask_all(&Msg::Ask { ticket, ballot }, fx);
         let mine = self.promise(ticket, ballot, fx);
-        self.count(me, mine, fx);
+        self.on_vote(me, mine, fx);
     }
 
     fn ask_all(&self, msg: &Msg, fx: &mut Fx<'_, Self>) {
@@ -83,8 +83,8 @@ impl Site {
         Msg::Accepted { ticket, ballot }
     }
 
-    /// Counts an answer to what it asks for.
-    pub(super) fn count(&mut self, from: NodeId, answer: Msg, fx: &mut Fx<'_, Self>) {
+    /// Handles an acceptor's reply to this site's proposal.
+    pub(super) fn on_vote(&mut self, from: NodeId, answer: Msg, fx: &mut Fx<'_, Self>) {
         let (quorum, me) = (fx.config().quorum(), fx.me());
         let Some(deal) = &mut self.deal else { return };
         match answer {
@@ -99,7 +99,7 @@ impl Site {
                     deal.owner = Some(owner);
                     self.ask_all(&Msg::Accept { ticket, ballot, owner }, fx);
                     let mine = self.accept(ticket, ballot, owner, fx);
-                    self.count(me, mine, fx);
+                    self.on_vote(me, mine, fx);
                 }
             }
             Msg::Accepted { ticket, ballot } if (ticket, ballot) == (deal.ticket, deal.ballot) => {
@@ -109,7 +109,7 @@ impl Site {
                     fx.cancel_timer(Timer::Again);
                     self.books.owners.insert(ticket, owner);
                     self.save(fx);
-                    self.tell_all(fx);
+                    self.broadcast_books(fx);
                     self.sell(fx);
                 }
             }

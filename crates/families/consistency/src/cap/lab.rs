@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use super::oracle::{METRICS, ShopOracle};
+use super::oracle::{ShopMetrics, ShopOracle};
 use super::{Bugs, Config, Msg, Note, Ret, Site, Store, Timer, panes};
 
 /// The lab's line in the catalogue.
@@ -10,8 +10,6 @@ pub static ENTRY: Entry = Entry::of::<ShopLab>(&INFO);
 
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<ShopLab>(&INFO);
-
-const NODES: ParamInfo = params::number("nodes", "Sites", 3, (3, 7), "");
 
 /// The lab.
 static INFO: LabInfo = LabInfo {
@@ -46,7 +44,7 @@ static INFO: LabInfo = LabInfo {
             "{who} refuses a customer.",
             "Without a majority, it cannot tell which tickets are still for sale.",
         )
-        .with_actions(&[action("Sell anyway", || vec![cmd::set_text("store", "ap")])]),
+        .with_actions(&[action("Sell anyway", || vec![cmd::set(Config::STORE, Store::Ap)])]),
         hint(
             Trigger::Given("store"),
             "Now everybody sells.",
@@ -68,17 +66,17 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK).with(&[("store", Setting::number(Store::Ap as u64))]),
     ],
     params: &[
-        live(choice("store", "Store", &[("cp", "consistent (CP)"), ("ap", "available (AP)")])),
-        NODES,
-        params::number("stock", "Tickets", 30, (1, 500), ""),
-        live(params::number("customer-every-ms", "Customer interval (0 = off)", 500, (0, 60_000), "ms")),
-        live(params::number("patience-ms", "Customer timeout", 500, (400, 10_000), "ms")),
+        param(Config::STORE),
+        param(Config::NODES),
+        param(Config::STOCK),
+        param(Config::CUSTOMER_EVERY_MS),
+        param(Config::PATIENCE_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
     ],
     ops: &[op("buy", "Buy a ticket", "A customer of this site wants a ticket.")],
-    metrics: &METRICS,
+    metrics: ShopMetrics::IDS,
     speed: 0.2,
     showcase: Showcase {
         commands: || vec![cmd::partition(&[&["n1"], &["n2", "n3"]]).at_ms(1_000)],
@@ -103,9 +101,9 @@ impl Lab for ShopLab {
     type Oracle = ShopOracle;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
-        let nodes = run.count(&NODES);
-        let names = check::Names::servers(nodes);
         let config = Config { bugs: run.bugs(), ..run.config() };
+        let nodes = config.nodes;
+        let names = check::Names::servers(nodes);
         let oracle = ShopOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
@@ -157,21 +155,13 @@ impl Lab for ShopLab {
     }
 
     fn narrate(record: &Record<Site>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} opens"),
-            Event::Deliver { id, msg } => heard(msg, me, names.of(id.from)),
-            Event::Timer { timer: Timer::Books, .. } => format!("{me} sends its sales records to the others"),
-            Event::Timer { timer: Timer::Again, .. } => format!("{me} asks for a ticket again"),
-            Event::Timer { timer: Timer::Idle, .. } => format!("{me} has no new customers"),
-            _ => format!("A customer comes to {me}"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, narrate_note)
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &ShopOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Site>) -> u64 {
@@ -183,26 +173,40 @@ impl Lab for ShopLab {
     }
 }
 
-fn heard(msg: &Msg, me: &str, from: &str) -> String {
-    match msg {
-        Msg::Ask { ticket, .. } => format!("{from} asks {me} for ticket {ticket}"),
-        Msg::Promise { ticket, .. } => format!("{from} promises {me} to reject older bids for ticket {ticket}"),
-        Msg::Accept { ticket, .. } => format!("{from} proposes a seller for ticket {ticket} to {me}"),
-        Msg::Accepted { ticket, .. } => format!("{from} has accepted the proposal for ticket {ticket}"),
-        Msg::Outbid { ticket, .. } => format!("{me} hears from {from} that somebody else wants ticket {ticket}"),
-        Msg::Books(_) => format!("{me} merges the sales records from {from}"),
+fn narrate_event(record: &Record<Site>, names: &Names) -> Narration {
+    let me = actor(record, names);
+    match &record.event {
+        Event::Boot(_) => routine("opens"),
+        Event::Deliver { id, msg } => narrate_message(msg, me, names.of(id.from)),
+        Event::Timer { timer: Timer::Books, .. } => routine("sends its sales records to the others"),
+        Event::Timer { timer: Timer::Again, .. } => routine("asks for a ticket again"),
+        Event::Timer { timer: Timer::Idle, .. } => routine("has no new customers"),
+        _ => routine(format!("A customer comes to {me}")).no_subject(),
     }
 }
 
-fn tell_note(note: &Note, me: &str) -> (String, Weight) {
-    match note {
-        Note::Answered { ret: Ret::Sold, .. } => (format!("{me} sells a ticket"), Weight::Event),
-        Note::Answered { ret: Ret::Refused, .. } => {
-            (format!("{me} refuses a customer: too few sites agreed in time"), Weight::Milestone)
+fn narrate_message(msg: &Msg, me: &str, from: &str) -> Narration {
+    match msg {
+        Msg::Ask { ticket, .. } => routine(format!("asks {me} for ticket {ticket}")).by(from),
+        Msg::Promise { ticket, .. } => {
+            routine(format!("promises {me} to reject older bids for ticket {ticket}")).by(from)
         }
-        Note::Answered { ret: Ret::SoldOut, .. } => (format!("{me} has nothing left"), Weight::Routine),
-        Note::Apologises(1) => (format!("{me} apologises to a customer who has paid"), Weight::Milestone),
-        Note::Apologises(count) => (format!("{me} apologises to {count} customers who have paid"), Weight::Milestone),
+        Msg::Accept { ticket, .. } => routine(format!("proposes a seller for ticket {ticket} to {me}")).by(from),
+        Msg::Accepted { ticket, .. } => routine(format!("has accepted the proposal for ticket {ticket}")).by(from),
+        Msg::Outbid { ticket, .. } => routine(format!("hears from {from} that somebody else wants ticket {ticket}")),
+        Msg::Books(_) => routine(format!("merges the sales records from {from}")),
+    }
+}
+
+fn narrate_note(note: &Note) -> Narration {
+    match note {
+        Note::Answered { ret: Ret::Sold, .. } => event("sells a ticket").plural("each sell a ticket"),
+        Note::Answered { ret: Ret::Refused, .. } => {
+            milestone("refuses a customer").because("too few sites agreed in time")
+        }
+        Note::Answered { ret: Ret::SoldOut, .. } => routine("has nothing left"),
+        Note::Apologises(1) => milestone("apologises to a customer who has paid"),
+        Note::Apologises(count) => milestone(format!("apologises to {count} customers who have paid")),
     }
 }
 

@@ -16,16 +16,17 @@ mod agreement;
 mod lab;
 mod oracle;
 mod panes;
+mod workload;
 
-use algorithms::client::{Client, Origin, Workload, session};
+use algorithms::client::{Client, Origin, session};
 use algorithms::clocks::VectorClock;
-use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId};
+use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, bug, cell};
 
 use agreement::{Ballot, Deal, Vote};
 
 pub use lab::{ENTRY, PANES};
 
-/// What draws are for.
+/// RNG stream ids.
 mod draw {
     pub const SESSION: u32 = 0;
     pub const CUSTOMER: u32 = 1;
@@ -39,18 +40,18 @@ const RETRY_US: u64 = 60_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Sites", default = 3, bounds = 3..=7)]
     nodes: u32,
-    #[param]
+    #[param(title = "Store", live)]
     store: Store,
-    /// So many tickets there are.
-    #[param]
+    /// The number of tickets.
+    #[param(title = "Tickets", default = 30, bounds = 1..=500)]
     stock: u64,
     /// From one customer of a site to its next, in µs; 0 for none.
-    #[param("customer-every-ms")]
+    #[param("customer-every-ms", title = "Customer interval (0 = off)", default = 500, bounds = 0..=60_000, live)]
     customer_us: u64,
     /// So long a customer waits for an answer, in µs.
-    #[param("patience-ms")]
+    #[param("patience-ms", title = "Customer timeout", default = 500, bounds = 400..=10_000, live)]
     patience_us: u64,
     bugs: Bugs,
 }
@@ -62,8 +63,11 @@ impl Config {
 
     /// How many sites have to agree.
     const fn quorum(&self) -> usize {
-        let all = self.nodes as usize;
-        if self.bugs.refuses_on_majority_side { all } else { all / 2 + 1 }
+        if bug!(self, refuses_on_majority_side) {
+            // One unreachable site now blocks every sale.
+            return self.nodes as usize;
+        }
+        self.nodes as usize / 2 + 1
     }
 }
 
@@ -72,8 +76,10 @@ impl Config {
 enum Store {
     /// Consistency: it refuses.
     #[default]
+    #[choice("consistent (CP)")]
     Cp,
     /// Availability: it sells.
+    #[choice("available (AP)")]
     Ap,
 }
 
@@ -114,7 +120,7 @@ struct Books {
     sold: VectorClock,
     /// How many customers were told that they get no ticket after all. Only n1 tells them.
     apologies: u64,
-    /// In place of `sold`, where that is a mistake: how often this was changed, and how many were sold.
+    /// A scalar version number, and the total of sales at that version.
     single: (u64, u64),
 }
 
@@ -128,7 +134,11 @@ impl Books {
 
     /// How many were sold without asking, as far as its books say.
     fn count(&self, config: &Config) -> u64 {
-        if config.bugs.counter_called_vector_clock { self.single.1 } else { self.total() }
+        if bug!(config, counter_called_vector_clock) {
+            // Concurrent sales get the same version number, so a merge keeps only one of them.
+            return self.single.1;
+        }
+        self.total()
     }
 
     /// How many all sites have sold on an AP store.
@@ -240,7 +250,7 @@ impl Site {
             self.books.sold.tick(me);
             self.books.single = (self.books.single.0 + 1, self.books.single.1 + 1);
             self.save(fx);
-            self.tell_all(fx);
+            self.broadcast_books(fx);
             self.answer(Ret::Sold, fx);
         }
     }
@@ -250,20 +260,22 @@ impl Site {
         if let Some(job) = self.customers.finish(origin) {
             fx.cancel_timer(Timer::Patience);
             fx.note(Note::Answered { ret, took_us: fx.monotonic_us() - self.since_us });
-            job.request.into_iter().for_each(|id| fx.reply_durable(id, ret));
+            if let Some(id) = job.request {
+                fx.reply_durable(id, ret);
+            }
             self.last = Some(ret);
         }
     }
 
-    fn tell_all(&self, fx: &mut Fx<'_, Self>) {
+    fn broadcast_books(&self, fx: &mut Fx<'_, Self>) {
         let me = fx.me();
         for other in fx.config().sites().filter(|&other| other != me) {
             fx.send_durable(other, Msg::Books(self.books.clone()));
         }
     }
 
-    /// Takes in what others know to be sold.
-    fn learn(&mut self, books: &Books, fx: &mut Fx<'_, Self>) {
+    /// Merges another site’s books. n1 apologizes for tickets that turn out to be oversold.
+    fn on_books(&mut self, books: &Books, fx: &mut Fx<'_, Self>) {
         let before = self.books.clone();
         self.books.merge(books);
         let (config, me) = (fx.config(), fx.me());
@@ -293,14 +305,12 @@ impl Protocol for Site {
     type Note = Note;
 
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-        let votes = if let Some(Cell::Votes(votes)) = disk.cell("votes") { votes.clone() } else { Map::new() };
-        let (books, handed_out) = match disk.cell("books") {
-            Some(Cell::Books(books, handed_out)) => (books.clone(), *handed_out),
-            _ => (Books::default(), 0),
-        };
+        let votes = cell!(disk, Cell::Votes).cloned().unwrap_or_default();
+        let (books, handed_out) =
+            cell!(disk, Cell::Books(books, handed_out) => (books.clone(), *handed_out)).unwrap_or_default();
         let round = votes.values().map(|vote| vote.promised.round).max().unwrap_or(0);
         if fx.me().0 < fx.config().nodes {
-            plan_customer(fx);
+            Self::schedule_customer(fx);
             fx.set_timer(Timer::Books, BOOKS_US);
         }
         let customers = Client::new(fx.me(), session(draw::SESSION, fx));
@@ -309,7 +319,7 @@ impl Protocol for Site {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
         match msg {
-            Msg::Books(books) => self.learn(&books, fx),
+            Msg::Books(books) => self.on_books(&books, fx),
             Msg::Ask { ticket, ballot } => {
                 let answer = self.promise(ticket, ballot, fx);
                 fx.send_durable(from, answer);
@@ -318,26 +328,22 @@ impl Protocol for Site {
                 let answer = self.accept(ticket, ballot, owner, fx);
                 fx.send_durable(from, answer);
             }
-            answer => self.count(from, answer, fx),
+            answer => self.on_vote(from, answer, fx),
         }
         self.serve(fx);
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
-            Timer::Customer => {
-                plan_customer(fx);
-                // Whoever finds a long line leaves.
-                let _ = self.customers.submit(None, Op::Buy);
-            }
-            Timer::Idle => plan_customer(fx),
+            Timer::Customer => self.on_customer(fx),
+            Timer::Idle => Self::schedule_customer(fx),
             Timer::Patience => self.answer(Ret::Refused, fx),
             Timer::Again => {
                 self.deal = None;
                 self.sell(fx);
             }
             Timer::Books => {
-                self.tell_all(fx);
+                self.broadcast_books(fx);
                 fx.set_timer(Timer::Books, BOOKS_US);
             }
         }
@@ -349,12 +355,5 @@ impl Protocol for Site {
             return fx.reply(id, Ret::Refused);
         }
         self.serve(fx);
-    }
-}
-
-fn plan_customer(fx: &mut Fx<'_, Site>) {
-    match fx.config().customer_us {
-        0 => fx.set_timer(Timer::Idle, BOOKS_US),
-        every_us => Workload::Open { every_us }.arm(Timer::Customer, draw::CUSTOMER, fx),
     }
 }

@@ -6,29 +6,37 @@ use std::collections::VecDeque;
 
 use algorithms::traffic::Histogram;
 use check::convergence::{Deliveries, EVENTUAL_DELIVERY, Reach, Received};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{BOOKS_US, Books, Config, Msg, Note, Ret, Site, Timer};
 use majority::Majorities;
 
-const NO_OVERSELLING: Property =
+pub(super) const NO_OVERSELLING: Property =
     Property::always("no-overselling", "No Overselling", "No more tickets are sold than there are");
-const MAJORITY_SERVES: Property = Property::always(
+pub(super) const MAJORITY_SERVES: Property = Property::always(
     "majority-serves",
     "The Majority Serves",
     "A site that can reach a majority refuses nobody, unless sites compete for a ticket",
 );
-const COMPLETE_BOOKS: Property =
+pub(super) const COMPLETE_BOOKS: Property =
     Property::always("complete-books", "Complete Books", "A site’s books include every sale it has been told about");
 const REFUSAL: Property = Property::sometimes("refusal", "Refusal", "A customer is refused");
 
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 5] = [NO_OVERSELLING, MAJORITY_SERVES, COMPLETE_BOOKS, EVENTUAL_DELIVERY, REFUSAL];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 8] =
-    ["sold", "refused", "oversold", "apologies", "availability-ppm", "answer-us-p50", "failed", "waiting"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Metrics)]
+pub(super) struct ShopMetrics {
+    pub sold: u64,
+    pub refused: u64,
+    pub oversold: u64,
+    pub apologies: u64,
+    pub availability_ppm: u64,
+    pub answer_us_p50: u64,
+    pub failed: u64,
+    pub waiting: u64,
+}
 
 /// Sales on either store have to reach every site.
 impl Received for Books {
@@ -47,8 +55,10 @@ pub(super) struct ShopOracle {
     deliveries: Deliveries<Books>,
     reach: Reach,
     majorities: Majorities,
-    /// When each customer who waits at a site arrived, in µs, oldest first.
-    lines: Map<NodeId, VecDeque<u64>>,
+    /// When each customer who waits at a site arrived, oldest first.
+    lines: Map<NodeId, VecDeque<At>>,
+    /// The step of each site's latest sale.
+    last_sales: Map<NodeId, u64>,
     /// Customers who found the site down or its line full, or who were in line when it crashed.
     failed: u64,
     /// Customers who arrived before this moment have waited beyond their timeout, in µs.
@@ -70,6 +80,7 @@ impl ShopOracle {
             reach: Reach::default(),
             majorities: Majorities::default(),
             lines: Map::new(),
+            last_sales: Map::new(),
             failed: 0,
             overdue_us: 0,
             now_us: 0,
@@ -81,23 +92,29 @@ impl ShopOracle {
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> ShopMetrics {
         let [sold, refused] = [&self.sold, &self.refused].map(|counts| counts.values().sum::<u64>());
         let waiting = || self.lines.values().flatten();
         let (mut took, mut unserved) = (self.took.clone(), refused + self.failed);
-        for arrived_us in waiting().filter(|&&arrived_us| arrived_us < self.overdue_us) {
-            took.record(self.now_us - arrived_us);
+        for arrival in waiting().filter(|arrival| arrival.time_us < self.overdue_us) {
+            took.record(self.now_us - arrival.time_us);
             unserved += 1;
         }
-        let served_ppm = (sold * 1_000_000).checked_div(sold + unserved).unwrap_or(1_000_000);
-        let median_us = took.quantile(500_000).unwrap_or(0);
-        vec![sold, refused, self.oversold, self.apologies, served_ppm, median_us, self.failed, waiting().count() as u64]
+        ShopMetrics {
+            sold,
+            refused,
+            oversold: self.oversold,
+            apologies: self.apologies,
+            availability_ppm: (sold * 1_000_000).checked_div(sold + unserved).unwrap_or(1_000_000),
+            answer_us_p50: took.quantile(500_000).unwrap_or(0),
+            failed: self.failed,
+            waiting: waiting().count() as u64,
+        }
     }
 
     /// The first customer in a site's line has an answer.
     fn answered(&mut self, at: At, node: NodeId, ret: Ret, config: &Config) {
-        let took_us = self.lines.entry(node).or_default().pop_front().map_or(0, |arrived_us| at.time_us - arrived_us);
+        let arrival = self.lines.entry(node).or_default().pop_front().unwrap_or(at);
         match ret {
             Ret::Sold => {
                 *self.sold.entry(node).or_default() += 1;
@@ -106,25 +123,34 @@ impl ShopOracle {
                 let there_are = config.stock + self.apologies;
                 self.oversold = self.oversold.max(sold.saturating_sub(there_are) + self.apologies);
                 if sold > there_are {
-                    self.board.violate(&NO_OVERSELLING, at, |names| {
-                        format!("{} sells ticket number {sold}, but there are only {there_are}", names.of(node))
+                    self.board.violate_with(&NO_OVERSELLING, at, |names| {
+                        let other_sales = || self.last_sales.iter().filter(|(site, _)| **site != node);
+                        Reason::new(format!(
+                            "{} sells ticket number {sold}, but there are only {there_are}",
+                            names.of(node)
+                        ))
+                        .blames([node])
+                        .involves(other_sales().map(|(site, _)| *site))
+                        .cites(other_sales().map(|(_, step)| *step).max())
+                        .cites([self.majorities.last_fault_step])
                     });
                 }
+                self.last_sales.insert(node, at.step);
             }
             Ret::Refused => {
                 *self.refused.entry(node).or_default() += 1;
                 self.board.see(&REFUSAL, at, |names| format!("{} refuses somebody", names.of(node)));
-                self.refusal(at, node, config);
+                self.refusal(at, arrival, node, config);
             }
             Ret::SoldOut => {}
         }
         if ret != Ret::SoldOut {
-            self.took.record(took_us);
+            self.took.record(at.time_us - arrival.time_us);
         }
     }
 
     /// Judges a refusal. Work from before the majority was there may take up one more timeout.
-    fn refusal(&mut self, at: At, node: NodeId, config: &Config) {
+    fn refusal(&mut self, at: At, arrival: At, node: NodeId, config: &Config) {
         let window_us = 2 * config.patience_us;
         let reached_us =
             self.majorities.since_us(node, config).map_or(0, |since_us| at.time_us.saturating_sub(since_us));
@@ -132,26 +158,32 @@ impl ShopOracle {
             return;
         }
         let reason = |names: &Names| {
-            format!("{} refuses a customer despite reaching a majority for {} ms", names.of(node), reached_us / 1_000)
+            let (site, reached_ms) = (names.of(node), reached_us / 1_000);
+            Reason::new(format!("{site} refuses a customer despite reaching a majority for {reached_ms} ms"))
+                .blames([node])
+                .cites([self.majorities.last_fault_step, arrival.step])
         };
         if self.majorities.contended_since(node, at.time_us - window_us) {
             // Paxos guarantees progress only to a single proposer.
-            self.board.concede(&MAJORITY_SERVES, at, "sites were competing for the same ticket", reason);
+            self.board.concede_with(&MAJORITY_SERVES, at, "sites were competing for the same ticket", reason);
         } else {
-            self.board.violate(&MAJORITY_SERVES, at, reason);
+            self.board.violate_with(&MAJORITY_SERVES, at, reason);
         }
     }
 
-    /// A site has received these books.
-    fn audit(&mut self, at: At, node: NodeId, books: &Books, told: &Books, config: &Config) {
+    /// Checks a site's books after it has merged those of `sender`.
+    fn audit(&mut self, at: At, node: NodeId, books: &Books, sender: NodeId, told: &Books, config: &Config) {
         let mut sold = books.sold.clone();
         sold.merge(&told.sold);
         let missing = told.owners.iter().filter(|(ticket, owner)| books.owners.get(ticket) != Some(owner)).count();
         let count = books.count(config) + books.owners.len() as u64;
         let heard = sold.entries().map(|(_, count)| count).sum::<u64>() + (books.owners.len() + missing) as u64;
         if count != heard {
-            self.board.violate(&COMPLETE_BOOKS, at, |names| {
-                format!("{} has {count} sales in its books, but was told about {heard}", names.of(node))
+            self.board.violate_with(&COMPLETE_BOOKS, at, |names| {
+                Reason::new(format!("{} has {count} sales in its books, but was told about {heard}", names.of(node)))
+                    .blames([node])
+                    .involves([sender])
+                    .cites([node, sender].iter().filter_map(|site| self.last_sales.get(site).copied()))
             });
         }
     }
@@ -160,7 +192,7 @@ impl ShopOracle {
     fn customers(&mut self, node: NodeId, record: &Record<Site>, world: &World<Site>) {
         let at = At::of(record);
         if let Event::Timer { timer: Timer::Customer, .. } | Event::Command(Command::Request { .. }) = record.event {
-            self.lines.entry(node).or_default().push_back(at.time_us);
+            self.lines.entry(node).or_default().push_back(at);
         }
         for note in record.notes() {
             match note {
@@ -207,8 +239,8 @@ impl Observer<Site> for ShopOracle {
                     self.apologies = site.books.apologies;
                 }
             }
-            Event::Deliver { msg: Msg::Books(told), .. } => {
-                self.audit(at, node, &site.books, told, config);
+            Event::Deliver { id, msg: Msg::Books(told) } => {
+                self.audit(at, node, &site.books, id.from, told, config);
                 if !record.outcomes.is_empty() {
                     self.deliver(at, world);
                 }
@@ -223,21 +255,14 @@ impl Oracle<Site> for ShopOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         let metrics = self.metrics();
         self.board.verdicts(now_us, |property| match *property {
-            NO_OVERSELLING => format!("{} tickets sold", metrics[0]),
-            MAJORITY_SERVES => format!("{} customers refused", metrics[1]),
+            NO_OVERSELLING => format!("{} tickets sold", metrics.sold),
+            MAJORITY_SERVES => format!("{} customers refused", metrics.refused),
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
-
-#[cfg(test)]
-mod tests;

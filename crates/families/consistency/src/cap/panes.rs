@@ -4,6 +4,7 @@ use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Pattern, Row, Table};
 
 use super::lab::ShopLab;
+use super::oracle::ShopMetrics;
 use super::{Site, Store};
 
 pub(super) const BOOKS: PaneInfo =
@@ -34,9 +35,8 @@ pub(super) fn books(look: LabContext<'_, ShopLab>) -> Pane {
         columns: vec![Column::of_numbers("Sold"), Column::of_numbers("Refused"), Column::of_numbers("Left")],
         rows: config.sites().zip(hues(&lefts)).map(row).collect(),
     };
-    let [sold, refused, oversold, apologies, served_ppm, answer_us, failed, _] = look.oracle.metrics()[..] else {
-        unreachable!("there are so many metrics")
-    };
+    let ShopMetrics { sold, refused, oversold, apologies, availability_ppm, answer_us_p50: answer_us, failed, .. } =
+        look.oracle.metrics();
     let many = |count: u64| {
         let item = Item::new(count.to_string());
         if count > 0 { item.pattern(Pattern::Fault) } else { item }
@@ -45,7 +45,7 @@ pub(super) fn books(look: LabContext<'_, ShopLab>) -> Pane {
         Fact::new("Tickets sold", Item::new(format!("{sold} of {}", config.stock))),
         Fact::new(
             "Customers served",
-            Item::new(format!("{} %, {} turned away", served_ppm / 10_000, refused + failed)),
+            Item::new(format!("{} %, {} turned away", availability_ppm / 10_000, refused + failed)),
         ),
         Fact::new("Median latency", Item::new(format!("{}.{} ms", answer_us / 1_000, answer_us / 100 % 10))),
     ];

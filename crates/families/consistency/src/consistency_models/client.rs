@@ -1,13 +1,11 @@
-//! Somebody who takes part in the talk.
+//! A client: picks the replica for each request, and retries until it has an answer.
 
-use algorithms::client::{self, Origin, Workload};
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use algorithms::client::{self, Origin};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
 use super::server::near;
-use super::{Msg, Node, Note, Op, PEOPLE, Store, Stored, Thread, Timer, draw, key};
+use super::{Msg, Node, Note, Op, PEOPLE, Store, Thread, Timer, draw, key};
 
-/// From one read to the next, in µs.
-const READ_US: u64 = 120_000;
 /// A client asks again after so long without an answer, in µs.
 const AGAIN_US: u64 = 250_000;
 
@@ -18,23 +16,23 @@ pub(super) struct Client {
     pub thread: u64,
     pub seen: Thread,
     /// It has written its message, or is about to.
-    wrote: bool,
+    pub wrote: bool,
     /// Values go on from here, so that none comes twice when a client starts again.
     base: u64,
 }
 
 impl Client {
-    fn author(fx: &Fx<'_, Node>) -> u32 {
+    pub fn author(fx: &Fx<'_, Node>) -> u32 {
         fx.me().0 % PEOPLE
     }
 
-    fn submit(&mut self, request: Option<RequestId>, op: Op, fx: &mut Fx<'_, Node>) {
+    pub fn submit(&mut self, request: Option<RequestId>, op: Op, fx: &mut Fx<'_, Node>) {
         // Whoever asks for too much at once gets nothing.
         let _ = self.ops.submit(request, op);
         self.start(fx);
     }
 
-    fn start(&mut self, fx: &mut Fx<'_, Node>) {
+    pub fn start(&mut self, fx: &mut Fx<'_, Node>) {
         let Some(origin) = self.ops.start() else { return };
         let (author, thread) = (Self::author(fx), self.thread);
         match self.ops.current.as_ref().map(|job| job.op) {
@@ -56,7 +54,7 @@ impl Client {
         (key(self.thread, author), ((self.base + self.ops.number()) * PEOPLE as u64 + author as u64) as i64)
     }
 
-    fn follow(&mut self, thread: u64) {
+    pub fn follow(&mut self, thread: u64) {
         (self.thread, self.seen, self.wrote) = (thread, Thread::default(), false);
     }
 
@@ -65,7 +63,10 @@ impl Client {
         let (config, origin, me) = (fx.config(), self.ops.origin(), fx.me());
         let (primary, near) = (NodeId(0), near(me));
         let mut to = match (config.store, job.op) {
-            (Store::Strong, Op::Read) if config.bugs.one_by_one_is_strong => None,
+            (Store::Strong, Op::Read) if bug!(fx, one_by_one_is_strong) => {
+                // Any replica may answer, although a write may have reached only some of them.
+                None
+            }
             // One begins where one is. Later it may be any of them.
             (Store::Eventual, Op::Edit | Op::Read) => None,
             (Store::Strong, _) | (Store::Sequential, Op::Write | Op::Edit) => Some(primary),
@@ -91,7 +92,9 @@ impl Client {
     fn finish(&mut self, origin: Origin, fx: &mut Fx<'_, Node>) -> bool {
         let Some(job) = self.ops.finish(origin) else { return false };
         fx.cancel_timer(Timer::Again);
-        job.request.into_iter().for_each(|id| fx.reply(id, ()));
+        if let Some(id) = job.request {
+            fx.reply(id, ());
+        }
         true
     }
 
@@ -107,33 +110,11 @@ impl Client {
             self.start(fx);
         }
     }
-
-    fn saw(&mut self, origin: Origin, seen: Thread, newest: u64, fx: &mut Fx<'_, Node>) {
-        let author = Self::author(fx);
-        fx.note(Note::Saw { origin, thread: self.thread, seen });
-        self.seen = seen;
-        if newest > self.thread + 2 {
-            // Whoever was away goes on with what the others talk about.
-            self.follow(newest);
-        } else if author > 0 && seen.iter().all(Option::is_some) {
-            self.follow(self.thread + 1);
-        } else if author > 0 && seen[0].is_some() && !self.wrote {
-            return self.submit(None, Op::Write, fx);
-        }
-        self.start(fx);
-    }
 }
 
 impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        // Machines that come later only listen.
-        if fx.me().0 < 2 * PEOPLE {
-            if Self::author(fx) == 0 {
-                threads(fx).arm(Timer::Thread, draw::THREAD, fx);
-            }
-            let first_us = fx.draw(draw::READ, 0, READ_US);
-            fx.set_timer(Timer::Read, first_us);
-        }
+        Self::start_conversation(fx);
         // A later session has a higher number, so that nobody takes its writes for old ones.
         let ops = client::Client::new(fx.me(), u64::from(fx.incarnation()) + 1);
         // The others wait for the first thread.
@@ -144,17 +125,16 @@ impl Actor<Node> for Client {
     fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
             Msg::Written { origin, stored } => {
-                let ((key, _), author) = (self.message(Self::author(fx)), Self::author(fx) as usize);
+                let (key, _) = self.message(Self::author(fx));
                 if self.finish(origin, fx) {
                     fx.note(Note::Wrote { origin, key, stored });
-                    // Whoever begins a thread makes a mistake in it.
-                    let first = author == 0 && self.seen[author].is_none();
-                    self.seen[author] = Some(stored);
-                    self.submit(None, if first { Op::Edit } else { Op::Read }, fx);
+                    self.continue_after_write(stored, fx);
                 }
             }
             Msg::Seen { origin, seen, newest } if self.finish(origin, fx) => {
-                self.saw(origin, seen, newest, fx);
+                fx.note(Note::Saw { origin, thread: self.thread, seen });
+                self.seen = seen;
+                self.continue_after_read(newest, fx);
             }
             Msg::Expired { origin, newest } => self.expired(origin, newest, fx),
             _ => {}
@@ -163,20 +143,9 @@ impl Actor<Node> for Client {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match timer {
-            Timer::Thread => {
-                threads(fx).arm(Timer::Thread, draw::THREAD, fx);
-                if threads(fx).asks(&self.ops) {
-                    self.submit(None, Op::Write, fx);
-                }
-            }
-            Timer::Read => {
-                let after_us = fx.draw(draw::READ, READ_US / 2, READ_US);
-                fx.set_timer(Timer::Read, after_us);
-                if self.ops.current.is_none() && !self.seen.iter().all(Option::is_some) {
-                    self.submit(None, Op::Read, fx);
-                }
-            }
-            _ => {
+            Timer::Thread => self.on_thread_timer(fx),
+            Timer::Read => self.on_read_timer(fx),
+            Timer::Again | Timer::Copy => {
                 if self.ops.retry().is_some() {
                     self.ask(fx);
                 }
@@ -187,16 +156,4 @@ impl Actor<Node> for Client {
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
         self.submit(Some(id), op, fx);
     }
-}
-
-/// When somebody begins a thread.
-fn threads(fx: &Fx<'_, Node>) -> Workload {
-    Workload::Closed { every_us: fx.config().thread_us }
-}
-
-/// A message, as people see it: who has written it.
-pub(super) fn authors(thread: &Thread) -> String {
-    let one = |(place, stored): (usize, &Option<Stored>)| stored.map(|_| format!("c{}", place + 1));
-    let all: Vec<String> = thread.iter().enumerate().filter_map(one).collect();
-    if all.is_empty() { "nothing".to_owned() } else { all.join(" ") }
 }

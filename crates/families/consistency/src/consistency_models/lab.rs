@@ -3,18 +3,14 @@
 use lab::history::HISTORY;
 use lab::prelude::*;
 
-use super::client::authors;
-use super::oracle::{METRICS, TalkOracle};
-use super::{Bugs, Config, Msg, Node, Note, Op, PEOPLE, Store, Timer, panes};
+use super::oracle::{TalkMetrics, TalkOracle};
+use super::{Bugs, Config, Msg, Node, Note, Op, PEOPLE, Store, Stored, Thread, Timer, panes};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<TalkLab>(&INFO);
 
 /// What stands in its panes.
 pub static PANES: Panes = Panes::of::<TalkLab>(&INFO);
-
-const STORES: [(&str, &str); 4] =
-    [("strong", "strong"), ("sequential", "sequential"), ("causal", "causal"), ("eventual", "eventual")];
 
 /// The lab.
 pub(super) static INFO: LabInfo = LabInfo {
@@ -40,7 +36,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         "etcd",
     ],
     prompt: ("Use the eventual store.", "c1 asks, c2 and c3 answer. For now, every read and write goes through n1."),
-    actions: &[action("Use the eventual store", || vec![cmd::set_text("store", "eventual")])],
+    actions: &[action("Use the eventual store", || vec![cmd::set(Config::STORE, Store::Eventual)])],
     hints: &[
         hint(
             Trigger::Given("store"),
@@ -53,7 +49,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             "{who} sees an answer but no question.",
             "The answer has overtaken the question. A causal store holds it back.",
         )
-        .with_actions(&[action("Use the causal store", || vec![cmd::set_text("store", "causal")])]),
+        .with_actions(&[action("Use the causal store", || vec![cmd::set(Config::STORE, Store::Causal)])]),
         hint(
             Trigger::Note("waits"),
             "{who} holds an answer back.",
@@ -67,9 +63,9 @@ pub(super) static INFO: LabInfo = LabInfo {
         bug(Bugs::ONE_BY_ONE_IS_STRONG),
     ],
     params: &[
-        live(choice("store", "Store", &STORES)),
-        live(params::number("copy-after-ms", "Replication delay", 10, (0, 10_000), "ms")),
-        live(params::number("thread-every-ms", "Thread interval (0 = off)", 1_200, (0, 60_000), "ms")),
+        param(Config::STORE),
+        param(Config::COPY_AFTER_MS),
+        param(Config::THREAD_EVERY_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
@@ -79,10 +75,12 @@ pub(super) static INFO: LabInfo = LabInfo {
         op("edit", "Edit", "A client edits its message in that thread.").of_anybody(),
         op("read", "Read", "A client reads its current thread.").of_anybody(),
     ],
-    metrics: &METRICS,
+    metrics: TalkMetrics::IDS,
     speed: 0.1,
     showcase: Showcase {
-        commands: || vec![cmd::set_text("store", "eventual").at_ms(0), cmd::delay("n1", "n3", 400).one_way().at_ms(0)],
+        commands: || {
+            vec![cmd::set(Config::STORE, Store::Eventual).at_ms(0), cmd::delay("n1", "n3", 400).one_way().at_ms(0)]
+        },
         from_us: 600_000,
         until_us: 2_400_000,
         still_us: 1_300_000,
@@ -175,25 +173,13 @@ impl Lab for TalkLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let from = match &record.event {
-            Event::Deliver { id, .. } => names.of(id.from),
-            _ => "",
-        };
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { msg, .. } => heard(msg, me, from),
-            Event::Timer { timer: Timer::Copy, .. } => format!("{me} replicates its writes to the others"),
-            Event::Timer { timer: Timer::Again, .. } => format!("{me} times out and retries"),
-            Event::Command(Command::Request { op: Op::Write | Op::Edit, .. }) => format!("{me} is asked to write"),
-            _ => format!("{me} waits for an answer"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, narrate_note)
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &TalkOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -213,34 +199,57 @@ impl Lab for TalkLab {
     }
 }
 
-fn heard(msg: &Msg, me: &str, from: &str) -> String {
-    match msg {
-        Msg::Write { .. } => format!("{me} gets a write from {from}"),
-        Msg::Written { .. } | Msg::Seen { .. } | Msg::Expired { .. } => {
-            format!("{me} ignores a duplicate response from {from}")
-        }
-        Msg::Read { .. } => format!("{from} reads a thread at {me}"),
-        Msg::Copy(_) => format!("{me} gets replicated writes from {from}"),
-        Msg::Has(_) => format!("{me} gets an acknowledgement from {from}"),
+/// The authors of the messages in a thread: `c1 c3`.
+fn authors(thread: &Thread) -> String {
+    let one = |(place, stored): (usize, &Option<Stored>)| stored.map(|_| format!("c{}", place + 1));
+    let all: Vec<String> = thread.iter().enumerate().filter_map(one).collect();
+    if all.is_empty() { "nothing".to_owned() } else { all.join(" ") }
+}
+
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => narrate_message(msg, names.of(id.to), names.of(id.from)),
+        Event::Timer { timer: Timer::Copy, .. } => routine("replicates its writes to the others"),
+        Event::Timer { timer: Timer::Again, .. } => routine("times out and retries"),
+        Event::Command(Command::Request { op: Op::Write | Op::Edit, .. }) => routine("is asked to write"),
+        _ => routine("waits for an answer"),
     }
 }
 
-fn tell_note(note: &Note, me: &str) -> (String, Weight) {
-    let (thread, author) = match note {
-        Note::Writes { key, .. } => (key / u64::from(PEOPLE), key % u64::from(PEOPLE)),
-        _ => (0, 0),
-    };
-    match note {
-        Note::Writes { .. } if author == 0 => (format!("{me} writes the question in thread {thread}"), Weight::Event),
-        Note::Writes { .. } => (format!("{me} answers in thread {thread}"), Weight::Event),
-        Note::Wrote { .. } => (format!("{me}’s write is acknowledged"), Weight::Routine),
-        Note::Reads { thread, .. } => (format!("{me} reads thread {thread}"), Weight::Routine),
-        Note::Saw { thread, seen, .. } if seen[0].is_none() && seen.iter().any(Option::is_some) => {
-            (format!("{me} sees an answer in thread {thread}, but no question"), Weight::Milestone)
+fn narrate_message(msg: &Msg, me: &str, from: &str) -> Narration {
+    match msg {
+        Msg::Write { .. } => routine(format!("gets a write from {from}")),
+        Msg::Written { .. } | Msg::Seen { .. } | Msg::Expired { .. } => {
+            routine(format!("ignores a duplicate response from {from}"))
         }
-        Note::Saw { thread, seen, .. } => (format!("{me} sees {} in thread {thread}", authors(seen)), Weight::Routine),
-        Note::Expired { thread, .. } => (format!("{me} is told that thread {thread} is no longer kept"), Weight::Event),
-        Note::Waits => (format!("{me} holds a message back: it depends on one that has not arrived"), Weight::Event),
+        Msg::Read { .. } => routine(format!("reads a thread at {me}")).by(from),
+        Msg::Copy(_) => routine(format!("gets replicated writes from {from}")),
+        Msg::Has(_) => routine(format!("gets an acknowledgement from {from}")),
+    }
+}
+
+fn narrate_note(note: &Note) -> Narration {
+    match note {
+        Note::Writes { key, .. } => {
+            let (thread, author) = (key / u64::from(PEOPLE), key % u64::from(PEOPLE));
+            if author == 0 {
+                event(format!("writes the question in thread {thread}"))
+            } else {
+                event(format!("answers in thread {thread}")).plural(format!("answer in thread {thread}"))
+            }
+        }
+        Note::Wrote { .. } => routine("write is acknowledged").possessive_curly(),
+        Note::Reads { thread, .. } => routine(format!("reads thread {thread}")),
+        Note::Saw { thread, seen, .. } if seen[0].is_none() && seen.iter().any(Option::is_some) => {
+            milestone(format!("sees an answer in thread {thread}, but no question"))
+        }
+        Note::Saw { thread, seen, .. } => routine(format!("sees {} in thread {thread}", authors(seen))),
+        Note::Expired { thread, .. } => event(format!("is told that thread {thread} is no longer kept"))
+            .plural(format!("are told that thread {thread} is no longer kept")),
+        Note::Waits => event("holds a message back")
+            .plural("hold a message back")
+            .because("it depends on one that has not arrived"),
     }
 }
 

@@ -19,6 +19,7 @@ mod lab;
 mod oracle;
 mod panes;
 mod server;
+mod workload;
 
 use std::rc::Rc;
 
@@ -28,7 +29,6 @@ use algorithms::crdt::Stamp;
 use sim::{Actor, Disk, Flags, Fx, Named, Operation, Param, Params, Protocol, Variants};
 
 use client::Client;
-use oracle::PROPERTIES;
 use server::{Server, State};
 
 pub use lab::{ENTRY, PANES};
@@ -36,7 +36,7 @@ pub use lab::{ENTRY, PANES};
 /// There are so many people, and as many replicas.
 const PEOPLE: u32 = 3;
 
-/// What draws are for.
+/// RNG stream ids.
 mod draw {
     pub const THREAD: u32 = 1;
     pub const READ: u32 = 2;
@@ -45,13 +45,13 @@ mod draw {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Store", live)]
     store: Store,
     /// A write is copied to the other replicas after so long, in µs.
-    #[param("copy-after-ms")]
+    #[param("copy-after-ms", title = "Replication delay", default = 10, bounds = 0..=10_000, live)]
     copy_us: u64,
     /// From one thread to the next, in µs; 0 for none.
-    #[param("thread-every-ms")]
+    #[param("thread-every-ms", title = "Thread interval (0 = off)", default = 1_200, bounds = 0..=60_000, live)]
     thread_us: u64,
     bugs: Bugs,
 }
@@ -60,24 +60,18 @@ struct Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Named, Param)]
 enum Store {
     #[default]
+    #[choice("strong")]
     Strong,
+    #[choice("sequential")]
     Sequential,
+    #[choice("causal")]
     Causal,
+    #[choice("eventual")]
     Eventual,
 }
 
 impl Store {
     const ALL: [Self; 4] = [Self::Strong, Self::Sequential, Self::Causal, Self::Eventual];
-
-    /// Whether it promises what `oracle::PROPERTIES` lists at this place.
-    const fn promises(self, place: usize) -> bool {
-        match self {
-            Self::Strong => true,
-            Self::Sequential => place >= 1,
-            Self::Causal => place >= 2,
-            Self::Eventual => place == PROPERTIES.len() - 1,
-        }
-    }
 
     /// Whether all writes go through n1.
     const fn has_order(self) -> bool {

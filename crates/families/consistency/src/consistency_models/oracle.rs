@@ -3,6 +3,7 @@
 //! Each store is judged by its own promise. A guarantee that it breaks without promising it is conceded: the anomaly is shown,
 //! and is no violation.
 
+mod evidence;
 mod requests;
 
 use algorithms::client::Origin;
@@ -12,10 +13,10 @@ use check::convergence::{Deliveries, EVENTUAL_DELIVERY, Group, Reach};
 use check::linearizability::Model;
 use check::memory::{Access, CAUSAL, OPERATIONS_MAX, Operation, SEQUENTIAL, causal, sequential};
 use check::sessions::{Broken, MONOTONIC_READS, MONOTONIC_WRITES, READ_YOUR_WRITES, Sessions, WRITES_FOLLOW_READS};
-use check::{At, Board, Evidence, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, World};
+use check::{At, Board, Evidence, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
-use super::{Node, Note, PEOPLE, Store, Stored, Thread, Timer, key};
+use super::{Msg, Node, Note, PEOPLE, Store, Stored, Thread, Timer, key};
 use requests::Requests;
 
 const COMPLETE: Property =
@@ -44,9 +45,28 @@ pub(super) const PROPERTIES: [Property; 8] = [
     EVENTUAL_DELIVERY,
 ];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 7] =
-    ["writes", "reads", "replies-without-comment", "write-us-mean", "read-us-mean", "failed", "waiting"];
+impl Store {
+    /// Whether it promises the guarantee at this index of [`PROPERTIES`].
+    pub(super) const fn promises(self, place: usize) -> bool {
+        match self {
+            Self::Strong => true,
+            Self::Sequential => place >= 1,
+            Self::Causal => place >= 2,
+            Self::Eventual => place == PROPERTIES.len() - 1,
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Metrics)]
+pub(super) struct TalkMetrics {
+    pub writes: u64,
+    pub reads: u64,
+    pub replies_without_comment: u64,
+    pub write_us_mean: u64,
+    pub read_us_mean: u64,
+    pub failed: u64,
+    pub waiting: u64,
+}
 
 /// So many threads are remembered.
 const THREADS: usize = 6;
@@ -118,6 +138,8 @@ fn message(key: u64, value: Option<i64>) -> String {
 #[derive(Clone, Debug, Default)]
 struct Talk {
     operations: Vec<Operation>,
+    /// The step of each operation.
+    steps: Vec<u64>,
     last: Map<NodeId, Thread>,
 }
 
@@ -146,7 +168,9 @@ pub(super) struct TalkOracle {
     /// The longest replication delay that is set or still running, in µs.
     copy_us: u64,
     requests: Requests,
-    surprises: u64,
+    /// The replica whose answer a client receives in the current step. It is blamed for an anomaly in that answer.
+    responder: Option<NodeId>,
+    replies_without_comment: u64,
 }
 
 impl TalkOracle {
@@ -167,16 +191,22 @@ impl TalkOracle {
             works: Map::new(),
             copy_us: 0,
             requests: Requests::default(),
-            surprises: 0,
+            responder: None,
+            replies_without_comment: 0,
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> TalkMetrics {
         let requests = &self.requests;
-        let (writes, reads) = (requests.answered(true), requests.answered(false));
-        let (write_us, read_us) = (requests.mean_us(true), requests.mean_us(false));
-        vec![writes, reads, self.surprises, write_us, read_us, requests.failed(), requests.waiting()]
+        TalkMetrics {
+            writes: requests.answered(true),
+            reads: requests.answered(false),
+            replies_without_comment: self.replies_without_comment,
+            write_us_mean: requests.mean_us(true),
+            read_us_mean: requests.mean_us(false),
+            failed: requests.failed(),
+            waiting: requests.waiting(),
+        }
     }
 
     /// Why a guarantee does not hold, if it does not.
@@ -191,7 +221,9 @@ impl TalkOracle {
     }
 
     /// A guarantee does not hold in a thread. That is a violation only where it is promised.
-    fn breaks(&mut self, property: &Property, thread: u64, at: At, reason: impl FnOnce(&Names) -> String) {
+    fn breaks(&mut self, property: &Property, thread: u64, at: At, reason: impl FnOnce(&Names) -> Reason) {
+        let responder = self.responder;
+        let reason = |names: &Names| reason(names).blames(responder);
         let place = PROPERTIES.iter().position(|other| other == property).unwrap_or(0);
         let store = self.store_of(thread);
         // A switch sends clients to other replicas, which may lag behind what they have seen.
@@ -200,7 +232,7 @@ impl TalkOracle {
             if self.board.suspension(property).is_some() {
                 self.broken_by[place] = None;
             }
-            self.board.violate(property, at, reason);
+            self.board.violate_with(property, at, reason);
         } else {
             let why = match store {
                 _ if store.promises(place) => "the store was switched during this thread",
@@ -208,7 +240,7 @@ impl TalkOracle {
                 Store::Causal => "the causal store allows this",
                 Store::Eventual => "the eventual store allows this",
             };
-            self.board.concede(property, at, why, reason);
+            self.board.concede_with(property, at, why, reason);
         }
         self.broken_by[place].get_or_insert(store);
     }
@@ -231,31 +263,29 @@ impl TalkOracle {
             return;
         }
         talk.operations.extend(accesses.iter().map(|&(key, access)| Operation { client, key, access }));
-        let history = talk.operations.clone();
-        let in_order = sequential(&history);
-        let witness = causal(&history).map(|witness| witness.words(&history, self.board.names(), message));
-        if in_order == Some(false) {
-            self.breaks(&SEQUENTIAL, thread, at, |names| {
-                format!(
-                    "no order of what was written and read in thread {thread} explains what {} sees",
-                    names.of(client)
-                )
-            });
+        talk.steps.resize(talk.operations.len(), at.step);
+        let (is_sequential, witness) = (sequential(&talk.operations) != Some(false), causal(&talk.operations));
+        if is_sequential && witness.is_none() {
+            return;
         }
-        if let Some(reason) = witness {
-            self.breaks(&CAUSAL, thread, at, |_| reason);
+        let talk = talk.clone();
+        if !is_sequential {
+            self.breaks(&SEQUENTIAL, thread, at, |names| talk.not_sequential(thread, client, names));
+        }
+        if let Some(witness) = witness {
+            self.breaks(&CAUSAL, thread, at, |names| talk.not_causal(witness, names));
         }
     }
 
-    fn tell(&mut self, at: At, thread: u64, broken: Vec<Broken<u64, Option<Stored>>>) {
+    fn report_sessions(&mut self, at: At, thread: u64, broken: Vec<Broken<u64, Option<Stored>>>) {
         // Causal consistency includes all of these. What breaks with it is shown as broken, and is no second violation.
         let included = self.store_of(thread) == Store::Causal
             && self.broken(&CAUSAL).is_some_and(|evidence| evidence.step == at.step);
         for broken in broken {
             let reason =
-                |names: &Names| broken.words(names, |key, stored| message(*key, stored.map(|stored| stored.value)));
+                |names: &Names| broken.reason(names, |key, stored| message(*key, stored.map(|stored| stored.value)));
             if included {
-                self.board.concede(&broken.guarantee, at, "causal consistency is already broken", reason);
+                self.board.concede_with(&broken.guarantee, at, "causal consistency is already broken", reason);
             } else {
                 self.breaks(&broken.guarantee, thread, at, reason);
             }
@@ -275,7 +305,7 @@ impl TalkOracle {
     }
 
     fn answer(&mut self, at: At, name: (Origin, u64), ret: Option<Option<i64>>) {
-        if let Some(reason) = self.clients.answer(at, name, ret).map(|witness| witness.reason.clone()) {
+        if let Some(reason) = self.clients.check_answer(at, name, ret) {
             self.breaks(&LINEARIZABILITY, name.1 / u64::from(PEOPLE), at, |_| reason);
         }
     }
@@ -291,7 +321,7 @@ impl TalkOracle {
                 self.requests.end(at, client, true);
                 self.answer(at, (origin, key), None);
                 let broken = self.sessions.write(at, client, key, Some(stored));
-                self.tell(at, key / u64::from(PEOPLE), broken);
+                self.report_sessions(at, key / u64::from(PEOPLE), broken);
             }
             Note::Reads { origin, thread } => {
                 self.requests.start(at, client, false);
@@ -311,7 +341,7 @@ impl TalkOracle {
 
     fn saw(&mut self, at: At, client: NodeId, origin: Origin, thread: u64, seen: Thread) {
         self.requests.end(at, client, true);
-        self.surprises += u64::from(seen[0].is_none() && seen.iter().any(Option::is_some));
+        self.replies_without_comment += u64::from(seen[0].is_none() && seen.iter().any(Option::is_some));
         let keys: Vec<(u64, Option<Stored>)> = (0..PEOPLE).map(|author| key(thread, author)).zip(seen).collect();
         for (key, stored) in &keys {
             self.answer(at, (origin, *key), Some(stored.map(|stored| stored.value)));
@@ -328,7 +358,7 @@ impl TalkOracle {
             let (missing, there): (Vec<_>, Vec<_>) = reads.partition(|(_, access)| *access == Access::Read(None));
             self.add(at, client, thread, &[there, missing].concat());
         }
-        self.tell(at, thread, broken);
+        self.report_sessions(at, thread, broken);
     }
 
     /// Machines, links or settings have changed. Replicas send only their own writes, and a write can depend on those of any other
@@ -356,15 +386,15 @@ impl TalkOracle {
     /// A request may have to wait until earlier writes have been delivered, and then for its own delivery.
     fn check_termination(&mut self, at: At) {
         let (bound_us, mut excuse) = (2 * self.delivery_us() + 2 * self.reach.hop_us(), None);
-        for (client, started_us) in self.requests.open() {
+        for (client, start) in self.requests.open() {
             match self.works.get(&client) {
-                Some(&Ok(since_us)) if at.time_us > since_us.max(started_us) + bound_us => {
-                    self.board.miss(&TERMINATION, at, |names| {
-                        format!(
-                            "{} has had no answer for {} ms, although everything works",
-                            names.of(client),
-                            bound_us / 1_000
-                        )
+                Some(&Ok(since_us)) if at.time_us > since_us.max(start.time_us) + bound_us => {
+                    self.board.miss_with(&TERMINATION, at, |names| {
+                        let (who, bound_ms) = (names.of(client), bound_us / 1_000);
+                        Reason::new(format!("{who} has had no answer for {bound_ms} ms, although everything works"))
+                            .involves([client])
+                            .involves(REPLICAS)
+                            .cites([start.step])
                     });
                 }
                 Some(&Err(why)) => excuse = Some(why),
@@ -397,6 +427,10 @@ impl Observer<Node> for TalkOracle {
         if turns {
             self.turn(at, world);
         }
+        self.responder = match record.event {
+            Event::Deliver { id, msg: Msg::Seen { .. } | Msg::Written { .. } } => Some(id.from),
+            _ => None,
+        };
         for (node, note) in record.noted() {
             self.noted(at, node, note);
         }
@@ -423,12 +457,8 @@ impl Oracle<Node> for TalkOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
@@ -439,6 +469,3 @@ impl TalkOracle {
         self.requests.is_reading(client)
     }
 }
-
-#[cfg(test)]
-mod tests;

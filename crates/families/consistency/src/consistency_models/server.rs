@@ -5,7 +5,7 @@ use std::rc::Rc;
 use algorithms::client::Origin;
 use algorithms::clocks::{Broadcast, CausalBuffer, VectorClock};
 use algorithms::crdt::Stamp;
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug, cell};
 
 use super::{Cell, Msg, Node, Note, Op, PEOPLE, Store, Stored, Thread, Timer, Write, key};
 
@@ -68,11 +68,14 @@ impl Server {
     }
 
     fn write(&mut self, origin: Origin, key: u64, value: i64, fx: &mut Fx<'_, Node>) {
-        let (store, bugs, me) = (fx.config().store, fx.config().bugs, fx.me());
+        let (store, me) = (fx.config().store, fx.me());
         if let Some(&(_, stored)) = self.state.done.get(&origin.client).filter(|(done, _)| *done >= origin) {
-            // The answer was lost, unless it is for another replica to give it, or for all to have it.
-            let waits = self.unanswered.iter().any(|write| write.origin == origin);
-            if !waits && (store != Store::Sequential || near(origin.client) == me) {
+            if bug!(fx, one_by_one_is_strong) && self.unanswered.iter().any(|write| write.origin == origin) {
+                // The write has not reached every replica yet.
+                return;
+            }
+            // A retry: the answer was lost. On the sequential store, only the replica near the client repeats it.
+            if store != Store::Sequential || near(origin.client) == me {
                 fx.send_durable(origin.client, Msg::Written { origin, stored });
             }
             return;
@@ -90,12 +93,13 @@ impl Server {
         self.apply(&write);
         self.save(fx);
         Self::acknowledge_nearby(&write, fx);
-        if bugs.one_by_one_is_strong {
+        if bug!(fx, one_by_one_is_strong) {
+            // Delays the answer until all replicas have the write, but shows it to readers already.
             self.unanswered.push(write);
         } else if store != Store::Sequential {
             fx.send_durable(origin.client, Msg::Written { origin, stored: write.stored });
         }
-        self.plan_copy(fx.config().copy_us, fx);
+        self.schedule_copy(fx.config().copy_us, fx);
     }
 
     /// Shows a write, unless there is a later one.
@@ -127,7 +131,7 @@ impl Server {
         (0..PEOPLE).map(NodeId).filter(|&other| other != fx.me()).collect()
     }
 
-    fn plan_copy(&mut self, after_us: u64, fx: &mut Fx<'_, Node>) {
+    fn schedule_copy(&mut self, after_us: u64, fx: &mut Fx<'_, Node>) {
         if !self.copies && !self.state.log.is_empty() {
             fx.set_timer(Timer::Copy, after_us);
             self.copies = true;
@@ -140,22 +144,26 @@ impl Server {
             let missing = self.missing(other);
             if !missing.is_empty() {
                 fx.send_durable(other, Msg::Copy(missing));
-                if fx.config().bugs.one_by_one_is_strong {
+                if bug!(fx, one_by_one_is_strong) {
+                    // Copies to one replica at a time.
                     break;
                 }
             }
         }
-        self.plan_copy(AGAIN_US, fx);
+        self.schedule_copy(AGAIN_US, fx);
     }
 
     fn receive(&mut self, writes: &[Rc<Broadcast<Write>>], fx: &mut Fx<'_, Node>) {
-        let config = fx.config();
-        // Where order counts, a write waits for those before it.
-        let at_once = config.store == Store::Eventual || config.bugs.reply_before_comment;
+        // On the other stores, a write waits for the writes that it depends on.
+        let is_eventual = fx.config().store == Store::Eventual;
         let (before, waited) = (self.applied().clone(), self.state.buffer.waiting());
         let mut delivered = Vec::new();
         for write in writes.iter().filter(|write| write.number() > before.get(write.from)) {
-            if at_once {
+            if is_eventual {
+                self.apply(&write.body);
+            }
+            if bug!(fx, reply_before_comment) && !is_eventual {
+                // Shows the write on arrival, perhaps before a write that it depends on.
                 self.apply(&write.body);
             }
             for ready in self.state.buffer.receive(Broadcast::clone(write)).unwrap_or_default() {
@@ -163,7 +171,7 @@ impl Server {
                 delivered.push(ready.body);
             }
         }
-        if !at_once && self.state.buffer.waiting() > waited {
+        if !is_eventual && self.state.buffer.waiting() > waited && !bug!(fx, reply_before_comment) {
             fx.note(Note::Waits);
         }
         if *self.applied() != before || self.state.buffer.waiting() != waited {
@@ -174,8 +182,8 @@ impl Server {
         }
     }
 
-    /// Another replica has these writes: what everybody has is not kept, and may be acknowledged.
-    fn heard(&mut self, from: NodeId, has: VectorClock, fx: &mut Fx<'_, Node>) {
+    /// Records which writes another replica has, and drops from the log those that all replicas have.
+    fn on_ack(&mut self, from: NodeId, has: VectorClock, fx: &mut Fx<'_, Node>) {
         self.has.insert(from, has);
         let others = Self::others(fx);
         let everywhere = |write: &Rc<Broadcast<Write>>| {
@@ -183,12 +191,15 @@ impl Server {
         };
         let stays: Vec<_> = self.state.log.iter().filter(|write| !everywhere(write)).cloned().collect();
         self.state.log = stays;
-        let log = &self.state.log;
-        for write in self.unanswered.extract_if(.., |write| !log.iter().any(|it| it.body.origin == write.origin)) {
-            fx.send_durable(write.origin.client, Msg::Written { origin: write.origin, stored: write.stored });
-        }
-        if fx.config().bugs.one_by_one_is_strong && !self.state.log.is_empty() {
-            self.copy(fx);
+        if bug!(fx, one_by_one_is_strong) {
+            // Acknowledges the writes that every replica has, and copies the rest to the next replica.
+            let log = &self.state.log;
+            for write in self.unanswered.extract_if(.., |write| !log.iter().any(|it| it.body.origin == write.origin)) {
+                fx.send_durable(write.origin.client, Msg::Written { origin: write.origin, stored: write.stored });
+            }
+            if !self.state.log.is_empty() {
+                self.copy(fx);
+            }
         }
     }
 }
@@ -200,12 +211,12 @@ pub(super) const fn near(client: NodeId) -> NodeId {
 
 impl Actor<Node> for Server {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let state = disk.cell("state").map(|Cell::State(state)| state.clone()).unwrap_or_else(|| {
+        let state = cell!(disk, Cell::State).cloned().unwrap_or_else(|| {
             let buffer = CausalBuffer::new(WAITING_MAX);
             Box::new(State { table: Map::new(), done: Map::new(), buffer, log: Vec::new() })
         });
         let mut server = Self { state, has: Map::new(), copies: false, unanswered: Vec::new() };
-        server.plan_copy(AGAIN_US, fx);
+        server.schedule_copy(AGAIN_US, fx);
         server
     }
 
@@ -221,7 +232,7 @@ impl Actor<Node> for Server {
                 self.receive(&writes, fx);
                 fx.send_durable(from, Msg::Has(self.applied().clone()));
             }
-            Msg::Has(has) => self.heard(from, has, fx),
+            Msg::Has(has) => self.on_ack(from, has, fx),
             Msg::Written { .. } | Msg::Seen { .. } | Msg::Expired { .. } => {}
         }
     }

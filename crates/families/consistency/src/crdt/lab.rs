@@ -2,9 +2,10 @@
 
 use lab::prelude::*;
 
-use super::oracle::{CrdtOracle, METRICS};
+use super::oracle::{CrdtMetrics, CrdtOracle};
 use super::text::LETTERS_MAX;
-use super::{Bugs, Config, Msg, Note, Op, Replica, Timer, Type, WORDS, panes};
+use super::workload::WORDS;
+use super::{Bugs, Config, Msg, Note, Op, Replica, Timer, Type, panes};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<CrdtLab>(&INFO);
@@ -13,17 +14,6 @@ pub static ENTRY: Entry = Entry::of::<CrdtLab>(&INFO);
 pub static PANES: Panes = Panes::of::<CrdtLab>(&INFO);
 
 const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Replicas", heading: "What each replica has" };
-
-const NODES: ParamInfo = params::number("nodes", "Replicas", 3, (2, 9), "");
-const GOSSIP: ParamInfo = params::number("gossip-every-ms", "Gossip interval", 200, (20, 10_000), "ms");
-
-/// As [`Type`] has them.
-const TYPES: [(&str, &str); 4] = [
-    ("text", "Text (RGA)"),
-    ("counter", "Counter (PN)"),
-    ("set", "Set (OR)"),
-    ("register", "Register (last write wins)"),
-];
 
 const POSITION: ArgInfo = ops::number("Position", 0, (0, LETTERS_MAX as i64));
 const ITEM: ArgInfo = text("Item", "milk", 20);
@@ -72,7 +62,7 @@ static INFO: LabInfo = LabInfo {
         )
         .with_actions(&[action("Write a register twice", || {
             vec![
-                cmd::set_text("type", "register"),
+                cmd::set(Config::TYPE, Type::Register),
                 cmd::request("n1", Op::Write("red".into())),
                 cmd::request("n2", Op::Write("blue".into())),
             ]
@@ -91,10 +81,10 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::RGA_WITHOUT_CAUSALITY),
     ],
     params: &[
-        live(choice("type", "Type", &TYPES)),
-        NODES,
-        live(params::number("update-every-ms", "Update interval (0 = off)", 800, (0, 60_000), "ms")),
-        GOSSIP,
+        param(Config::TYPE),
+        param(Config::NODES),
+        param(Config::UPDATE_EVERY_MS),
+        param(Config::GOSSIP_EVERY_MS),
         LATENCY.by_default_range(20, 60),
         DISK_SYNC,
         DISTANCE,
@@ -113,12 +103,12 @@ static INFO: LabInfo = LabInfo {
         op("remove-item", "Remove from set", "Removes an item from the set.").with(&[ITEM]),
         op("write", "Write register", "Replaces the value of the register.").with(&[text("Value", "red", 20)]),
     ],
-    metrics: &METRICS,
+    metrics: CrdtMetrics::IDS,
     speed: 0.1,
     showcase: Showcase {
         commands: || {
             vec![
-                cmd::set_text("update-every-ms", "0").at_ms(0),
+                cmd::set(Config::UPDATE_EVERY_MS, 0).at_ms(0),
                 cmd::request("n1", Op::Insert(0, "tea ".into())).at_ms(100),
                 cmd::partition(&[&["n1"], &["n2", "n3"]]).at_ms(400),
                 cmd::request("n1", Op::Insert(0, "milk ".into())).at_ms(500),
@@ -166,11 +156,11 @@ impl Lab for CrdtLab {
     type Oracle = CrdtOracle;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
-        let nodes = run.count(&NODES);
-        let names = check::Names::servers(nodes);
         let config = Config { bugs: run.bugs(), ..run.config() };
+        let nodes = config.nodes;
+        let names = check::Names::servers(nodes);
         // Long enough for everybody to send their state to everybody three times.
-        let calm_us = 3 * u64::from(nodes) * run.us(&GOSSIP) + 3_000_000;
+        let calm_us = 3 * u64::from(nodes) * config.gossip_us + 3_000_000;
         let oracle = CrdtOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
@@ -231,19 +221,13 @@ impl Lab for CrdtLab {
             Event::Deliver { id, .. } => names.of(id.from),
             _ => "",
         };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, from));
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { .. } => format!("{me} hears nothing new from {from}"),
-            Event::Timer { timer: Timer::Gossip, .. } => format!("{me} sends its state to another replica"),
-            _ => format!("{me} changes nothing"),
-        };
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, |note| narrate_note(note, from))
+            .unwrap_or_else(|| narrate_event(record, from))
             .counted(("gossip message", "gossip messages"))
     }
 
     fn metrics(oracle: &CrdtOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Replica>) -> u64 {
@@ -255,22 +239,42 @@ impl Lab for CrdtLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str, from: &str) -> (String, Weight) {
-    let text = match note {
-        Note::Did(Op::Insert(_, text)) => format!("{me} types “{}”", text.trim()),
-        Note::Did(Op::Delete(at, 1)) => format!("{me} deletes the letter at position {at}"),
-        Note::Did(Op::Delete(at, count)) => format!("{me} deletes {count} letters at position {at}"),
-        Note::Did(Op::Add(amount)) => format!("{me} adds {amount} to the counter"),
-        Note::Did(Op::AddItem(item)) => format!("{me} adds “{item}” to the set"),
-        Note::Did(Op::RemoveItem(item)) => format!("{me} removes “{item}” from the set"),
-        Note::Did(Op::Write(value)) => format!("{me} writes “{value}” to the register"),
-        Note::Refused => format!("{me} changes nothing: there is nothing to delete, or no room"),
-        Note::Heard { concurrent: true } => format!("{me} merges concurrent updates from {from}"),
-        Note::Heard { .. } => return (format!("{me} receives updates from {from}"), Weight::Routine),
-        Note::Waits => format!("{me} holds an edit back: it depends on one that has not arrived"),
-        Note::Replaced { .. } => format!("{me} replaces its value with a later one from {from}"),
-    };
-    (text, Weight::Event)
+fn narrate_event(record: &Record<Replica>, from: &str) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { .. } => routine(format!("hears nothing new from {from}")),
+        Event::Timer { timer: Timer::Gossip, .. } => routine("sends its state to another replica"),
+        _ => routine("changes nothing"),
+    }
+}
+
+fn narrate_note(note: &Note, from: &str) -> Narration {
+    match note {
+        Note::Did(op) => narrate_update(op),
+        Note::Refused => {
+            event("changes nothing").plural("change nothing").because("there is nothing to delete, or no room")
+        }
+        Note::Heard { concurrent: true } => event(format!("merges concurrent updates from {from}"))
+            .plural(format!("merge concurrent updates from {from}")),
+        Note::Heard { .. } => routine(format!("receives updates from {from}")),
+        Note::Waits => {
+            event("holds an edit back").plural("hold an edit back").because("it depends on one that has not arrived")
+        }
+        Note::Replaced { .. } => event(format!("replaces its value with a later one from {from}"))
+            .plural(format!("replace their values with a later one from {from}")),
+    }
+}
+
+fn narrate_update(op: &Op) -> Narration {
+    event(match op {
+        Op::Insert(_, text) => format!("types “{}”", text.trim()),
+        Op::Delete(at, 1) => format!("deletes the letter at position {at}"),
+        Op::Delete(at, count) => format!("deletes {count} letters at position {at}"),
+        Op::Add(amount) => format!("adds {amount} to the counter"),
+        Op::AddItem(item) => format!("adds “{item}” to the set"),
+        Op::RemoveItem(item) => format!("removes “{item}” from the set"),
+        Op::Write(value) => format!("writes “{value}” to the register"),
+    })
 }
 
 #[cfg(test)]

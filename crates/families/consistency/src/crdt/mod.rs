@@ -15,46 +15,40 @@ mod oracle;
 mod panes;
 mod state;
 mod text;
+mod workload;
 
 use std::rc::Rc;
 
 use algorithms::clocks::{Broadcast, Order, VectorClock};
 use algorithms::crdt::{Edit, Stamp};
-use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId};
+use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, bug, cell};
 
 use state::State;
 use text::Text;
 
 pub use lab::{ENTRY, PANES};
 
-/// Of its own accord nobody makes updates more often than this, in µs.
-const UPDATE_LEAST_US: u64 = 50_000;
 /// A set that has so many items at a replica takes no more there.
 const ITEMS_MAX: usize = 32;
 
-/// What draws are for.
+/// RNG stream ids.
 const DRAW_UPDATE: u32 = 1;
 const DRAW_GOSSIP: u32 = 2;
 const DRAW_WORD: u32 = 3;
 const DRAW_PLACE: u32 = 4;
 
-/// What replicas write by themselves: lists of things to buy.
-const WORDS: [&str; 6] = ["tea", "rice", "salt", "figs", "oil", "jam"];
-/// Where a text has so many of these, one is deleted before there is another.
-const OURS_MAX: usize = 4;
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Replicas", default = 3, bounds = 2..=9)]
     nodes: u32,
     /// What people look at, and replicas update by themselves.
-    #[param("type")]
+    #[param("type", title = "Type", live)]
     shown: Type,
     /// From one such update of a replica to the next, in µs; 0 for none.
-    #[param("update-every-ms")]
+    #[param("update-every-ms", title = "Update interval (0 = off)", default = 800, bounds = 0..=60_000, live)]
     update_us: u64,
     /// From one state that a replica sends to the next, in µs.
-    #[param("gossip-every-ms")]
+    #[param("gossip-every-ms", title = "Gossip interval", default = 200, bounds = 20..=10_000)]
     gossip_us: u64,
     bugs: Bugs,
 }
@@ -62,9 +56,13 @@ struct Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Type {
     #[default]
+    #[choice("Text (RGA)")]
     Text,
+    #[choice("Counter (PN)")]
     Counter,
+    #[choice("Set (OR)")]
     Set,
+    #[choice("Register (last write wins)")]
     Register,
 }
 
@@ -222,7 +220,7 @@ impl Replica {
                 return Ret::Refused;
             }
             op => {
-                Rc::make_mut(&mut self.state).update(&op, me, fx.wall_us(), fx.config().bugs);
+                Rc::make_mut(&mut self.state).update(&op, me, fx.wall_us(), fx.config());
                 (op, None)
             }
         };
@@ -233,47 +231,6 @@ impl Replica {
         }
         fx.note(Note::Did(op));
         Ret::Done
-    }
-
-    /// What it would do next by itself.
-    fn idea(&self, fx: &mut Fx<'_, Self>) -> Op {
-        let word = WORDS[fx.draw(DRAW_WORD, 0, WORDS.len() as u64 - 1) as usize].to_owned();
-        match fx.config().shown {
-            Type::Text => {
-                let text = self.value(Type::Text);
-                // Where a word may begin, and where there is one of ours. Those of people stay.
-                let (mut starts, mut ours, mut end) = (Vec::new(), Vec::new(), 0);
-                for other in text.split_inclusive(' ') {
-                    let length = other.chars().count() as u64;
-                    starts.push(end);
-                    ours.extend(WORDS.contains(&other.trim_end()).then_some((end, length)));
-                    end += length;
-                }
-                starts.extend((text.is_empty() || text.ends_with(' ')).then_some(end));
-                let mut any = |all: usize| fx.draw(DRAW_PLACE, 0, all as u64 - 1) as usize;
-                if ours.len() < OURS_MAX {
-                    Op::Insert(starts[any(starts.len())], word + " ")
-                } else {
-                    let (at, count) = ours[any(ours.len())];
-                    Op::Delete(at, count)
-                }
-            }
-            Type::Counter => Op::Add(fx.draw(DRAW_PLACE, 1, 9) as i64),
-            Type::Set if self.state.has(&word) => Op::RemoveItem(word),
-            Type::Set => Op::AddItem(word),
-            Type::Register => Op::Write(word),
-        }
-    }
-
-    /// Sets the timer for an update of its own, where it does not run yet.
-    fn plan_update(&mut self, fx: &mut Fx<'_, Self>) {
-        let update_us = fx.config().update_us;
-        if update_us > 0 && !self.updates {
-            let update_us = update_us.max(UPDATE_LEAST_US);
-            let after_us = fx.draw(DRAW_UPDATE, update_us / 2, update_us + update_us / 2);
-            fx.set_timer(Timer::Update, after_us);
-            self.updates = true;
-        }
     }
 
     /// Sends its state to one of the others: they take turns.
@@ -298,7 +255,7 @@ impl Replica {
         };
         let writes = |state: &State| [state.register.stamp, state.total.stamp];
         let before = writes(&self.state);
-        Rc::make_mut(&mut self.state).merge(other);
+        Rc::make_mut(&mut self.state).merge(other, fx.config());
         for (old, new) in before.into_iter().zip(writes(&self.state)).filter(|(old, new)| old != new) {
             fx.note(Note::Replaced { old, new });
         }
@@ -307,7 +264,7 @@ impl Replica {
     }
 
     /// Another replica has applied these edits: it gets those that it lacks.
-    fn compare(&mut self, from: NodeId, applied: Option<VectorClock>, fx: &mut Fx<'_, Self>) {
+    fn send_missing_edits(&mut self, from: NodeId, applied: Option<VectorClock>, fx: &mut Fx<'_, Self>) {
         let Some(text) = &mut self.text else { return };
         let Some(applied) = applied else {
             return fx.send_durable(from, Msg::Text(text.clone()));
@@ -330,12 +287,12 @@ impl Replica {
             return;
         }
         let text = Rc::make_mut(text);
-        let (waited, causal) = (text.waiting(), !fx.config().bugs.rga_without_causality);
-        let applied: Vec<bool> = edits.iter().flat_map(|edit| text.receive(edit, causal)).collect();
+        let waited = text.waiting();
+        let applied: Vec<bool> = edits.iter().flat_map(|edit| text.receive(edit, fx.config())).collect();
         if !applied.is_empty() {
             fx.note(Note::Heard { concurrent: applied.contains(&true) });
         }
-        if causal && text.waiting() > waited {
+        if text.waiting() > waited && !bug!(fx, rga_without_causality) {
             fx.note(Note::Waits);
         }
         self.unsaved = true;
@@ -353,15 +310,13 @@ impl Protocol for Replica {
     type Note = Note;
 
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-        let (state, text) = match disk.cell("replica") {
-            Some(Cell::Replica(state, text)) => (state.clone(), text.clone()),
-            None => (Rc::default(), (fx.me().0 < fx.config().nodes).then(Rc::default)),
-        };
+        let saved = cell!(disk, Cell::Replica(state, text) => (state.clone(), text.clone()));
+        let (state, text) = saved.unwrap_or_else(|| (Rc::default(), (fx.me().0 < fx.config().nodes).then(Rc::default)));
         let mut replica =
             Self { state, text, unsaved: false, heard: Map::new(), turn: fx.me().index(), updates: false };
         let first_us = fx.draw(DRAW_GOSSIP, 0, fx.config().gossip_us);
         fx.set_timer(Timer::Gossip, first_us);
-        replica.plan_update(fx);
+        replica.schedule_update(fx);
         replica
     }
 
@@ -369,7 +324,7 @@ impl Protocol for Replica {
         match msg {
             Msg::State { state, applied } => {
                 self.merge(&state, fx);
-                self.compare(from, applied, fx);
+                self.send_missing_edits(from, applied, fx);
             }
             Msg::Edits(edits) => self.receive(edits, fx),
             Msg::Text(text) if self.text.is_none() => {
@@ -383,16 +338,10 @@ impl Protocol for Replica {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
-            Timer::Update => {
-                self.updates = false;
-                if fx.config().update_us > 0 {
-                    let op = self.idea(fx);
-                    self.update(op, fx);
-                }
-            }
+            Timer::Update => self.on_update_timer(fx),
             Timer::Gossip => self.gossip(fx),
         }
-        self.plan_update(fx);
+        self.schedule_update(fx);
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Self>) {

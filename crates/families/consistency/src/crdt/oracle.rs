@@ -2,20 +2,22 @@
 //! also checked against the updates that its replica has received.
 
 mod spec;
+mod updates;
 
 use std::collections::VecDeque;
 
 use algorithms::bounded::keep_last;
 use algorithms::clocks::{Dot, VectorClock};
 use algorithms::crdt::{LetterId, Stamp};
-use check::convergence::{self, Deliveries, EVENTUAL_DELIVERY, Reach, STRONG_CONVERGENCE};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Event, Map, NodeId, Observer, Outcome, Record, World};
+use check::convergence::{Deliveries, EVENTUAL_DELIVERY, Reach, STRONG_CONVERGENCE};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
 use super::{Cell, Note, Op, Replica, Ret, Type};
 use spec::{History, Letters, Values};
+use updates::{Part, RecentUpdates};
 
-const NO_LOST_UPDATE: Property = Property::always(
+pub(super) const NO_LOST_UPDATE: Property = Property::always(
     "no-lost-update",
     "No Lost Update",
     "A replica reflects every update it has received; only a register may drop a concurrent write",
@@ -29,9 +31,16 @@ const CONCURRENT: Property = Property::sometimes(
 /// What is checked, in the order in which people read it.
 const PROPERTIES: [Property; 4] = [STRONG_CONVERGENCE, NO_LOST_UPDATE, EVENTUAL_DELIVERY, CONCURRENT];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 6] =
-    ["operations", "conflicts", "lost-updates", "converged-ms-max", "failed", "waiting"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Metrics)]
+pub(super) struct CrdtMetrics {
+    pub operations: u64,
+    pub conflicts: u64,
+    pub lost_updates: u64,
+    pub converged_ms_max: u64,
+    /// Updates that were refused, found their replica down, or were unanswered when it crashed.
+    pub failed: u64,
+    pub waiting: u64,
+}
 
 /// The text has updates of its own; those of the other types are counted together.
 const BOTH: [Type; 2] = [Type::Text, Type::Counter];
@@ -71,16 +80,13 @@ pub(super) struct CrdtOracle {
     views: Map<NodeId, View>,
     letters: History<Letters>,
     values: History<Values>,
-    /// Updates that were refused, found their replica down, or were unanswered when it crashed.
-    failed: u64,
+    recent: RecentUpdates,
     /// Of the text and of the rest.
     deliveries: Deliveries<[VectorClock; 2]>,
     /// Of each replica: the numbers of its additions, each with the sum up to there.
     sums: Map<NodeId, Vec<(u64, i64)>>,
     pub writes: Map<Stamp, Write>,
-    operations: u64,
-    conflicts: u64,
-    lost: u64,
+    counts: CrdtMetrics,
 }
 
 /// The replicas that run.
@@ -102,13 +108,11 @@ impl CrdtOracle {
             views: Map::new(),
             letters: History::default(),
             values: History::default(),
-            failed: 0,
+            recent: RecentUpdates::default(),
             deliveries: Deliveries::default(),
             sums: Map::new(),
             writes: Map::new(),
-            operations: 0,
-            conflicts: 0,
-            lost: 0,
+            counts: CrdtMetrics::default(),
         }
     }
 
@@ -135,10 +139,11 @@ impl CrdtOracle {
     }
 
     /// A replica that has received these updates shows this number.
-    fn counts(&mut self, at: At, node: NodeId, seen: &VectorClock, count: i64) {
+    fn check_counter(&mut self, at: At, node: NodeId, seen: &VectorClock, count: i64) {
         if let Some(sum) = self.sum(seen).filter(|&sum| sum != count) {
-            self.board.violate(&NO_LOST_UPDATE, at, |names| {
-                format!("{} shows {count}, but the additions it received total {sum}", names.of(node))
+            self.board.violate_with(&NO_LOST_UPDATE, at, |names| {
+                let text = format!("{} shows {count}, but the additions it received total {sum}", names.of(node));
+                self.recent.cite(Reason::new(text).blames([node]), &Part::Value(Type::Counter), seen)
             });
         }
     }
@@ -148,17 +153,17 @@ impl CrdtOracle {
         let Some(seen) = self.writes.get(&new).map(|write| write.seen.clone()) else { return };
         if let Some(write) = self.writes.get_mut(&old).filter(|write| !write.lost && !write.dot.is_in(&seen)) {
             write.lost = true;
-            self.lost += 1;
+            self.counts.lost_updates += 1;
         }
     }
 
     /// A replica has made an update.
     fn updated(&mut self, at: At, node: NodeId, op: &Op, world: &World<Replica>) {
         let Some(replica) = world.node(node) else { return };
-        self.operations += 1;
+        self.counts.operations += 1;
         let of = counted_with(op);
         let received = replica.received(of);
-        self.conflicts += u64::from(replicas(world).any(|(_, other)| !other.received(of).at_most(received)));
+        self.counts.conflicts += u64::from(replicas(world).any(|(_, other)| !other.received(of).at_most(received)));
         let dot = Dot { node, number: received.get(node) };
         if of == Type::Counter {
             self.added(node, dot.number, if let Op::Add(amount) = op { *amount } else { 0 });
@@ -167,11 +172,13 @@ impl CrdtOracle {
             let before = &self.views.entry(node).or_default().letters;
             match spec::Edit::of(op, before, &spec::shown(replica)) {
                 Some(edit) => self.letters.push(dot, edit),
-                None => self
-                    .board
-                    .violate(&NO_LOST_UPDATE, at, |names| format!("{} does not apply its own edit", names.of(node))),
+                None => self.board.violate_with(&NO_LOST_UPDATE, at, |names| {
+                    let reason = Reason::new(format!("{} does not apply its own edit", names.of(node))).blames([node]);
+                    self.recent.cite(reason, &Part::Value(Type::Text), received)
+                }),
             }
         }
+        self.recent.push(op.clone(), dot, at.step);
         let (stamp, of) = match op {
             Op::Write(_) => (replica.state.register.stamp, Type::Register),
             Op::Add(_) if replica.state.total.stamp != Stamp::default() => (replica.state.total.stamp, Type::Counter),
@@ -189,12 +196,39 @@ impl CrdtOracle {
             for of in Type::ALL {
                 let same = replica.received(of) == other.received(of);
                 if same && !replica.shows_same(other, of) && (of != Type::Text || early(replica) == early(other)) {
-                    convergence::compare(&mut self.board, at, (node, &replica.value(of)), (id, &other.value(of)));
+                    self.report_divergence(at, of, [(node, replica), (id, other)]);
                     diverges = true;
                 }
             }
         }
         diverges
+    }
+
+    /// Two replicas have received the same updates and differ in this type.
+    fn report_divergence(&mut self, at: At, of: Type, [(one_id, one), (other_id, other)]: [(NodeId, &Replica); 2]) {
+        let (value, other_value) = (one.value(of), other.value(of));
+        if value == other_value {
+            return;
+        }
+        self.board.violate_with(&STRONG_CONVERGENCE, at, |names| {
+            let (first, second) = (names.of(one_id), names.of(other_id));
+            let text = format!(
+                "{first} and {second} have received the same updates, but {first} has “{value}” and {second} \
+                 “{other_value}”"
+            );
+            let mut items = one.state.items().chain(other.state.items());
+            let part = match items.find(|item| one.state.has(item) != other.state.has(item)) {
+                Some(item) if of == Type::Set => Part::Item(item.clone()),
+                _ => Part::Value(of),
+            };
+            let mut applied = one.received(of).clone();
+            if let (Type::Text, Some(text)) = (of, &one.text) {
+                for dot in &text.early {
+                    applied.raise(dot.node, dot.number);
+                }
+            }
+            self.recent.cite(Reason::new(text).blames([one_id, other_id]), &part, &applied)
+        });
     }
 
     /// Judges a replica after a step in which it may have changed.
@@ -212,13 +246,18 @@ impl CrdtOracle {
             }
         }
         view.received = [edits.clone(), updates.clone()];
-        let wrong = wrong.or_else(|| self.values.expected(updates)?.mismatch(&replica.state));
-        if let Some(wrong) = wrong
+        let wrong = match wrong {
+            Some(text) => Some(((Part::Value(Type::Text), text), edits)),
+            None => self.values.expected(updates).and_then(|values| values.mismatch(&replica.state)).zip(Some(updates)),
+        };
+        if let Some(((part, text), received)) = wrong
             && !only_diverges
         {
-            self.board.violate(&NO_LOST_UPDATE, at, |names| format!("{} {wrong}", names.of(node)));
+            self.board.violate_with(&NO_LOST_UPDATE, at, |names| {
+                self.recent.cite(Reason::new(format!("{} {text}", names.of(node))).blames([node]), &part, received)
+            });
         }
-        self.counts(at, node, updates, replica.state.count());
+        self.check_counter(at, node, updates, replica.state.count());
         // An update that a second replica has received is on its author's disk.
         let is_stable = |dot: Dot, of: Type| {
             self.views.len() > 1 && replicas(world).all(|(_, replica)| dot.is_in(replica.received(of)))
@@ -252,14 +291,18 @@ impl CrdtOracle {
                 }
                 Outcome::Noted(Note::Refused) if requested => view.unanswered.push_back(None),
                 Outcome::Replied { ret, .. } => {
-                    let is_durable = |(of, number)| match world.disk(node).cell("replica") {
-                        Some(Cell::Replica(_, Some(text))) if of == Type::Text => number <= text.applied().get(node),
-                        Some(Cell::Replica(state, _)) => of != Type::Text && number <= state.seen.get(node),
+                    let saved = cell!(world.disk(node), Cell::Replica(state, text) => (state, text));
+                    let is_durable = |(of, number)| match saved {
+                        Some((_, Some(text))) if of == Type::Text => number <= text.applied().get(node),
+                        Some((state, _)) => of != Type::Text && number <= state.seen.get(node),
                         None => false,
                     };
-                    if !view.unanswered.pop_front().flatten().is_some_and(is_durable) && *ret == Ret::Done {
-                        self.board.violate(&NO_LOST_UPDATE, At::of(record), |names| {
-                            format!("{} acknowledges an update that is not on its disk", names.of(node))
+                    let update = view.unanswered.pop_front().flatten();
+                    if !update.is_some_and(is_durable) && *ret == Ret::Done {
+                        self.board.violate_with(&NO_LOST_UPDATE, At::of(record), |names| {
+                            Reason::new(format!("{} acknowledges an update that is not on its disk", names.of(node)))
+                                .blames([node])
+                                .cites(update.and_then(|(of, number)| self.recent.step_of(of, Dot { node, number })))
                         });
                     }
                 }
@@ -268,10 +311,9 @@ impl CrdtOracle {
         }
     }
 
-    /// [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> CrdtMetrics {
         let waiting = self.views.values().flat_map(|view| view.unanswered.iter().flatten()).count() as u64;
-        vec![self.operations, self.conflicts, self.lost, self.deliveries.longest_us() / 1_000, self.failed, waiting]
+        CrdtMetrics { converged_ms_max: self.deliveries.longest_us() / 1_000, waiting, ..self.counts }
     }
 }
 
@@ -288,9 +330,10 @@ impl Observer<Replica> for CrdtOracle {
         }
         let Some(node) = record.event.node() else { return };
         let is_failure = |outcome: &&Outcome<_>| matches!(outcome, Outcome::Refused(_) | Outcome::Noted(Note::Refused));
-        self.failed += record.outcomes.iter().filter(is_failure).count() as u64;
+        self.counts.failed += record.outcomes.iter().filter(is_failure).count() as u64;
         let Some(replica) = world.node(node) else {
-            self.failed += self.views.remove(&node).map_or(0, |view| view.unanswered.iter().flatten().count() as u64);
+            self.counts.failed +=
+                self.views.remove(&node).map_or(0, |view| view.unanswered.iter().flatten().count() as u64);
             return;
         };
         let mut changed = match self.views.get(&node) {
@@ -298,6 +341,9 @@ impl Observer<Replica> for CrdtOracle {
             None => {
                 self.letters.roll_back(node, replica.received(Type::Text).get(node));
                 self.values.roll_back(node, replica.received(Type::Counter).get(node));
+                for of in BOTH {
+                    self.recent.roll_back(node, of, replica.received(of).get(node));
+                }
                 true
             }
         };
@@ -322,7 +368,9 @@ impl Observer<Replica> for CrdtOracle {
 impl Oracle<Replica> for CrdtOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            STRONG_CONVERGENCE => format!("{} updates, {} of them concurrent", self.operations, self.conflicts),
+            STRONG_CONVERGENCE => {
+                format!("{} updates, {} of them concurrent", self.counts.operations, self.counts.conflicts)
+            }
             NO_LOST_UPDATE if self.letters.is_lost() || self.values.is_lost() => {
                 "a crash took back more updates than are remembered; only counters are still fully checked".to_owned()
             }
@@ -331,12 +379,8 @@ impl Oracle<Replica> for CrdtOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use algorithms::clocks::{Broadcast, CausalBuffer, Dot, VectorClock};
 use algorithms::crdt::{Edit, Rga};
-use sim::{NodeId, Set};
+use sim::{NodeId, Set, bug};
 
-use super::Op;
+use super::{Config, Op};
 
 /// For so many letters there is room, those included that are deleted and not forgotten yet.
 pub(super) const LETTERS_MAX: usize = 1_000;
@@ -19,7 +19,7 @@ pub(super) struct Text {
     buffer: CausalBuffer<Edit>,
     /// Edits that another replica may lack, in the order in which they were applied.
     log: Vec<Rc<Broadcast<Edit>>>,
-    /// Edits that were applied before their turn, which is a mistake.
+    /// Edits that are in `letters` although the buffer has not delivered them yet.
     pub early: Set<Dot>,
 }
 
@@ -73,26 +73,33 @@ impl Text {
 
     /// Takes an edit, if it is new. Says of each that is applied now whether there was something
     /// here that its author had not seen.
-    pub fn receive(&mut self, edit: &Broadcast<Edit>, causal: bool) -> Vec<bool> {
-        let dot = |edit: &Broadcast<Edit>| Dot { node: edit.from, number: edit.number() };
+    pub fn receive(&mut self, edit: &Broadcast<Edit>, config: &Config) -> Vec<bool> {
         let mut applied = Vec::new();
-        if !causal && !dot(edit).is_in(self.applied()) && self.early.insert(dot(edit)) {
-            self.apply_anyhow(&edit.body);
-            applied.push(!self.applied().at_most(&edit.clock));
+        if bug!(config, rga_without_causality) {
+            // Applies the edit on arrival, even if the letter that it follows is missing.
+            let dot = Dot { node: edit.from, number: edit.number() };
+            if !dot.is_in(self.applied()) && self.early.insert(dot) {
+                self.apply_out_of_order(&edit.body);
+                applied.push(!self.applied().at_most(&edit.clock));
+            }
         }
         let before = self.applied().clone();
         for next in self.buffer.receive(edit.clone()).unwrap_or_default() {
-            if !self.early.remove(&dot(&next)) {
-                self.letters.apply(&next.body);
-                applied.push(!before.at_most(&next.clock));
+            if bug!(config, rga_without_causality) && self.early.remove(&Dot { node: next.from, number: next.number() })
+            {
+                // It was applied on arrival.
+                self.log.push(Rc::new(next));
+                continue;
             }
+            self.letters.apply(&next.body);
+            applied.push(!before.at_most(&next.clock));
             self.log.push(Rc::new(next));
         }
         applied
     }
 
-    /// Applies an edit, whether or not that is possible yet.
-    fn apply_anyhow(&mut self, edit: &Edit) {
+    /// Applies an edit at once. An insertion whose predecessor is missing goes to the end.
+    fn apply_out_of_order(&mut self, edit: &Edit) {
         if let (false, Edit::Insert { first, text, .. }) = (self.letters.apply(edit), edit) {
             let after = self.letters.letters().last().map(|letter| letter.id);
             self.letters.apply(&Edit::Insert { after, first: *first, text: text.clone() });

@@ -3,21 +3,17 @@
 use algorithms::client::Client as Jobs;
 use sim::{Actor, Disk, Fx, NodeId, RequestId};
 
-use super::{
-    ALICE, CHECKING, CLIENTS, Config, DATABASE, LIKES, Msg, Node, Note, ORDER1, Op, ROWS, Ret, Row, SAVINGS, Statement,
-    Table, Timer, Topic, Why,
-};
+use super::{CHECKING, DATABASE, LIKES, Msg, Node, Note, Op, ROWS, Ret, Row, SAVINGS, Statement, Table, Timer, Why};
 
 /// What is not answered is asked again after so long, in µs.
 const AGAIN_US: u64 = 200_000;
 /// Whoever is refused begins anew after at most so long, in µs.
 const BACKOFF_US: u64 = 20_000;
-/// So many turns clients stay with one topic.
-const TURNS: u64 = 3;
 /// So often a report looks: long enough for others to commit meanwhile.
 const LOOKS: usize = 5;
 
-const DRAW_TURN: u32 = 1;
+/// RNG stream ids.
+pub(super) const DRAW_TURN: u32 = 1;
 const DRAW_BACKOFF: u32 = 2;
 
 /// What a client has to do.
@@ -82,8 +78,8 @@ fn table(name: &str) -> Option<Table> {
 }
 
 impl Client {
-    /// Asks for the next statement of its job, or of the next one.
-    fn go_on(&mut self, fx: &mut Fx<'_, Node>) {
+    /// Sends the next statement of the current job, or starts the next job.
+    pub fn send_next_statement(&mut self, fx: &mut Fx<'_, Node>) {
         if self.jobs.start().is_some() {
             self.got.clear();
         }
@@ -102,7 +98,7 @@ impl Client {
         fx.set_timer(Timer::Again, AGAIN_US);
     }
 
-    fn hear(&mut self, ret: Ret, fx: &mut Fx<'_, Node>) {
+    fn on_answer(&mut self, ret: Ret, fx: &mut Fx<'_, Node>) {
         let (asked, Some(job)) = (self.asked.take(), &self.jobs.current) else { return };
         let alone = matches!(job.op, Job::Statement(_));
         let over = match ret {
@@ -125,60 +121,21 @@ impl Client {
         self.refused = matches!(ret, Ret::Aborted(Why::Overwritten(_) | Why::Dangerous(_)));
         if over {
             let done = self.jobs.finish(self.jobs.origin());
-            done.and_then(|job| job.request).into_iter().for_each(|id| fx.reply(id, ret));
+            if let Some(id) = done.and_then(|job| job.request) {
+                fx.reply(id, ret);
+            }
         } else if let Ret::Aborted(_) = ret {
             self.got.clear();
             let after_us = fx.draw(DRAW_BACKOFF, 0, BACKOFF_US);
             return fx.set_timer(Timer::Again, after_us);
         }
-        self.go_on(fx);
-    }
-
-    /// What everybody works on at this time by their clocks, in µs.
-    pub fn topic(config: &Config, now_us: u64) -> Topic {
-        let turn = now_us.checked_div(config.begin_us).unwrap_or(0);
-        match (config.workload, turn / TURNS % 4) {
-            (Topic::All, 0) => Topic::Doctors,
-            (Topic::All, 1) => Topic::Counter,
-            (Topic::All, 2) => Topic::Transfers,
-            (Topic::All, _) => Topic::Orders,
-            (topic, _) => topic,
-        }
-    }
-
-    /// What it does in its turn: c1 and c2 change the same things, and c3 looks at them.
-    fn turn(topic: Topic, me: u32) -> Job {
-        let second = me.is_multiple_of(2);
-        let of = |row: Row| row + Row::from(second);
-        match (topic, me < CLIENTS) {
-            (Topic::Doctors | Topic::All, true) => Job::Leave(of(ALICE)),
-            (Topic::Counter, true) => Job::Add(LIKES),
-            (Topic::Transfers, true) if second => Job::Transfer(CHECKING, SAVINGS, 10),
-            (Topic::Transfers, true) => Job::Transfer(SAVINGS, CHECKING, 10),
-            (Topic::Orders, true) => Job::Toggle(of(ORDER1)),
-            (Topic::Doctors | Topic::All, false) => Job::Report(Table::Doctors),
-            (Topic::Counter, false) => Job::Report(Table::Posts),
-            (Topic::Transfers, false) => Job::Report(Table::Accounts),
-            (Topic::Orders, false) => Job::Report(Table::Orders),
-        }
-    }
-
-    /// Clients begin nearly at the same time, so that they get in each other's way.
-    fn schedule_next_turn(fx: &mut Fx<'_, Node>) {
-        let every_us = fx.config().begin_us;
-        if every_us > 0 {
-            let after_us = every_us - fx.monotonic_us() % every_us + fx.draw(DRAW_TURN, 0, every_us / 50);
-            fx.set_timer(Timer::Turn, after_us);
-        }
+        self.send_next_statement(fx);
     }
 }
 
 impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        // Machines that come later are idle.
-        if fx.me().0 <= CLIENTS {
-            Self::schedule_next_turn(fx);
-        }
+        Self::start_workload(fx);
         let session = u64::from(fx.incarnation()) + 1;
         let jobs = Jobs::new(fx.me(), session);
         Self { jobs, tx: 0, got: Vec::new(), refused: false, session, number: 0, asked: None }
@@ -187,25 +144,15 @@ impl Actor<Node> for Client {
     fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         let Msg::Answer { session, number, ret, .. } = msg else { return };
         if self.asked.is_some() && (session, number) == (self.session, self.number) {
-            self.hear(ret, fx);
+            self.on_answer(ret, fx);
         }
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match timer {
-            Timer::Turn => {
-                let (config, me) = (fx.config(), fx.me().0);
-                // Where somebody does it by hand, it leaves that transaction alone.
-                if self.jobs.current.is_none() && self.tx == 0 {
-                    let topic = Self::topic(config, fx.monotonic_us());
-                    if self.jobs.submit(None, Self::turn(topic, me)) {
-                        self.go_on(fx);
-                    }
-                }
-                Self::schedule_next_turn(fx);
-            }
+            Timer::Turn => self.on_turn(fx),
             _ if self.asked.is_some() => self.ask(fx),
-            _ => self.go_on(fx),
+            _ => self.send_next_statement(fx),
         }
     }
 
@@ -226,7 +173,7 @@ impl Actor<Node> for Client {
         let Some(job) = job else { return fx.reply(id, Ret::Unknown) };
         let idle = self.jobs.current.is_none();
         if self.jobs.submit(Some(id), job) && idle {
-            self.go_on(fx);
+            self.send_next_statement(fx);
         }
     }
 }

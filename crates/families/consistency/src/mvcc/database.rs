@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set, bug, cell};
 
 use super::{
     Cell, Config, Isolation, Msg, Node, Note, Op, ROWS, Ret, Row, Seen, Statement, Table, Timer, Version, Why,
@@ -116,7 +116,11 @@ impl Database {
 
     /// Why a transaction may not commit.
     fn refuses(&self, open: &Open, config: &Config) -> Option<Why> {
-        if open.isolation < Isolation::Snapshot || config.bugs.no_conflict_check {
+        if bug!(config, no_conflict_check) {
+            // Commits without looking at concurrent commits, and may overwrite them.
+            return None;
+        }
+        if open.isolation < Isolation::Snapshot {
             return None;
         }
         // The first committer wins.
@@ -247,11 +251,9 @@ impl Database {
 impl Actor<Node> for Database {
     fn boot(disk: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
         let first = |(_, _, value): (&str, Table, i64)| Version { value, tx: 0, at: 0 };
-        let (rows, commits, last) = match disk.cell("rows") {
-            Some(Cell::Rows { rows, commits, last }) => (rows.clone(), *commits, last.clone()),
-            _ => (ROWS.map(first).into(), 0, Map::new()),
-        };
-        let next = if let Some(Cell::Numbers(free)) = disk.cell("numbers") { *free } else { 1 };
+        let saved = cell!(disk, Cell::Rows { rows, commits, last } => (rows.clone(), *commits, last.clone()));
+        let (rows, commits, last) = saved.unwrap_or_else(|| (ROWS.map(first).into(), 0, Map::new()));
+        let next = cell!(disk, Cell::Numbers).copied().unwrap_or(1);
         // A client that asks once more whether it has committed is told so.
         let committed =
             |(&client, &call): (&NodeId, &(u64, u64))| (client, Answered { call, tx: 0, ret: Ret::Committed });

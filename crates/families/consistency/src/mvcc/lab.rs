@@ -6,29 +6,15 @@ mod tests;
 use lab::info::VariantKind;
 use lab::prelude::*;
 
-use super::oracle::{METRICS, MvccOracle, name};
+use super::oracle::{MvccMetrics, MvccOracle, name};
 use super::panes::{DEPENDENCIES, TRANSACTIONS, VERSIONS};
-use super::{Bugs, CLIENTS, Client, Config, DATABASE, Msg, Node, Note, Op, ROWS, Ret, Row, Table, Timer, Topic, Why};
+use super::{
+    Bugs, CLIENTS, Client, Config, DATABASE, Isolation, Msg, Node, Note, Op, ROWS, Ret, Row, Seen, Table, Timer, Topic,
+    Why,
+};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<MvccLab>(&INFO);
-
-/// As [`super::Isolation`] has them.
-const LEVELS: [(&str, &str); 4] = [
-    ("read-uncommitted", "Read uncommitted"),
-    ("read-committed", "Read committed"),
-    ("snapshot", "Snapshot"),
-    ("serializable", "Serializable"),
-];
-
-/// As [`Topic`] has them.
-const TOPICS: [(&str, &str); 5] = [
-    ("all", "All in turn"),
-    ("doctors", "Doctors on call"),
-    ("counter", "A counter"),
-    ("transfers", "Transfers"),
-    ("orders", "Orders"),
-];
 
 const BOTH_LEAVE: Action = action("Let both leave", || {
     vec![cmd::request("c1", Op::Leave("alice".into())), cmd::request("c2", Op::Leave("bob".into()))]
@@ -81,7 +67,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             "One was refused.",
             "What it had read has changed. It tries again, and finds that out.",
         )
-        .with_actions(&[action("Use snapshot isolation", || vec![cmd::set_text("isolation", "snapshot")])]),
+        .with_actions(&[action("Use snapshot isolation", || vec![cmd::set(Config::ISOLATION, Isolation::Snapshot)])]),
         hint(
             Trigger::Given("isolation"),
             "Now only writes are compared.",
@@ -101,26 +87,26 @@ pub(super) static INFO: LabInfo = LabInfo {
             "read-uncommitted",
             "read uncommitted",
             "A transaction sees what others have written and may still take back.",
-            &[("isolation", Setting::number(0))],
+            &[("isolation", Setting::number(Isolation::ReadUncommitted as u64))],
         ),
         level(
             "read-committed",
             "read committed",
             "Each statement sees what is committed at its moment, so two statements may see different things.",
-            &[("isolation", Setting::number(1))],
+            &[("isolation", Setting::number(Isolation::ReadCommitted as u64))],
         ),
         level(
             "snapshot",
             "snapshot isolation",
             "A transaction sees one moment, and the first committer wins. Only rows that both write are compared.",
-            &[("isolation", Setting::number(2))],
+            &[("isolation", Setting::number(Isolation::Snapshot as u64))],
         ),
         bug(Bugs::NO_CONFLICT_CHECK),
     ],
     params: &[
-        live(choice("isolation", "Isolation level", &LEVELS).by_default(3)),
-        live(choice("workload", "Workload", &TOPICS)),
-        live(params::number("begin-every-ms", "Interval of transactions (0 = off)", 300, (0, 60_000), "ms")),
+        param(Config::ISOLATION),
+        param(Config::WORKLOAD),
+        param(Config::BEGIN_EVERY_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
@@ -148,10 +134,10 @@ pub(super) static INFO: LabInfo = LabInfo {
             .of_anybody(),
         op("report", "Report", "A transaction looks at a table several times.").with(&[TABLE]).of_anybody(),
     ],
-    metrics: &METRICS,
+    metrics: MvccMetrics::IDS,
     speed: 0.05,
     showcase: Showcase {
-        commands: || vec![cmd::set_text("isolation", "snapshot").at_ms(0)],
+        commands: || vec![cmd::set(Config::ISOLATION, Isolation::Snapshot).at_ms(0)],
         from_us: 290_000,
         until_us: 1_190_000,
         still_us: 700_000,
@@ -269,23 +255,13 @@ impl Lab for MvccLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { msg: Msg::Answer { tx, ret: Ret::Committed, .. }, .. } => {
-                format!("{me} hears that T{tx} is committed")
-            }
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Turn, .. } => format!("{me} has its turn"),
-            Event::Timer { .. } => format!("{me} tries again"),
-            _ => format!("{me} is asked for something"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine)))
+        from_notes(record, |note| narrate_note(note, names))
+            .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
     }
 
     fn metrics(oracle: &MvccOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -297,19 +273,35 @@ impl Lab for MvccLab {
     }
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { msg: Msg::Answer { tx, ret: Ret::Committed, .. }, .. } => {
+            routine(format!("hears that T{tx} is committed"))
+        }
+        Event::Deliver { id, msg } => routine(format!("hears from {}", names.of(id.from))).because(msg.name()),
+        Event::Timer { timer: Timer::Turn, .. } => routine("has its turn"),
+        Event::Timer { .. } => routine("tries again"),
+        _ => routine("is asked for something"),
+    }
+}
+
+fn narrate_note(note: &Note, names: &Names) -> Narration {
     match note {
-        Note::Began { tx, client } => (format!("{} begins T{tx}", names.of(*client)), Weight::Routine),
+        Note::Began { tx, client } => routine(format!("begins T{tx}")).by(names.of(*client)),
         Note::Read { tx, table: Some(table), seen } => {
             let count = seen.iter().filter(|seen| seen.value > 0).count();
-            (format!("T{tx} counts {}: {count}", table.name()), Weight::Routine)
+            routine(format!("T{tx} counts {}", table.name())).no_subject().because(count.to_string())
         }
-        Note::Read { tx, seen, .. } => {
-            let seen = seen.iter().map(|seen| format!("{}: {}", name(seen.row), seen.value));
-            (format!("T{tx} reads {}", seen.collect::<String>()), Weight::Routine)
+        Note::Read { tx, table: None, seen } => {
+            // A read without a table is of exactly one row.
+            let Seen { row, value, .. } = seen[0];
+            routine(format!("T{tx} reads {}", name(row))).no_subject().because(value.to_string())
         }
-        Note::Wrote { tx, row, value } => (format!("T{tx} writes {}: {value}", name(*row)), Weight::Routine),
-        Note::Committed { tx, .. } => (format!("T{tx} is committed"), Weight::Event),
+        Note::Wrote { tx, row, value } => {
+            routine(format!("T{tx} writes {}", name(*row))).no_subject().because(value.to_string())
+        }
+        Note::Committed { tx, .. } => event(format!("T{tx} is committed")).no_subject(),
         Note::Aborted { tx, why } => {
             let why = match why {
                 Why::Asked => "its client takes it back".into(),
@@ -318,8 +310,8 @@ fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
                 Why::TooLong => "it has taken too long".into(),
                 Why::Gone => "its client has begun anew".into(),
             };
-            (format!("T{tx} is aborted: {why}"), Weight::Event)
+            event(format!("T{tx} is aborted")).no_subject().because(why)
         }
-        Note::NobodyOnCall => (format!("{me} finds nobody on call"), Weight::Milestone),
+        Note::NobodyOnCall => milestone("finds nobody on call"),
     }
 }

@@ -22,6 +22,7 @@ mod oracle;
 mod panes;
 #[cfg(test)]
 mod tests;
+mod workload;
 
 use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
@@ -75,12 +76,12 @@ impl Table {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Isolation level", default = Isolation::Serializable, live)]
     isolation: Isolation,
-    #[param]
+    #[param(title = "Workload", live)]
     workload: Topic,
     /// From turn to turn of each client, in µs; 0 for never.
-    #[param("begin-every-ms")]
+    #[param("begin-every-ms", title = "Interval of transactions (0 = off)", default = 300, bounds = 0..=60_000, live)]
     begin_us: u64,
     bugs: Bugs,
 }
@@ -88,22 +89,31 @@ struct Config {
 /// What a transaction is promised, from the least to the most. It keeps what held when it began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Param)]
 enum Isolation {
+    #[choice("Read uncommitted")]
     ReadUncommitted,
+    #[choice("Read committed")]
     ReadCommitted,
+    #[choice("Snapshot")]
     Snapshot,
     #[default]
+    #[choice("Serializable")]
     Serializable,
 }
 
-/// What clients do of their own accord.
+/// The kind of transactions that clients generate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Topic {
     /// Each of the others in its turn.
     #[default]
+    #[choice("All in turn")]
     All,
+    #[choice("Doctors on call")]
     Doctors,
+    #[choice("A counter")]
     Counter,
+    #[choice("Transfers")]
     Transfers,
+    #[choice("Orders")]
     Orders,
 }
 

@@ -1,5 +1,6 @@
 //! What stands beside the stage: transactions in time, versions and who sees them, and who has to come before whom.
 
+use check::At;
 use check::dependencies::Edge;
 use lab::prelude::*;
 use sim::Set;
@@ -53,11 +54,11 @@ fn transactions(look: LabContext<'_, MvccLab>) -> Pane {
     let points = |told: &Told| {
         let read = |look: &super::oracle::Look| {
             let text = format!("T{} reads {}: {}", told.tx, name(look.seen.row), look.seen.value);
-            Point { item: Item::new(text), at: look.time_us }
+            Point { item: Item::new(text), at: look.at.time_us }
         };
-        let write = |&(at, row, value): &(u64, Row, i64)| {
+        let write = |&(at, row, value): &(At, Row, i64)| {
             let text = format!("T{} writes {}: {value}", told.tx, name(row));
-            Point { item: Item::new(text).hue(hue(told.tx)), at }
+            Point { item: Item::new(text).hue(hue(told.tx)), at: at.time_us }
         };
         told.looks.iter().map(read).chain(told.writes.iter().map(write)).collect::<Vec<_>>()
     };

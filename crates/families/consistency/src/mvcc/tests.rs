@@ -9,12 +9,12 @@ const C1: NodeId = NodeId(1);
 const C2: NodeId = NodeId(2);
 const C3: NodeId = NodeId(3);
 
-struct Desk {
+struct DatabaseBench {
     bench: Bench<Node>,
     number: u64,
 }
 
-impl Desk {
+impl DatabaseBench {
     fn new(isolation: Isolation) -> Self {
         Self { bench: Bench::boot(DATABASE, 4, Config { isolation, ..Config::default() }).0, number: 0 }
     }
@@ -61,16 +61,16 @@ impl Desk {
 
 #[test]
 fn a_snapshot_stays_as_it_is_and_its_versions_are_kept_until_it_ends() {
-    let mut desk = Desk::new(Isolation::Snapshot);
-    let [reader] = desk.begin([C3]);
+    let mut database = DatabaseBench::new(Isolation::Snapshot);
+    let [reader] = database.begin([C3]);
     for value in 2..5 {
-        let [writer] = desk.begin([C1]);
-        desk.work((C1, writer), &[], Some((ALICE, value)));
-        assert_eq!(desk.commit(C1, writer), Ret::Committed);
+        let [writer] = database.begin([C1]);
+        database.work((C1, writer), &[], Some((ALICE, value)));
+        assert_eq!(database.commit(C1, writer), Ret::Committed);
         // Nobody sees those between the reader's and the newest one.
-        assert_eq!((desk.work((C3, reader), &[ALICE], None), desk.versions(ALICE)), (vec![1], 2));
+        assert_eq!((database.work((C3, reader), &[ALICE], None), database.versions(ALICE)), (vec![1], 2));
     }
-    assert_eq!((desk.commit(C3, reader), desk.versions(ALICE)), (Ret::Committed, 1));
+    assert_eq!((database.commit(C3, reader), database.versions(ALICE)), (Ret::Committed, 1));
 }
 
 #[test]
@@ -78,12 +78,12 @@ fn the_first_committer_wins() {
     for (isolation, second) in
         [(Isolation::ReadCommitted, Ret::Committed), (Isolation::Snapshot, Ret::Aborted(Why::Overwritten(ALICE)))]
     {
-        let mut desk = Desk::new(isolation);
-        let [a, b] = desk.begin([C1, C2]);
-        desk.work((C1, a), &[ALICE], Some((ALICE, 5)));
-        desk.work((C2, b), &[ALICE], Some((ALICE, 6)));
+        let mut database = DatabaseBench::new(isolation);
+        let [a, b] = database.begin([C1, C2]);
+        database.work((C1, a), &[ALICE], Some((ALICE, 5)));
+        database.work((C2, b), &[ALICE], Some((ALICE, 6)));
         // Who commits first counts, and not who has begun or written first.
-        assert_eq!([desk.commit(C2, b), desk.commit(C1, a)], [Ret::Committed, second]);
+        assert_eq!([database.commit(C2, b), database.commit(C1, a)], [Ret::Committed, second]);
     }
 }
 
@@ -92,13 +92,13 @@ fn of_two_that_read_what_the_other_changes_only_one_commits() {
     for (isolation, second) in
         [(Isolation::Snapshot, Ret::Committed), (Isolation::Serializable, Ret::Aborted(Why::Dangerous(1)))]
     {
-        let mut desk = Desk::new(isolation);
-        let [a, b] = desk.begin([C1, C2]);
+        let mut database = DatabaseBench::new(isolation);
+        let [a, b] = database.begin([C1, C2]);
         for (client, tx, row) in [(C1, a, ALICE), (C2, b, BOB)] {
-            assert_eq!(desk.ask(client, tx, Statement::Count(Table::Doctors)), Ret::Value(2));
-            desk.work((client, tx), &[], Some((row, 0)));
+            assert_eq!(database.ask(client, tx, Statement::Count(Table::Doctors)), Ret::Value(2));
+            database.work((client, tx), &[], Some((row, 0)));
         }
-        assert_eq!([desk.commit(C1, a), desk.commit(C2, b)], [Ret::Committed, second]);
+        assert_eq!([database.commit(C1, a), database.commit(C2, b)], [Ret::Committed, second]);
     }
 }
 
@@ -107,37 +107,32 @@ fn of_two_that_read_what_the_other_changes_only_one_commits() {
 #[test]
 fn somebody_who_only_reads_can_make_a_cycle() {
     for (sees_deposit, withdrawal) in [(true, Ret::Aborted(Why::Dangerous(2))), (false, Ret::Committed)] {
-        let mut desk = Desk::new(Isolation::Serializable);
-        let [withdraws, deposits] = desk.begin([C1, C2]);
-        let early = if sees_deposit { None } else { Some(desk.begin([C3])) };
-        desk.work((C1, withdraws), &[SAVINGS, CHECKING], Some((CHECKING, -11)));
-        desk.work((C2, deposits), &[SAVINGS], Some((SAVINGS, 120)));
-        assert_eq!(desk.commit(C2, deposits), Ret::Committed);
-        let [report] = early.unwrap_or_else(|| desk.begin([C3]));
+        let mut database = DatabaseBench::new(Isolation::Serializable);
+        let [withdraws, deposits] = database.begin([C1, C2]);
+        let early = if sees_deposit { None } else { Some(database.begin([C3])) };
+        database.work((C1, withdraws), &[SAVINGS, CHECKING], Some((CHECKING, -11)));
+        database.work((C2, deposits), &[SAVINGS], Some((SAVINGS, 120)));
+        assert_eq!(database.commit(C2, deposits), Ret::Committed);
+        let [report] = early.unwrap_or_else(|| database.begin([C3]));
         let savings = if sees_deposit { 120 } else { 100 };
-        assert_eq!(desk.work((C3, report), &[SAVINGS, CHECKING], None), [savings, 100]);
-        assert_eq!([desk.commit(C3, report), desk.commit(C1, withdraws)], [Ret::Committed, withdrawal]);
+        assert_eq!(database.work((C3, report), &[SAVINGS, CHECKING], None), [savings, 100]);
+        assert_eq!([database.commit(C3, report), database.commit(C1, withdraws)], [Ret::Committed, withdrawal]);
     }
 }
 
 #[test]
 fn who_asks_again_after_a_crash_learns_whether_it_has_committed() {
     for (unsynced, again) in [(Unsynced::Kept, Ret::Committed), (Unsynced::Lost, Ret::Aborted(Why::Gone))] {
-        let mut desk = Desk::new(Isolation::Serializable);
-        let [tx] = desk.begin([C1]);
-        desk.bench.sync();
-        desk.work((C1, tx), &[], Some((ALICE, 7)));
-        assert_eq!(desk.commit(C1, tx), Ret::Committed);
-        desk.bench.reboot(unsynced);
-        assert_eq!(desk.ask_again(C1, tx, Statement::Commit), again);
+        let mut database = DatabaseBench::new(Isolation::Serializable);
+        let [tx] = database.begin([C1]);
+        database.bench.sync();
+        database.work((C1, tx), &[], Some((ALICE, 7)));
+        assert_eq!(database.commit(C1, tx), Ret::Committed);
+        database.bench.reboot(unsynced);
+        assert_eq!(database.ask_again(C1, tx, Statement::Commit), again);
         // No number is given twice.
-        let [next] = desk.begin([C2]);
+        let [next] = database.begin([C2]);
         assert!(next > tx);
-        assert_eq!(desk.work((C2, next), &[ALICE], None), [if again == Ret::Committed { 7 } else { 1 }]);
+        assert_eq!(database.work((C2, next), &[ALICE], None), [if again == Ret::Committed { 7 } else { 1 }]);
     }
-}
-
-#[test]
-fn scripts() {
-    testkit::check_folder(&testkit::OfLab::<lab::MvccLab>::new(&ENTRY), "src/mvcc/scripts");
 }

@@ -1,5 +1,6 @@
 //! The premise of "The Majority Serves": since when a site has had the same working majority, and whether it had a rival.
 
+use check::At;
 use check::convergence::DiskQueues;
 use check::works::Bounds;
 use sim::{Command, Event, Map, NodeId, Record, World};
@@ -22,6 +23,8 @@ pub(super) struct Majorities {
     bidders: Map<u64, u8>,
     /// When each site last competed with another one for a ticket, in µs.
     contended_us: Map<NodeId, u64>,
+    /// The latest step in which two sites stopped reaching each other, or 0.
+    pub last_fault_step: u64,
 }
 
 impl Majorities {
@@ -51,7 +54,7 @@ impl Majorities {
             _ => {}
         }
         if changed {
-            self.update_pairs(now_us, world, Bounds { way_us: wait_us, sync_us: wait_us, drift_ppm: 50_000 });
+            self.update_pairs(At::of(record), world, Bounds { way_us: wait_us, sync_us: wait_us, drift_ppm: 50_000 });
         }
     }
 
@@ -78,13 +81,13 @@ impl Majorities {
         }
     }
 
-    fn update_pairs(&mut self, now_us: u64, world: &World<Site>, bounds: Bounds) {
+    fn update_pairs(&mut self, at: At, world: &World<Site>, bounds: Bounds) {
         let sites = world.config().sites();
         for pair in sites.clone().flat_map(|node| sites.clone().map(move |other| [node, other])) {
             if bounds.all_work(world, &pair) && !pair.iter().any(|&node| self.queues.is_backlogged(node)) {
-                self.pairs_us.entry(pair.into()).or_insert(now_us);
-            } else {
-                self.pairs_us.remove(&pair.into());
+                self.pairs_us.entry(pair.into()).or_insert(at.time_us);
+            } else if self.pairs_us.remove(&pair.into()).is_some() {
+                self.last_fault_step = at.step;
             }
         }
     }

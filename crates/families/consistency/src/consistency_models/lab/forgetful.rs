@@ -1,6 +1,6 @@
 //! A mutant lab whose store forgets old threads silently, and a sweep that finds it through long runs and client restarts.
 
-use check::{Oracle, Verdict};
+use check::{Board, Oracle, Verdict};
 use lab::prelude::{Entry, Lab, MessageShape, Narration, RunConfig, Setup, Stage, Value};
 use search::sweep::{Sweep, sweep_seed};
 use session::Run;
@@ -33,8 +33,8 @@ impl Oracle<Node> for Forgetful {
         self.0.verdicts(now_us)
     }
 
-    fn violated(&self) -> bool {
-        self.0.violated()
+    fn board(&self) -> Option<&Board> {
+        self.0.board()
     }
 }
 
@@ -67,7 +67,7 @@ impl Lab for ForgetfulLab {
     }
 
     fn metrics(oracle: &Forgetful) -> Vec<u64> {
-        oracle.0.metrics()
+        TalkLab::metrics(&oracle.0)
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

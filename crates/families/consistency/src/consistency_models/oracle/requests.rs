@@ -33,8 +33,8 @@ impl Totals {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Requests {
-    /// The request that each client has under way: whether it is a write, and when it began, in µs.
-    open: Map<NodeId, (bool, u64)>,
+    /// The request that each client has under way: whether it is a write, and when it began.
+    open: Map<NodeId, (bool, At)>,
     /// How many more each client has queued.
     queued: Map<NodeId, u64>,
     /// Of reads, then of writes.
@@ -45,18 +45,18 @@ pub(super) struct Requests {
 
 impl Requests {
     pub fn start(&mut self, at: At, client: NodeId, is_write: bool) {
-        self.open.insert(client, (is_write, at.time_us));
+        self.open.insert(client, (is_write, at));
     }
 
     pub fn end(&mut self, at: At, client: NodeId, succeeded: bool) {
-        let Some((is_write, since_us)) = self.open.remove(&client) else { return };
+        let Some((is_write, start)) = self.open.remove(&client) else { return };
         let totals = &mut self.totals[usize::from(is_write)];
         if succeeded {
             totals.answered += 1;
-            totals.add(at.time_us - since_us);
+            totals.add(at.time_us - start.time_us);
         } else {
             self.failed += 1;
-            totals.add_unanswered(at.time_us - since_us);
+            totals.add_unanswered(at.time_us - start.time_us);
         }
     }
 
@@ -73,9 +73,9 @@ impl Requests {
         }
     }
 
-    /// The clients that wait for an answer, and since when, in µs.
-    pub fn open(&self) -> impl Iterator<Item = (NodeId, u64)> {
-        self.open.iter().map(|(&client, &(_, since_us))| (client, since_us))
+    /// The clients that wait for an answer, and since when.
+    pub fn open(&self) -> impl Iterator<Item = (NodeId, At)> {
+        self.open.iter().map(|(&client, &(_, start))| (client, start))
     }
 
     #[cfg(test)]
@@ -94,8 +94,8 @@ impl Requests {
 
     pub fn mean_us(&self, writes: bool) -> u64 {
         let mut totals = self.totals[usize::from(writes)];
-        for (_, since_us) in self.open.values().filter(|(is_write, _)| *is_write == writes) {
-            totals.add_unanswered(self.now_us.saturating_sub(*since_us));
+        for (_, start) in self.open.values().filter(|(is_write, _)| *is_write == writes) {
+            totals.add_unanswered(self.now_us.saturating_sub(start.time_us));
         }
         totals.mean_us()
     }

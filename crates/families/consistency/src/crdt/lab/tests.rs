@@ -1,11 +1,14 @@
 //! What one replica does, event by event, and what the papers say of several.
 
+mod oracle;
+
 use std::rc::Rc;
 
-use serde_json::{Value, json};
-use session::{Run, Session};
+use lab::cmd;
+use serde_json::json;
+use sim::NodeId;
 use sim::testing::{Bench, Unsynced};
-use sim::{ClusterConfig, LinkProfile, NodeId, World};
+use testkit::Scenario;
 
 use super::super::{Bugs, Config, ENTRY, Msg, Note, Op, Replica, Ret, Timer, Type};
 use super::CrdtLab;
@@ -103,80 +106,62 @@ fn who_comes_later_begins_with_the_text_of_another_one() {
 
 #[test]
 fn memory_stays_flat() {
-    let link = LinkProfile { latency_us: (20_000, 60_000), ..LinkProfile::default() };
-    for shown in Type::ALL {
-        let config = Config { shown, update_us: 1_000_000, ..config() };
-        let mut world = World::<Replica>::new(1, config, ClusterConfig { link, ..ClusterConfig::of(3) }, &mut ());
-        while world.time_us() < 600_000_000 {
-            world.step(&mut ());
-        }
-        let text = world.node(N1).unwrap().text.clone().unwrap();
+    for shown in ["text", "counter", "set", "register"] {
+        let settings = format!("type={shown} update-every-ms=1000 gossip-every-ms=100");
+        let run = Scenario::<CrdtLab>::new(&ENTRY).set(&settings).run_until_ms(600_000);
+        let text = run.node("n1").text.clone().unwrap();
         assert!(text.letters.letters().len() < 200 && text.missing(&Default::default()).len() < 60);
     }
 }
 
-/// A run in which replicas do nothing by themselves.
-fn play(variant: &str, commands: &Value, until_us: u64) -> Session {
-    let mut run = Run { variant: ENTRY.info.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    run.settings.set(ENTRY.info.params, "update-every-ms", "0").unwrap();
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_us);
-    session
-}
-
-fn field(session: &Session, node: &str, field: &str) -> Value {
-    let nodes = session.state().nodes;
-    nodes.into_iter().find(|it| it.id == node).unwrap().detail[field].clone()
-}
-
-fn asks(at_ms: u64, node: &str, op: Value) -> Value {
-    json!({"at_us": at_ms * 1_000, "do": "request", "node": node, "op": op})
+/// Replicas that generate no updates of their own.
+fn idle_replicas() -> Scenario<CrdtLab> {
+    Scenario::new(&ENTRY).set("update-every-ms=0")
 }
 
 #[test]
 fn both_sides_of_a_cut_have_everything_afterwards() {
-    let session = play(
-        "correct",
-        &json!([
-            {"at_us": 0, "do": "partition", "groups": [["n1"], ["n2", "n3"]]},
-            asks(100, "n1", json!({"insert": [0, "tea "]})),
-            asks(100, "n1", json!({"insert": [3, " "]})),
-            asks(100, "n2", json!({"insert": [0, "rice "]})),
-            {"at_us": 500_000, "do": "heal-all"},
-        ]),
-        3_000_000,
-    );
+    let run = idle_replicas()
+        .at_ms(0, cmd::partition(&[&["n1"], &["n2", "n3"]]))
+        .at_ms(100, cmd::request("n1", Op::Insert(0, "tea ".into())))
+        .at_ms(100, cmd::request("n1", Op::Insert(3, " ".into())))
+        .at_ms(100, cmd::request("n2", Op::Insert(0, "rice ".into())))
+        .at_ms(500, cmd::heal_all())
+        .run_until_ms(3_000);
     for node in ["n1", "n2", "n3"] {
-        assert_eq!(field(&session, node, "text"), "rice tea  ", "spaces count as they are typed");
+        assert_eq!(run.detail(node)["text"], "rice tea  ", "spaces count as they are typed");
     }
 }
 
 #[test]
 fn one_each_makes_three_and_one_where_the_last_write_wins() {
-    let add = json!(["n1", "n2", "n3"].map(|node| asks(100, node, json!({"add": 1}))));
+    let each_adds = idle_replicas().commands(["n1", "n2", "n3"].map(|node| cmd::request(node, Op::Add(1)).at_ms(100)));
     for (variant, count, lost) in [("correct", 3, 0), ("counter-by-last-write", 1, 2)] {
-        let session = play(variant, &add, 3_000_000);
-        assert!(["n1", "n2", "n3"].iter().all(|node| field(&session, node, "counter") == count), "{variant}");
-        assert_eq!(session.metrics()["lost-updates"], lost);
+        let run = each_adds.clone().variant(variant).run_until_ms(3_000);
+        assert!(["n1", "n2", "n3"].iter().all(|node| run.detail(node)["counter"] == count), "{variant}");
+        assert_eq!(run.metric("lost-updates"), lost);
     }
 }
 
 #[test]
 fn a_register_agrees_by_losing() {
-    let write = json!([asks(100, "n1", json!({"write": "red"})), asks(101, "n2", json!({"write": "blue"}))]);
-    let session = play("correct", &write, 3_000_000);
-    assert!(["n1", "n2", "n3"].iter().all(|node| field(&session, node, "register") == "blue"));
-    assert_eq!((&session.metrics()["lost-updates"], &session.metrics()["conflicts"]), (&json!(1), &json!(1)));
+    let run = idle_replicas()
+        .at_ms(100, cmd::request("n1", Op::Write("red".into())))
+        .at_ms(101, cmd::request("n2", Op::Write("blue".into())))
+        .run_until_ms(3_000);
+    assert!(["n1", "n2", "n3"].iter().all(|node| run.detail(node)["register"] == "blue"));
+    assert_eq!(run.metrics(["lost-updates", "conflicts"]), [1, 1]);
 }
 
 #[test]
 fn without_tags_others_keep_what_one_removes() {
-    let commands = json!([asks(0, "n1", json!({"add-item": "tea"})), asks(1_000, "n1", json!({"remove-item": "tea"}))]);
+    let scenario = idle_replicas()
+        .at_ms(0, cmd::request("n1", Op::AddItem("tea".into())))
+        .at_ms(1_000, cmd::request("n1", Op::RemoveItem("tea".into())));
     for (variant, left) in [("correct", json!([])), ("set-without-tags", json!(["tea"]))] {
-        let session = play(variant, &commands, 3_000_000);
-        assert_eq!(field(&session, "n1", "set"), json!([]), "{variant}");
-        assert!(["n2", "n3"].iter().all(|node| field(&session, node, "set") == left), "{variant}");
+        let run = scenario.clone().variant(variant).run_until_ms(3_000);
+        assert_eq!(run.detail("n1")["set"], json!([]), "{variant}");
+        assert!(["n2", "n3"].iter().all(|node| run.detail(node)["set"] == left), "{variant}");
     }
 }
 

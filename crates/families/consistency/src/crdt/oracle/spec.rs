@@ -9,8 +9,9 @@ use algorithms::crdt::{Letter, LetterId};
 use sim::NodeId;
 
 use super::super::state::State;
-use super::super::{Op, Replica};
+use super::super::{Op, Replica, Type};
 use super::KEPT;
+use super::updates::Part;
 
 /// A value that is built from updates in causal order.
 pub(super) trait Spec: Clone + Default {
@@ -103,21 +104,24 @@ impl Spec for Values {
 }
 
 impl Values {
-    /// How a replica's set or register is wrong, as the rest of a sentence.
-    pub fn mismatch(&self, state: &State) -> Option<String> {
+    /// The part of a replica's set or register that is wrong, and how, as the rest of a sentence.
+    pub fn mismatch(&self, state: &State) -> Option<(Part, String)> {
         if let Some(item) = state.items().find(|item| !self.items.iter().any(|(known, _)| **known == ***item)) {
-            return Some(format!("has “{item}” in its set, although it has received its removal"));
+            let text = format!("has “{item}” in its set, although it has received its removal");
+            return Some((Part::Item(item.clone()), text));
         }
         if let Some((item, _)) = self.items.iter().find(|(known, _)| !state.items().any(|item| **known == **item)) {
-            return Some(format!(
-                "lacks “{item}” in its set, although it has received an addition that nobody removed"
-            ));
+            let text = format!("lacks “{item}” in its set, although it has received an addition that nobody removed");
+            return Some((Part::Item(item.to_string()), text));
         }
         let value = state.register.value.as_str();
         let is_latest = self.writes.iter().any(|(known, _)| **known == *value);
         let is_unwritten = self.writes.is_empty() && value.is_empty();
-        (!is_latest && !is_unwritten)
-            .then(|| format!("has “{value}” in its register, which is not among the latest writes it has received"))
+        if is_latest || is_unwritten {
+            return None;
+        }
+        let text = format!("has “{value}” in its register, which is not among the latest writes it has received");
+        Some((Part::Value(Type::Register), text))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Checks the answers that reach clients against what n1 says it has done, and against its disk.
 
-use check::{At, Board};
-use sim::{Event, Map, NodeId, Record, World};
+use check::{At, Board, Reason};
+use sim::{Event, Map, NodeId, Record, World, cell};
 
 use super::super::{Cell, DATABASE, Msg, Node, Note, Ret, Row, Statement};
 use super::{DURABILITY, VALID_READS};
@@ -11,6 +11,8 @@ use super::{DURABILITY, VALID_READS};
 struct Call {
     /// Its session and number.
     id: (u64, u64),
+    /// The step in which n1 executed it.
+    step: u64,
     /// The value that it has to return.
     value: Option<i64>,
     /// Its place among all commits, if it has committed.
@@ -54,7 +56,7 @@ impl Answers {
         if id <= call.id {
             return;
         }
-        (call.id, call.value, call.committed) = (id, None, None);
+        (call.id, call.step, call.value, call.committed) = (id, record.step, None, None);
         for note in record.notes() {
             match (statement, note) {
                 (Statement::Begin, _) => call.writes.clear(),
@@ -81,14 +83,15 @@ impl Answers {
 
 impl Call {
     fn judge(&self, board: &mut Board, at: At, client: NodeId, ret: Ret, world: &World<Node>) {
+        let reason = |text: String| Reason::new(text).blames([DATABASE]).involves([client]).cites([self.step]);
         match ret {
-            Ret::Value(value) if self.value != Some(value) => board.violate(&VALID_READS, at, |names| {
-                format!("{} is told {value}, which is not the result of its statement", names.of(client))
+            Ret::Value(value) if self.value != Some(value) => board.violate_with(&VALID_READS, at, |names| {
+                reason(format!("{} is told {value}, which is not the result of its statement", names.of(client)))
             }),
             // A machine that is removed takes its disk with it.
             Ret::Committed if world.node_ids().any(|id| id == DATABASE) && !self.is_durable(world) => {
-                board.violate(&DURABILITY, at, |names| {
-                    format!("{} hears of a commit that is not on disk", names.of(client))
+                board.violate_with(&DURABILITY, at, |names| {
+                    reason(format!("{} hears of a commit that is not on disk", names.of(client)))
                 });
             }
             _ => {}
@@ -97,10 +100,8 @@ impl Call {
 
     /// Whether the disk has each of its writes, or a later version of the row.
     fn is_durable(&self, world: &World<Node>) -> bool {
-        let (Some(place), Some(Cell::Rows { rows, commits, .. })) = (self.committed, world.disk(DATABASE).cell("rows"))
-        else {
-            return false;
-        };
+        let saved = cell!(world.disk(DATABASE), Cell::Rows { rows, commits, .. } => (rows, commits));
+        let (Some(place), Some((rows, commits))) = (self.committed, saved) else { return false };
         let has = |(&row, &value): (&Row, &i64)| {
             let version = rows[usize::from(row)];
             version.at > place || version.at == place && version.value == value

@@ -1,10 +1,7 @@
-//! The oracle against hand-built traces and mutants.
+//! The oracle against hand-built sequences of notes.
 
 use check::testing::at;
 
-use sim::{ClusterConfig, Command, Driver, Outcome, Stamped};
-
-use super::super::{Config, Msg, Op, Ret};
 use super::*;
 
 /// The properties that T1 and T2 violate with these steps.
@@ -51,108 +48,4 @@ fn a_lost_update_and_write_skew_are_rejected() {
         };
         assert_eq!((both(0), both(1)), (vec![property, "serializability"], vec![]));
     }
-}
-
-/// Shows the oracle altered records, and perhaps another world.
-#[derive(Clone)]
-struct Mutant {
-    oracle: MvccOracle,
-    alter: fn(&mut Record<Node>),
-    /// The level that n1 claims to provide.
-    claimed: Isolation,
-}
-
-impl Observer<Node> for Mutant {
-    fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
-        let (mut record, mut world) = (record.clone(), world.clone());
-        (self.alter)(&mut record);
-        let key = sim::ParamKey::of("isolation");
-        world.command(&Command::Set { key, value: (self.claimed as u64, self.claimed as u64) }, &mut ());
-        self.oracle.observe(&record, &world);
-    }
-}
-
-fn violated(
-    config: Config,
-    claimed: Isolation,
-    commands: &[Stamped<Op>],
-    alter: fn(&mut Record<Node>),
-) -> Vec<&'static str> {
-    let mutant = Mutant { oracle: MvccOracle::new(Names::servers_and_clients(1, 3)), alter, claimed };
-    let link = sim::LinkProfile { latency_us: (5_000, 15_000), ..sim::LinkProfile::default() };
-    let mut driver = Driver::new(1, config, ClusterConfig { link, ..ClusterConfig::of(4) }, mutant);
-    driver.run_until(commands, 5_000_000);
-    let verdicts = driver.observer.oracle.verdicts(5_000_000).into_iter();
-    verdicts.filter(|verdict| verdict.status == check::Status::Violated).map(|verdict| verdict.property.id).collect()
-}
-
-/// Whether a property is violated at a level under its own name, and when it is passed off as a stronger one.
-fn passed_off(isolation: Isolation, claimed: Isolation, property: &Property) -> [bool; 2] {
-    let config = Config { isolation, begin_us: 300_000, ..Config::default() };
-    [isolation, claimed].map(|claimed| violated(config.clone(), claimed, &[], |_| ()).contains(&property.id))
-}
-
-#[test]
-fn violates_no_dirty_read_when_read_uncommitted_is_called_read_committed() {
-    assert_eq!(passed_off(Isolation::ReadUncommitted, Isolation::ReadCommitted, &DIRTY_READ), [false, true]);
-}
-
-#[test]
-fn violates_no_nonrepeatable_read_when_read_committed_is_called_snapshot() {
-    assert_eq!(passed_off(Isolation::ReadCommitted, Isolation::Snapshot, &NONREPEATABLE_READ), [false, true]);
-}
-
-#[test]
-fn violates_no_phantom_when_read_committed_is_called_snapshot() {
-    assert_eq!(passed_off(Isolation::ReadCommitted, Isolation::Snapshot, &PHANTOM), [false, true]);
-}
-
-#[test]
-fn violates_no_write_skew_when_snapshot_is_called_serializable() {
-    assert_eq!(passed_off(Isolation::Snapshot, Isolation::Serializable, &WRITE_SKEW), [false, true]);
-}
-
-#[test]
-fn violates_serializability_when_snapshot_is_called_serializable() {
-    assert_eq!(passed_off(Isolation::Snapshot, Isolation::Serializable, &SERIALIZABILITY), [false, true]);
-}
-
-/// c1 adds a like.
-fn violated_by_one_transaction(alter: fn(&mut Record<Node>)) -> Vec<&'static str> {
-    let add = Stamped::at(10_000, Command::Request { node: NodeId(1), op: Op::Add("likes".into()) });
-    violated(Config::default(), Isolation::Serializable, &[add], alter)
-}
-
-#[test]
-fn violates_valid_reads_when_a_value_is_made_up() {
-    let in_the_answer = |record: &mut Record<Node>| {
-        if let Event::Deliver { msg: Msg::Answer { ret: Ret::Value(value), .. }, .. } = &mut record.event {
-            *value += 7;
-        }
-    };
-    let in_the_note_too = |record: &mut Record<Node>| {
-        if let Event::Deliver { msg: Msg::Answer { ret: Ret::Value(value @ 0), .. }, .. } = &mut record.event {
-            *value = 7;
-        }
-        for outcome in &mut record.outcomes {
-            if let Outcome::Noted(Note::Read { seen, .. }) = outcome {
-                seen[0].value = 7;
-            }
-        }
-    };
-    assert_eq!(violated_by_one_transaction(in_the_answer), ["valid-reads"]);
-    assert_eq!(violated_by_one_transaction(in_the_note_too), ["valid-reads"]);
-    assert!(violated_by_one_transaction(|_| ()).is_empty());
-}
-
-#[test]
-fn violates_durability_when_the_acknowledged_commit_is_not_on_disk() {
-    let later_commit = |record: &mut Record<Node>| {
-        for outcome in &mut record.outcomes {
-            if let Outcome::Noted(Note::Committed { at, .. }) = outcome {
-                *at += 1;
-            }
-        }
-    };
-    assert_eq!(violated_by_one_transaction(later_commit), ["durability"]);
 }

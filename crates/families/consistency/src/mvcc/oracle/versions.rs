@@ -2,6 +2,9 @@
 
 use std::collections::VecDeque;
 
+use check::Reason;
+use sim::NodeId;
+
 use super::super::{ROWS, Row};
 
 #[derive(Clone, Copy, Debug)]
@@ -12,6 +15,18 @@ pub(super) struct Committed {
     pub at: u64,
     /// The last transaction up to this version that changed whether the row matches a count, or 0.
     pub flipped_by: u64,
+    /// The client that committed it and the step of the commit; none for the initial value.
+    pub origin: Option<(NodeId, u64)>,
+}
+
+impl Committed {
+    /// Adds this version's commit and its client to a reason.
+    pub fn cite(self, reason: Reason) -> Reason {
+        match self.origin {
+            Some((client, step)) => reason.involves([client]).cites([step]),
+            None => reason,
+        }
+    }
 }
 
 /// The versions of each row, oldest first. There is always at least one.
@@ -20,7 +35,7 @@ pub(super) struct Versions([VecDeque<Committed>; ROWS.len()]);
 
 impl Versions {
     pub fn new() -> Self {
-        Self(ROWS.map(|(_, _, value)| [Committed { value, tx: 0, at: 0, flipped_by: 0 }].into()))
+        Self(ROWS.map(|(_, _, value)| [Committed { value, tx: 0, at: 0, flipped_by: 0, origin: None }].into()))
     }
 
     pub fn newest(&self, row: Row) -> Committed {
@@ -34,11 +49,11 @@ impl Versions {
     }
 
     /// Adds a version. Returns whether it changes the row's match.
-    pub fn commit(&mut self, row: Row, value: i64, tx: u64, at: u64) -> bool {
+    pub fn commit(&mut self, row: Row, value: i64, tx: u64, at: u64, origin: (NodeId, u64)) -> bool {
         let before = self.newest(row);
         let flips = (value > 0) != (before.value > 0);
         let flipped_by = if flips { tx } else { before.flipped_by };
-        self.0[usize::from(row)].push_back(Committed { value, tx, at, flipped_by });
+        self.0[usize::from(row)].push_back(Committed { value, tx, at, flipped_by, origin: Some(origin) });
         flips
     }
 
