@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set, bug, cell};
 
 use super::{Cell, Change, Epoch, HashRing, Msg, Note, Op, Ret, Timer, VNODES_MAX, View, WEIGHT_MAX, Why};
 
@@ -36,10 +36,7 @@ pub struct Admin {
 
 impl Actor<HashRing> for Admin {
     fn boot(disk: &Disk<HashRing>, fx: &mut Fx<'_, HashRing>) -> Self {
-        let view = match disk.cell("view") {
-            Some(Cell::View(view)) => view.clone(),
-            _ => View::first(fx.config()),
-        };
+        let view = cell!(disk, Cell::View).cloned().unwrap_or_else(|| View::first(fx.config()));
         let mut admin = Self {
             view,
             known: Map::new(),
@@ -194,7 +191,8 @@ impl Admin {
             self.done.clear();
             fx.note(Note::ChangeStarted { epoch: view.epoch, change });
             self.adopt(view, fx);
-            if fx.config().bugs.new_ring_at_once {
+            if bug!(fx, new_ring_at_once) {
+                // The change ends before any key has been handed over.
                 self.done.extend(self.view.now.weights.keys());
                 self.end_change(fx);
             }

@@ -2,10 +2,9 @@
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId};
 
-use super::{
-    Config, HashRing, KeyOp, Msg, Note, Op, Origin, Ret, Rings, Stored, Timer, Version, View, Why, draw, pass_on,
-};
-use algorithms::client::{self, Job, Workload};
+use super::workload::schedule_operation;
+use super::{HashRing, KeyOp, Msg, Note, Op, Origin, Ret, Rings, Stored, Timer, Version, View, Why, draw, pass_on};
+use algorithms::client::{self, Job};
 
 /// A client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -25,7 +24,7 @@ pub struct Client {
 impl Actor<HashRing> for Client {
     fn boot(_: &Disk<HashRing>, fx: &mut Fx<'_, HashRing>) -> Self {
         let view = View::first(fx.config());
-        workload(fx.config()).arm(Timer::Workload, draw::WORKLOAD, fx);
+        schedule_operation(fx);
         Self {
             requests: client::Client::new(fx.me(), client::session(draw::SESSION, fx)),
             write: None,
@@ -67,16 +66,7 @@ impl Actor<HashRing> for Client {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, HashRing>) {
         match timer {
             Timer::Retry => self.ask_again(fx),
-            Timer::Workload => {
-                let workload = workload(fx.config());
-                workload.arm(Timer::Workload, draw::WORKLOAD, fx);
-                if workload.asks(&self.requests) {
-                    let op = draw_op(self.requests.number(), fx);
-                    if self.requests.submit(None, op) {
-                        self.start_next(fx);
-                    }
-                }
-            }
+            Timer::Workload => self.on_workload_timer(fx),
         }
     }
 
@@ -95,7 +85,7 @@ impl Actor<HashRing> for Client {
 }
 
 impl Client {
-    fn start_next(&mut self, fx: &mut Fx<'_, HashRing>) {
+    pub(super) fn start_next(&mut self, fx: &mut Fx<'_, HashRing>) {
         let Some(origin) = self.requests.start() else { return };
         let Some(Job { op, .. }) = &self.requests.current else { return };
         fx.note(Note::Invoked { origin, op: op.clone() });
@@ -148,23 +138,12 @@ impl Client {
     }
 }
 
-const fn workload(config: &Config) -> Workload {
-    Workload::Closed { every_us: config.workload_us }
-}
-
-fn draw_op(number: u64, fx: &mut Fx<'_, HashRing>) -> KeyOp {
-    let key = Config::key(fx.draw(draw::WORKLOAD, 1, u64::from(fx.config().keys.max(1))) as u32);
-    // Values differ between clients and operations, so that a read tells which write it saw.
-    let value = number as i64 * 10 + i64::from(fx.me().0);
-    if fx.draw(draw::WORKLOAD, 0, 1) == 0 { KeyOp::Put { key, value } } else { KeyOp::Get { key } }
-}
-
 #[cfg(test)]
 mod tests {
     use sim::testing::{Bench, Effects};
 
     use super::super::oracles::some_config;
-    use super::super::{Op, Scheme};
+    use super::super::{Config, Op, Scheme};
     use super::*;
 
     const CLIENT: NodeId = NodeId(4);

@@ -33,6 +33,7 @@ mod rings;
 #[cfg(test)]
 mod scripts;
 mod server;
+mod workload;
 
 pub use lab::{ENTRY, PANES};
 use std::collections::BTreeMap;

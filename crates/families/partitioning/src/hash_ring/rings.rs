@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim::order::sorted_pairs;
-use sim::{Map, NodeId};
+use sim::{Map, NodeId, bug};
 
-use super::{Bugs, Config, Members, Scheme, View};
+use super::{Config, Members, Scheme, View};
 use algorithms::bounded::LastN;
 use algorithms::hashing::{self, HashKind, Modulo, Node, Placement, Rendezvous, Ring, Spot};
 
@@ -35,29 +35,26 @@ impl Table {
         let named = |(node, &weight)| Node::new(name(node), weight);
         let list = hashing::in_order(members.weights.iter().map(named).collect());
         let nodes = in_order(config, members);
-        let Bugs { unsorted_ring, modulo, .. } = config.bugs;
+        if bug!(config, modulo) {
+            // Changing the number of servers changes the owner of most keys.
+            return Self { nodes, place: Place::Modulo(Modulo::new(list, config.hash)) };
+        }
+        if config.scheme == Scheme::Rendezvous {
+            return Self { nodes, place: Place::Rendezvous(Rendezvous::weighted(list, config.hash)) };
+        }
         let spots: Vec<Spot> = members
             .tokens
             .iter()
             .map(|((node, index), &token)| Spot { name: name(node), index: *index, token })
             .collect();
-        let place = if modulo {
-            Place::Modulo(Modulo::new(list, config.hash))
-        } else if config.scheme == Scheme::Rendezvous {
-            Place::Rendezvous(Rendezvous::weighted(list, config.hash))
-        } else {
-            let ring = Ring::with_spots(list, config.hash, members.vnodes, &spots);
-            if unsorted_ring {
-                // As good as any order that a map without order may have: by server, and then by chance.
-                let mut points =
-                    sorted_pairs(ring.points().iter().map(|point| (point.node, point.token.reverse_bits())));
-                points.iter_mut().for_each(|(_, token)| *token = token.reverse_bits());
-                Place::Unsorted(config.hash, points)
-            } else {
-                Place::Ring(ring)
-            }
-        };
-        Self { nodes, place }
+        let ring = Ring::with_spots(list, config.hash, members.vnodes, &spots);
+        if bug!(config, unsorted_ring) {
+            // The points are in an arbitrary order, as in a hash map, so a lookup finds the wrong one or none.
+            let mut points = sorted_pairs(ring.points().iter().map(|point| (point.node, point.token.reverse_bits())));
+            points.iter_mut().for_each(|(_, token)| *token = token.reverse_bits());
+            return Self { nodes, place: Place::Unsorted(config.hash, points) };
+        }
+        Self { nodes, place: Place::Ring(ring) }
     }
 
     /// The same, from whoever had it made before: a hundred nodes that hear of a change want one and the same table.
@@ -125,7 +122,7 @@ thread_local! {
     static TABLES: RefCell<LastN<Made, TABLES_KEPT>> = const { RefCell::new(LastN::new()) };
 }
 
-/// The mistake: the first point in no particular order that does not lie before the key, and nobody when all do.
+/// Walks unsorted points from the first one at or after `token`. Finds no server if there is no such point.
 fn walk_unsorted(points: &[(u32, u32)], token: u32, count: usize) -> Vec<u32> {
     let mut found = Vec::new();
     if let Some(start) = points.iter().position(|&(_, point)| point >= token) {

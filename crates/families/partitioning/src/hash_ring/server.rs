@@ -3,7 +3,7 @@
 use std::ops::Bound;
 
 use algorithms::bounded::keep_last;
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set, bug, cell};
 
 use super::rings::Replicas;
 use super::{Cell, Entry, Epoch, HashRing, Kept, Msg, Note, Op, Origin, Ret, Rings, Stored, Timer, View, Why, pass_on};
@@ -93,14 +93,8 @@ impl Kept {
 
 impl Actor<HashRing> for Server {
     fn boot(disk: &Disk<HashRing>, fx: &mut Fx<'_, HashRing>) -> Self {
-        let view = match disk.cell("view") {
-            Some(Cell::View(view)) => view.clone(),
-            _ => View::first(fx.config()),
-        };
-        let (end, mut kept) = match disk.cell("snapshot") {
-            Some(Cell::Snapshot { end, state }) => (*end, state.clone()),
-            _ => (0, Kept::default()),
-        };
+        let view = cell!(disk, Cell::View).cloned().unwrap_or_else(|| View::first(fx.config()));
+        let (end, mut kept) = cell!(disk, Cell::Snapshot { end, state } => (*end, state.clone())).unwrap_or_default();
         for (position, entry) in (disk.first()..).zip(disk.entries()) {
             if position >= end {
                 kept.apply(entry.clone());
@@ -353,17 +347,18 @@ impl Server {
         if keys.is_empty() {
             return;
         }
-        let dropped: Vec<String> = if fx.config().bugs.drops_before_confirmed {
+        if bug!(fx, drops_before_confirmed) {
+            // The keys are deleted as soon as they are sent, so a lost batch loses them.
             let stays = |key: &str| self.rings.replicas(key).next.contains(&fx.me());
-            keys.iter().map(|(key, _)| key).filter(|key| !stays(key)).cloned().collect()
-        } else {
-            Vec::new()
-        };
-        // What goes may not be on this disk yet; the new replica acknowledges what is on its own.
-        fx.send(to, Msg::Batch { epoch: self.view.epoch, number, keys });
-        for key in dropped {
-            self.log(Entry::Drop(key), fx);
+            let dropped: Vec<String> = keys.iter().map(|(key, _)| key).filter(|key| !stays(key)).cloned().collect();
+            fx.send(to, Msg::Batch { epoch: self.view.epoch, number, keys });
+            for key in dropped {
+                self.log(Entry::Drop(key), fx);
+            }
+            return;
         }
+        // The batch need not be on this disk yet: the new replica acknowledges it once it is on its own.
+        fx.send(to, Msg::Batch { epoch: self.view.epoch, number, keys });
     }
 
     /// Whether keys move and it is one of those who had them; it may be that all stay with it.

@@ -215,7 +215,7 @@ impl Lab for HashRingLab {
             }
             match world.node(id) {
                 None => {}
-                Some(HashRing::Server(server)) => dress_server(server, node),
+                Some(HashRing::Server(server)) => decorate_server(server, node),
                 Some(HashRing::Client(client)) => {
                     node.role = "client".into();
                     node.label =
@@ -281,7 +281,7 @@ impl Lab for HashRingLab {
     }
 
     fn narrate(record: &Record<HashRing>, names: &Names) -> Narration {
-        Narration::new(words::tell(record, names))
+        words::narrate(record, names)
     }
 
     fn metrics(oracle: &HashRingOracle) -> Vec<u64> {
@@ -314,7 +314,7 @@ fn places(servers: usize, clients: usize) -> Vec<layout::Point> {
     places
 }
 
-fn dress_server(server: &Server, node: &mut view::Node) {
+fn decorate_server(server: &Server, node: &mut view::Node) {
     node.role = "server".into();
     let count = |count: usize, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
     node.label = format!("{} stored", server.kept.keys.len());

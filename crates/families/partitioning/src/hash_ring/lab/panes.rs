@@ -108,7 +108,7 @@ pub(super) fn placements(look: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pa
     let join = last.is_none() || ask.arg("compare") == Some("join");
     let (what, sides) = match last.filter(|_| !join) {
         Some((before, after, change)) => {
-            (words::change(change, names), [membership(config, before), membership(config, after)])
+            (words::change_heading(change, names), [membership(config, before), membership(config, after)])
         }
         None => {
             let now = membership(config, &newest_view(world).now);
@@ -127,7 +127,7 @@ pub(super) fn placements(look: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pa
         0 => String::new(),
         least => format!(" A balanced placement moves {} (dashed).", grouped(least as usize)),
     };
-    let mut what = Item::new(format!("{}: keys that move, of {}.{due}", sentence(&what), grouped(KEYS)));
+    let mut what = Item::new(format!("{what}: keys that move, of {}.{due}", grouped(KEYS)));
     if last.is_some() {
         let (title, value) =
             if join { ("Compare the last change", "last") } else { ("Compare one more server", "join") };
@@ -142,14 +142,6 @@ pub(super) fn placements(look: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pa
     let note = "“Most loaded” is relative to the fair share. Jump hashing can only add or remove its last bucket, so that is what is counted here. Jump and modulo ignore weights.";
     let blocks = [Block::text([what]), Block::Table(table), Block::text([Item::new(note).pattern(Pattern::Faint)])];
     Pane { pending, ..Pane::of(blocks) }
-}
-
-/// The words as the beginning of a sentence; names of nodes stay as they are.
-fn sentence(words: &str) -> String {
-    match words.strip_prefix("all ") {
-        Some(rest) => format!("All {rest}"),
-        None => words.to_owned(),
-    }
 }
 
 /// A way to place keys, and what comes of it; until that is counted, that it is.

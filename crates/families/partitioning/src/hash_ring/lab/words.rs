@@ -35,6 +35,15 @@ pub fn change(change: &Change, names: &Names) -> String {
     }
 }
 
+/// A change of the ring, at the start of a line.
+pub fn change_heading(change: &Change, names: &Names) -> String {
+    let mut text = self::change(change, names);
+    if matches!(change, Change::Vnodes(_)) {
+        text[..1].make_ascii_uppercase();
+    }
+    text
+}
+
 const fn refusal(why: Why) -> &'static str {
     match why {
         Why::NotAClient => "only clients read and write",
@@ -45,101 +54,95 @@ const fn refusal(why: Why) -> &'static str {
     }
 }
 
-/// A step that boots a node, delivers a message, runs a timer or handles a request.
-pub fn tell(record: &Record<HashRing>, names: &Names) -> (String, Weight) {
-    told(
-        record,
-        names,
-        |note, me| Some(tell_note(note, me, names)),
-        |me| match &record.event {
-            Event::Boot(_) => (format!("{me} boots"), Weight::Routine),
-            Event::Timer { timer, .. } => {
-                let what = match timer {
-                    Timer::Retry => "resends what is unanswered",
-                    Timer::Workload => "has no new request",
-                };
-                (format!("{me} {what}"), Weight::Routine)
-            }
-            Event::Deliver { id, msg } => tell_delivery(names.of(id.from), me, msg),
-            Event::Command(Command::Request { op, .. }) => {
-                let answer = record.outcomes.iter().find_map(|outcome| match outcome {
-                    Outcome::Replied { ret: Ret::Refused(why), .. } => Some(format!("is refused: {}", refusal(*why))),
-                    Outcome::Replied { ret: Ret::PassedOn, .. } => Some("is forwarded to the administrator".to_owned()),
-                    Outcome::Refused(_) => Some("gets no answer: the node is down".to_owned()),
-                    _ => None,
-                });
-                let asked = sim::Named::name(op);
-                let answer = answer.unwrap_or_else(|| "waits in line".into());
-                (format!("Request {asked} to {me} {answer}"), Weight::Event)
-            }
-            _ => (String::new(), Weight::Routine),
-        },
-    )
+/// Narrates a boot, a delivery, a timer or a request.
+pub fn narrate(record: &Record<HashRing>, names: &Names) -> Narration {
+    let me = actor(record, names);
+    from_notes(record, |note| narrate_note(note, me, names)).unwrap_or_else(|| match &record.event {
+        Event::Boot(_) => routine("boots"),
+        Event::Timer { timer: Timer::Retry, .. } => routine("resends what is unanswered"),
+        Event::Timer { timer: Timer::Workload, .. } => routine("has no new request"),
+        Event::Deliver { id, msg } => narrate_delivery(names.of(id.from), me, msg),
+        Event::Command(Command::Request { op, .. }) => narrate_request(record, op.name(), me),
+        _ => routine("").no_subject(),
+    })
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+fn narrate_request(record: &Record<HashRing>, op: &str, me: &str) -> Narration {
+    let request = |result: &str| event(format!("Request {op} to {me} {result}")).no_subject();
+    let answered = record.outcomes.iter().find_map(|outcome| match outcome {
+        Outcome::Replied { ret: Ret::Refused(why), .. } => Some(request("is refused").because(refusal(*why))),
+        Outcome::Replied { ret: Ret::PassedOn, .. } => Some(request("is forwarded to the administrator")),
+        Outcome::Refused(_) => Some(request("gets no answer").because("the node is down")),
+        _ => None,
+    });
+    answered.unwrap_or_else(|| request("waits in line"))
+}
+
+fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {
     match note {
         Note::Invoked { op: KeyOp::Put { key, value }, .. } => {
-            (format!("{me} writes {key}={value}, after asking for the newest version"), Weight::Event)
+            event(format!("writes {key}={value}, after asking for the newest version"))
         }
-        Note::Invoked { op: KeyOp::Get { key }, .. } => (format!("{me} reads {key}"), Weight::Event),
+        Note::Invoked { op: KeyOp::Get { key }, .. } => event(format!("reads {key}")).plural(format!("read {key}")),
         Note::Answered { op, stored, .. } => {
-            let value = stored.map(|stored| stored.value);
-            (format!("{me} gets its answer: {}", answer(op, value)), Weight::Event)
+            event("gets its answer").plural("get their answers").because(answer(op, stored.map(|stored| stored.value)))
         }
-        Note::Retried { server } => (format!("{me} retries at {}", names.of(*server)), Weight::Event),
-        Note::NobodyToAsk { key } => (format!("{me} finds no owner for {key}"), Weight::Milestone),
-        Note::ReadMoving { key } => (
-            format!("{me} serves a read of {key}, which is moving: it asks the old and the new replicas"),
-            Weight::Event,
-        ),
+        Note::Retried { server } => {
+            let server = names.of(*server);
+            event(format!("retries at {server}")).plural(format!("retry at {server}"))
+        }
+        Note::NobodyToAsk { key } => milestone(format!("finds no owner for {key}")),
+        Note::ReadMoving { key } => {
+            event(format!("serves a read of {key}, which is moving")).because("it asks the old and the new replicas")
+        }
         Note::HintKept { replica, key } => {
-            (format!("{me} keeps a hint for {}, which does not answer: {key}", names.of(*replica)), Weight::Event)
+            let hint = format!("a hint for {}, which does not answer", names.of(*replica));
+            event(format!("keeps {hint}")).plural(format!("keep {hint}")).because(key)
         }
         Note::HintDelivered { replica, key } => {
-            (format!("{} has {key} now, and {me} deletes the hint", names.of(*replica)), Weight::Event)
+            event(format!("has {key} now, and {me} deletes the hint")).by(names.of(*replica))
         }
         Note::ChangeStarted { epoch, change } => {
-            let what = self::change(change, names);
-            (format!("{me} starts epoch {epoch}, in which keys move: {what}"), Weight::Milestone)
+            milestone(format!("starts epoch {epoch}, in which keys move")).because(self::change(change, names))
         }
-        Note::ChangeEnded { epoch } => {
-            let why = "the old servers have handed over their keys, and only the new ring counts";
-            (format!("{me} starts epoch {epoch}: {why}"), Weight::Milestone)
+        Note::ChangeEnded { epoch } => milestone(format!("starts epoch {epoch}"))
+            .because("the old servers have handed over their keys, and only the new ring counts"),
+        Note::ChangeRefused { why } => event("refuses a change").because(refusal(*why)),
+        Note::HandOffStarted { keys: count } => {
+            let keys = keys(*count);
+            event(format!("starts to hand over {keys}")).plural(format!("start to hand over {keys} each"))
         }
-        Note::ChangeRefused { why } => (format!("{me} refuses a change: {}", refusal(*why)), Weight::Event),
-        Note::HandOffStarted { keys: count } => (format!("{me} starts to hand over {}", keys(*count)), Weight::Event),
-        Note::HandOffResumed => (format!("{me} is back and resumes its hand-off"), Weight::Event),
-        Note::HandOffDone => (format!("{me} has handed over every key that moves"), Weight::Event),
+        Note::HandOffResumed => event("is back and resumes its hand-off").plural("are back and resume their hand-offs"),
+        Note::HandOffDone => {
+            event("has handed over every key that moves").plural("have handed over every key that moves")
+        }
         Note::BatchStored { keys: count, from } => {
-            (format!("{me} stores {} that {} hands over", keys(*count), names.of(*from)), Weight::Event)
+            let batch = format!("{} that {} hands over", keys(*count), names.of(*from));
+            event(format!("stores {batch}")).plural(format!("each store {batch}"))
         }
-        Note::Dropped { keys: count } => {
-            (format!("{me} deletes {}: others hold what it held", keys(*count)), Weight::Event)
-        }
+        Note::Dropped { keys: count } => event(format!("deletes {}", keys(*count))).because("others hold what it held"),
     }
 }
 
-fn tell_delivery(from: &str, me: &str, msg: &Msg) -> (String, Weight) {
-    let text = match msg {
-        Msg::Read { key, .. } => format!("{from} asks {me} for {key}"),
-        Msg::ReadReply { .. } => format!("{from} answers {me}’s read with what a read quorum has"),
-        Msg::Write { key, stored, .. } => format!("{from} asks {me} to store {key}={}", stored.value),
-        Msg::WriteReply { .. } => format!("{from} tells {me} that a write quorum has stored it"),
-        Msg::NotMine { .. } => format!("{from} tells {me} that it does not own the key"),
-        Msg::Fetch { key, .. } => format!("{from} asks {me} for its version of {key}"),
-        Msg::Fetched { .. } => format!("{me} receives {from}’s version"),
-        Msg::Store { key, stored, .. } => format!("{me} stores {key}={} for {from}", stored.value),
-        Msg::Acked { .. } => format!("{from} acknowledges the write to {me}"),
-        Msg::Hint { key, .. } => format!("{me} receives {key}, a hint that {from} kept for it"),
-        Msg::HintAcked { key, .. } => format!("{from} tells {me} that it already has {key}"),
-        Msg::Batch { .. } => format!("{me} ignores a batch from {from}, which is in another epoch"),
-        Msg::BatchAcked { .. } => format!("{from} tells {me} that it has stored a batch"),
-        Msg::HandedOver { .. } => format!("{from} tells {me} that its hand-off is done"),
-        Msg::Membership(view) => format!("{me} learns of epoch {}", view.epoch),
-        Msg::MembershipKnown { epoch } => format!("{from} tells {me} that it knows epoch {epoch}"),
-        Msg::WhichMembership => format!("{from} asks {me} for the membership"),
-        Msg::ChangeRequest(_) => format!("{from} forwards a change to {me}"),
-    };
-    (text, Weight::Routine)
+fn narrate_delivery(from: &str, me: &str, msg: &Msg) -> Narration {
+    match msg {
+        Msg::Read { key, .. } => routine(format!("asks {me} for {key}")).by(from),
+        Msg::ReadReply { .. } => routine(format!("answers {me}’s read with what a read quorum has")).by(from),
+        Msg::Write { key, stored, .. } => routine(format!("asks {me} to store {key}={}", stored.value)).by(from),
+        Msg::WriteReply { .. } => routine(format!("tells {me} that a write quorum has stored it")).by(from),
+        Msg::NotMine { .. } => routine(format!("tells {me} that it does not own the key")).by(from),
+        Msg::Fetch { key, .. } => routine(format!("asks {me} for its version of {key}")).by(from),
+        Msg::Fetched { .. } => routine(format!("receives {from}’s version")),
+        Msg::Store { key, stored, .. } => routine(format!("stores {key}={} for {from}", stored.value)),
+        Msg::Acked { .. } => routine(format!("acknowledges the write to {me}")).by(from),
+        Msg::Hint { key, .. } => routine(format!("receives {key}, a hint that {from} kept for it")),
+        Msg::HintAcked { key, .. } => routine(format!("tells {me} that it already has {key}")).by(from),
+        Msg::Batch { .. } => routine(format!("ignores a batch from {from}, which is in another epoch")),
+        Msg::BatchAcked { .. } => routine(format!("tells {me} that it has stored a batch")).by(from),
+        Msg::HandedOver { .. } => routine(format!("tells {me} that its hand-off is done")).by(from),
+        Msg::Membership(view) => routine(format!("learns of epoch {}", view.epoch)),
+        Msg::MembershipKnown { epoch } => routine(format!("tells {me} that it knows epoch {epoch}")).by(from),
+        Msg::WhichMembership => routine(format!("asks {me} for the membership")).by(from),
+        Msg::ChangeRequest(_) => routine(format!("forwards a change to {me}")).by(from),
+    }
 }

@@ -111,13 +111,14 @@ impl Observer<HashRing> for HashRingOracle {
     fn observe(&mut self, record: &Record<HashRing>, world: &World<HashRing>) {
         let at = At::of(record);
         self.board.observe(at);
+        self.writes.observe(record);
         for (node, note) in record.noted() {
             self.writes.noted(&mut self.board, at, note);
             self.placement.noted(&mut self.board, at, node, note, world);
             self.moves.noted(&mut self.board, at, node, note);
             self.follow(at, node, note, world);
         }
-        self.writes.observe(record);
+
         self.moves.observe(&mut self.board, at, record, world);
     }
 }
@@ -134,12 +135,8 @@ impl Oracle<HashRing> for HashRingOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

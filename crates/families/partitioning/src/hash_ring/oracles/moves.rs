@@ -108,7 +108,7 @@ impl Moves {
                 // The deadline starts over under the new settings.
                 board.meet(&HAND_OFF_COMPLETES);
             }
-            self.look(board, at, premise);
+            self.update_deadline(board, at, premise, participants(world));
         } else if late {
             self.arrive(world);
             if self.owed.is_empty() {
@@ -130,17 +130,33 @@ impl Moves {
         }
     }
 
-    /// `premise` is the bound, or the reason why there is none.
-    fn look(&self, board: &mut Board, at: At, premise: Result<u64, &'static str>) {
+    /// `premise` is the bound, or the reason why there is none. A missed deadline involves `senders` and the new replicas.
+    fn update_deadline(
+        &self,
+        board: &mut Board,
+        at: At,
+        premise: Result<u64, &'static str>,
+        senders: impl IntoIterator<Item = NodeId>,
+    ) {
         if !self.moving && self.owed.is_empty() {
             return board.meet(&HAND_OFF_COMPLETES);
         }
         let missing = if self.moving { "keys are still on the move" } else { "keys have not arrived" };
         match premise {
-            Ok(bound_us) => board.wait(&HAND_OFF_COMPLETES, at, bound_us, "everything has been working", missing),
+            Ok(bound_us) => {
+                let nodes = senders.into_iter().chain(self.owed.iter().map(|&(_, node)| node));
+                board.wait_for(&HAND_OFF_COMPLETES, at, bound_us, "everything has been working", missing, nodes);
+            }
             Err(why) => board.excuse(&HAND_OFF_COMPLETES, why),
         }
     }
+}
+
+/// The administrator, and the old members while it waits for their hand-offs.
+fn participants(world: &World<HashRing>) -> impl Iterator<Item = NodeId> {
+    let admin = world.config().admin();
+    let changing = world.node(admin).and_then(HashRing::admin).filter(|admin| admin.view.next.is_some());
+    changing.into_iter().flat_map(|admin| admin.view.now.weights.keys().copied()).chain([admin])
 }
 
 /// The time for a few retries, and for one server to hand over the keys that it has, four to a batch.
@@ -190,7 +206,7 @@ mod tests {
         assert_eq!(hand_off(&board, 0), Status::Met);
         let started = Note::ChangeStarted { epoch: 1, change: Change::Vnodes(9) };
         moves.noted(&mut board, at(1_000), NodeId(5), &started);
-        moves.look(&mut board, at(1_000), Ok(BOUND_US));
+        moves.update_deadline(&mut board, at(1_000), Ok(BOUND_US), []);
         assert_eq!(hand_off(&board, BOUND_US + 1_000), Status::Pending);
         assert_eq!(hand_off(&board, BOUND_US + 1_001), Status::Violated);
         let mut late = board.clone();
@@ -200,7 +216,7 @@ mod tests {
         let (mut ended, mut in_time) = (moves.clone(), board.clone());
         ended.noted(&mut in_time, at(2_000), NodeId(5), &Note::ChangeEnded { epoch: 2 });
         assert_eq!(hand_off(&in_time, 2 * BOUND_US), Status::Met);
-        moves.look(&mut board, at(3_000), Err("a link is cut"));
+        moves.update_deadline(&mut board, at(3_000), Err("a link is cut"), []);
         assert_eq!(hand_off(&board, 2 * BOUND_US), Status::Pending);
     }
 
@@ -214,12 +230,13 @@ mod tests {
                 moves.noted(&mut board, at(1_000), NodeId(5), &note);
             }
             moves.settle(|key, _| key == "k1" || arrived);
-            moves.look(&mut board, at(1_000), Ok(BOUND_US));
+            moves.update_deadline(&mut board, at(1_000), Ok(BOUND_US), []);
             board
         };
         let lost = ended(false, false);
         assert_eq!(lost.status(&HAND_OFF_COMPLETES, BOUND_US + 1_000), Status::Pending);
         assert_eq!(lost.status(&HAND_OFF_COMPLETES, BOUND_US + 1_001), Status::Violated);
+        assert_eq!(lost.citations(&HAND_OFF_COMPLETES, BOUND_US + 1_001).unwrap().involved, [NodeId(3)]);
         // Where somebody who had them was down they may come later, or never.
         for (impaired, arrived) in [(false, true), (true, false)] {
             assert_eq!(ended(impaired, arrived).status(&HAND_OFF_COMPLETES, 2 * BOUND_US), Status::Met);

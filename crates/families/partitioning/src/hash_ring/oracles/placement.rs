@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use check::{At, Board, Names, Property};
+use check::{At, Board, Names, Property, Reason};
 use sim::{Map, NodeId, Set, World};
 
 use super::{Config, HashRing, Note};
@@ -34,13 +34,15 @@ pub(super) struct Placed {
     keys: Rc<BTreeSet<String>>,
     asked: u64,
     changes: u64,
+    /// The step in which the latest change of the ring started.
+    change_step: Option<u64>,
 }
 
 impl Placed {
     pub(super) fn new(config: &Config) -> Self {
         let mut keys = BTreeSet::new();
         keys.extend((1..=config.keys).map(Config::key));
-        Self { keys: Rc::new(keys), asked: 0, changes: 0 }
+        Self { keys: Rc::new(keys), asked: 0, changes: 0, change_step: None }
     }
 
     pub(super) fn noted(&mut self, board: &mut Board, at: At, node: NodeId, note: &Note, world: &World<HashRing>) {
@@ -49,36 +51,56 @@ impl Placed {
             Note::Invoked { op, .. } => {
                 if let Some(client) = world.node(node).and_then(HashRing::client) {
                     let replicas = client.rings.now().replicas(op.key(), config.replicas);
-                    self.asked_for(board, at, op.key(), &replicas, config);
+                    self.asked_for(board, at, node, op.key(), &replicas, config);
                 }
             }
             Note::Answered { op: KeyOp::Put { key, .. }, stored: Some(stored), .. } => {
-                self.acknowledged(board, at, key, *stored, world);
+                self.acknowledged(board, at, node, key, *stored, world);
             }
             _ => {}
         }
     }
 
     /// A client asks for a key that these servers hold, as far as it knows.
-    fn asked_for(&mut self, board: &mut Board, at: At, key: &str, replicas: &[NodeId], config: &Config) {
+    fn asked_for(
+        &mut self,
+        board: &mut Board,
+        at: At,
+        client: NodeId,
+        key: &str,
+        replicas: &[NodeId],
+        config: &Config,
+    ) {
         self.asked += 1;
         if !self.keys.contains(key) {
             Rc::make_mut(&mut self.keys).insert(key.to_owned());
         }
         let distinct: Set<NodeId> = replicas.iter().copied().collect();
         if replicas.is_empty() {
-            board.violate(&EVERY_KEY_HAS_AN_OWNER, at, |_| {
-                format!("no server owns {key}: behind the last point of the ring there is nothing")
+            board.violate_with(&EVERY_KEY_HAS_AN_OWNER, at, |_| {
+                Reason::new(format!("no server owns {key}: behind the last point of the ring there is nothing"))
+                    .blames([client])
+                    .cites(self.change_step)
             });
         } else if distinct.len() < config.replicas as usize {
-            board.violate(&DISTINCT_REPLICAS, at, |names| {
-                format!("{key} has to be on {} servers, but is on {}", config.replicas, names.list(replicas))
+            board.violate_with(&DISTINCT_REPLICAS, at, |names| {
+                let text =
+                    format!("{key} has to be on {} servers, but is on {}", config.replicas, names.list(replicas));
+                Reason::new(text).blames([client]).involves(distinct).cites(self.change_step)
             });
         }
     }
 
     /// A client hears that a write is done: how many servers have it, or something newer?
-    fn acknowledged(&self, board: &mut Board, at: At, key: &str, stored: Stored, world: &World<HashRing>) {
+    fn acknowledged(
+        &self,
+        board: &mut Board,
+        at: At,
+        client: NodeId,
+        key: &str,
+        stored: Stored,
+        world: &World<HashRing>,
+    ) {
         let config = world.config();
         let servers = world.node_ids().filter(|&node| config.is_server(node));
         // What is on the disk of a machine that is down counts, and nobody can look there.
@@ -87,15 +109,26 @@ impl Placed {
             known.is_none_or(|known| known.is_some_and(|known| known.version >= stored.version))
         };
         let holders: Vec<NodeId> = servers.filter(has).collect();
-        Self::is_on(board, at, (key, stored.value), &holders, config);
+        self.check_write_quorum(board, at, client, (key, stored.value), &holders, config);
     }
 
-    fn is_on(board: &mut Board, at: At, (key, value): (&str, i64), holders: &[NodeId], config: &Config) {
+    fn check_write_quorum(
+        &self,
+        board: &mut Board,
+        at: At,
+        client: NodeId,
+        (key, value): (&str, i64),
+        holders: &[NodeId],
+        config: &Config,
+    ) {
         let needed = config.write_quorum.min(config.replicas);
         if holders.len() < needed as usize {
-            board.violate(&DISTINCT_REPLICAS, at, |names| {
+            board.violate_with(&DISTINCT_REPLICAS, at, |names| {
                 let who = names.list(holders);
-                format!("{key}={value} is acknowledged, which takes {needed} servers, and {who} has it")
+                Reason::new(format!("{key}={value} is acknowledged, which takes {needed} servers, and {who} has it"))
+                    .involves([client])
+                    .involves(holders.iter().copied())
+                    .cites(self.change_step)
             });
         }
     }
@@ -103,6 +136,7 @@ impl Placed {
     /// A change of the members starts.
     pub(super) fn change(&mut self, board: &mut Board, at: At, view: &View, config: &Config) {
         self.changes += 1;
+        self.change_step = Some(at.step);
         let Some(next) = &view.next else { return };
         let turns = Turns::of(&view.now, next);
         let rings = Rings::new(config, view);
@@ -113,7 +147,13 @@ impl Placed {
             let own = points.next().and_then(|next| virtual_node(points.now(), key).zip(virtual_node(next, key)));
             let stays = own.is_some_and(|(now, next)| now == next);
             if let Some(moved) = moved_for_nothing(&replicas.now, &replicas.next, &turns, stays) {
-                board.violate(&MINIMAL_MOVEMENT, at, |names| moved.words(key, &turns.all(), names));
+                board.violate_with(&MINIMAL_MOVEMENT, at, |names| {
+                    // Every node computes the same placement, so none of them is singled out.
+                    Reason::new(moved.words(key, &turns.all(), names))
+                        .involves([config.admin()])
+                        .involves(turns.all())
+                        .involves(moved.now.iter().chain(moved.next).copied())
+                });
             }
         }
     }
@@ -197,6 +237,7 @@ mod tests {
     use super::super::{some_board, some_config};
     use super::*;
 
+    const CLIENT: NodeId = NodeId(4);
     const AT: At = At { step: 7, time_us: 7_000 };
 
     fn nodes(numbers: &[u32]) -> Vec<NodeId> {
@@ -208,7 +249,7 @@ mod tests {
         let config = some_config();
         let asked_for = |replicas: &[u32]| {
             let mut board = some_board();
-            Placed::new(&config).asked_for(&mut board, AT, "x", &nodes(replicas), &config);
+            Placed::new(&config).asked_for(&mut board, AT, CLIENT, "x", &nodes(replicas), &config);
             board
         };
         assert!(!asked_for(&[0, 1, 2]).violated());
@@ -223,7 +264,7 @@ mod tests {
         let config = some_config();
         let is_on = |holders: &[u32]| {
             let mut board = some_board();
-            Placed::is_on(&mut board, AT, ("x", 7), &nodes(holders), &config);
+            Placed::new(&config).check_write_quorum(&mut board, AT, CLIENT, ("x", 7), &nodes(holders), &config);
             board
         };
         assert!(!is_on(&[0, 3]).violated());

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use check::{At, Board, Property};
-use sim::{Command, Event, Map, Record};
+use check::{At, Board, Property, Reason};
+use sim::{Command, Event, Map, NodeId, Outcome, Record, Write};
 
 use super::{Config, HashRing, Note};
-use crate::hash_ring::{KeyOp, Origin, Version};
+use crate::hash_ring::{Entry, KeyOp, Origin, Version};
 
 /// Whatever moves: an operation that starts after a write was acknowledged finds that write or a newer one. It
 /// is promised as long as read and write quorums overlap.
@@ -16,8 +16,16 @@ pub const ACKNOWLEDGED_WRITES: Property = Property::always(
     "No acknowledged write is lost",
 );
 
-/// An acknowledged write: its version and value.
-type Acked = (Version, i64);
+/// An acknowledged write.
+#[derive(Clone, Copy, Debug)]
+struct Acked {
+    version: Version,
+    value: i64,
+    /// The step in which the client got the acknowledgment.
+    step: u64,
+    /// The last server that has deleted the key since, and the step.
+    deletion: Option<(NodeId, u64)>,
+}
 
 /// The state of the oracle.
 #[derive(Clone, Debug)]
@@ -28,6 +36,10 @@ pub(super) struct Writes {
     acked: BTreeMap<String, Acked>,
     /// What operations that are open have to find at least.
     open: Map<Origin, Option<Acked>>,
+    /// The sender of the message that the current step delivers.
+    sender: Option<NodeId>,
+    /// The step in which the latest change of the ring started.
+    change_step: Option<u64>,
     asked: u64,
     answered: u64,
 }
@@ -38,6 +50,8 @@ impl Writes {
             overlap: config.read_quorum + config.write_quorum > config.replicas,
             acked: BTreeMap::new(),
             open: Map::new(),
+            sender: None,
+            change_step: None,
             asked: 0,
             answered: 0,
         }
@@ -57,8 +71,8 @@ impl Writes {
                 let Some(floor) = self.open.remove(origin) else { return };
                 self.answered += 1;
                 let found = stored.map(|stored| (stored.version, stored.value));
-                if let Some((wanted, value)) = floor
-                    && found.is_none_or(|(version, _)| version < wanted)
+                if let Some(acked) = floor
+                    && found.is_none_or(|(version, _)| version < acked.version)
                 {
                     let reason = |_: &check::Names| {
                         let what = match (op, found) {
@@ -66,27 +80,44 @@ impl Writes {
                             (KeyOp::Get { .. }, Some((_, old))) => format!("a read that started later found {old}"),
                             (KeyOp::Put { value, .. }, _) => format!("a later write of {value} counts as older"),
                         };
-                        format!("{}={value} was acknowledged, and {what}", op.key())
+                        let deletion = self.acked.get(op.key()).and_then(|newest| newest.deletion);
+                        Reason::new(format!("{}={} was acknowledged, and {what}", op.key(), acked.value))
+                            .involves([acked.version.origin.client, origin.client])
+                            .involves(self.sender)
+                            .involves(deletion.map(|(server, _)| server))
+                            .cites([acked.step])
+                            .cites(self.change_step)
+                            .cites(deletion.map(|(_, step)| step))
                     };
                     if self.overlap {
-                        board.violate(&ACKNOWLEDGED_WRITES, at, reason);
+                        board.violate_with(&ACKNOWLEDGED_WRITES, at, reason);
                     } else {
-                        board.concede(&ACKNOWLEDGED_WRITES, at, "read and write quorums do not overlap", reason);
+                        board.concede_with(&ACKNOWLEDGED_WRITES, at, "read and write quorums do not overlap", reason);
                     }
                 }
                 if let (KeyOp::Put { key, .. }, Some((version, value))) = (op, found) {
-                    let newest = self.acked.entry(key.clone()).or_insert((version, value));
-                    if newest.0 < version {
-                        *newest = (version, value);
+                    let acked = Acked { version, value, step: at.step, deletion: None };
+                    let newest = self.acked.entry(key.clone()).or_insert(acked);
+                    if newest.version < version {
+                        *newest = acked;
                     }
                 }
             }
+            Note::ChangeStarted { .. } => self.change_step = Some(at.step),
             _ => {}
         }
     }
 
-    /// What a client that is gone had asked for will never be answered.
+    /// Tracks senders and deletions, and forgets the open operations of a client that is gone.
     pub(super) fn observe(&mut self, record: &Record<HashRing>) {
+        self.sender = if let Event::Deliver { id, .. } = record.event { Some(id.from) } else { None };
+        for outcome in &record.outcomes {
+            if let Outcome::Wrote { write: Write::Append(Entry::Drop(key)), .. } = outcome
+                && let Some(acked) = self.acked.get_mut(key)
+            {
+                acked.deletion = record.event.node().map(|server| (server, record.step));
+            }
+        }
         if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
             self.open.retain(|origin, _| origin.client != node);
         }
@@ -103,8 +134,6 @@ impl Writes {
 
 #[cfg(test)]
 mod tests {
-    use sim::NodeId;
-
     use super::super::{some_board, some_config};
     use super::*;
     use crate::hash_ring::Stored;
@@ -130,7 +159,7 @@ mod tests {
     }
 
     /// The board after these notes.
-    fn told(writes: &mut Writes, notes: &[Note]) -> Board {
+    fn board_after(writes: &mut Writes, notes: &[Note]) -> Board {
         let mut board = some_board();
         for (step, note) in (1..).zip(notes) {
             writes.noted(&mut board, at(step), note);
@@ -151,8 +180,8 @@ mod tests {
         let notes =
             [invoked(1, put(1)), answered(1, put(1), stored(5, 1, 1)), invoked(2, op.clone()), answered(2, op, answer)];
         let mut writes = Writes::new(&some_config());
-        assert!(!told(&mut writes, &notes[..3]).violated());
-        told(&mut Writes::new(&some_config()), &notes)
+        assert!(!board_after(&mut writes, &notes[..3]).violated());
+        board_after(&mut Writes::new(&some_config()), &notes)
     }
 
     #[test]
@@ -163,6 +192,8 @@ mod tests {
             let board = after_a_write(get(), old);
             let reason = &board.evidence(&ACKNOWLEDGED_WRITES).unwrap().reason;
             assert!(reason.contains("x=1 was acknowledged"), "{reason}");
+            let citations = board.citations(&ACKNOWLEDGED_WRITES, 0).unwrap();
+            assert_eq!((citations.involved, citations.steps), (vec![origin(1).client], vec![2]));
         }
     }
 
@@ -176,7 +207,7 @@ mod tests {
     fn what_was_not_acknowledged_before_may_be_missed() {
         let notes =
             [invoked(2, get()), invoked(1, put(1)), answered(1, put(1), stored(1, 1, 1)), answered(2, get(), None)];
-        assert!(!told(&mut Writes::new(&some_config()), &notes).violated());
+        assert!(!board_after(&mut Writes::new(&some_config()), &notes).violated());
     }
 
     #[test]
@@ -184,7 +215,7 @@ mod tests {
         let mut writes = Writes::new(&Config { read_quorum: 1, ..some_config() });
         let notes =
             [invoked(1, put(1)), answered(1, put(1), stored(5, 1, 1)), invoked(2, get()), answered(2, get(), None)];
-        let board = told(&mut writes, &notes);
+        let board = board_after(&mut writes, &notes);
         assert_eq!(board.suspension(&ACKNOWLEDGED_WRITES), Some("read and write quorums do not overlap"));
         assert!(!board.violated() && writes.basis().contains("do not overlap"));
     }
