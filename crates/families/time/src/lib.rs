@@ -11,5 +11,12 @@ pub mod physical_clocks;
 
 pub mod global_transaction_clock;
 
-#[cfg(test)]
-mod mutant;
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[
+        &clocks::ENTRY,
+        &vector_clocks::ENTRY,
+        &physical_clocks::ENTRY,
+        &global_transaction_clock::ENTRY,
+    ]);
+}

@@ -1,11 +1,15 @@
 //! Four clocks side by side, as a lab: the same events stamped by wall, Lamport, vector and hybrid logical clocks.
 
 use crate::clocks::{
-    Bugs, By, ClocksOracle, Config, EventId, EventKind, Msg, Note, Op, Process, Ret, Stamp, WALL_AT_START_US, machine,
+    Bugs, By, ClocksMetrics, ClocksOracle, Config, EventId, EventKind, Msg, Note, Op, Process, Ret, Stamp,
+    WALL_AT_START_US, machine,
 };
 use algorithms::clocks::{Order, VectorClock};
 use lab::prelude::*;
 use view::lens::space_time;
+
+const N1: NodeId = NodeId(0);
+const N2: NodeId = NodeId(1);
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
 
@@ -27,7 +31,7 @@ static INFO: LabInfo = LabInfo {
         "Ask, and look at the clocks.",
         "n1’s wall clock is ahead and n2’s behind. Let n1 ask n2: by the wall clocks the answer comes before its question.",
     ),
-    actions: &[action("Let n1 ask n2", || vec![cmd::request("n1", Op::Send(NodeId(1)))])],
+    actions: &[action("Let n1 ask n2", || vec![cmd::request("n1", Op::Send(N2))])],
     hints: &[
         hint(
             Trigger::Given("send"),
@@ -66,9 +70,9 @@ static INFO: LabInfo = LabInfo {
     ],
     params: &[
         NODES,
-        params::number("skew-ms", "Maximum initial clock offset", 60, (0, 10_000), "ms"),
-        params::number("max-offset-ms", "Assumed maximum clock offset", 400, (0, 60_000), "ms"),
-        live(params::number("act-every-ms", "Event interval (0 = off)", 150, (0, 60_000), "ms")),
+        param(Config::SKEW_MS),
+        param(Config::MAX_OFFSET_MS),
+        param(Config::ACT_EVERY_MS),
         LATENCY.by_default_range(5, 60),
         DISTANCE,
     ],
@@ -76,14 +80,12 @@ static INFO: LabInfo = LabInfo {
         op("local", "Local event", "An event at the process, without a message."),
         op("send", "Send a question", "The process asks another process, which answers.").with(&[node("To", "n2")]),
     ],
-    metrics: &["events", "messages-received", "verdicts", "concurrent-verdicts", "wall-clock-reversals"],
+    metrics: ClocksMetrics::IDS,
     speed: 0.05,
     roles: None,
     picture: Picture::SpaceTime,
     showcase: Showcase {
-        commands: || {
-            vec![cmd::request("n1", Op::Send(NodeId(1))).at_ms(300), cmd::request("n3", Op::Send(NodeId(0))).at_ms(500)]
-        },
+        commands: || vec![cmd::request("n1", Op::Send(N2)).at_ms(300), cmd::request("n3", Op::Send(N1)).at_ms(500)],
         from_us: 250_000,
         until_us: 900_000,
         still_us: 320_000,
@@ -183,7 +185,7 @@ impl Lab for ClocksLab {
     }
 
     fn metrics(oracle: &ClocksOracle) -> Vec<u64> {
-        oracle.counts().to_vec()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Process>) -> u64 {
@@ -331,3 +333,5 @@ fn clocks_text(stamp: &Stamp, names: &Names) -> String {
 
 #[cfg(test)]
 mod reworded;
+#[cfg(test)]
+mod tests;

@@ -15,15 +15,16 @@
 
 mod lab;
 mod oracle;
+mod workload;
 
 pub use lab::{ENTRY, PANES};
-use sim::{Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, RequestId};
+use sim::{Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, RequestId, bug};
 
 use algorithms::clocks::{Hybrid, HybridClock, LamportClock, Order, VectorClock};
 
 pub use oracle::{
-    CLOCK_CONDITION, CONCURRENT_SEEN, ClocksOracle, EXACT_VERDICTS, HYBRID_BOUNDS, HYBRID_CARRIED, NO_REVERSAL,
-    VECTOR_CHARACTERIZES, WALL_REVERSED,
+    CLOCK_CONDITION, CONCURRENT_SEEN, ClocksMetrics, ClocksOracle, EXACT_VERDICTS, HYBRID_BOUNDS, HYBRID_CARRIED,
+    NO_REVERSAL, VECTOR_CHARACTERIZES, WALL_REVERSED,
 };
 
 /// What wall clocks show when a run begins, so that none has to show less than nothing.
@@ -32,22 +33,17 @@ pub const WALL_AT_START_US: u64 = 100_000_000;
 /// Processes are numbered by their machine, plus this many for each process that it had before.
 pub(crate) const STRIDE: u32 = 4_096;
 
-/// What the draws of a process are for.
-const DRAW_PAUSE: u32 = 1;
-const DRAW_KIND: u32 = 2;
-const DRAW_PEER: u32 = 3;
-
 /// What all processes know from the start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub struct Config {
     /// How far wall clocks are off from the start, at most, in µs.
-    #[param("skew-ms")]
+    #[param("skew-ms", title = "Maximum initial clock offset", default = 60, bounds = 0..=10_000)]
     pub skew_us: u64,
     /// By how much any two wall clocks may differ, in µs: what a hybrid clock relies on.
-    #[param("max-offset-ms")]
+    #[param("max-offset-ms", title = "Assumed maximum clock offset", default = 400, bounds = 0..=60_000)]
     pub offset_max_us: u64,
     /// Each process does something about this often of its own accord, in µs; 0 for never.
-    #[param("act-every-ms")]
+    #[param("act-every-ms", title = "Event interval (0 = off)", default = 150, bounds = 0..=60_000, live)]
     pub act_us: u64,
     /// The mistakes to make.
     pub bugs: Bugs,
@@ -252,9 +248,8 @@ impl Process {
         (WALL_AT_START_US + fx.wall_us()).saturating_add_signed(fx.config().offset_us(fx.me()))
     }
 
-    /// Something happens, and every clock takes note of it.
-    fn happen(&mut self, kind: EventKind, attached: Option<&Stamp>, fx: &mut Fx<'_, Self>) -> Stamp {
-        let bugs = &fx.config().bugs;
+    /// Advances every clock for an event. `attached` is the stamp of the message that the event receives.
+    fn record_event(&mut self, kind: EventKind, attached: Option<&Stamp>, fx: &mut Fx<'_, Self>) -> Stamp {
         let wall_us = Self::wall_us(fx);
         self.events += 1;
         self.wall_us = wall_us;
@@ -265,14 +260,15 @@ impl Process {
                 self.hybrid.tick(wall_us);
             }
             Some(attached) => {
-                if bugs.merge_without_max {
+                if bug!(fx, merge_without_max) {
+                    // The process forgets everything that the sender did not know.
                     self.lamport = attached.lamport;
                     self.vector = attached.vector.clone();
                 } else {
                     self.lamport = self.lamport.max(attached.lamport);
                     self.vector.merge(&attached.vector);
                 }
-                if !bugs.no_tick_on_receive {
+                if !bug!(fx, no_tick_on_receive) {
                     self.lamport.tick();
                     self.vector.tick(self.me);
                 }
@@ -291,27 +287,32 @@ impl Process {
     }
 
     fn ask(&mut self, peer: NodeId, fx: &mut Fx<'_, Self>) -> Stamp {
-        let stamp = self.happen(EventKind::Sent(peer), None, fx);
+        let stamp = self.record_event(EventKind::Sent(peer), None, fx);
         fx.send(peer, Msg::Question { stamp: stamp.clone() });
         stamp
     }
 
-    /// Says how two events stand to each other.
+    /// Compares two events by their vector clocks.
     fn compare(first: &Stamp, second: &Stamp, answer: bool, fx: &mut Fx<'_, Self>) -> Order {
-        let bugs = &fx.config().bugs;
-        let by = if bugs.wall_clock_order { By::Wall } else { By::Vector };
-        let said = match (by, first.vector.compare(&second.vector)) {
-            (By::Wall, _) => Order::total(&first.wall_us, &second.wall_us),
-            (By::Vector, Order::Equal) if bugs.equal_is_before => Order::Before,
-            (By::Vector, Order::After | Order::Equal) if bugs.concurrent_unless_before => Order::Concurrent,
-            (By::Vector, order) => order,
-        };
+        let (mut said, mut by) = (first.vector.compare(&second.vector), By::Vector);
+        if bug!(fx, wall_clock_order) {
+            // Skewed wall clocks can put an effect before its cause.
+            (said, by) = (Order::total(&first.wall_us, &second.wall_us), By::Wall);
+        }
+        if bug!(fx, equal_is_before) && said == Order::Equal {
+            // A duplicate counts as a newer event.
+            said = Order::Before;
+        }
+        if bug!(fx, concurrent_unless_before) && said != Order::Before {
+            // A later event looks like a conflict.
+            said = Order::Concurrent;
+        }
         fx.note(Note::Compared { first: first.clone(), second: second.clone(), said, by, answer });
         said
     }
 
-    /// Of what it hears it keeps the newest.
-    fn hear(&mut self, stamp: &Stamp, fx: &mut Fx<'_, Self>) {
+    /// Keeps the newest of the events that other processes have sent.
+    fn track_newest(&mut self, stamp: &Stamp, fx: &mut Fx<'_, Self>) {
         let Some(known) = &self.newest else {
             self.newest = Some(stamp.clone());
             return;
@@ -324,14 +325,6 @@ impl Process {
                 self.conflicts += 1;
                 self.newest = Some(stamp.clone());
             }
-        }
-    }
-
-    fn schedule_next_action(fx: &mut Fx<'_, Self>) {
-        let act_us = fx.config().act_us;
-        if act_us > 0 {
-            let after_us = fx.draw(DRAW_PAUSE, act_us / 2, act_us + act_us / 2);
-            fx.set_timer(Timer::Act, after_us.max(1));
         }
     }
 }
@@ -367,11 +360,11 @@ impl Protocol for Process {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
         let (Msg::Question { stamp } | Msg::Answer { stamp, .. }) = &msg;
-        self.happen(EventKind::Received(stamp.event), Some(stamp), fx);
-        self.hear(stamp, fx);
+        self.record_event(EventKind::Received(stamp.event), Some(stamp), fx);
+        self.track_newest(stamp, fx);
         match msg {
             Msg::Question { stamp: question } => {
-                let stamp = self.happen(EventKind::Sent(from), None, fx);
+                let stamp = self.record_event(EventKind::Sent(from), None, fx);
                 fx.send(from, Msg::Answer { stamp, question });
             }
             Msg::Answer { stamp, question } => {
@@ -382,23 +375,13 @@ impl Protocol for Process {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
-            Timer::Act => {
-                let peers: Vec<NodeId> = fx.peers().collect();
-                // One in three is an event of its own.
-                if peers.is_empty() || fx.draw(DRAW_KIND, 1, 3) == 1 {
-                    self.happen(EventKind::Local, None, fx);
-                } else {
-                    let peer = peers[fx.draw(DRAW_PEER, 0, peers.len() as u64 - 1) as usize];
-                    self.ask(peer, fx);
-                }
-                Self::schedule_next_action(fx);
-            }
+            Timer::Act => self.on_workload_timer(fx),
         }
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Self>) {
         let ret = match op {
-            Op::Local => Ret::Done(self.happen(EventKind::Local, None, fx).event),
+            Op::Local => Ret::Done(self.record_event(EventKind::Local, None, fx).event),
             Op::Send(peer) if peer == fx.me() => Ret::ToItself,
             Op::Send(peer) => Ret::Done(self.ask(peer, fx).event),
         };

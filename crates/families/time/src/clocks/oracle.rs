@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict, span};
-use sim::{Event, Map, NodeId, Observer, Record, Set, World};
+use sim::{Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{By, Config, EventId, EventKind, Msg, Note, Process, Stamp, WALL_AT_START_US};
 use algorithms::clocks::{Order, VectorClock};
@@ -81,6 +81,21 @@ struct Known {
     wall_max_us: u64,
 }
 
+/// The metrics of the clocks lab.
+#[derive(Clone, Copy, Debug, Default, Metrics)]
+pub struct ClocksMetrics {
+    /// Events at all processes.
+    pub events: u64,
+    /// Events that received a message.
+    pub messages_received: u64,
+    /// Comparisons of two events.
+    pub verdicts: u64,
+    /// Comparisons of concurrent events.
+    pub concurrent_verdicts: u64,
+    /// Effects with an earlier wall clock than their cause.
+    pub wall_clock_reversals: u64,
+}
+
 /// All oracles of the clocks.
 #[derive(Clone, Debug)]
 pub struct ClocksOracle {
@@ -88,12 +103,7 @@ pub struct ClocksOracle {
     offset_max_us: u64,
     known: Map<EventId, Rc<Known>>,
     newest: Map<NodeId, Rc<Known>>,
-    /// Events, messages received, comparisons, those of concurrent events, wall clocks that ran backwards.
-    events: u64,
-    received: u64,
-    compared: u64,
-    concurrent: u64,
-    reversed: u64,
+    counts: ClocksMetrics,
     unknown: u64,
     /// Some wall clock was further off than a hybrid clock can rely on.
     off: bool,
@@ -131,30 +141,25 @@ impl ClocksOracle {
             offset_max_us: config.offset_max_us,
             known: Map::new(),
             newest: Map::new(),
-            events: 0,
-            received: 0,
-            compared: 0,
-            concurrent: 0,
-            reversed: 0,
+            counts: ClocksMetrics::default(),
             unknown: 0,
             off: false,
         }
     }
 
-    /// Events, messages received, comparisons, comparisons of concurrent events, effects with an earlier wall clock
-    /// than their causes.
+    /// The metrics so far.
     #[must_use]
-    pub const fn counts(&self) -> [u64; 5] {
-        [self.events, self.received, self.compared, self.concurrent, self.reversed]
+    pub const fn metrics(&self) -> ClocksMetrics {
+        self.counts
     }
 
     fn happened(&mut self, at: At, stamp: &Stamp, kind: EventKind) {
-        self.events += 1;
+        self.counts.events += 1;
         let me = stamp.event.process;
         let previous = self.newest.get(&me).cloned();
         let source = match kind {
             EventKind::Received(sent) => {
-                self.received += 1;
+                self.counts.messages_received += 1;
                 let source = self.known.get(&sent).cloned();
                 self.unknown += u64::from(source.is_none());
                 source
@@ -180,7 +185,8 @@ impl ClocksOracle {
             wall_max_us = wall_max_us.max(stamp.hybrid.wall_us);
         }
         self.judge_hybrid(at, stamp, wall_max_us);
-        let known = Rc::new(Known { serial: self.events, step: at.step, stamp: stamp.clone(), truth, wall_max_us });
+        let known =
+            Rc::new(Known { serial: self.counts.events, step: at.step, stamp: stamp.clone(), truth, wall_max_us });
         self.newest.insert(me, Rc::clone(&known));
         self.known.insert(stamp.event, known);
     }
@@ -207,7 +213,7 @@ impl ClocksOracle {
             });
         }
         if cause.wall_us > effect.wall_us {
-            self.reversed += 1;
+            self.counts.wall_clock_reversals += 1;
             self.board.see(&WALL_REVERSED, at, |_| {
                 let early = span(cause.wall_us - effect.wall_us);
                 format!("{} follows {}, and its wall clock shows {early} less", name(second), name(first))
@@ -272,7 +278,7 @@ impl ClocksOracle {
     }
 
     fn compared(&mut self, at: At, node: NodeId, first: EventId, second: EventId, said: Order, by: By) {
-        self.compared += 1;
+        self.counts.verdicts += 1;
         let (Some(a), Some(b)) = (self.known.get(&first), self.known.get(&second)) else {
             self.unknown += 1;
             return;
@@ -282,7 +288,7 @@ impl ClocksOracle {
             Reason::new(text).blames([node]).involves([first.machine().0, second.machine().0]).cites([a.step, b.step])
         };
         if order == Order::Concurrent {
-            self.concurrent += 1;
+            self.counts.concurrent_verdicts += 1;
             self.board.see(&CONCURRENT_SEEN, at, |_| format!("{} and {}", name(first), name(second)));
         }
         if matches!((order, said), (Order::Before, Order::After) | (Order::After, Order::Before)) {
@@ -329,7 +335,7 @@ impl ClocksOracle {
         for node in world.node_ids() {
             needed.extend(world.node(node).and_then(|process| process.newest.as_ref()).map(|stamp| stamp.event));
         }
-        let from = self.events.saturating_sub(KEPT_MAX as u64);
+        let from = self.counts.events.saturating_sub(KEPT_MAX as u64);
         self.known.retain(|event, known| known.serial > from || needed.contains(event));
     }
 }
@@ -361,10 +367,10 @@ impl Observer<Process> for ClocksOracle {
 
 impl Oracle<Process> for ClocksOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        let events = || format!("{} events checked", self.events);
+        let events = || format!("{} events checked", self.counts.events);
         let compared = || match self.unknown {
-            0 => format!("{} verdicts checked", self.compared),
-            unknown => format!("{} verdicts checked, {unknown} not known any more", self.compared),
+            0 => format!("{} verdicts checked", self.counts.verdicts),
+            unknown => format!("{} verdicts checked, {unknown} not known any more", self.counts.verdicts),
         };
         self.board.verdicts(now_us, |property| match *property {
             CLOCK_CONDITION | VECTOR_CHARACTERIZES | HYBRID_BOUNDS => events(),

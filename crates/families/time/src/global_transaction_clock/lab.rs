@@ -1,11 +1,13 @@
 //! The global transaction clock, as a lab.
 
 #[cfg(test)]
+mod oracle_tests;
+#[cfg(test)]
 mod tests;
 
 use lab::prelude::*;
 
-use super::oracle::{METRICS, OrderOracle, delivery_us};
+use super::oracle::{OrderMetrics, OrderOracle, delivery_us};
 use super::{Bugs, Config, Msg, Node, Note, Numbered, Op, Store, Timer, Tx, panes};
 
 /// The lab's line in the catalogue.
@@ -74,9 +76,9 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::NO_REPLAY),
     ],
     params: &[
-        params::number("replicas", "Replicas", 3, (2, 5), ""),
-        live(params::number("transaction-every-ms", "Transaction interval (0 = off)", 600, (0, 60_000), "ms")),
-        params::number("retry-ms", "Retry and heartbeat interval", 250, (20, 10_000), "ms"),
+        param(Config::REPLICAS),
+        param(Config::TRANSACTION_EVERY_MS),
+        param(Config::RETRY_MS),
         LATENCY.by_default_range(30, 50),
         DISK_SYNC,
         DISTANCE,
@@ -88,7 +90,7 @@ static INFO: LabInfo = LabInfo {
         op("withdraw", "Withdraw", "This replica submits a withdrawal. It has no effect if the balance is too low.")
             .with(&[ops::number("Amount", 500, (1, 999))]),
     ],
-    metrics: &METRICS,
+    metrics: OrderMetrics::IDS,
     speed: 0.08,
     showcase: Showcase {
         commands: || vec![cmd::request("n1", Op::Deposit(100)).at_ms(1_100)],
@@ -123,9 +125,10 @@ impl Lab for SequencerLab {
         };
         let layout = places.iter().chain(&[(130, 320)]).map(|&(x, y)| layout::Point { x, y }).collect();
         let bound_us = delivery_us(run.range_us(&LATENCY).1, run.range_us(&DISK_SYNC).1, config.retry_us);
+        let oracle = OrderOracle::new(names.clone(), config.sequencer());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, bound_us + SPARE_US),
-            ..Setup::new(names.clone(), config, OrderOracle::new(names), layout)
+            ..Setup::new(names, config, oracle, layout)
         }
     }
 
@@ -172,26 +175,11 @@ impl Lab for SequencerLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => match msg {
-                Msg::Submit(_) => format!("{me} ignores a retry from {}: it already has a number", names.of(id.from)),
-                Msg::Ordered(entry) => format!("{me} discards #{}", entry.number),
-                Msg::Heartbeat(number) => format!("{me} hears that seq is at #{number}"),
-                Msg::Fetch(number) => format!("{me} sends {} everything after #{number}", names.of(id.from)),
-                Msg::Replay(_) | Msg::Snapshot(_) => format!("{me} is already up to date"),
-            },
-            Event::Timer { timer: Timer::Heartbeat, .. } => format!("{me} announces its latest number"),
-            Event::Timer { timer: Timer::Retry, .. } => format!("{me} asks for a number again"),
-            Event::Timer { .. } => format!("{me} has no new transaction"),
-            _ => format!("{me} is not a replica: start transactions at n1"),
-        };
-        let note = |note: &Note, me: &str| Some(tell_note(note, me, names));
-        Narration::new(told(record, names, note, |me| (otherwise(me), Weight::Routine))).counted(OTHER)
+        from_notes(record, |note| narrate_note(note, names)).unwrap_or_else(|| narrate_event(record, names))
     }
 
     fn metrics(oracle: &OrderOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -208,27 +196,49 @@ pub(super) fn hue_of(tx: Tx) -> Option<u32> {
     hue(u64::from(tx.origin.0) + 1)
 }
 
-fn tell_note(note: &Note, me: &str, names: &Names) -> (String, Weight) {
+/// Narrates a step that has no notes.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    match &record.event {
+        Event::Boot(_) => routine("starts"),
+        Event::Deliver { id, msg } => match msg {
+            Msg::Submit(_) => {
+                routine(format!("ignores a retry from {}", names.of(id.from))).because("it already has a number")
+            }
+            Msg::Ordered(entry) => routine(format!("discards #{}", entry.number)),
+            Msg::Heartbeat(number) => routine(format!("hears that seq is at #{number}")),
+            Msg::Fetch(number) => routine(format!("sends {} everything after #{number}", names.of(id.from))),
+            Msg::Replay(_) | Msg::Snapshot(_) => routine("is already up to date"),
+        },
+        Event::Timer { timer: Timer::Heartbeat, .. } => routine("announces its latest number"),
+        Event::Timer { timer: Timer::Retry, .. } => routine("asks for a number again"),
+        Event::Timer { .. } => routine("has no new transaction"),
+        _ => routine("is not a replica").because("start transactions at n1"),
+    }
+}
+
+fn narrate_note(note: &Note, names: &Names) -> Narration {
     match *note {
-        Note::Submitted(tx) => (format!("{me} gets a request for {}", tx.op.phrase()), Weight::Event),
-        Note::Rejected => (format!("{me} rejects a transaction: its queue is full"), Weight::Event),
-        Note::Stalled(tx) => (format!("{me} still cannot apply {} and retries", tx.op.phrase()), Weight::Milestone),
+        Note::Submitted(tx) => {
+            let op = tx.op.phrase();
+            event(format!("gets a request for {op}")).plural(format!("each get a request for {op}"))
+        }
+        Note::Rejected => event("rejects a transaction").because("its queue is full"),
+        Note::Stalled(tx) => milestone(format!("still cannot apply {} and retries", tx.op.phrase())),
         Note::Sequenced(Numbered { number, tx }) => {
-            (format!("{me} gives #{number} to {} from {}", tx.op.phrase(), names.of(tx.origin)), Weight::Event)
+            event(format!("gives #{number} to {} from {}", tx.op.phrase(), names.of(tx.origin)))
         }
-        Note::Recovered(number) => {
-            (format!("{me} reads its log: the next number is #{}", number + 1), Weight::Milestone)
-        }
-        Note::HeldBack { number, missing } => {
-            (format!("{me} holds #{number} back until it has #{missing}"), Weight::Event)
-        }
+        Note::Recovered(number) => milestone("reads its log").because(format!("the next number is #{}", number + 1)),
+        Note::HeldBack { number, missing } => event(format!("holds #{number} back until it has #{missing}"))
+            .plural(format!("hold #{number} back until they have #{missing}")),
         Note::Applied { entry: Numbered { number, tx }, balance, .. } => {
-            (format!("{me} applies #{number}, {}, and has ${balance}", tx.op.phrase()), Weight::Event)
+            let op = tx.op.phrase();
+            event(format!("applies #{number}, {op}, and has ${balance}"))
+                .plural(format!("apply #{number}, {op}, and have ${balance}"))
         }
         Note::CaughtUp { to, snapshot: true, .. } => {
-            (format!("{me} is too far behind for the log and installs a snapshot at #{to}"), Weight::Milestone)
+            milestone(format!("is too far behind for the log and installs a snapshot at #{to}"))
         }
-        Note::CaughtUp { from, to, .. } if from == to => (format!("{me} has nothing to replay"), Weight::Routine),
-        Note::CaughtUp { to, .. } => (format!("{me} replays the log up to #{to}"), Weight::Milestone),
+        Note::CaughtUp { from, to, .. } if from == to => routine("has nothing to replay"),
+        Note::CaughtUp { to, .. } => milestone(format!("replays the log up to #{to}")),
     }
 }

@@ -16,8 +16,10 @@ mod oracle;
 mod panes;
 mod replica;
 mod sequencer;
+mod workload;
 
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Variants};
+use algorithms::bounded::LastN;
+use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Variants, cell};
 
 pub use lab::{ENTRY, PANES};
 use replica::Replica;
@@ -30,13 +32,13 @@ const LOG_MAX: usize = 32;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Replicas", default = 3, bounds = 2..=5)]
     replicas: u32,
     /// About how often each replica starts a transaction by itself; 0 for never.
-    #[param("transaction-every-ms")]
+    #[param("transaction-every-ms", title = "Transaction interval (0 = off)", default = 600, bounds = 0..=60_000, live)]
     workload_us: u64,
     /// The time between retries, and between heartbeats.
-    #[param("retry-ms")]
+    #[param("retry-ms", title = "Retry and heartbeat interval", default = 250, bounds = 20..=10_000)]
     retry_us: u64,
     bugs: Bugs,
 }
@@ -130,12 +132,12 @@ struct Ledger {
     count: u64,
     /// The id of each origin's latest transaction.
     latest: Map<NodeId, u64>,
-    log: Vec<Numbered>,
+    log: LastN<Numbered, LOG_MAX>,
 }
 
 impl Default for Ledger {
     fn default() -> Self {
-        Self { balance: OPENING_BALANCE, number: 0, count: 0, latest: Map::new(), log: Vec::new() }
+        Self { balance: OPENING_BALANCE, number: 0, count: 0, latest: Map::new(), log: LastN::new() }
     }
 }
 
@@ -149,9 +151,6 @@ impl Ledger {
         self.number = self.number.max(entry.number);
         self.count += 1;
         self.latest.insert(entry.tx.origin, entry.tx.id);
-        if self.log.len() == LOG_MAX {
-            self.log.remove(0);
-        }
         self.log.push(entry);
     }
 }
@@ -168,7 +167,7 @@ struct Store {
 
 impl Store {
     fn on(disk: &Disk<Node>) -> Self {
-        disk.cell("store").map(|Cell::Store(store)| store.clone()).unwrap_or_default()
+        cell!(disk, Cell::Store).cloned().unwrap_or_default()
     }
 }
 

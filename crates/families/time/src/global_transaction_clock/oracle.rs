@@ -2,37 +2,34 @@
 
 use algorithms::bounded::keep_last;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Outcome, Record, World, Write};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write};
 
 use super::replica::QUEUE_MAX;
 use super::{Cell, Ledger, Msg, Node, Note, Numbered, Tx};
 
-const TOTAL_ORDER: Property =
+pub(super) const TOTAL_ORDER: Property =
     Property::always("total-order", "Total Order", "All replicas apply the same transactions in the same order");
-const UNIQUE: Property =
+pub(super) const UNIQUE: Property =
     Property::always("unique-numbers", "Unique Numbers", "The sequencer never gives one number to two transactions");
-const INTEGRITY: Property = Property::always("integrity", "Integrity", "No transaction is applied twice");
+pub(super) const INTEGRITY: Property = Property::always("integrity", "Integrity", "No transaction is applied twice");
 const BALANCE: Property = Property::always(
     "same-balance",
     "Same Balance",
     "Replicas that have applied the same transactions store the same balance",
 );
-const DELIVERY: Property = Property::eventually(
+pub(super) const DELIVERY: Property = Property::eventually(
     "eventual-delivery",
     "Eventual Delivery",
     "Replicas that reach the sequencer apply every transaction that it has numbered or that they have queued",
 );
-const REPLAY: Property = Property::sometimes("replay", "Replay", "A replica catches up from the sequencer's log");
-const OUTAGE: Property = Property::sometimes(
+pub(super) const REPLAY: Property =
+    Property::sometimes("replay", "Replay", "A replica catches up from the sequencer's log");
+pub(super) const OUTAGE: Property = Property::sometimes(
     "single-point-of-failure",
     "Single Point of Failure",
     "Every replica is up, and a transaction waits because the sequencer is down",
 );
-
-/// `applied`, `held-back` and `replayed` count a transaction at each replica.
-pub(super) const METRICS: [&str; 7] =
-    ["submitted", "sequenced", "applied", "held-back", "replayed", "snapshots", "rejected"];
 
 /// Only the latest positions and numbers are compared.
 const KEPT: usize = 128;
@@ -50,9 +47,11 @@ pub(super) fn delivery_us(way_us: u64, sync_us: u64, retry_us: u64) -> u64 {
     SLACK_US.max((QUEUE_MAX as u64 + 2) * one_us) + 4 * retry_us
 }
 
-#[derive(Clone, Copy, Debug, Default)]
-struct Counts {
+/// `applied`, `held_back` and `replayed` count a transaction at each replica.
+#[derive(Clone, Copy, Debug, Default, Metrics)]
+pub(super) struct OrderMetrics {
     submitted: u64,
+    sequenced: u64,
     applied: u64,
     held_back: u64,
     replayed: u64,
@@ -60,48 +59,73 @@ struct Counts {
     rejected: u64,
 }
 
+/// The first time that a node announced or applied a transaction.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sighting {
+    node: NodeId,
+    pub tx: Tx,
+    step: u64,
+}
+
+/// The first balance that was stored for a position.
+#[derive(Clone, Copy, Debug)]
+struct StoredBalance {
+    node: NodeId,
+    balance: i64,
+    step: u64,
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct OrderOracle {
     board: Board,
     backlogs: Backlogs,
+    sequencer: NodeId,
+    /// The step in which the sequencer last crashed.
+    crash_step: Option<u64>,
     /// For each position: who reached it first, and with which transaction.
-    pub order: Map<u64, (NodeId, Tx)>,
-    numbers: Map<u64, Tx>,
+    pub order: Map<u64, Sighting>,
+    numbers: Map<u64, Sighting>,
     /// For each position: who stored it first, and with which balance.
-    balances: Map<u64, (NodeId, i64)>,
+    balances: Map<u64, StoredBalance>,
     /// The position that each replica stored last.
     stored: Map<NodeId, u64>,
     /// The replicas that work and reach the sequencer.
     connected: Vec<NodeId>,
     /// Each node's newest transaction when the current wait began.
     awaited: Vec<Tx>,
-    since_us: u64,
-    counts: Counts,
+    since: At,
+    counts: OrderMetrics,
 }
 
 fn describe(tx: Tx, names: &Names) -> String {
     format!("{} from {}", tx.op.phrase(), names.of(tx.origin))
 }
 
+/// The steps in which a transaction was given a number.
+fn steps_of(numbers: &Map<u64, Sighting>, tx: Tx) -> impl Iterator<Item = u64> + Clone {
+    numbers.values().filter(move |given| given.tx == tx).map(|given| given.step)
+}
+
 impl OrderOracle {
-    pub fn new(names: Names) -> Self {
+    pub fn new(names: Names, sequencer: NodeId) -> Self {
         Self {
             board: Board::new(&[TOTAL_ORDER, UNIQUE, INTEGRITY, DELIVERY, REPLAY, OUTAGE, BALANCE], names),
             backlogs: Backlogs::default(),
+            sequencer,
+            crash_step: None,
             order: Map::new(),
             numbers: Map::new(),
             balances: Map::new(),
             stored: Map::new(),
             connected: Vec::new(),
             awaited: Vec::new(),
-            since_us: 0,
-            counts: Counts::default(),
+            since: At { step: 0, time_us: 0 },
+            counts: OrderMetrics::default(),
         }
     }
 
-    pub fn metrics(&self) -> Vec<u64> {
-        let Counts { submitted, applied, held_back, replayed, snapshots, rejected } = self.counts;
-        vec![submitted, self.sequenced(), applied, held_back, replayed, snapshots, rejected]
+    pub fn metrics(&self) -> OrderMetrics {
+        OrderMetrics { sequenced: self.sequenced(), ..self.counts }
     }
 
     fn sequenced(&self) -> u64 {
@@ -109,36 +133,73 @@ impl OrderOracle {
     }
 
     fn numbered(&mut self, at: At, Numbered { number, tx }: Numbered) {
-        if let Some(other) = self.numbers.insert(number, tx).filter(|&other| other != tx) {
-            self.board.violate(&UNIQUE, at, |names| {
-                format!("seq gives #{number} to {}, but gave it to {}", describe(tx, names), describe(other, names))
+        let sighting = Sighting { node: self.sequencer, tx, step: at.step };
+        let first = self.numbers.entry(number).or_insert(sighting);
+        if first.tx != tx {
+            self.board.violate_with(&UNIQUE, at, |names| {
+                let (this, that) = (describe(tx, names), describe(first.tx, names));
+                Reason::new(format!("seq gives #{number} to {this}, but gave it to {that}"))
+                    .blames([self.sequencer])
+                    .involves([tx.origin, first.tx.origin])
+                    .cites([first.step])
+                    .cites(self.crash_step)
             });
+            *first = sighting;
         }
         keep_last(&mut self.numbers, KEPT);
     }
 
     fn applied(&mut self, at: At, node: NodeId, position: u64, tx: Tx) {
+        let sighting = Sighting { node, tx, step: at.step };
         match self.order.get(&position) {
-            Some(&(first, other)) if other != tx => self.board.violate(&TOTAL_ORDER, at, |names| {
-                let (this, that) = (describe(tx, names), describe(other, names));
-                format!(
-                    "at position {position}, {} applies {this}, but {} applied {that}",
-                    names.of(node),
-                    names.of(first)
-                )
-            }),
+            Some(&first) if first.tx != tx => self.violate_total_order(at, position, first, sighting),
             Some(_) => {}
             None => {
+                let earlier = self.order.values().find(|other| other.tx == tx).copied();
                 // Once replicas disagree, one transaction at two positions is no proof of a repeat.
-                if self.board.evidence(&TOTAL_ORDER).is_none() && self.order.values().any(|&(_, other)| other == tx) {
-                    self.board.violate(&INTEGRITY, at, |names| {
-                        format!("{} applies {} a second time", names.of(node), describe(tx, names))
-                    });
+                if self.board.evidence(&TOTAL_ORDER).is_none()
+                    && let Some(first) = earlier
+                {
+                    self.violate_integrity(at, node, first);
                 }
-                self.order.insert(position, (node, tx));
+                self.order.insert(position, sighting);
                 keep_last(&mut self.order, KEPT);
             }
         }
+    }
+
+    /// Blames the sequencer if it has reused a number, and otherwise the replica that departs from its order.
+    fn violate_total_order(&mut self, at: At, position: u64, first: Sighting, second: Sighting) {
+        let reused = self.board.evidence(&UNIQUE).is_some();
+        self.board.violate_with(&TOTAL_ORDER, at, |names| {
+            let (this, that) = (describe(second.tx, names), describe(first.tx, names));
+            let (here, there) = (names.of(second.node), names.of(first.node));
+            let reason =
+                Reason::new(format!("at position {position}, {here} applies {this}, but {there} applied {that}"))
+                    .involves([first.node, second.node])
+                    .cites([first.step]);
+            match self.numbers.get(&position) {
+                None => reason,
+                Some(given) if reused => reason.blames([given.node]).cites([given.step]).cites(self.crash_step),
+                Some(given) => {
+                    let departing = [first, second].into_iter().filter(|applied| applied.tx != given.tx);
+                    reason.blames(departing.map(|applied| applied.node)).cites([given.step])
+                }
+            }
+        });
+    }
+
+    /// Blames the sequencer if it has numbered the transaction twice, and otherwise the replica.
+    fn violate_integrity(&mut self, at: At, node: NodeId, first: Sighting) {
+        self.board.violate_with(&INTEGRITY, at, |names| {
+            let numbered = steps_of(&self.numbers, first.tx);
+            let at_fault = if numbered.clone().count() > 1 { self.sequencer } else { node };
+            Reason::new(format!("{} applies {} a second time", names.of(node), describe(first.tx, names)))
+                .blames([at_fault])
+                .involves([node, first.tx.origin])
+                .cites([first.step])
+                .cites(numbered)
+        });
     }
 
     /// Checks a ledger that a replica writes to its disk, whether it comes from transactions or from a snapshot.
@@ -148,12 +209,16 @@ impl OrderOracle {
         for (position, entry) in positions.zip(&ledger.log).filter(|&(position, _)| position > before) {
             self.applied(at, node, position, entry.tx);
         }
-        let (first, balance) = *self.balances.entry(ledger.count).or_insert((node, ledger.balance));
+        let stored = StoredBalance { node, balance: ledger.balance, step: at.step };
+        let StoredBalance { node: first, balance, step } = *self.balances.entry(ledger.count).or_insert(stored);
         keep_last(&mut self.balances, KEPT);
         if balance != ledger.balance && self.board.evidence(&TOTAL_ORDER).is_none() {
-            self.board.violate(&BALANCE, at, |names| {
+            self.board.violate_with(&BALANCE, at, |names| {
                 let (this, that) = (names.of(node), names.of(first));
-                format!("at position {}, {this} stores ${}, but {that} stored ${balance}", ledger.count, ledger.balance)
+                let (position, differing) = (ledger.count, ledger.balance);
+                Reason::new(format!("at position {position}, {this} stores ${differing}, but {that} stored ${balance}"))
+                    .involves([node, first])
+                    .cites([step])
             });
         }
     }
@@ -182,7 +247,7 @@ impl OrderOracle {
             self.awaited.clear();
         }
         let store = |id| world.node(id).map(Node::store);
-        let numbered = store(hub).and_then(|store| store.ledger.log.last()).map(|entry| entry.tx);
+        let numbered = store(hub).and_then(|store| store.ledger.log.back()).map(|entry| entry.tx);
         let mut newest = connected.iter().filter_map(|&id| store(id)?.newest).chain(numbered);
         let who_lacks = |tx| connected.iter().copied().find(|&id| store(id).is_some_and(|it| !it.ledger.has(tx)));
         self.await_delivery(at, delivery_us(bounds.way_us, bounds.sync_us, config.retry_us), &mut newest, &who_lacks);
@@ -226,19 +291,18 @@ impl OrderOracle {
         self.awaited.retain(|&tx| who_lacks(tx).is_some());
         if self.awaited.is_empty() {
             self.board.meet(&DELIVERY);
-            self.since_us = at.time_us;
+            self.since = at;
             self.awaited.extend(newest.filter(|&tx| who_lacks(tx).is_some()));
         }
         let Some((tx, node)) = self.awaited.first().and_then(|&tx| Some((tx, who_lacks(tx)?))) else { return };
         self.board.lack(&DELIVERY);
-        if at.time_us > self.since_us + bound_us {
-            self.board.miss(&DELIVERY, at, |names| {
-                format!(
-                    "{} still lacks {} after {} ms without faults",
-                    names.of(node),
-                    describe(tx, names),
-                    bound_us / 1_000
-                )
+        if at.time_us > self.since.time_us + bound_us {
+            self.board.miss_with(&DELIVERY, at, |names| {
+                let (name, lacking, bound_ms) = (names.of(node), describe(tx, names), bound_us / 1_000);
+                Reason::new(format!("{name} still lacks {lacking} after {bound_ms} ms without faults"))
+                    .involves([node, tx.origin, self.sequencer])
+                    .cites([self.since.step])
+                    .cites(steps_of(&self.numbers, tx))
             });
         }
     }
@@ -250,14 +314,16 @@ impl Observer<Node> for OrderOracle {
         let hub = config.sequencer();
         self.board.observe(at);
         self.backlogs.observe(record, world);
+        if matches!(record.event, Event::Command(Command::Crash(node)) if node == hub) {
+            self.crash_step = Some(at.step);
+        }
         for (_, msg) in record.sent(world).filter(|(id, _)| id.from == hub) {
-            let entries = match msg {
-                Msg::Ordered(entry) => std::slice::from_ref(entry),
-                Msg::Replay(entries) => entries,
-                Msg::Snapshot(ledger) => &ledger.log,
-                _ => continue,
-            };
-            entries.iter().for_each(|&entry| self.numbered(at, entry));
+            match msg {
+                Msg::Ordered(entry) => self.numbered(at, *entry),
+                Msg::Replay(entries) => entries.iter().for_each(|&entry| self.numbered(at, entry)),
+                Msg::Snapshot(ledger) => ledger.log.iter().for_each(|&entry| self.numbered(at, entry)),
+                _ => {}
+            }
         }
         let outage = !world.is_up(hub) && config.replica_ids().all(|id| world.is_up(id));
         for (node, note) in record.noted() {
@@ -288,12 +354,8 @@ impl Oracle<Node> for OrderOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

@@ -32,7 +32,7 @@ pub(super) fn order(LabContext { world, oracle, names }: LabContext<'_, Sequence
             let applied = ledger.count.checked_sub(position).and_then(|age| ledger.log.iter().nth_back(age as usize));
             let held = world.node(*id).and_then(Node::replica).and_then(|replica| replica.held.get(&position));
             Cell::new(match (applied, held) {
-                (Some(entry), _) if oracle.order.get(&position).is_some_and(|&(_, tx)| tx != entry.tx) => {
+                (Some(entry), _) if oracle.order.get(&position).is_some_and(|first| first.tx != entry.tx) => {
                     item(entry.tx, "differs from another node").pattern(Pattern::Fault)
                 }
                 (Some(entry), _) => item(entry.tx, "applied"),

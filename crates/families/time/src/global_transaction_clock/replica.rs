@@ -1,17 +1,12 @@
 //! A replica applies number n only after n - 1. That goes for its own transactions too.
 
-use algorithms::client::Workload;
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
 
-use super::{Cell, LOG_MAX, Msg, Node, Note, Numbered, OPENING_BALANCE, Op, Ret, Store, Timer, Tx};
+use super::workload::schedule_load;
+use super::{Cell, LOG_MAX, Msg, Node, Note, Numbered, Op, Ret, Store, Timer, Tx};
 
 /// At most this many transactions wait at one replica.
 pub(super) const QUEUE_MAX: usize = 8;
-/// How often a replica checks whether the load has been switched back on.
-const IDLE_US: u64 = 500_000;
-
-const DRAW_PAUSE: u32 = 1;
-const DRAW_OP: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Replica {
@@ -24,15 +19,8 @@ pub(super) struct Replica {
     stalled: bool,
 }
 
-fn schedule_load(fx: &mut Fx<'_, Node>) {
-    match fx.config().workload_us {
-        0 => fx.set_timer(Timer::Workload, IDLE_US),
-        every_us => Workload::Open { every_us }.arm(Timer::Workload, DRAW_PAUSE, fx),
-    }
-}
-
 impl Replica {
-    fn start(&mut self, op: Op, fx: &mut Fx<'_, Node>) -> Ret {
+    pub(super) fn start(&mut self, op: Op, fx: &mut Fx<'_, Node>) -> Ret {
         if self.store.queue.len() == QUEUE_MAX {
             fx.note(Note::Rejected);
             return Ret::Busy;
@@ -40,19 +28,20 @@ impl Replica {
         let tx = Tx { origin: fx.me(), id: self.store.newest.map_or(1, |tx| tx.id + 1), op };
         self.store.newest = Some(tx);
         fx.note(Note::Submitted(tx));
-        if fx.config().bugs.lamport_as_sequencer {
+        if bug!(fx, lamport_as_sequencer) {
+            // The replica numbers the transaction itself, and another one may pick the same number.
             let entry = Numbered { number: self.store.ledger.number + 1, tx };
             self.apply(entry, fx);
             self.save(fx);
             for to in fx.config().replica_ids().filter(|&to| to != tx.origin) {
                 fx.send_durable(to, Msg::Ordered(entry));
             }
-        } else {
-            self.store.queue.push(tx);
-            self.save(fx);
-            if self.store.queue.len() == 1 {
-                self.submit(fx);
-            }
+            return Ret::Queued;
+        }
+        self.store.queue.push(tx);
+        self.save(fx);
+        if self.store.queue.len() == 1 {
+            self.submit(fx);
         }
         Ret::Queued
     }
@@ -64,19 +53,32 @@ impl Replica {
     }
 
     fn fetch(&self, fx: &mut Fx<'_, Node>) {
-        let bugs = fx.config().bugs;
-        if !bugs.no_replay && !bugs.lamport_as_sequencer {
-            fx.send(fx.config().sequencer(), Msg::Fetch(self.store.ledger.number));
+        if bug!(fx, no_replay) {
+            // A gap is never filled.
+            return;
         }
+        if bug!(fx, lamport_as_sequencer) {
+            // The sequencer has no log to replay.
+            return;
+        }
+        fx.send(fx.config().sequencer(), Msg::Fetch(self.store.ledger.number));
     }
 
     fn receive(&mut self, entry: Numbered, fx: &mut Fx<'_, Node>) {
-        let (next, bugs) = (self.store.ledger.number + 1, fx.config().bugs);
-        if bugs.lamport_as_sequencer {
+        if bug!(fx, lamport_as_sequencer) {
+            // Transactions are applied in the order in which they arrive.
             if !self.store.ledger.log.contains(&entry) {
                 self.apply(entry, fx);
             }
-        } else if entry.number == next || (entry.number > next && bugs.skips_gaps) {
+            return;
+        }
+        let next = self.store.ledger.number + 1;
+        if bug!(fx, skips_gaps) && entry.number > next {
+            // The transactions in between are never applied.
+            self.apply(entry, fx);
+            return;
+        }
+        if entry.number == next {
             self.apply(entry, fx);
         } else if entry.number > next && self.held.len() < LOG_MAX && self.held.insert(entry.number, entry.tx).is_none()
         {
@@ -154,22 +156,19 @@ impl Actor<Node> for Replica {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        if timer == Timer::Retry {
-            if let Some(&tx) = self.store.queue.first().filter(|_| !self.stalled) {
-                self.stalled = true;
-                fx.note(Note::Stalled(tx));
+        match timer {
+            Timer::Retry => {
+                if !self.stalled
+                    && let Some(&tx) = self.store.queue.first()
+                {
+                    self.stalled = true;
+                    fx.note(Note::Stalled(tx));
+                }
+                self.submit(fx);
             }
-            return self.submit(fx);
+            Timer::Workload => self.on_workload_timer(fx),
+            Timer::Heartbeat => {}
         }
-        if fx.config().workload_us > 0 {
-            let op = match fx.draw(DRAW_OP, 0, 2) {
-                _ if self.store.ledger.balance > 3 * OPENING_BALANCE => Op::Withdraw(900),
-                0 => Op::Interest(5),
-                size => Op::Deposit(20 * size as i64),
-            };
-            self.start(op, fx);
-        }
-        schedule_load(fx);
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {

@@ -1,6 +1,6 @@
 //! The sequencer: a counter and a log. It applies the log too, so that it has a snapshot to send.
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
 use super::{Cell, Msg, Node, Note, Numbered, Op, Ret, Store, Timer, Tx};
 
@@ -16,17 +16,18 @@ impl Sequencer {
         fx.save(Cell::Store(self.store.clone()));
         fx.note(Note::Sequenced(entry));
         for to in fx.config().replica_ids() {
-            if fx.config().bugs.sends_before_fsync {
+            if bug!(fx, sends_before_fsync) {
+                // A crash can erase a number that replicas have already applied.
                 fx.send(to, Msg::Ordered(entry));
-            } else {
-                fx.send_durable(to, Msg::Ordered(entry));
+                continue;
             }
+            fx.send_durable(to, Msg::Ordered(entry));
         }
     }
 
     fn since(&self, number: u64) -> Msg {
         let ledger = &self.store.ledger;
-        if ledger.log.first().is_some_and(|oldest| oldest.number > number + 1) {
+        if ledger.log.front().is_some_and(|oldest| oldest.number > number + 1) {
             Msg::Snapshot(ledger.clone())
         } else {
             Msg::Replay(ledger.log.iter().copied().filter(|entry| entry.number > number).collect())
@@ -37,19 +38,23 @@ impl Sequencer {
 impl Actor<Node> for Sequencer {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         let store = Store::on(disk);
-        if !fx.config().bugs.lamport_as_sequencer {
-            if fx.incarnation() > 0 {
-                fx.note(Note::Recovered(store.ledger.number));
-            }
-            fx.set_timer(Timer::Heartbeat, fx.config().retry_us);
+        if bug!(fx, lamport_as_sequencer) {
+            // The replicas number their own transactions, so the sequencer stays idle.
+            return Self { store };
         }
+        if fx.incarnation() > 0 {
+            fx.note(Note::Recovered(store.ledger.number));
+        }
+        fx.set_timer(Timer::Heartbeat, fx.config().retry_us);
         Self { store }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
-            Msg::Submit(tx) if !self.store.ledger.has(tx) || fx.config().bugs.renumbers_retries => {
-                self.sequence(tx, fx)
+            Msg::Submit(tx) if !self.store.ledger.has(tx) => self.sequence(tx, fx),
+            Msg::Submit(tx) if bug!(fx, renumbers_retries) => {
+                // A retry gets a second number, so it is applied twice.
+                self.sequence(tx, fx);
             }
             Msg::Fetch(number) => fx.send_durable(from, self.since(number)),
             _ => {}

@@ -1,22 +1,17 @@
 //! Setting clocks by messages, as a lab: a time server, clients whose clocks drift, and how wrong they really are.
 
+#[cfg(test)]
+mod tests;
+
 use super::panes;
 use super::words::{plain_ms, short_ms, signed_ms};
 use crate::physical_clocks::{
-    Added, Bugs, Claim, Config, HardwareClock, Msg, Node, Note, Op, PhysicalOracle, Ret, SERVER, Scheme, Timer,
-    reference_us, towards,
+    Added, Bugs, Claim, Config, HardwareClock, Msg, Node, Note, Op, PhysicalMetrics, PhysicalOracle, Ret, SERVER,
+    Scheme, Timer, reference_us, towards,
 };
 use lab::prelude::*;
 
 const NODES: ParamInfo = params::number("nodes", "Nodes, including the server", 4, (2, 7), "");
-const SCHEME: ParamInfo = live(
-    choice(
-        "scheme",
-        "Scheme",
-        &[("cristian", "Cristian"), ("berkeley", "Berkeley"), ("ntp", "NTP"), ("ptp-like", "PTP-like")],
-    )
-    .by_default(2),
-);
 const TOWARDS: ParamInfo = live(params::number("towards-ms", "Extra latency to n1", 0, (0, 10_000), "ms"));
 
 /// The lab's line in the catalogue.
@@ -37,7 +32,7 @@ static INFO: LabInfo = LabInfo {
         "Slow one direction.",
         "Under Settings, set the extra latency to n1 to 50 ms. After eight polls all clients measure no offset, and are 25 ms off.",
     ),
-    actions: &[action("Slow one direction", || vec![cmd::set_text("towards-ms", "50")])],
+    actions: &[action("Slow one direction", || vec![cmd::set(TOWARDS.id(), 50)])],
     hints: &[
         hint(
             Trigger::Given("towards-ms"),
@@ -66,24 +61,24 @@ static INFO: LabInfo = LabInfo {
     ],
     params: &[
         NODES,
-        SCHEME,
-        params::number("skew-ms", "Maximum initial clock offset", 60, (0, 10_000), "ms"),
-        params::number("drift-ppm", "Maximum clock drift", 100, (0, 10_000), "ppm"),
-        live(params::number("poll-ms", "Poll interval", 500, (10, 60_000), "ms")),
+        param(Config::SCHEME),
+        param(Config::SKEW_MS),
+        param(Config::DRIFT_PPM),
+        param(Config::POLL_MS),
         LATENCY.by_default_range(8, 14),
         TOWARDS,
-        live(params::number("wait-us", "Maximum queueing delay at the sender", 1_000, (0, 200_000), "µs")),
-        live(params::number("slew-ppm", "Maximum slew rate", 50_000, (100, 400_000), "ppm")),
-        params::number("serve-us", "Server processing time", 1_000, (0, 100_000), "µs"),
-        params::number("gamma-ms", "Berkeley: maximum spread of averaged clocks", 250, (0, 10_000), "ms"),
+        param(Config::WAIT_US),
+        param(Config::SLEW_PPM),
+        param(Config::SERVE_US),
+        param(Config::GAMMA_MS),
         DISTANCE,
     ],
     ops: &[op("poll", "Ask for the time", "The node polls now, if it is the one that polls in this scheme.")],
-    metrics: &["measurements", "unanswered", "corrections", "steps", "error-us", "largest-error-us"],
+    metrics: PhysicalMetrics::IDS,
     speed: 0.2,
     roles: None,
     showcase: Showcase {
-        commands: || vec![cmd::set_text("towards-ms", "50").at_ms(1_800)],
+        commands: || vec![cmd::set(TOWARDS.id(), 50).at_ms(1_800)],
         from_us: 0,
         until_us: 6_000_000,
         still_us: 640_000,
@@ -130,7 +125,7 @@ const SCHEMES: PlannedOps<Op> = PlannedOps {
     swarm: true,
     next: |stream, _| {
         let scheme = stream.range(0, Scheme::ALL.len() as u64 - 1);
-        Some(Command::Set { key: SCHEME.id(), value: (scheme, scheme) })
+        Some(Command::Set { key: Config::SCHEME.into(), value: (scheme, scheme) })
     },
 };
 
@@ -234,11 +229,11 @@ impl Lab for PhysicalClocksLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        Narration::new(tell(record, names)).counted(topic(record))
+        narrate_notes(record, names).unwrap_or_else(|| narrate_event(record, names)).counted(topic(record))
     }
 
     fn metrics(oracle: &PhysicalOracle) -> Vec<u64> {
-        oracle.counts().to_vec()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
@@ -264,11 +259,9 @@ fn topic(record: &Record<Node>) -> Topic {
     }
 }
 
-/// A step that boots a node, delivers a message, runs a timer or handles a request: what was measured, and what the node
-/// does about it.
-fn tell(record: &Record<Node>, names: &Names) -> (String, Weight) {
-    let me = record.event.node().map_or("", |node| names.of(node));
-    let mut said = Vec::new();
+/// Narrates all notes of a step, in order: what the node measured, and how it corrects its clock.
+fn narrate_notes(record: &Record<Node>, names: &Names) -> Option<Narration> {
+    let mut actions = Vec::new();
     let mut weight = Weight::Routine;
     let mut weigh = |more: Weight| weight = weight.max(more);
     for note in record.notes() {
@@ -280,8 +273,10 @@ fn tell(record: &Record<Node>, names: &Names) -> (String, Weight) {
                     us => format!("that it is {} ahead", plain_ms(us.unsigned_abs())),
                 };
                 let delay = plain_ms(measured.delay_us);
+                let unused =
+                    if *counts { "" } else { "; an older measurement had a shorter delay and is used instead" };
                 if *peer == SERVER {
-                    said.push(format!("{me} measures {off}, with a delay of {delay}"));
+                    actions.push(format!("measures {off}, with a delay of {delay}{unused}"));
                 } else {
                     let whom = names.of(*peer);
                     let off = match *behind_us {
@@ -289,70 +284,74 @@ fn tell(record: &Record<Node>, names: &Names) -> (String, Weight) {
                         us if us > 0 => format!("is {} ahead", plain_ms(us.unsigned_abs())),
                         us => format!("is {} behind", plain_ms(us.unsigned_abs())),
                     };
-                    said.push(format!("{me} measures that {whom} {off}, with a delay of {delay}"));
-                }
-                if !counts {
-                    said.push("an older measurement had a shorter delay and is used instead".to_owned());
+                    actions.push(format!("measures that {whom} {off}, with a delay of {delay}{unused}"));
                 }
                 weigh(Weight::Event);
             }
-            Note::Slewing(0) => said.push(format!("{me} has nothing to correct")),
+            Note::Slewing(0) => actions.push("has nothing to correct".to_owned()),
             Note::Slewing(us) => {
                 let way = if *us > 0 { "faster" } else { "slower" };
-                said.push(format!("{me} runs {way} until it has made up {}", plain_ms(us.unsigned_abs())));
+                actions.push(format!("runs {way} until it has made up {}", plain_ms(us.unsigned_abs())));
                 weigh(Weight::Event);
             }
             Note::Stepped(us) => {
                 let way = if *us > 0 { "forward" } else { "back" };
-                said.push(format!("{me} steps its clock {way} by {}", plain_ms(us.unsigned_abs())));
+                actions.push(format!("steps its clock {way} by {}", plain_ms(us.unsigned_abs())));
                 weigh(Weight::Milestone);
             }
             Note::Unanswered(peer) => {
-                said.push(format!("{me} got no answer from {}", names.of(*peer)));
+                actions.push(format!("got no answer from {}", names.of(*peer)));
                 weigh(Weight::Event);
             }
             Note::ClockSet(us) => {
-                said.push(format!(
-                    "{me} notices that its clock was set by {}, and discards its measurements",
+                actions.push(format!(
+                    "notices that its clock was set by {}, and discards its measurements",
                     signed_ms(*us)
                 ));
                 weigh(Weight::Event);
             }
         }
     }
-    if !said.is_empty() {
-        return (said.join("; "), weight);
+    if actions.is_empty() {
+        return None;
     }
-    let text = match &record.event {
-        Event::Boot(_) => format!("{me} starts, and has not measured its clock yet"),
+    let narration = Narration::of(weight, actions.join(&format!("; {} ", actor(record, names))));
+    Some(match (record.notes().next(), &actions[..]) {
+        (Some(Note::Unanswered(_)), [action]) => narration.plural(action),
+        _ => narration,
+    })
+}
+
+/// Narrates a step that has no notes.
+fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    let me = actor(record, names);
+    match &record.event {
+        Event::Boot(_) => routine("starts, and has not measured its clock yet"),
         Event::Deliver { id, msg } => {
             let from = names.of(id.from);
             match msg {
-                Msg::Ask { .. } => format!("{from} asks {me} for the time"),
-                Msg::Answer { .. } => format!("{me} receives an answer from {from} that it no longer expects"),
-                Msg::Adjust { .. } => format!("{me} receives a correction for a round that is over"),
-                Msg::Sync { .. } => format!("{me} receives a sync and records the time"),
-                Msg::FollowUp { .. } => format!("{me} learns when the sync left {from}, and measures the way back"),
-                Msg::DelayRequest { .. } => format!("{me} timestamps {from}’s delay request and replies"),
-                Msg::DelayResponse { .. } => format!("{me} receives a delay response that it no longer expects"),
+                Msg::Ask { .. } => routine(format!("asks {me} for the time")).by(from),
+                Msg::Answer { .. } => routine(format!("receives an answer from {from} that it no longer expects")),
+                Msg::Adjust { .. } => routine("receives a correction for a round that is over"),
+                Msg::Sync { .. } => routine("receives a sync and records the time"),
+                Msg::FollowUp { .. } => routine(format!("learns when the sync left {from}, and measures the way back")),
+                Msg::DelayRequest { .. } => routine(format!("timestamps {from}’s delay request and replies")),
+                Msg::DelayResponse { .. } => routine("receives a delay response that it no longer expects"),
             }
         }
-        Event::Timer { timer: Timer::Serve(_), .. } => format!("{me} has its answer ready"),
-        Event::Timer { timer: Timer::Leave(_), .. } => format!("a message leaves {me}"),
+        Event::Timer { timer: Timer::Serve(_), .. } => routine("has its answer ready"),
+        Event::Timer { timer: Timer::Leave(_), .. } => routine(format!("a message leaves {me}")).no_subject(),
+        Event::Timer { timer: Timer::Poll, .. } => routine("checks whether it is time to poll"),
         _ => {
             let replied = record.outcomes.iter().find_map(|outcome| match outcome {
                 Outcome::Replied { ret, .. } => Some(*ret),
                 _ => None,
             });
             match replied {
-                Some(Ret::Asked) => format!("{me} asks for the time"),
-                Some(Ret::OthersAsk) => format!("{me} does not poll: in this scheme others do"),
-                None if matches!(record.event, Event::Timer { .. }) => {
-                    format!("{me} checks whether it is time to poll")
-                }
-                None => format!("{me} is down and does nothing"),
+                Some(Ret::Asked) => routine("asks for the time"),
+                Some(Ret::OthersAsk) => routine("does not poll").because("in this scheme others do"),
+                None => routine("is down and does nothing"),
             }
         }
-    };
-    (text, Weight::Routine)
+    }
 }

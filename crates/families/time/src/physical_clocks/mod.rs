@@ -30,19 +30,18 @@ mod oracle;
 mod panes;
 mod premises;
 mod samples;
-#[cfg(test)]
-mod tests;
+
 mod words;
 
 pub use lab::{ENTRY, PANES};
 use sim::clock::{Clock, scale};
-use sim::{Disk, Flags, Fx, LinkProfile, Named, NodeId, Operation, Param, ParamKey, Params, Protocol, RequestId};
+use sim::{Disk, Flags, Fx, LinkProfile, Named, NodeId, Operation, Param, ParamKey, Params, Protocol, RequestId, bug};
 
 use algorithms::physical_clocks::{Filter, Measured, Slewed, berkeley, cristian, ntp, ptp};
 
 pub use oracle::{
-    CONFIDENTLY_WRONG, CONVERGES, NEVER_BACK, PhysicalOracle, SOME_STEP, TRUTH_IN_BAND, WITHIN_HALF, error_limit_us,
-    reference_us,
+    CONFIDENTLY_WRONG, CONVERGES, NEVER_BACK, PhysicalMetrics, PhysicalOracle, SOME_STEP, TRUTH_IN_BAND, WITHIN_HALF,
+    error_limit_us, reference_us,
 };
 pub use samples::{CHARTED_MAX, Point, Sample};
 
@@ -73,13 +72,17 @@ const DRAW_WAIT: u32 = 3;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 pub enum Scheme {
     /// A client asks, and takes half of the round trip for the way back.
+    #[choice("Cristian")]
     Cristian,
     /// A coordinator asks everybody and tells each how far from the average it is.
+    #[choice("Berkeley")]
     Berkeley,
     /// Four readings, and of eight measurements the quickest.
     #[default]
+    #[choice("NTP")]
     Ntp,
     /// Sync, follow-up, delay request and delay response, stamped by the network card.
+    #[choice("ptp-like", "PTP-like")]
     Ptp,
 }
 
@@ -103,31 +106,31 @@ impl Scheme {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub struct Config {
     /// How clocks are set.
-    #[param]
+    #[param(title = "Scheme", default = Scheme::Ntp, live)]
     pub scheme: Scheme,
     /// How far clients' clocks are off from the start, at most, in µs.
-    #[param("skew-ms")]
+    #[param("skew-ms", title = "Maximum initial clock offset", default = 60, bounds = 0..=10_000)]
     pub skew_us: u64,
     /// How fast clients' clocks drift from the start, at most, in parts per million.
-    #[param]
+    #[param(title = "Maximum clock drift", default = 100, bounds = 0..=10_000)]
     pub drift_ppm: u64,
     /// How often somebody asks, in µs.
-    #[param("poll-ms")]
+    #[param("poll-ms", title = "Poll interval", default = 500, bounds = 10..=60_000, live)]
     pub poll_us: u64,
     /// How long a message waits in its sender's operating system, at most, in µs.
-    #[param]
+    #[param(title = "Maximum queueing delay at the sender", default = 1_000, bounds = 0..=200_000, live)]
     pub wait_us: u64,
     /// How long whoever is asked for the time needs for the answer, in µs.
-    #[param]
+    #[param(title = "Server processing time", default = 1_000, bounds = 0..=100_000)]
     pub serve_us: u64,
     /// Cristian: a message takes at least this, as everybody assumes, in µs.
     #[param("latency-ms")]
     pub way_min_us: u64,
     /// Berkeley: clocks of which no two differ by more than this are averaged (γ of Gusella and Zatti), in µs.
-    #[param("gamma-ms")]
+    #[param("gamma-ms", title = "Berkeley: maximum spread of averaged clocks", default = 250, bounds = 0..=10_000)]
     pub gamma_us: u64,
     /// By how much a slewed clock runs faster or slower, in parts per million.
-    #[param]
+    #[param(title = "Maximum slew rate", default = 50_000, bounds = 100..=400_000, live)]
     pub slew_ppm: u64,
     /// The mistakes to make.
     pub bugs: Bugs,
@@ -482,8 +485,8 @@ impl Node {
         !self.pending.is_empty()
     }
 
-    /// Looks at its hardware clock. Whoever finds that somebody has set it forgets what he has measured.
-    fn look(&mut self, fx: &mut Fx<'_, Self>) -> HardwareClock {
+    /// Reads the hardware clock. If it has been set since the last reading, all measurements are discarded.
+    fn read_clock(&mut self, fx: &mut Fx<'_, Self>) -> HardwareClock {
         let hardware = fx.config().hardware_clock(self.me, fx.monotonic_us(), fx.wall_us());
         if hardware.base_us != self.base_us {
             fx.note(Note::ClockSet(hardware.base_us.saturating_sub(self.base_us)));
@@ -516,7 +519,7 @@ impl Node {
 
     /// A message leaves; the network card knows when.
     fn leave(&mut self, to: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
-        let hardware = self.look(fx);
+        let hardware = self.read_clock(fx);
         let follow_up = match &msg {
             Msg::Sync { nonce } => {
                 Some(Msg::FollowUp { nonce: *nonce, left_us: hardware.shown_us(), added: self.added(hardware) })
@@ -584,7 +587,7 @@ impl Node {
 
     /// Asks, if in this scheme it is this node that asks. `now`: whatever it is waiting for.
     fn poll(&mut self, now: bool, fx: &mut Fx<'_, Self>) -> bool {
-        let hardware = self.look(fx);
+        let hardware = self.read_clock(fx);
         match (fx.config().scheme, self.me == SERVER) {
             (Scheme::Cristian | Scheme::Ntp, false) => {
                 if self.gives_up(hardware, now, fx) {
@@ -618,7 +621,13 @@ impl Node {
         let config = fx.config();
         let (added_us, _) = self.clock.added_and_left(hardware.counter_us);
         let left_us = total_us.saturating_sub(added_us);
-        if left_us >= STEP_US || config.bugs.steps_backwards && left_us != 0 {
+        if bug!(config, steps_backwards) && left_us != 0 {
+            // Every correction is applied at once, even one that sets the clock back.
+            self.clock.step(hardware.counter_us, left_us);
+            fx.note(Note::Stepped(left_us));
+            return;
+        }
+        if left_us >= STEP_US {
             self.clock.step(hardware.counter_us, left_us);
             fx.note(Note::Stepped(left_us));
         } else {
@@ -690,18 +699,21 @@ impl Node {
         added: Added,
         fx: &mut Fx<'_, Self>,
     ) {
-        let hardware = self.look(fx);
+        let hardware = self.read_clock(fx);
         let is_it = |pending: &Pending| pending.peer == from && pending.nonce == nonce;
         // What nobody waits for is a copy, or comes too late.
         let Some(place) = self.pending.iter().position(is_it) else { return };
         let Pending { asked_us, counter_us, .. } = self.pending.remove(place);
         let now_us = hardware.shown_us();
         let config = fx.config();
-        let measured = match config.scheme {
+        let mut measured = match config.scheme {
             Scheme::Cristian => cristian(asked_us, sent_us, now_us, config.way_min_us),
             Scheme::Berkeley | Scheme::Ntp | Scheme::Ptp => ntp(asked_us, received_us, sent_us, now_us),
         };
-        let measured = judged(measured, sent_us, now_us, config);
+        if bug!(config, ignores_delay) {
+            // The reading is used as if it had taken no time to arrive.
+            measured.offset_us = raw_offset_us(sent_us, now_us);
+        }
         let Some(answers) = self.round.as_mut() else {
             self.follow(hardware, measured, Since { counter_us, sync: None }, added, fx);
             return;
@@ -748,14 +760,9 @@ impl Node {
     }
 }
 
-/// What a node makes of a measurement, after which the other clock's reading was `theirs_us` when its own was `mine_us`.
-fn judged(measured: Measured, theirs_us: u64, mine_us: u64, config: &Config) -> Measured {
-    if config.bugs.ignores_delay {
-        // What the other clock showed when it was read is taken for what it shows now.
-        let offset_us = i64::try_from(i128::from(theirs_us) - i128::from(mine_us)).unwrap_or(0);
-        return Measured { offset_us, ..measured };
-    }
-    measured
+/// The difference between a remote reading and the local clock at its arrival, in µs.
+fn raw_offset_us(remote_us: u64, local_us: u64) -> i64 {
+    i64::try_from(i128::from(remote_us) - i128::from(local_us)).unwrap_or(0)
 }
 
 impl Protocol for Node {
@@ -799,7 +806,7 @@ impl Protocol for Node {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
-        let hardware = self.look(fx);
+        let hardware = self.read_clock(fx);
         match msg {
             Msg::Ask { nonce } => {
                 if from == SERVER {
@@ -833,8 +840,11 @@ impl Protocol for Node {
                 let Some(request) = self.syncing.request.take_if(is_it) else { return };
                 let DelayRequest { sync, sync_left_us, sync_arrived_us, counter_us, left_us, added, .. } = request;
                 let left_us = left_us.unwrap_or(0);
-                let measured = ptp(sync_left_us, sync_arrived_us, left_us, arrived_us);
-                let measured = judged(measured, sync_left_us, sync_arrived_us, fx.config());
+                let mut measured = ptp(sync_left_us, sync_arrived_us, left_us, arrived_us);
+                if bug!(fx, ignores_delay) {
+                    // The sync is used as if it had taken no time to arrive.
+                    measured.offset_us = raw_offset_us(sync_left_us, sync_arrived_us);
+                }
                 self.follow(hardware, measured, Since { counter_us, sync: Some(sync) }, added, fx);
             }
         }
@@ -847,7 +857,7 @@ impl Protocol for Node {
                 self.poll(false, fx);
             }
             Timer::Serve(number) => {
-                let hardware = self.look(fx);
+                let hardware = self.read_clock(fx);
                 if let Some(place) = self.serving.iter().position(|serving| serving.number == number) {
                     let serving = self.serving.remove(place);
                     self.answer(serving, hardware, fx);

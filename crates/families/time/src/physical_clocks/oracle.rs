@@ -1,8 +1,8 @@
 //! What must hold of clocks that are set, against the true time and the true clocks, which no node sees.
 
-use check::{At, Board, Names, Oracle, Property, Verdict, span};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict, span};
 use sim::clock::scale;
-use sim::{Command, Event, LinkProfile, NodeId, Observer, Record, World};
+use sim::{Command, Event, LinkProfile, Metrics, NodeId, Observer, Record, World};
 
 use super::premises::{Assumptions, extra_drift_ppm, obstacle};
 use super::samples::{CHARTED_MAX, Point, Sample, Samples};
@@ -62,12 +62,35 @@ struct Watched {
     /// Somebody has set its clock, and it has not noticed.
     unaware: bool,
     /// Since when all it takes to agree has held although it did not agree, and how long that may be, in µs.
-    apart: Option<(u64, u64)>,
+    apart: Option<(At, u64)>,
+    /// The step in which its clock was last set from outside.
+    set_step: Option<u64>,
+    /// The step that sent the latest request between this client and the server.
+    request_step: Option<u64>,
+    /// The step in which it last corrected its clock.
+    correction_step: Option<u64>,
     /// Whether it runs, and whether it agrees.
     runs: bool,
     agrees: bool,
     /// Why it does not have to agree.
     obstacle: Option<&'static str>,
+}
+
+/// The metrics of clock synchronization.
+#[derive(Clone, Copy, Debug, Default, Metrics)]
+pub struct PhysicalMetrics {
+    /// Measured offsets.
+    pub measurements: u64,
+    /// Requests that timed out.
+    pub unanswered: u64,
+    /// Corrections, slewed or stepped.
+    pub corrections: u64,
+    /// Corrections that were applied at once.
+    pub steps: u64,
+    /// The largest error of a running client now, in µs.
+    pub error_us: u64,
+    /// The largest error of a client so far, in µs.
+    pub largest_error_us: u64,
 }
 
 /// All oracles of clocks that are set.
@@ -76,14 +99,7 @@ pub struct PhysicalOracle {
     board: Board,
     nodes: Vec<Watched>,
     assumptions: Assumptions,
-    /// Measurements, questions without an answer, corrections, clocks set forward or back at once.
-    measured: u64,
-    unanswered: u64,
-    corrected: u64,
-    stepped: u64,
-    /// The largest error of a client that runs, and the largest ever, in µs.
-    error_us: u64,
-    error_max_us: u64,
+    counts: PhysicalMetrics,
     samples: Samples,
     /// PTP: to whom syncs went, what they were called, and when they left, in µs; the newest last.
     syncs: Vec<(NodeId, u64, u64)>,
@@ -127,23 +143,17 @@ impl PhysicalOracle {
             board: Board::new(&PROPERTIES, names),
             nodes: Vec::new(),
             assumptions: Assumptions::default(),
-            measured: 0,
-            unanswered: 0,
-            corrected: 0,
-            stepped: 0,
-            error_us: 0,
-            error_max_us: 0,
+            counts: PhysicalMetrics::default(),
             samples: Samples::default(),
             syncs: Vec::new(),
             quicker: false,
         }
     }
 
-    /// Measurements, questions that nobody answered, corrections, clocks set at once, the largest error of a client now and
-    /// ever, in µs.
+    /// The metrics so far.
     #[must_use]
-    pub const fn counts(&self) -> [u64; 6] {
-        [self.measured, self.unanswered, self.corrected, self.stepped, self.error_us, self.error_max_us]
+    pub const fn metrics(&self) -> PhysicalMetrics {
+        self.counts
     }
 
     /// How wrong clocks were up to now.
@@ -174,8 +184,12 @@ impl PhysicalOracle {
         let before = self.of(node).shown.replace((incarnation, shown_us));
         match before {
             Some((known, before_us)) if known == incarnation && shown_us < before_us => {
-                self.board.violate(&NEVER_BACK, at, |names| {
-                    format!("{} shows {} less than before", names.of(node), span(before_us - shown_us))
+                self.board.violate_with(&NEVER_BACK, at, |names| {
+                    let watched = &self.nodes[node.index()];
+                    Reason::new(format!("{} shows {} less than before", names.of(node), span(before_us - shown_us)))
+                        .blames([node])
+                        .cites(watched.set_step)
+                        .cites(watched.request_step)
                 });
             }
             // Who starts again has another clock, and needs time of its own.
@@ -200,14 +214,15 @@ impl PhysicalOracle {
         let allowed_us = bound_us.saturating_add(drifted_us) + 4;
         let wrong_us = measured.offset_us.abs_diff(truly_us);
         if wrong_us > allowed_us {
-            self.board.violate(&WITHIN_HALF, at, |names| {
+            let request_step = self.of(client_of(me, peer)).request_step;
+            self.board.violate_with(&WITHIN_HALF, at, |names| {
                 let (said, truly) = (beside(measured.offset_us), beside(truly_us));
                 let delay = span(measured.delay_us);
-                format!(
-                    "{} measures that {} is {said}, with a delay of {delay}; it is {truly}",
-                    names.of(me),
-                    names.of(peer)
-                )
+                let (name, other) = (names.of(me), names.of(peer));
+                Reason::new(format!("{name} measures that {other} is {said}, with a delay of {delay}; it is {truly}"))
+                    .blames([me])
+                    .involves([peer])
+                    .cites(request_step)
             });
         }
     }
@@ -221,16 +236,18 @@ impl PhysicalOracle {
             watched.apart = None;
             return;
         };
-        let (since_us, room_us) = *watched.apart.get_or_insert_with(|| (at.time_us, room_us()));
-        if at.time_us - since_us > room_us {
-            self.board.miss(&CONVERGES, at, |names| {
-                format!(
-                    "{} has had all it needs since {} ms, and is {}, not within {}",
-                    names.of(node),
-                    since_us / 1_000,
-                    beside(error_us),
-                    span(limit_us)
-                )
+        let (since, room_us) = *watched.apart.get_or_insert_with(|| (at, room_us()));
+        let correction_step = watched.correction_step;
+        if at.time_us - since.time_us > room_us {
+            self.board.miss_with(&CONVERGES, at, |names| {
+                let (name, since_ms) = (names.of(node), since.time_us / 1_000);
+                let (error, limit) = (beside(error_us), span(limit_us));
+                Reason::new(format!(
+                    "{name} has had all it needs since {since_ms} ms, and is {error}, not within {limit}"
+                ))
+                .involves([node, SERVER])
+                .cites([since.step])
+                .cites(correction_step)
             });
         }
     }
@@ -248,13 +265,17 @@ impl PhysicalOracle {
         // What a wrong measurement leads to is no finding of its own.
         let beyond = error_us.abs_diff(believed_us) > bound_us.saturating_add(ROUNDING_US);
         if beyond && self.board.evidence(&WITHIN_HALF).is_none() {
+            let correction_step = self.of(node).correction_step;
             let reason = |names: &Names| {
                 let (name, said, truly) = (names.of(node), beside(believed_us), beside(error_us));
-                format!("{name} states that it is {said}, ± {}; it is {truly}", span(bound_us))
+                Reason::new(format!("{name} states that it is {said}, ± {}; it is {truly}", span(bound_us)))
+                    .blames([node])
+                    .involves([SERVER])
+                    .cites(correction_step)
             };
             match lapse {
-                Some(why) => self.board.concede(&TRUTH_IN_BAND, at, why, reason),
-                None => self.board.violate(&TRUTH_IN_BAND, at, reason),
+                Some(why) => self.board.concede_with(&TRUTH_IN_BAND, at, why, reason),
+                None => self.board.violate_with(&TRUTH_IN_BAND, at, reason),
             }
         }
     }
@@ -262,7 +283,7 @@ impl PhysicalOracle {
     fn noted(&mut self, at: At, me: NodeId, note: &Note, world: &World<Node>) {
         match note {
             Note::Measured { peer, measured, elapsed_us, sync, behind_us, counts: _ } => {
-                self.measured += 1;
+                self.counts.measurements += 1;
                 let config = world.config();
                 let hardware_clock = |node: NodeId| config.hardware_clock_at(node, world.clock(node), at.time_us);
                 let (mine, theirs) = (hardware_clock(me), hardware_clock(*peer));
@@ -286,7 +307,7 @@ impl PhysicalOracle {
                 let usual_us =
                     2 * (world.cluster().link.latency_us.1 + 2 * config.wait_us) + config.serve_us + SPARE_US;
                 if measured.delay_us > usual_us {
-                    self.of(me).apart.take_if(|(apart_us, _)| since_us < Some(*apart_us));
+                    self.of(me).apart.take_if(|(apart, _)| since_us < Some(apart.time_us));
                 }
                 let error_us = error_of(world, me, mine, *peer, theirs);
                 if behind_us.unsigned_abs() <= NOTHING_US && error_us.is_some_and(|us| us.unsigned_abs() >= LARGE_US) {
@@ -296,19 +317,24 @@ impl PhysicalOracle {
                     });
                 }
             }
-            Note::Slewing(_) => self.corrected += 1,
+            Note::Slewing(_) => self.count_correction(at, me),
             Note::Stepped(us) => {
-                self.corrected += 1;
-                self.stepped += 1;
+                self.count_correction(at, me);
+                self.counts.steps += 1;
                 if *us > 0 {
                     self.board.see(&SOME_STEP, at, |names| {
                         format!("{} is set forward by {}", names.of(me), span(us.unsigned_abs()))
                     });
                 }
             }
-            Note::Unanswered(_) => self.unanswered += 1,
+            Note::Unanswered(_) => self.counts.unanswered += 1,
             Note::ClockSet(_) => self.of(me).unaware = false,
         }
+    }
+
+    fn count_correction(&mut self, at: At, node: NodeId) {
+        self.counts.corrections += 1;
+        self.of(node).correction_step = Some(at.step);
     }
 
     /// When a sync left, in µs, as far as that is still known.
@@ -345,7 +371,7 @@ impl PhysicalOracle {
         let wants = self.samples.wants(at.time_us, jumped);
         let server = world.node(SERVER).map(|node| node.shown_us(hardware_clock(SERVER)));
         let mut spread_us = None;
-        self.error_us = 0;
+        self.counts.error_us = 0;
         for id in world.node_ids() {
             let Some(node) = world.node(id) else {
                 let watched = self.of(id);
@@ -367,7 +393,7 @@ impl PhysicalOracle {
                 self.claims(at, id, apart(shown_us, server_us), claim, self.assumptions.lapse(id, counting));
             }
             if id != SERVER {
-                self.error_us = self.error_us.max(error_us.unsigned_abs());
+                self.counts.error_us = self.counts.error_us.max(error_us.unsigned_abs());
                 // Berkeley's coordinator follows the drift of all clients.
                 let involved = world
                     .node_ids()
@@ -389,7 +415,7 @@ impl PhysicalOracle {
                 });
             }
         }
-        self.error_max_us = self.error_max_us.max(self.error_us);
+        self.counts.largest_error_us = self.counts.largest_error_us.max(self.counts.error_us);
         if wants {
             self.samples.push(Sample { at_us: at.time_us, points }, jumped);
         }
@@ -403,6 +429,11 @@ fn stood(nodes: &[Watched], node: NodeId, since_us: u64, world: &World<Node>) ->
     let set_us = nodes.get(node.index()).and_then(|watched| watched.set_us);
     set_us.is_none_or(|set_us| set_us < since_us)
         && (clock.offset_us() >= 0 || clock.wall_us(world.time_us()) > 2 * (world.time_us() - since_us))
+}
+
+/// The client among the two ends of an exchange.
+fn client_of(one: NodeId, other: NodeId) -> NodeId {
+    if one == SERVER { other } else { one }
 }
 
 fn narrow(us: i64) -> i32 {
@@ -451,6 +482,7 @@ impl Observer<Node> for PhysicalOracle {
         match &record.event {
             Event::Command(Command::Clock { node, .. }) => {
                 self.clock_was_set(*node, at.time_us);
+                self.of(*node).set_step = Some(at.step);
                 jumped = true;
             }
             Event::Boot(node) => {
@@ -472,11 +504,15 @@ impl Observer<Node> for PhysicalOracle {
             _ => {}
         }
         if let Some(me) = record.event.node() {
-            let syncs = record.sent(world).filter_map(|(id, msg)| match msg {
-                Msg::Sync { nonce } => Some((id.to, *nonce, at.time_us)),
-                _ => None,
-            });
-            self.syncs.extend(syncs);
+            for (id, msg) in record.sent(world) {
+                match msg {
+                    Msg::Sync { nonce } => self.syncs.push((id.to, *nonce, at.time_us)),
+                    Msg::Ask { .. } | Msg::DelayRequest { .. } => {
+                        self.of(client_of(id.from, id.to)).request_step = Some(at.step)
+                    }
+                    _ => {}
+                }
+            }
             if self.syncs.len() > 2 * SYNCS_MAX {
                 self.syncs.drain(..SYNCS_MAX);
             }
@@ -495,20 +531,16 @@ impl Oracle<Node> for PhysicalOracle {
         let clients = self.running_clients().count();
         let agree = self.running_clients().filter(|watched| watched.agrees).count();
         self.board.verdicts(now_us, |property| match *property {
-            NEVER_BACK => format!("{} corrections checked", self.corrected),
-            WITHIN_HALF | TRUTH_IN_BAND => format!("{} measurements checked", self.measured),
+            NEVER_BACK => format!("{} corrections checked", self.counts.corrections),
+            WITHIN_HALF | TRUTH_IN_BAND => format!("{} measurements checked", self.counts.measurements),
             CONVERGES if agree == clients => format!("{agree} clocks agree"),
             CONVERGES => format!("{agree} of {clients} clocks agree"),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 

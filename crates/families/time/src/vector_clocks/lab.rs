@@ -1,8 +1,11 @@
 //! Vector clocks at work, as a lab: feeds in causal order, and registers that keep concurrent writes as siblings.
 
+#[cfg(test)]
+mod tests;
+
 use crate::clocks::{Stamp, WALL_AT_START_US, machine};
 use crate::vector_clocks::{
-    Bugs, Config, EVERYBODY, EventKind, FeedOracle, Msg, Note, Op, PATH_MAX, Post, PostId, Process, Ret,
+    Bugs, Config, EVERYBODY, EventKind, FeedMetrics, FeedOracle, Msg, Note, Op, PATH_MAX, Post, PostId, Process, Ret,
     TEXT_CHARS_MAX, Taken, Timer, VALUE_MAX, Version,
 };
 use algorithms::clocks::{Order, VectorClock};
@@ -10,7 +13,6 @@ use lab::prelude::*;
 use view::lens::space_time;
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
-const CAUSAL_DELIVERY: ParamInfo = live(switch("causal-delivery", "Causal delivery", true));
 
 const KEY: ArgInfo = text("Key", "account", TEXT_CHARS_MAX);
 const VALUE: ArgInfo = ops::number("Value", 120, (0, VALUE_MAX as i64));
@@ -100,24 +102,16 @@ static INFO: LabInfo = LabInfo {
     ],
     params: &[
         NODES,
-        CAUSAL_DELIVERY,
-        params::number("skew-ms", "Maximum initial clock offset", 60, (0, 10_000), "ms"),
-        params::number("prune-after", "Prune entries of processes silent for (0 = off)", 0, (0, 1_000), "events"),
-        live(params::number("act-every-ms", "Event interval (0 = off)", 400, (0, 60_000), "ms")),
-        params::number("ask-every-ms", "Anti-entropy interval (0 = off)", 1_000, (0, 60_000), "ms"),
+        param(Config::CAUSAL_DELIVERY),
+        param(Config::SKEW_MS),
+        param(Config::PRUNE_AFTER),
+        param(Config::ACT_EVERY_MS),
+        param(Config::ASK_EVERY_MS),
         LATENCY.by_default_range(5, 60),
         DISTANCE,
     ],
     ops: &[POST, REPLY, TELL, WRITE, GET, PUT, LOCAL],
-    metrics: &[
-        "events",
-        "posts-shown",
-        "posts-that-waited",
-        "writes",
-        "concurrent-writes",
-        "fetched",
-        "vector-entries-max",
-    ],
+    metrics: FeedMetrics::IDS,
     speed: 0.1,
     roles: None,
     picture: Picture::SpaceTime,
@@ -175,7 +169,7 @@ const SWITCHES: PlannedOps<Op> = PlannedOps {
     swarm: true,
     next: |stream: &mut Stream, _| {
         let on = stream.range(0, 1);
-        Some(Command::Set { key: CAUSAL_DELIVERY.id(), value: (on, on) })
+        Some(Command::Set { key: Config::CAUSAL_DELIVERY.into(), value: (on, on) })
     },
 };
 
@@ -266,14 +260,11 @@ impl Lab for VectorClocksLab {
     }
 
     fn narrate(record: &Record<Process>, names: &Names) -> Narration {
-        Narration::new(tell(record, names))
-            .counted(topic(record))
-            .labelled(label(record, names))
-            .stamped(stamp(record, names))
+        describe(record, names).counted(topic(record)).labelled(label(record, names)).stamped(stamp(record, names))
     }
 
     fn metrics(oracle: &FeedOracle) -> Vec<u64> {
-        oracle.counts().to_vec()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Process>) -> u64 {
@@ -461,103 +452,120 @@ fn kept_label(taken: &Taken) -> String {
     }
 }
 
-/// A step that boots a process, delivers a message, runs a timer or handles a request.
-fn tell(record: &Record<Process>, names: &Names) -> (String, Weight) {
-    let me = record.event.node().map_or("", |node| names.of(node));
-    let Some((stamp, kind)) = happened(record) else {
-        return (nothing_happened(record, me), Weight::Routine);
-    };
-    let clock = vector_text(&stamp.vector, names);
-    let mut weight = Weight::Event;
-    let what = match kind {
-        EventKind::Local => format!("{me} has a local event"),
-        EventKind::Posted(post) => match &post.answers {
-            None => format!("{me} posts “{}”", post.text),
-            Some(answered) => {
-                let author = process_name(answered.id.author, names);
-                format!("{me} replies to {author}’s “{}” with “{}”", answered.text, post.text)
-            }
-        },
-        EventKind::Told(peer) => format!("{me} sends a message to {}", names.of(*peer)),
-        EventKind::Wrote { key, value } => format!("{me} writes {key} = {value}"),
-        EventKind::Get(from, key) => format!("{me} reads {key} at {}, as its client", names.of(*from)),
-        EventKind::Put { to, key, value, context } => {
-            let (to, context) = (names.of(*to), vector_text(context, names));
-            format!("{me} writes {key} = {value} at {to}, having seen the writes {context}")
-        }
-        EventKind::Asked(Some(peer)) => {
-            weight = Weight::Routine;
-            format!("{me} asks {} for anything that it has missed", names.of(*peer))
-        }
-        EventKind::Asked(None) => {
-            weight = Weight::Milestone;
-            format!("{me} restarts as a new process, and asks the others for what they have")
-        }
-        EventKind::Received(sent) => {
-            let from = process_name(sent.process, names);
-            received(record, me, &from, &mut weight)
-        }
-    };
-    let mut told = what;
-    for note in record.notes() {
-        if let Some((text, surprise)) = effect(note, record, names) {
-            told.push_str(&text);
-            if surprise {
-                weight = Weight::Milestone;
-            }
-        }
-    }
-    (format!("{told}: {clock}"), weight)
+/// A sentence that grows clause by clause. Everything from the first explanation on is its reason.
+struct Clauses {
+    action: String,
+    reason: Option<String>,
+    weight: Weight,
 }
 
-fn nothing_happened(record: &Record<Process>, me: &str) -> String {
+impl Clauses {
+    const fn new(weight: Weight, action: String) -> Self {
+        Self { action, reason: None, weight }
+    }
+
+    fn push(&mut self, text: &str) {
+        self.reason.as_mut().unwrap_or(&mut self.action).push_str(text);
+    }
+
+    /// Appends an explanation, which follows a colon.
+    fn explain(&mut self, text: &str) {
+        match &mut self.reason {
+            Some(reason) => reason.extend([": ", text]),
+            None => self.reason = Some(text.to_owned()),
+        }
+    }
+
+    /// Ends the sentence with the event's vector clock.
+    fn finish(mut self, clock: &str) -> Narration {
+        self.explain(clock);
+        Narration::of(self.weight, self.action).because(self.reason.unwrap_or_default())
+    }
+}
+
+/// Narrates a step's event and its effects. Each sentence ends in its own vector clock, so none needs a plural.
+fn describe(record: &Record<Process>, names: &Names) -> Narration {
+    let Some((stamp, kind)) = happened(record) else { return describe_idle(record) };
+    let does = |action: String| Clauses::new(Weight::Event, action);
+    let mut clauses = match kind {
+        EventKind::Local => does("has a local event".to_owned()),
+        EventKind::Posted(post) => match &post.answers {
+            None => does(format!("posts “{}”", post.text)),
+            Some(answered) => {
+                let author = process_name(answered.id.author, names);
+                does(format!("replies to {author}’s “{}” with “{}”", answered.text, post.text))
+            }
+        },
+        EventKind::Told(peer) => does(format!("sends a message to {}", names.of(*peer))),
+        EventKind::Wrote { key, value } => does(format!("writes {key} = {value}")),
+        EventKind::Get(from, key) => does(format!("reads {key} at {}, as its client", names.of(*from))),
+        EventKind::Put { to, key, value, context } => {
+            let (to, context) = (names.of(*to), vector_text(context, names));
+            does(format!("writes {key} = {value} at {to}, having seen the writes {context}"))
+        }
+        EventKind::Asked(Some(peer)) => {
+            Clauses::new(Weight::Routine, format!("asks {} for anything that it has missed", names.of(*peer)))
+        }
+        EventKind::Asked(None) => {
+            let action = "restarts as a new process, and asks the others for what they have";
+            Clauses::new(Weight::Milestone, action.to_owned())
+        }
+        EventKind::Received(sent) => describe_receipt(record, &process_name(sent.process, names)),
+    };
+    for note in record.notes() {
+        add_effect(&mut clauses, note, record, names);
+    }
+    clauses.finish(&vector_text(&stamp.vector, names))
+}
+
+/// Narrates a step without an event.
+fn describe_idle(record: &Record<Process>) -> Narration {
     let ret = record.outcomes.iter().find_map(|outcome| match outcome {
         Outcome::Replied { ret, .. } => Some(*ret),
         _ => None,
     });
-    match (&record.event, ret) {
-        (Event::Boot(_), _) => format!("{me} starts with an empty feed and an empty vector"),
-        (_, Some(Ret::ToItself)) => format!("{me} does not send to itself"),
-        (_, Some(Ret::NothingToAnswer)) => format!("{me} has nothing to reply to"),
-        (_, Some(Ret::TooManyRegisters)) => format!("{me} has no room for another register"),
-        (Event::Timer { .. }, _) => format!("{me} has nothing to do"),
-        _ => format!("{me} is down and does nothing"),
-    }
+    routine(match (&record.event, ret) {
+        (Event::Boot(_), _) => "starts with an empty feed and an empty vector",
+        (_, Some(Ret::ToItself)) => "does not send to itself",
+        (_, Some(Ret::NothingToAnswer)) => "has nothing to reply to",
+        (_, Some(Ret::TooManyRegisters)) => "has no room for another register",
+        (Event::Timer { .. }, _) => "has nothing to do",
+        _ => "is down and does nothing",
+    })
 }
 
-/// The receipt itself; what it leads to is told note by note.
-fn received(record: &Record<Process>, me: &str, from: &str, weight: &mut Weight) -> String {
-    let Event::Deliver { msg, .. } = &record.event else { return format!("{me} receives something") };
+/// Describes a receipt, without its effects.
+fn describe_receipt(record: &Record<Process>, from: &str) -> Clauses {
+    let does = |action: String| Clauses::new(Weight::Event, action);
+    let Event::Deliver { msg, .. } = &record.event else { return does("receives something".to_owned()) };
     let news = record.notes().any(|note| {
         matches!(note, Note::Shown { .. } | Note::Waits { .. } | Note::NoRoom(_) | Note::Took { .. } | Note::Skipped(_))
     });
     let again = if news { "" } else { ", which it already had" };
     match msg {
-        Msg::Post { post, .. } => format!("{me} receives “{}”{again}", post.text),
-        Msg::Told { .. } => format!("{me} receives {from}’s message"),
-        Msg::Write { key, versions, .. } => {
-            format!("{me} receives {from}’s {key} = {}{again}", values_of(versions))
+        Msg::Post { post, .. } => does(format!("receives “{}”{again}", post.text)),
+        Msg::Told { .. } => does(format!("receives {from}’s message")),
+        Msg::Write { key, versions, .. } => does(format!("receives {from}’s {key} = {}{again}", values_of(versions))),
+        Msg::Get { key, .. } => does(format!("answers {from}’s read of {key}")),
+        Msg::Got { key, values, .. } => {
+            Clauses { reason: Some(format!("{key} = {}", list(values))), ..does(format!("reads at {from}")) }
         }
-        Msg::Get { key, .. } => format!("{me} answers {from}’s read of {key}"),
-        Msg::Got { key, values, .. } => format!("{me} reads at {from}: {key} = {}", list(values)),
-        Msg::Put { key, value, .. } => format!("{me} receives {key} = {value} from its client {from}"),
+        Msg::Put { key, value, .. } => does(format!("receives {key} = {value} from its client {from}")),
+        Msg::Have { .. } if record.notes().any(|note| matches!(note, Note::Supplied(..))) => {
+            does(format!("receives {from}’s summary of what it has"))
+        }
         Msg::Have { .. } => {
-            let supplies = record.notes().any(|note| matches!(note, Note::Supplied(..)));
-            if !supplies {
-                *weight = Weight::Routine;
-            }
-            let what = if supplies { "" } else { ", which lacks nothing" };
-            format!("{me} receives {from}’s summary of what it has{what}")
+            Clauses::new(Weight::Routine, format!("receives {from}’s summary of what it has, which lacks nothing"))
         }
-        Msg::CatchUp { .. } => format!("{me} catches up with {from}{again}"),
+        Msg::CatchUp { .. } => does(format!("catches up with {from}{again}")),
     }
 }
 
-/// What else a step did, and whether that is worth a pause.
-fn effect(note: &Note, record: &Record<Process>, names: &Names) -> Option<(String, bool)> {
-    Some(match note {
-        Note::Happened { .. } => return None,
-        Note::PassedOn(next) => (format!(" and forwards it to {}", names.of(*next)), false),
+/// Appends one effect of the event. A surprising one makes the step a milestone.
+fn add_effect(clauses: &mut Clauses, note: &Note, record: &Record<Process>, names: &Names) {
+    match note {
+        Note::Happened { .. } => {}
+        Note::PassedOn(next) => clauses.push(&format!(" and forwards it to {}", names.of(*next))),
         Note::Shown { post, early, waited, above } => {
             let main =
                 matches!(&record.event, Event::Deliver { msg: Msg::Post { post: own, .. }, .. } if own.id == post.id);
@@ -576,8 +584,10 @@ fn effect(note: &Note, record: &Record<Process>, names: &Names) -> Option<(Strin
                 }
                 _ => String::new(),
             };
-            let surprise = *waited || !early.is_empty();
-            (format!("{what}{late}{early}{beside}"), surprise)
+            clauses.push(&format!("{what}{late}{early}{beside}"));
+            if *waited || !early.is_empty() {
+                clauses.weight = Weight::Milestone;
+            }
         }
         Note::Waits { post, missing, shown } => {
             let missing = match &post.answers {
@@ -585,36 +595,49 @@ fn effect(note: &Note, record: &Record<Process>, names: &Names) -> Option<(Strin
                 _ => post_name(*missing, names),
             };
             let (depends, shown) = (vector_text(&post.depends_on, names), vector_text(&shown.0, names));
-            (format!("; it waits for {missing} (it depends on the posts {depends}; shown here: {shown})"), true)
+            clauses.push(&format!("; it waits for {missing} (it depends on the posts {depends}; shown here: {shown})"));
+            clauses.weight = Weight::Milestone;
         }
-        Note::NoRoom(_) => ("; it would have to wait, but the buffer is full".to_owned(), true),
-        Note::Skipped(_) => ("; posts that nobody keeps any more count as shown".to_owned(), false),
+        Note::NoRoom(_) => {
+            clauses.push("; it would have to wait, but the buffer is full");
+            clauses.weight = Weight::Milestone;
+        }
+        Note::Skipped(_) => clauses.push("; posts that nobody keeps any more count as shown"),
         Note::Took { key, taken } => {
-            let fetched = matches!(&record.event, Event::Deliver { msg: Msg::CatchUp { .. }, .. });
-            let what = if fetched { format!("; {key} = {}", values_of(&taken.new)) } else { String::new() };
-            if !taken.kept {
-                let later = stamps(&taken.new, &taken.versions.0);
-                (format!("{what}; it is dropped: {} has the later wall clock ({later})", list(&taken.values)), true)
-            } else if taken.values.len() > 1 {
-                let none = if taken.values.len() == 2 { "neither had seen the other" } else { "none had seen another" };
-                let seen = contexts(&taken.versions.0, names);
-                (format!("{what}; it keeps {}: {none} ({seen})", list(&taken.values)), true)
-            } else if taken.gone.is_empty() {
-                (what, false)
-            } else {
-                (format!("{what} in place of {}", values_of(&taken.gone)), false)
+            if matches!(&record.event, Event::Deliver { msg: Msg::CatchUp { .. }, .. }) {
+                clauses.push(&format!("; {key} = {}", values_of(&taken.new)));
             }
+            add_register_change(clauses, taken, names);
         }
         Note::Refused => {
-            ("; it refuses: too many registers, or too many values that its client has not seen".into(), true)
+            clauses.push("; it refuses");
+            clauses.explain("too many registers, or too many values that its client has not seen");
+            clauses.weight = Weight::Milestone;
         }
         Note::Handed(values, context) => {
-            (format!(": {}, with the context {}", list(values), vector_text(context, names)), false)
+            clauses.explain(&format!("{}, with the context {}", list(values), vector_text(context, names)))
         }
-        Note::Read(_, context) => (format!(", and keeps the context {}", vector_text(context, names)), false),
+        Note::Read(_, context) => clauses.push(&format!(", and keeps the context {}", vector_text(context, names))),
         Note::Supplied(to, count) => {
             let things = if *count == 1 { "1 item".to_owned() } else { format!("{count} items") };
-            (format!(", and sends {} {things} that it lacked", names.of(*to)), false)
+            clauses.push(&format!(", and sends {} {things} that it lacked", names.of(*to)));
         }
-    })
+    }
+}
+
+/// Appends what became of new versions: dropped, kept as siblings, or kept in place of older ones.
+fn add_register_change(clauses: &mut Clauses, taken: &Taken, names: &Names) {
+    if !taken.kept {
+        let later = stamps(&taken.new, &taken.versions.0);
+        clauses.push("; it is dropped");
+        clauses.explain(&format!("{} has the later wall clock ({later})", list(&taken.values)));
+        clauses.weight = Weight::Milestone;
+    } else if taken.values.len() > 1 {
+        let none = if taken.values.len() == 2 { "neither had seen the other" } else { "none had seen another" };
+        clauses.push(&format!("; it keeps {}", list(&taken.values)));
+        clauses.explain(&format!("{none} ({})", contexts(&taken.versions.0, names)));
+        clauses.weight = Weight::Milestone;
+    } else if !taken.gone.is_empty() {
+        clauses.push(&format!(" in place of {}", values_of(&taken.gone)));
+    }
 }

@@ -33,21 +33,22 @@ mod feed;
 mod lab;
 mod oracle;
 mod register;
+mod workload;
 
 pub use lab::{ENTRY, PANES};
 use std::rc::Rc;
 
-use sim::{Aside, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, RequestId, Shared};
+use sim::{Aside, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, RequestId, Shared, bug};
 
 use crate::clocks::{EventId, STRIDE, Stamp, WALL_AT_START_US, process};
 use algorithms::clocks::{HybridClock, LamportClock, Order, VectorClock};
 
 pub use feed::{Arrival, Feed, POSTS_KEPT, Shown, WAITING_MAX};
 pub use oracle::{
-    CAUGHT_UP, CAUSAL_DELIVERY, CONCURRENT_WRITES, CONVERGENCE, FeedOracle, NO_FALSE_SIBLING, NO_LOST_WRITE,
-    POST_WAITED, VECTOR_CHARACTERIZES,
+    CAUGHT_UP, CAUSAL_DELIVERY, CONCURRENT_WRITES, CONVERGENCE, FeedMetrics, FeedOracle, NO_FALSE_SIBLING,
+    NO_LOST_WRITE, POST_WAITED, VECTOR_CHARACTERIZES,
 };
-pub use register::{Register, Rule, Taken, Version};
+pub use register::{Register, Taken, Version};
 
 /// Longest text of a post and name of a register, in characters.
 pub const TEXT_CHARS_MAX: usize = 24;
@@ -63,12 +64,7 @@ pub const SIBLINGS_MAX: usize = 8;
 /// Whose entry it is where one counter stands for all processes.
 pub const EVERYBODY: NodeId = NodeId(STRIDE - 1);
 
-/// What processes post, write and answer of their own accord.
-const TEXTS: [&str; 6] = ["photo", "news", "hello", "lunch?", "rain", "a song"];
-const ANSWERS: [&str; 4] = ["nice", "yes", "why?", "thanks"];
-const KEYS: [&str; 2] = ["account", "plan"];
-
-/// What the draws of a process are for.
+/// RNG stream ids.
 const DRAW_PAUSE: u32 = 1;
 const DRAW_KIND: u32 = 2;
 const DRAW_WORD: u32 = 3;
@@ -79,19 +75,24 @@ const DRAW_ASK: u32 = 6;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub struct Config {
     /// Whether a post waits for what it depends on.
-    #[param]
+    #[param(title = "Causal delivery", default = true, live)]
     pub causal_delivery: bool,
     /// How far wall clocks are off from the start, at most, in µs.
-    #[param("skew-ms")]
+    #[param("skew-ms", title = "Maximum initial clock offset", default = 60, bounds = 0..=10_000)]
     pub skew_us: u64,
     /// A vector drops the entry of a process that one has heard nothing new of for so many events; 0 for never.
-    #[param]
+    #[param(
+        title = "Prune entries of processes silent for (0 = off)",
+        default = 0,
+        bounds = 0..=1_000,
+        unit = "events"
+    )]
     pub prune_after: u64,
     /// Each process does something about this often of its own accord, in µs; 0 for never.
-    #[param("act-every-ms")]
+    #[param("act-every-ms", title = "Event interval (0 = off)", default = 400, bounds = 0..=60_000, live)]
     pub act_us: u64,
     /// Each process asks another one for what it has missed about this often, in µs; 0 for never.
-    #[param("ask-every-ms")]
+    #[param("ask-every-ms", title = "Anti-entropy interval (0 = off)", default = 1_000, bounds = 0..=60_000)]
     pub ask_us: u64,
     /// The mistakes to make.
     pub bugs: Bugs,
@@ -427,14 +428,19 @@ impl Process {
         EventId { process: self.me, number: self.events + 1 }
     }
 
-    /// Something happens, and every clock takes note of it.
+    /// Advances every clock for an event. `attached` is the stamp of the message that the event receives.
     fn tick(&mut self, attached: Option<&Stamp>, fx: &Fx<'_, Self>) -> Stamp {
         let config = fx.config();
         let wall_us = Self::wall_us(fx);
         let event = self.next_event();
         self.events = event.number;
         self.wall_us = wall_us;
-        let entry = if config.bugs.one_counter { EVERYBODY } else { self.me };
+        let entry = if bug!(config, one_counter) {
+            // One counter for all processes is a Lamport clock, which cannot detect concurrency.
+            EVERYBODY
+        } else {
+            self.me
+        };
         match attached {
             None => {
                 self.lamport.tick();
@@ -467,7 +473,7 @@ impl Process {
         }
     }
 
-    fn happen(&mut self, kind: EventKind, attached: Option<&Stamp>, fx: &mut Fx<'_, Self>) -> Stamp {
+    fn record_event(&mut self, kind: EventKind, attached: Option<&Stamp>, fx: &mut Fx<'_, Self>) -> Stamp {
         let stamp = self.tick(attached, fx);
         fx.note(Note::Happened { stamp: stamp.clone(), kind });
         stamp
@@ -494,15 +500,18 @@ impl Process {
 
     /// Writes to its own replica: it has seen whatever is there.
     fn write(&mut self, key: &str, value: u64, fx: &mut Fx<'_, Self>) -> Stamp {
-        let stamp = self.happen(EventKind::Wrote { key: key.to_owned(), value }, None, fx);
+        let stamp = self.record_event(EventKind::Wrote { key: key.to_owned(), value }, None, fx);
         let context = self.registers.get(key).map_or(VectorClock::EMPTY, Register::context);
         self.store(&stamp, key, value, context, fx);
         stamp
     }
 
     /// A client's write, at the event that received it.
-    fn receive_put(&mut self, here: &Stamp, key: &str, value: u64, context: VectorClock, fx: &mut Fx<'_, Self>) {
-        let context = if fx.config().bugs.ignores_contexts { VectorClock::EMPTY } else { context };
+    fn receive_put(&mut self, here: &Stamp, key: &str, value: u64, mut context: VectorClock, fx: &mut Fx<'_, Self>) {
+        if bug!(fx, ignores_contexts) {
+            // The write replaces nothing, so siblings pile up.
+            context = VectorClock::EMPTY;
+        }
         let unseen = self.registers.get(key).map_or(0, |register| register.unseen(&context));
         if self.has_room_for(key) && unseen < SIBLINGS_MAX {
             self.store(here, key, value, context, fx);
@@ -518,7 +527,7 @@ impl Process {
     /// Writes with a context, and tells everybody what the register holds then.
     fn store(&mut self, here: &Stamp, key: &str, value: u64, context: VectorClock, fx: &mut Fx<'_, Self>) {
         let register = self.registers.entry(key.to_owned()).or_default();
-        let taken = register.write(self.me, context, rule(fx.config()), (here.event, value, here.wall_us));
+        let taken = register.write(self.me, context, fx.config(), (here.event, value, here.wall_us));
         fx.note(Note::Took { key: key.to_owned(), taken });
         for peer in fx.peers() {
             let versions = register.siblings().to_vec();
@@ -528,7 +537,7 @@ impl Process {
 
     fn take(&mut self, key: &str, versions: &[Version], fx: &mut Fx<'_, Self>) {
         let register = self.registers.entry(key.to_owned()).or_default();
-        if let Some(taken) = register.sync(versions, rule(fx.config())) {
+        if let Some(taken) = register.sync(versions, fx.config()) {
             fx.note(Note::Took { key: key.to_owned(), taken });
         }
     }
@@ -539,7 +548,7 @@ impl Process {
             return None;
         }
         self.contexts.entry(key.clone()).or_default();
-        let stamp = self.happen(EventKind::Get(from, key.clone()), None, fx);
+        let stamp = self.record_event(EventKind::Get(from, key.clone()), None, fx);
         fx.send(from, Msg::Get { stamp: stamp.clone(), key });
         Some(stamp)
     }
@@ -548,14 +557,14 @@ impl Process {
         // Who has read nothing has seen nothing.
         let context = self.contexts.get(&key).cloned().unwrap_or_default();
         let kind = EventKind::Put { to, key: key.clone(), value, context: context.clone() };
-        let stamp = self.happen(kind, None, fx);
+        let stamp = self.record_event(kind, None, fx);
         fx.send(to, Msg::Put { stamp: stamp.clone(), key, value, context });
         stamp
     }
 
     fn tell(&mut self, path: &[NodeId], fx: &mut Fx<'_, Self>) -> Option<Stamp> {
         let (&next, rest) = path.split_first()?;
-        let stamp = self.happen(EventKind::Told(next), None, fx);
+        let stamp = self.record_event(EventKind::Told(next), None, fx);
         fx.send(next, Msg::Told { stamp: stamp.clone(), path: rest.to_vec() });
         Some(stamp)
     }
@@ -563,7 +572,7 @@ impl Process {
     /// Asks these processes for what it has missed.
     fn ask(&mut self, peers: &[NodeId], fx: &mut Fx<'_, Self>) {
         let only = if let [peer] = peers { Some(*peer) } else { None };
-        let stamp = self.happen(EventKind::Asked(only), None, fx);
+        let stamp = self.record_event(EventKind::Asked(only), None, fx);
         let contexts: Map<String, VectorClock> =
             self.registers.iter().map(|(key, register)| (key.clone(), register.context())).collect();
         for &peer in peers {
@@ -596,8 +605,8 @@ impl Process {
 
     fn receive_post(&mut self, post: &Rc<Post>, fx: &mut Fx<'_, Self>) {
         let above = self.feed.posts().last().cloned();
-        match self.feed.receive(post.clone(), waits(fx.config())) {
-            Arrival::Shown(shown) => Self::tell_of(above, shown, fx),
+        match self.feed.receive(post.clone(), delivers_causally(fx.config())) {
+            Arrival::Shown(shown) => Self::note_shown(above, shown, fx),
             Arrival::Waits(missing) => {
                 let shown = Aside(self.feed.delivered().clone());
                 fx.note(Note::Waits { post: post.clone(), missing, shown });
@@ -607,7 +616,7 @@ impl Process {
         }
     }
 
-    fn tell_of(mut above: Option<Rc<Post>>, shown: Vec<Shown>, fx: &mut Fx<'_, Self>) {
+    fn note_shown(mut above: Option<Rc<Post>>, shown: Vec<Shown>, fx: &mut Fx<'_, Self>) {
         for Shown { post, early, waited } in shown {
             let beside = above.map(|above| {
                 let order = above.vector.compare(&post.vector);
@@ -618,20 +627,15 @@ impl Process {
         }
     }
 
-    /// What is the same after every step: nothing waits that need not, and a process that is to act will.
+    /// Runs after every step: shows the posts that no longer have to wait, and keeps the load running.
     fn settle(&mut self, fx: &mut Fx<'_, Self>) {
-        let causal = waits(fx.config());
+        let causal = delivers_causally(fx.config());
         if !self.feed.waiting().is_empty() {
             let above = self.feed.posts().last().cloned();
             let shown = self.feed.release(causal);
-            Self::tell_of(above, shown, fx);
+            Self::note_shown(above, shown, fx);
         }
-        let act_us = fx.config().act_us;
-        if !self.acting && act_us > 0 {
-            self.acting = true;
-            let after_us = fx.draw(DRAW_PAUSE, act_us / 2, act_us + act_us / 2);
-            fx.set_timer(Timer::Act, after_us.max(1));
-        }
+        self.schedule_next_action(fx);
     }
 
     fn set_ask(fx: &mut Fx<'_, Self>) {
@@ -641,47 +645,15 @@ impl Process {
             fx.set_timer(Timer::Ask, after_us.max(1));
         }
     }
-
-    /// Something of its own accord.
-    fn act(&mut self, fx: &mut Fx<'_, Self>) {
-        let word = |list: &[&str], fx: &mut Fx<'_, Self>| {
-            list[fx.draw(DRAW_WORD, 0, list.len() as u64 - 1) as usize].to_owned()
-        };
-        let answered = self.newest_of_others();
-        match (fx.draw(DRAW_KIND, 0, 9), answered) {
-            (0..=3, Some(answered)) => {
-                let text = word(&ANSWERS, fx);
-                self.post(text, Some(answered), fx);
-            }
-            (0..=5, _) => {
-                let text = word(&TEXTS, fx);
-                self.post(text, None, fx);
-            }
-            (6..=7, _) => {
-                let key = word(&KEYS, fx);
-                let value = fx.draw(DRAW_WORD, 1, 20) * 10;
-                self.write(&key, value, fx);
-            }
-            (8, _) if fx.nodes() > 1 => {
-                let peers: Vec<NodeId> = fx.peers().collect();
-                let peer = peers[fx.draw(DRAW_PEER, 0, peers.len() as u64 - 1) as usize];
-                self.tell(&[peer], fx);
-            }
-            _ => drop(self.happen(EventKind::Local, None, fx)),
-        }
-    }
 }
 
-const fn rule(config: &Config) -> Rule {
-    match (config.bugs.last_writer_wins, config.bugs.no_dots) {
-        (true, _) => Rule::LastWriterWins,
-        (false, true) => Rule::Plain,
-        (false, false) => Rule::Dotted,
+/// Whether a post waits for the posts that it depends on.
+const fn delivers_causally(config: &Config) -> bool {
+    if bug!(config, no_causal_delivery) {
+        // Posts are shown as they arrive, whatever the setting says.
+        return false;
     }
-}
-
-const fn waits(config: &Config) -> bool {
-    config.causal_delivery && !config.bugs.no_causal_delivery
+    config.causal_delivery
 }
 
 impl Protocol for Process {
@@ -721,7 +693,7 @@ impl Protocol for Process {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
         let sent = msg.stamp();
-        let here = self.happen(EventKind::Received(sent.event), Some(sent), fx);
+        let here = self.record_event(EventKind::Received(sent.event), Some(sent), fx);
         match msg {
             Msg::Post { post, .. } => self.receive_post(&post, fx),
             Msg::Told { path, .. } => {
@@ -773,12 +745,7 @@ impl Protocol for Process {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
-            Timer::Act => {
-                self.acting = false;
-                if fx.config().act_us > 0 {
-                    self.act(fx);
-                }
-            }
+            Timer::Act => self.on_workload_timer(fx),
             Timer::Ask => {
                 let peers: Vec<NodeId> = fx.peers().collect();
                 if !peers.is_empty() {
@@ -795,7 +762,7 @@ impl Protocol for Process {
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Self>) {
         let ret = match op {
-            Op::Local => Ret::Done(self.happen(EventKind::Local, None, fx).event),
+            Op::Local => Ret::Done(self.record_event(EventKind::Local, None, fx).event),
             Op::Post(text) => Ret::Done(self.post(text, None, fx).event),
             Op::Reply(text) => match self.newest_of_others() {
                 Some(answered) => Ret::Done(self.post(text, Some(answered), fx).event),

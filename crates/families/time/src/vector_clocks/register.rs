@@ -8,8 +8,9 @@
 //! Replicas send each other all values that they hold, never one alone: only then does a context that covers the n-th
 //! write of a replica cover all before it, and a version vector is enough to say so.
 
-use sim::{Aside, NodeId};
+use sim::{Aside, NodeId, bug};
 
+use super::Config;
 use crate::clocks::EventId;
 use algorithms::clocks::{Dot, Dotted, Order, VectorClock};
 
@@ -24,17 +25,6 @@ pub struct Version {
     pub value: u64,
     /// What the clock on the wall showed where it was taken, in µs.
     pub wall_us: u64,
-}
-
-/// Which versions stay.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rule {
-    /// Those that no other one had seen, as dotted version vectors tell it.
-    Dotted,
-    /// Those that no other one had seen, as version vectors with an entry for each replica tell it.
-    Plain,
-    /// The one with the latest wall clock.
-    LastWriterWins,
 }
 
 /// A register as one process has it.
@@ -92,33 +82,41 @@ impl Register {
         &mut self,
         me: NodeId,
         context: VectorClock,
-        rule: Rule,
+        config: &Config,
         (write, value, wall_us): (EventId, u64, u64),
     ) -> Taken {
         self.written += 1;
-        let dotted = Dotted { dot: Dot { node: me, number: self.written }, past: context };
-        let clock = if rule == Rule::Plain { dotted.without_dot() } else { dotted };
-        self.keep(vec![Version { write, clock, value, wall_us }], rule)
+        let mut clock = Dotted { dot: Dot { node: me, number: self.written }, past: context };
+        if bug!(config, no_dots) {
+            // The clock claims every earlier write at this replica, including those that the client has not seen.
+            clock = clock.without_dot();
+        }
+        self.keep(vec![Version { write, clock, value, wall_us }], config)
     }
 
     /// Takes in what another replica holds; nothing where that, or something later, is here already.
-    pub fn sync(&mut self, theirs: &[Version], rule: Rule) -> Option<Taken> {
+    pub fn sync(&mut self, theirs: &[Version], config: &Config) -> Option<Taken> {
         let known = |version: &Version| {
+            if bug!(config, last_writer_wins) {
+                // Causality is ignored: even a replaced version competes by its timestamp.
+                return self.siblings.iter().any(|other| other.write == version.write);
+            }
             let replaced = |other: &Version| version.clock.compare(&other.clock) == Order::Before;
-            self.siblings
-                .iter()
-                .any(|other| other.write == version.write || (rule != Rule::LastWriterWins && replaced(other)))
+            self.siblings.iter().any(|other| other.write == version.write || replaced(other))
         };
         let new: Vec<Version> = theirs.iter().filter(|version| !known(version)).cloned().collect();
-        (!new.is_empty()).then(|| self.keep(new, rule))
+        (!new.is_empty()).then(|| self.keep(new, config))
     }
 
-    fn keep(&mut self, new: Vec<Version>, rule: Rule) -> Taken {
+    fn keep(&mut self, new: Vec<Version>, config: &Config) -> Taken {
         let all: Vec<Version> = self.siblings.iter().chain(&new).cloned().collect();
-        let later = |version: &Version| (version.wall_us, version.clock.dot);
-        let stays = |version: &Version| match rule {
-            Rule::Dotted | Rule::Plain => !all.iter().any(|other| version.clock.compare(&other.clock) == Order::Before),
-            Rule::LastWriterWins => all.iter().all(|other| later(other) <= later(version)),
+        let stays = |version: &Version| {
+            if bug!(config, last_writer_wins) {
+                // Only the latest wall clock survives, whether or not its writer had seen the others.
+                let timestamp = |version: &Version| (version.wall_us, version.clock.dot);
+                return all.iter().all(|other| timestamp(other) <= timestamp(version));
+            }
+            !all.iter().any(|other| version.clock.compare(&other.clock) == Order::Before)
         };
         let gone = self.siblings.iter().filter(|version| !stays(version)).cloned().collect();
         let kept = new.iter().any(stays);
@@ -135,55 +133,57 @@ impl Register {
 mod tests {
     use sim::random::{Domain, Stream};
 
+    use super::super::Bugs;
     use super::*;
     use algorithms::clocks::{sync, update};
 
     const A: NodeId = NodeId(0);
     const B: NodeId = NodeId(1);
 
-    fn put(register: &mut Register, me: NodeId, context: VectorClock, value: u64, rule: Rule) -> Taken {
-        register.write(me, context, rule, (EventId { process: me, number: value }, value, value))
+    fn put(register: &mut Register, me: NodeId, context: VectorClock, value: u64, config: &Config) -> Taken {
+        register.write(me, context, config, (EventId { process: me, number: value }, value, value))
     }
 
     /// Whoever writes here has seen what is here.
     fn write(register: &mut Register, me: NodeId, value: u64) -> Taken {
         let context = register.context();
-        put(register, me, context, value, Rule::Dotted)
+        put(register, me, context, value, &Config::default())
     }
 
     #[test]
     fn concurrent_writes_stay_until_somebody_has_seen_both() {
-        let rule = Rule::Dotted;
+        let config = &Config::default();
         let (mut a, mut b) = (Register::default(), Register::default());
         write(&mut a, A, 120);
         write(&mut b, B, 100);
         let (held, before) = (b.siblings().to_vec(), a.siblings().to_vec());
-        let taken = a.sync(&held, rule).unwrap();
+        let taken = a.sync(&held, config).unwrap();
         assert_eq!((taken.kept, taken.gone, taken.values), (true, Vec::new(), vec![120, 100]));
-        assert!(b.sync(&before, rule).is_some());
+        assert!(b.sync(&before, config).is_some());
         assert_eq!((a.values(), a.siblings()), (vec![120, 100], b.siblings()));
         write(&mut b, B, 130);
-        assert_eq!(a.sync(b.siblings(), rule).unwrap().gone.len(), 2);
+        assert_eq!(a.sync(b.siblings(), config).unwrap().gone.len(), 2);
         assert_eq!(a.values(), [130]);
-        assert_eq!(a.sync(&held, rule), None, "a late copy changes nothing");
+        assert_eq!(a.sync(&held, config), None, "a late copy changes nothing");
     }
 
     #[test]
     fn two_clients_with_one_context_stay_beside_each_other_where_writes_have_dots() {
-        for (rule, wanted) in [(Rule::Dotted, &[90, 80][..]), (Rule::Plain, &[80])] {
+        let no_dots = Config { bugs: Bugs { no_dots: true, ..Bugs::default() }, ..Config::default() };
+        for (config, wanted) in [(&Config::default(), &[90, 80][..]), (&no_dots, &[80])] {
             let mut register = Register::default();
-            put(&mut register, A, VectorClock::EMPTY, 100, rule);
+            put(&mut register, A, VectorClock::EMPTY, 100, config);
             let read = register.context();
-            assert_eq!(put(&mut register, A, read.clone(), 90, rule).values, [90]);
+            assert_eq!(put(&mut register, A, read.clone(), 90, config).values, [90]);
             // The second has read no more than the first.
-            assert_eq!(put(&mut register, A, read, 80, rule).values, wanted, "{rule:?}");
+            assert_eq!(put(&mut register, A, read, 80, config).values, wanted, "{config:?}");
             // Who has read what is there now replaces it, and who has read nothing replaces nothing.
             let read = register.context();
-            assert_eq!(put(&mut register, A, read, 70, rule).values, [70]);
+            assert_eq!(put(&mut register, A, read, 70, config).values, [70]);
         }
         let mut register = Register::default();
         write(&mut register, A, 100);
-        assert_eq!(put(&mut register, A, VectorClock::EMPTY, 90, Rule::Dotted).values, [100, 90]);
+        assert_eq!(put(&mut register, A, VectorClock::EMPTY, 90, &Config::default()).values, [100, 90]);
     }
 
     #[test]
@@ -193,26 +193,26 @@ mod tests {
         let first = a.siblings().to_vec();
         write(&mut b, B, 100);
         // Read at A, written at B: it replaces A's value, and B's own one stays.
-        assert_eq!(put(&mut b, B, a.context(), 130, Rule::Dotted).values, [100, 130]);
-        assert_eq!(b.sync(&first, Rule::Dotted), None, "what it had seen comes later and is old");
+        assert_eq!(put(&mut b, B, a.context(), 130, &Config::default()).values, [100, 130]);
+        assert_eq!(b.sync(&first, &Config::default()), None, "what it had seen comes later and is old");
         assert_eq!((b.unseen(&a.context()), b.unseen(&b.context())), (2, 0));
     }
 
     #[test]
     fn the_later_wall_clock_wins_whatever_it_had_seen() {
-        let rule = Rule::LastWriterWins;
+        let config = &Config { bugs: Bugs { last_writer_wins: true, ..Bugs::default() }, ..Config::default() };
         let (mut a, mut b) = (Register::default(), Register::default());
-        put(&mut a, A, VectorClock::EMPTY, 120, rule);
-        b.sync(a.siblings(), rule);
+        put(&mut a, A, VectorClock::EMPTY, 120, config);
+        b.sync(a.siblings(), config);
         // B has seen it, and writes later, by a clock that is behind.
         let context = b.context();
-        let taken = put(&mut b, B, context, 100, rule);
+        let taken = put(&mut b, B, context, 100, config);
         assert_eq!((taken.kept, taken.values), (false, vec![120]));
     }
 
     #[test]
     fn it_keeps_what_sync_and_update_keep() {
-        let rule = Rule::Dotted;
+        let config = &Config::default();
         for seed in 0..80 {
             let mut stream = Stream::new(seed, Domain::Faults, 4);
             let mut registers = vec![Register::default(); 3];
@@ -229,13 +229,13 @@ mod tests {
                         // more of it than that.
                         let context = contexts[stream.range(0, contexts.len() as u64 - 1) as usize].clone();
                         let dotted = update(&context, &twins[at], me);
-                        put(&mut registers[at], me, context, value, rule);
+                        put(&mut registers[at], me, context, value, config);
                         twins[at] = sync(&twins[at], &[dotted]);
                     }
                     _ => {
                         let from = stream.range(0, 2) as usize;
                         let held = registers[from].siblings().to_vec();
-                        registers[at].sync(&held, rule);
+                        registers[at].sync(&held, config);
                         twins[at] = sync(&twins[at], &twins[from].clone());
                     }
                 }

@@ -2,8 +2,9 @@
 
 use check::{Board, Oracle, Verdict};
 use lab::prelude::*;
-use session::{Run, Session};
+use session::Session;
 use sim::Observer;
+use testkit::Scenario;
 use view::Sentence;
 
 use super::{ClocksLab, ClocksOracle, ENTRY, INFO, Msg, Process};
@@ -73,12 +74,8 @@ impl Lab for RewordedLab {
 }
 
 /// Plays ten seconds of a variant, with a crash early on.
-fn play(entry: &'static Entry, variant: &'static VariantInfo) -> Session {
-    let mut session = Run { variant, ..Run::of_entry(entry) }.open().unwrap();
-    session.apply(&json!({"do": "crash", "node": "n3"})).unwrap();
-    session.apply(&json!({"do": "restart", "node": "n3"})).unwrap();
-    session.seek(10_000_000);
-    session
+fn crashed_session<L: Lab>(scenario: Scenario<L>, variant: &str) -> Session {
+    scenario.variant(variant).at_ms(0, cmd::crash("n3")).at_ms(0, cmd::restart("n3")).session_at_ms(10_000)
 }
 
 fn steps(sentences: &[Sentence]) -> Vec<u64> {
@@ -89,8 +86,8 @@ fn steps(sentences: &[Sentence]) -> Vec<u64> {
 fn rewording_has_no_effect_on_explain() {
     static REWORDED: Entry = Entry::of::<RewordedLab>(&INFO);
     for id in ["no-tick-on-receive", "merge-without-max", "wall-clock-order"] {
-        let variant = INFO.variant(id).unwrap();
-        let (original, reworded) = (play(&ENTRY, variant), play(&REWORDED, variant));
+        let original = crashed_session(Scenario::<ClocksLab>::new(&ENTRY), id);
+        let reworded = crashed_session(Scenario::<RewordedLab>::new(&REWORDED), id);
         let (a, b) = (original.explain().expect(id), reworded.explain().expect(id));
         assert_eq!(b.violation.reason, MISLEADING);
         assert_ne!(a.violation.reason, MISLEADING);

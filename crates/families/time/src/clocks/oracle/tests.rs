@@ -1,12 +1,10 @@
-//! The checks against traces and runs that break them.
+//! The checks against traces that break them.
 
 use check::testing::at;
 
-use sim::{Command, Outcome};
-
-use super::super::{Bugs, Op};
+use super::super::Bugs;
 use super::*;
-use crate::mutant::Scenario;
+
 use algorithms::clocks::{Hybrid, LamportClock};
 
 const A: NodeId = NodeId(0);
@@ -213,32 +211,4 @@ fn what_the_oracle_takes_for_the_truth_is_what_happened() {
             assert_eq!(order, graph.order(first as u32, second as u32));
         }
     }
-}
-
-/// The violations when n1 asks n2, and n2's receipt is reported otherwise.
-fn with_receipt(alter: fn(&mut Stamp, &mut EventKind)) -> Vec<&'static str> {
-    let config = Config { offset_max_us: 400_000, ..Config::default() };
-    let commands = vec![(1, Command::Request { node: A, op: Op::Send(B) })];
-    let scenario =
-        Scenario::<Process, _> { nodes: 2, oracle: ClocksOracle::new(&config), config, commands, until_ms: 15 };
-    scenario.violations_with(move |record| {
-        for outcome in &mut record.outcomes {
-            if let Outcome::Noted(Note::Happened { stamp, kind: kind @ EventKind::Received(_) }) = outcome {
-                alter(stamp, kind);
-            }
-        }
-    })
-}
-
-#[test]
-fn violates_hybrid_bounds_if_a_receipt_ignores_its_wall_clock() {
-    assert_eq!(with_receipt(|_, _| {}), [""; 0]);
-    assert_eq!(with_receipt(|stamp, _| stamp.hybrid.wall_us -= 1), ["hybrid-bounds"]);
-}
-
-#[test]
-fn violates_clock_condition_even_if_a_receipt_is_reported_as_local() {
-    let unmerged =
-        |stamp: &mut Stamp, kind: &mut EventKind| (stamp.lamport, *kind) = (LamportClock(1), EventKind::Local);
-    assert_eq!(with_receipt(unmerged), ["clock-condition"]);
 }

@@ -1,12 +1,8 @@
-//! The checks against traces and runs that break them.
+//! The checks against traces that break them.
 
 use check::testing::at;
 
-use sim::Outcome;
-
-use super::super::Bugs;
 use super::*;
-use crate::mutant::Scenario;
 
 const A: NodeId = NodeId(1);
 
@@ -104,25 +100,4 @@ fn a_clock_that_never_comes_close_is_rejected() {
         oracle.compares(at(1_500), A, 9_000, 5_000, Some(ROOM));
         assert!(!oracle.violated());
     }
-}
-
-/// The violations when clients ignore the delay of an answer that waited in the server, and report no measurements.
-fn unreported(ignores_delay: bool, commands: Vec<(u64, Command<super::super::Op>)>) -> Vec<&'static str> {
-    let bugs = Bugs { ignores_delay, ..Bugs::default() };
-    let config = Config { poll_us: 500_000, wait_us: 4_000, slew_ppm: 50_000, bugs, ..Config::default() };
-    let scenario =
-        Scenario { nodes: 3, config, oracle: PhysicalOracle::new(Names::servers(3)), commands, until_ms: 9_000 };
-    scenario.violations_with(|record: &mut Record<Node>| {
-        record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Noted(Note::Measured { .. })));
-    })
-}
-
-#[test]
-fn violates_truth_in_band_whatever_other_clocks_do_or_did() {
-    let clock = |ms, node, offset_us, drift_ppm| (ms, Command::Clock { node, offset_us, drift_ppm });
-    for commands in [vec![], vec![clock(0, NodeId(2), 0, 5_000)], vec![clock(1, SERVER, 7_000, 0)]] {
-        assert_eq!(unreported(false, commands.clone()), [""; 0]);
-        assert_eq!(unreported(true, commands), ["truth-in-band"]);
-    }
-    assert_eq!(unreported(true, vec![clock(0, SERVER, 0, 5_000)]), [""; 0], "the server drifts");
 }

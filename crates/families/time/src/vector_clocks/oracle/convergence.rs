@@ -1,11 +1,12 @@
 //! What any running process has, all have before long.
 
 use check::works::Bounds;
-use check::{Board, Property};
+use check::{Board, Property, Reason};
 use sim::{Command, Event, Map, NodeId, Record, Set, World};
 
+use super::delivery::Delivery;
 use super::registers::Registers;
-use super::{At, who};
+use super::{At, host, who};
 use crate::clocks::EventId;
 use crate::vector_clocks::{Note, PostId, Process};
 
@@ -26,6 +27,7 @@ const DRIFT_PPM_MAX: u32 = 100_000;
 /// What all running processes are to have before long.
 #[derive(Clone, Debug)]
 struct Round {
+    begin_step: u64,
     begin_us: u64,
     end_us: u64,
     posts: Set<PostId>,
@@ -61,7 +63,7 @@ impl Convergence {
         turns * 2 * world.config().ask_us + 8 * latency_us + 500_000
     }
 
-    /// `unordered`: a post was shown too early while causal delivery was off.
+    /// Starts and checks rounds, as long as nothing disturbs the processes.
     pub(super) fn observe(
         &mut self,
         board: &mut Board,
@@ -69,7 +71,7 @@ impl Convergence {
         record: &Record<Process>,
         world: &World<Process>,
         registers: &Registers,
-        unordered: bool,
+        delivery: &Delivery,
     ) {
         match &record.event {
             Event::Boot(node) => {
@@ -87,7 +89,8 @@ impl Convergence {
             _ => {}
         }
         // What was shown early may depend on what is lost, and nobody who keeps to the rule would ever show it.
-        if let Some(why) = self.obstacle.or((unordered && world.config().causal_delivery).then_some(UNORDERED)) {
+        if let Some(why) = self.obstacle.or((delivery.unordered && world.config().causal_delivery).then_some(UNORDERED))
+        {
             return board.excuse(&CONVERGENCE, why);
         }
         if board.evidence(&CONVERGENCE).is_some() {
@@ -104,8 +107,8 @@ impl Convergence {
             None => self.begin(board, self.next_round(at, world)),
             Some(round) if at.time_us >= round.end_us => {
                 let processes: Vec<&Process> = running(world).filter_map(|id| world.node(id)).collect();
-                match apart(round, &processes, registers) {
-                    Some(reason) => board.miss(&CONVERGENCE, at, |_| reason),
+                match apart(round, &processes, registers, delivery) {
+                    Some(reason) => board.miss_with(&CONVERGENCE, at, |_| reason),
                     None => self.converged |= !round.posts.is_empty() || !round.writes.is_empty(),
                 }
                 self.begin(board, self.next_round(at, world));
@@ -123,7 +126,7 @@ impl Convergence {
             }
         }
         let end_us = at.time_us + self.bound_us(world);
-        Round { begin_us: at.time_us, end_us, posts, writes, changed: Set::new() }
+        Round { begin_step: at.step, begin_us: at.time_us, end_us, posts, writes, changed: Set::new() }
     }
 
     fn begin(&mut self, board: &mut Board, round: Round) {
@@ -186,14 +189,17 @@ fn obstacle(world: &World<Process>) -> Option<&'static str> {
 }
 
 /// What somebody has not got, or has otherwise than another one, if anything.
-fn apart(round: &Round, processes: &[&Process], registers: &Registers) -> Option<String> {
+fn apart(round: &Round, processes: &[&Process], registers: &Registers, delivery: &Delivery) -> Option<Reason> {
     let waited_ms = (round.end_us - round.begin_us) / 1_000;
+    let reason =
+        |text: String, parties: [NodeId; 2]| Reason::new(text).involves(parties.map(host)).cites([round.begin_step]);
     for process in processes {
         if let Some(post) = round.posts.iter().find(|&&post| !process.feed.has_shown(post)) {
             let (here, author, number) = (who(process.me), who(post.author), post.number);
-            return Some(format!(
+            let text = format!(
                 "{here} does not show post {number} of {author}, which another process had shown {waited_ms} ms ago"
-            ));
+            );
+            return Some(reason(text, [process.me, post.author]).cites(delivery.step_of(*post)));
         }
     }
     for (key, writes) in &round.writes {
@@ -202,9 +208,9 @@ fn apart(round: &Round, processes: &[&Process], registers: &Registers) -> Option
         for &write in writes.iter().filter(still) {
             if let Some(process) = processes.iter().find(|process| !registers.covers(process.me, key, write)) {
                 let here = who(process.me);
-                return Some(format!(
-                    "{here} has not taken in a write of {key} that another process had {waited_ms} ms ago"
-                ));
+                let text =
+                    format!("{here} has not taken in a write of {key} that another process had {waited_ms} ms ago");
+                return Some(reason(text, [process.me, write.process]).cites(registers.step_of(write)));
             }
         }
         if round.changed.contains(key) {
@@ -217,7 +223,13 @@ fn apart(round: &Round, processes: &[&Process], registers: &Registers) -> Option
                 format!("{values:?} at {}", who(process.me))
             };
             let (one, other) = (said(pair[0]), said(pair[1]));
-            return Some(format!("{key} is {one} and {other}, and has not changed for {waited_ms} ms"));
+            let text = format!("{key} is {one} and {other}, and has not changed for {waited_ms} ms");
+            let (first, second) = (all(pair[0]), all(pair[1]));
+            let disputed =
+                first.iter().chain(second.iter()).find(|write| first.contains(write) != second.contains(write));
+            return Some(
+                reason(text, [pair[0].me, pair[1].me]).cites(disputed.and_then(|&write| registers.step_of(write))),
+            );
         }
     }
     None
@@ -225,71 +237,26 @@ fn apart(round: &Round, processes: &[&Process], registers: &Registers) -> Option
 
 #[cfg(test)]
 mod tests {
-    use check::Status;
-    use sim::{ClusterConfig, Driver, LinkChange, LinkProfile, Stamped};
-
-    use super::super::FeedOracle;
-    use super::super::tests::{A, B, C, at, config, event, holding, some_board, version};
+    use super::super::tests::{A, B, C, at, event, holding, some_board, version};
     use super::*;
-    use crate::mutant::Scenario;
-    use crate::vector_clocks::{Config, Op, Version};
+    use crate::vector_clocks::Version;
 
-    /// Three processes that ask each other, and what happens to them.
-    fn driver(ask_us: u64) -> Driver<Process, FeedOracle> {
-        let config = Config { ask_us, ..config() };
-        let link = LinkProfile { latency_us: (10_000, 10_000), ..LinkProfile::default() };
-        let cluster = ClusterConfig { link, ..ClusterConfig::of(3) };
-        let oracle = FeedOracle::new();
-        Driver::new(1, config, cluster, oracle)
-    }
-
-    fn status(driver: &Driver<Process, FeedOracle>) -> Status {
-        driver.observer.board.status(&CONVERGENCE, driver.world.time_us())
+    fn round() -> Round {
+        Round {
+            begin_step: 1,
+            begin_us: 0,
+            end_us: 900_000,
+            posts: Set::new(),
+            writes: Map::new(),
+            changed: Set::new(),
+        }
     }
 
     #[test]
     fn feeds_that_stay_apart_are_rejected() {
-        let post = |at_us: u64| Stamped::at(at_us, Command::Request { node: A, op: Op::Post("photo".to_owned()) });
-        let loss = LinkChange { loss_ppm: Some(1_000_000), ..LinkChange::default() };
-        let link =
-            |at_us: u64, change: LinkChange| Stamped::at(at_us, Command::Link { from: A, to: C, both: true, change });
-        let plan = [link(0, loss), post(1_000), link(50_000, LinkChange::default())];
-        let mut fine = driver(100_000);
-        while fine.step(&plan, 5_000_000) {}
-        assert_eq!(status(&fine), Status::Met);
-        // The same, but what the oracle is told to be there is never shown by anybody.
-        let mut oracle_alone = driver(100_000);
-        while oracle_alone.step(&plan, 40_000) {}
-        while oracle_alone.step(&plan, 100_000) {}
-        let round = oracle_alone.observer.convergence.round.as_mut().expect("all is calm");
-        round.posts.insert(PostId { author: A, number: 2 });
-        while oracle_alone.step(&plan, 5_000_000) {}
-        let reason = &oracle_alone.observer.board.evidence(&CONVERGENCE).unwrap().reason;
-        assert!(reason.contains("n1 does not show post 2 of n1, which another process had shown"), "{reason}");
-        // As long as a link loses messages nothing is promised; nor where nobody asks.
-        for (ask_us, plan) in [(100_000, &plan[..2]), (0, &plan[..])] {
-            let mut driver = driver(ask_us);
-            while driver.step(plan, 5_000_000) {}
-            assert_eq!(status(&driver), Status::Pending);
-        }
-    }
-
-    /// The oracle is not told of the cut, so it sees processes that fail to fetch a post over a good link.
-    #[test]
-    fn violates_convergence_if_a_post_never_arrives_even_beside_a_crashed_process() {
-        let commands = vec![
-            (1, Command::Crash(B)),
-            (2, Command::Cut { from: A, to: C, both: true }),
-            (3, Command::Request { node: A, op: Op::Post("photo".to_owned()) }),
-        ];
-        let scenario = Scenario { nodes: 3, config: config(), oracle: FeedOracle::new(), commands, until_ms: 3_000 };
-        assert_eq!(scenario.violations(), [""; 0]);
-        let violations = scenario.violations_via(|oracle, record, world| {
-            if !matches!(record.event, Event::Command(Command::Cut { .. })) {
-                sim::Observer::observe(oracle, record, world);
-            }
-        });
-        assert_eq!(violations, ["convergence"]);
+        let round = Round { posts: Set::from([PostId { author: A, number: 2 }]), ..round() };
+        let reason = apart(&round, &[&holding(A, &[])], &Registers::default(), &Delivery::default()).unwrap();
+        assert_eq!(reason.text(), "n1 does not show post 2 of n1, which another process had shown 900 ms ago");
     }
 
     /// A writes 100; B, which has heard of it, writes 120; both have heard of both.
@@ -306,13 +273,12 @@ mod tests {
     fn judged(registers: &Registers, changed: bool, values: &[(NodeId, &[Version])]) -> Option<String> {
         let processes: Vec<Process> = values.iter().map(|(me, versions)| holding(*me, versions)).collect();
         let round = Round {
-            begin_us: 0,
-            end_us: 900_000,
-            posts: Set::new(),
             writes: Map::from([("x".to_owned(), Set::from([event(A, 1), event(B, 1)]))]),
             changed: changed.then(|| "x".to_owned()).into_iter().collect(),
+            ..round()
         };
-        apart(&round, &processes.iter().collect::<Vec<_>>(), registers)
+        apart(&round, &processes.iter().collect::<Vec<_>>(), registers, &Delivery::default())
+            .map(|reason| reason.text().to_owned())
     }
 
     #[test]

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use check::{Board, Names, Property};
+use check::{Board, Names, Property, Reason};
 use sim::{Map, NodeId, Set};
 
-use super::{At, who};
+use super::{At, host, who};
 use crate::vector_clocks::{POSTS_KEPT, Post, PostId};
 use algorithms::clocks::VectorClock;
 
@@ -21,6 +21,7 @@ pub const POST_WAITED: Property =
 #[derive(Clone, Debug)]
 struct Known {
     serial: u64,
+    step: u64,
     text: String,
     /// The posts that it depends on, itself counted.
     needs: VectorClock,
@@ -81,14 +82,19 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    pub(super) fn posted(&mut self, serial: u64, me: NodeId, post: &Post) {
+    pub(super) fn posted(&mut self, at: At, serial: u64, me: NodeId, post: &Post) {
         let screen = Rc::make_mut(self.screens.entry(me).or_default());
         let mut needs = screen.past.clone();
         needs.raise(post.id.author, post.id.number);
         self.posted.raise(post.id.author, post.id.number);
         screen.show(post.id, &needs);
-        self.posts.insert(post.id, Rc::new(Known { serial, text: post.text.clone(), needs }));
+        self.posts.insert(post.id, Rc::new(Known { serial, step: at.step, text: post.text.clone(), needs }));
         self.shown += 1;
+    }
+
+    /// The step in which a post was made, unless it has been forgotten.
+    pub(super) fn step_of(&self, post: PostId) -> Option<u64> {
+        self.posts.get(&post).map(|known| known.step)
     }
 
     fn name(&self, post: PostId) -> String {
@@ -116,12 +122,18 @@ impl Delivery {
         Rc::make_mut(screen).show(post, &known.needs);
         let Some(missing) = missing else { return };
         let reason = |_: &Names| {
-            format!("{} shows {} before {}, which it depends on", who(me), self.name(post), self.name(missing))
+            let text =
+                format!("{} shows {} before {}, which it depends on", who(me), self.name(post), self.name(missing));
+            Reason::new(text)
+                .blames([host(me)])
+                .involves([host(post.author), host(missing.author)])
+                .cites([known.step])
+                .cites(self.step_of(missing))
         };
         if promised {
-            board.violate(&CAUSAL_DELIVERY, at, reason);
+            board.violate_with(&CAUSAL_DELIVERY, at, reason);
         } else {
-            board.concede(&CAUSAL_DELIVERY, at, "causal delivery was switched off", reason);
+            board.concede_with(&CAUSAL_DELIVERY, at, "causal delivery was switched off", reason);
             self.unordered = true;
         }
     }
@@ -196,6 +208,8 @@ mod tests {
         oracle.shows(at(4), C, NICE, true);
         let reason = "n3 shows n2’s “nice” before n1’s “photo”, which it depends on";
         assert_eq!(oracle.board.evidence(&CAUSAL_DELIVERY).unwrap().reason, reason);
+        let cited = oracle.citations(&CAUSAL_DELIVERY, 4).unwrap();
+        assert_eq!((cited.at_fault, cited.involved, cited.steps), (vec![C], vec![A, B], vec![1, 3]));
         let mut oracle = posts();
         oracle.shows(at(4), C, PHOTO, true);
         oracle.shows(at(5), C, NICE, true);
@@ -215,7 +229,7 @@ mod tests {
     fn the_posts_of_one_author_come_in_their_order_and_nothing_is_skipped_that_is_still_there() {
         let three = || {
             let mut oracle = FeedOracle::new();
-            (1..=3).for_each(|number| oracle.delivery.posted(number, A, &post(A, number, "post")));
+            (1..=3).for_each(|number| oracle.delivery.posted(at(number), number, A, &post(A, number, "post")));
             oracle
         };
         let mut oracle = three();

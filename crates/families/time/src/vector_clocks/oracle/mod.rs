@@ -9,7 +9,7 @@ mod registers;
 mod vectors;
 
 use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, NodeId, Observer, Record, Set, World};
+use sim::{Command, Event, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{EventKind, Msg, Note, Process};
 use crate::clocks::{EventId, Stamp, machine};
@@ -48,6 +48,11 @@ fn who(process: NodeId) -> String {
     format!("n{}{}", machine.0 + 1, if again { "′" } else { "" })
 }
 
+/// The machine that a process runs on.
+const fn host(process: NodeId) -> NodeId {
+    machine(process).0
+}
+
 fn name(event: EventId) -> String {
     format!("event {} of {}", event.number, who(event.process))
 }
@@ -60,6 +65,25 @@ const fn stands(order: Order) -> &'static str {
         Order::Equal => "the same as",
         Order::Concurrent => "concurrent with",
     }
+}
+
+/// The metrics of the vector clocks lab.
+#[derive(Clone, Copy, Debug, Default, Metrics)]
+pub struct FeedMetrics {
+    /// Events at all processes.
+    pub events: u64,
+    /// Posts shown, counted at each process.
+    pub posts_shown: u64,
+    /// Posts that were held back before they were shown.
+    pub posts_that_waited: u64,
+    /// Writes of registers.
+    pub writes: u64,
+    /// Values that became siblings when they arrived.
+    pub concurrent_writes: u64,
+    /// Posts and values that anti-entropy supplied.
+    pub fetched: u64,
+    /// The most entries that a vector has had.
+    pub vector_entries_max: u64,
 }
 
 /// All oracles of the feed.
@@ -97,20 +121,25 @@ impl FeedOracle {
         }
     }
 
-    /// Events, posts shown, posts that waited, writes, values that stood beside others when they were taken in, what was
-    /// fetched because it had been missed, and the most entries that a vector had.
+    /// The metrics so far.
     #[must_use]
-    pub const fn counts(&self) -> [u64; 7] {
-        let Self { vectors, delivery, registers, .. } = self;
-        let (shown, waited) = (delivery.shown, delivery.waited);
-        [self.events, shown, waited, registers.written, registers.concurrent, self.fetched, vectors.entries_max]
+    pub const fn metrics(&self) -> FeedMetrics {
+        FeedMetrics {
+            events: self.events,
+            posts_shown: self.delivery.shown,
+            posts_that_waited: self.delivery.waited,
+            writes: self.registers.written,
+            concurrent_writes: self.registers.concurrent,
+            fetched: self.fetched,
+            vector_entries_max: self.vectors.entries_max,
+        }
     }
 
     fn happened(&mut self, at: At, stamp: &Stamp, kind: &EventKind) {
         self.events += 1;
         self.vectors.happened(&mut self.board, at, self.events, stamp, kind);
         match kind {
-            EventKind::Posted(post) => self.delivery.posted(self.events, stamp.event.process, post),
+            EventKind::Posted(post) => self.delivery.posted(at, self.events, stamp.event.process, post),
             EventKind::Wrote { key, value } => {
                 self.registers.wrote(&mut self.board, at, self.events, (key, *value), stamp.event, None);
             }
@@ -223,7 +252,7 @@ impl Observer<Process> for FeedOracle {
                 self.registers.judge(&mut self.board, at, process, key);
             }
         }
-        self.convergence.observe(&mut self.board, at, record, world, &self.registers, self.delivery.unordered);
+        self.convergence.observe(&mut self.board, at, record, world, &self.registers, &self.delivery);
         if self.vectors.len() > 2 * KEPT_MAX && self.events.is_multiple_of(KEPT_MAX as u64) {
             self.forget(world);
         }
@@ -262,12 +291,8 @@ impl Oracle<Process> for FeedOracle {
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }
 
@@ -276,7 +301,7 @@ mod tests {
     use sim::ClusterConfig;
 
     use super::*;
-    use crate::vector_clocks::{Bugs, Config, Rule, Version};
+    use crate::vector_clocks::{Bugs, Config, Version};
     use algorithms::clocks::{Dot, Dotted, Hybrid, LamportClock, VectorClock};
 
     pub(super) const A: NodeId = NodeId(0);
@@ -320,7 +345,7 @@ mod tests {
         let cluster = ClusterConfig::of(1);
         let mut process = World::<Process>::new(1, config(), cluster, &mut ()).node(A).cloned().expect("it is there");
         process.me = me;
-        process.registers.entry("x".to_owned()).or_default().sync(versions, Rule::Dotted);
+        process.registers.entry("x".to_owned()).or_default().sync(versions, &config());
         process
     }
 }

@@ -5,10 +5,10 @@
 
 use std::rc::Rc;
 
-use check::{Board, Property};
+use check::{Board, Property, Reason};
 use sim::{Map, NodeId, Set};
 
-use super::{At, who};
+use super::{At, host, who};
 use crate::clocks::EventId;
 use crate::vector_clocks::Process;
 use algorithms::clocks::{Dot, VectorClock};
@@ -57,6 +57,7 @@ impl Seen {
 #[derive(Clone, Debug)]
 struct Known {
     serial: u64,
+    step: u64,
     value: u64,
     dot: Dot,
     /// The writes that its writer had seen.
@@ -139,7 +140,7 @@ impl Registers {
         let replica = Rc::make_mut(self.replicas.entry((me, key.to_owned())).or_default());
         replica.written += 1;
         let dot = Dot { node: me, number: replica.written };
-        self.writes.insert(write, Rc::new(Known { serial, value, dot, past }));
+        self.writes.insert(write, Rc::new(Known { serial, step: at.step, value, dot, past }));
         self.arrived(board, at, me, key, write);
     }
 
@@ -177,6 +178,20 @@ impl Registers {
         replica.values.iter().any(covers)
     }
 
+    /// The step in which a write was made, unless it has been forgotten.
+    pub(super) fn step_of(&self, write: EventId) -> Option<u64> {
+        self.writes.get(&write).map(|known| known.step)
+    }
+
+    /// A reason that blames a replica for mishandling a write, and cites that write and the one that it conflicts with.
+    fn blame(&self, replica: NodeId, write: EventId, other: Option<EventId>, text: String) -> Reason {
+        let writes = || [write].into_iter().chain(other);
+        Reason::new(text)
+            .blames([host(replica)])
+            .involves(writes().map(|write| host(write.process)))
+            .cites(writes().filter_map(|write| self.step_of(write)))
+    }
+
     /// Whether a process has the values that it should have, and no others.
     pub(super) fn judge(&self, board: &mut Board, at: At, process: &Process, key: &str) {
         let me = process.me;
@@ -193,26 +208,32 @@ impl Registers {
         let here = who(me);
         if let Some(&gone) = replica.values.iter().find(|&&write| there.iter().all(|version| version.write != write)) {
             let (writer, value) = said(gone);
-            board.violate(&NO_LOST_WRITE, at, |_| match there {
-                [] => format!("at {here}, {writer}’s {key} = {value} is gone"),
-                [left, ..] => {
-                    let (other, left) = (who(left.write.process), left.value);
-                    format!(
-                        "at {here}, {writer}’s {key} = {value} gives way to {other}’s {left}, which had not seen it"
-                    )
-                }
+            board.violate_with(&NO_LOST_WRITE, at, |_| {
+                let text = match there {
+                    [] => format!("at {here}, {writer}’s {key} = {value} is gone"),
+                    [left, ..] => {
+                        let (other, left) = (who(left.write.process), left.value);
+                        format!(
+                            "at {here}, {writer}’s {key} = {value} gives way to {other}’s {left}, which had not seen it"
+                        )
+                    }
+                };
+                self.blame(me, gone, there.first().map(|left| left.write), text)
             });
         } else if let Some(extra) = there.iter().find(|version| !replica.values.contains(&version.write)) {
             let (writer, value) = (who(extra.write.process), extra.value);
             let dot = self.writes.get(&extra.write).map(|known| known.dot);
             let had_seen =
                 |other: &&EventId| self.writes.get(other).zip(dot).is_some_and(|(other, dot)| other.past.has(dot));
-            let by = replica.values.iter().find(had_seen).map(|&other| said(other));
-            board.violate(&NO_FALSE_SIBLING, at, |_| match by {
-                Some((other, by)) => {
-                    format!("at {here}, {writer}’s {key} = {value} stays beside {other}’s {by}, which had seen it")
-                }
-                None => format!("at {here}, {writer}’s {key} = {value} is there, and has never arrived"),
+            let successor = replica.values.iter().find(had_seen).copied();
+            board.violate_with(&NO_FALSE_SIBLING, at, |_| {
+                let text = match successor.map(said) {
+                    Some((other, by)) => {
+                        format!("at {here}, {writer}’s {key} = {value} stays beside {other}’s {by}, which had seen it")
+                    }
+                    None => format!("at {here}, {writer}’s {key} = {value} is there, and has never arrived"),
+                };
+                self.blame(me, extra.write, successor, text)
             });
         }
     }

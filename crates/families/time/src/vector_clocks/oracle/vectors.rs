@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use check::{Board, Property};
+use check::{Board, Property, Reason};
 use sim::{Map, NodeId, Set};
 
-use super::{At, name, stands};
+use super::{At, host, name, stands};
 use crate::clocks::{EventId, Stamp};
 use crate::vector_clocks::EventKind;
 use algorithms::clocks::VectorClock;
@@ -21,6 +21,7 @@ pub const VECTOR_CHARACTERIZES: Property = Property::always(
 #[derive(Clone, Debug)]
 struct Known {
     serial: u64,
+    step: u64,
     stamp: Stamp,
     /// What really happened before it, in events of each process, itself counted.
     truth: VectorClock,
@@ -55,7 +56,7 @@ impl Vectors {
         if stamp.vector != truth && board.evidence(&VECTOR_CHARACTERIZES).is_none() {
             self.judge(board, at, stamp, &truth);
         }
-        let known = Rc::new(Known { serial, stamp: stamp.clone(), truth });
+        let known = Rc::new(Known { serial, step: at.step, stamp: stamp.clone(), truth });
         self.newest.insert(me, known.clone());
         self.known.insert(stamp.event, known);
     }
@@ -66,9 +67,14 @@ impl Vectors {
             let order = other.truth.compare(truth);
             let said = other.stamp.vector.compare(&stamp.vector);
             if said != order {
-                board.violate(&VECTOR_CHARACTERIZES, at, |_| {
+                board.violate_with(&VECTOR_CHARACTERIZES, at, |_| {
                     let (first, second) = (name(other.stamp.event), name(stamp.event));
-                    format!("{first} is {} {second}, and the vector clocks say {}", stands(order), said.name())
+                    let text =
+                        format!("{first} is {} {second}, and the vector clocks say {}", stands(order), said.name());
+                    Reason::new(text)
+                        .blames([host(stamp.event.process)])
+                        .involves([host(other.stamp.event.process)])
+                        .cites([other.step])
                 });
                 return;
             }
