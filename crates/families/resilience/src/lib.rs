@@ -1,13 +1,9 @@
-//! Resilience: one folder a system.
+//! Resilience patterns, one lab per folder.
 //!
-//! Each line below is a system of the catalogue, in the order in which the systems are shown; a blank line between them keeps that
-//! order. What several systems share is a private module.
+//! The public modules are the labs in catalog order; the blank lines keep rustfmt from sorting them. Shared code is private.
 
 mod common;
 mod services;
-#[cfg(test)]
-#[path = "common/testing.rs"]
-mod testing;
 mod wire;
 
 pub mod circuit_breaker;
@@ -19,3 +15,14 @@ pub mod retry_backoff;
 pub mod timeouts_and_fallbacks;
 
 pub mod failover;
+
+#[test]
+fn recorded_runs_replay() {
+    testkit::check_family(&[
+        &circuit_breaker::ENTRY,
+        &bulkhead::ENTRY,
+        &retry_backoff::ENTRY,
+        &timeouts_and_fallbacks::ENTRY,
+        &failover::ENTRY,
+    ]);
+}

@@ -1,26 +1,28 @@
-//! The services that others call in the systems of this family.
+//! The failure modes of the services that this family's labs call.
 
 use sim::random::Stream;
 use sim::{Named, Operation};
 
-/// How a service is.
+/// A simulated service. Its only state is its failure mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
 pub enum Service {
+    /// Answers every call in the usual time.
     Works,
+    /// Answers every call with an error.
     Fails,
-    /// By so many ms.
+    /// Takes this many extra milliseconds for every call.
     Slow(u64),
 }
 
 impl Service {
-    /// How much longer than usual it needs for a call, in µs.
-    pub const fn late_us(self) -> u64 {
+    /// Returns the time that this mode adds to each call.
+    pub const fn extra_delay_us(self) -> u64 {
         if let Self::Slow(ms) = self { ms * 1_000 } else { 0 }
     }
 
-    /// How it may be, for sweeps.
-    pub fn any(stream: &mut Stream) -> Self {
-        let ways = [Self::Works, Self::Fails, Self::Slow(stream.range(1, 1_000))];
-        ways[stream.range(0, 2) as usize]
+    /// Picks a random mode for a sweep.
+    pub fn random(stream: &mut Stream) -> Self {
+        let modes = [Self::Works, Self::Fails, Self::Slow(stream.range(1, 1_000))];
+        modes[stream.range(0, 2) as usize]
     }
 }

@@ -1,8 +1,8 @@
-//! Helpers for oracles that judge the messages on the wire.
+//! Helpers for oracles that check the messages on the wire.
 
 use sim::{Command, Event, NodeId, Protocol, Record, World};
 
-/// The messages that `node` sent in this step, each with its receiver. Duplicates made by the network are left out.
+/// Returns the messages that `node` sent in this step, each with its receiver. Duplicates made by the network are left out.
 pub fn sent_by<'a, P: Protocol>(
     node: NodeId,
     record: &'a Record<P>,
@@ -12,19 +12,19 @@ pub fn sent_by<'a, P: Protocol>(
     record.sent(world).filter(move |(id, _)| is_own_step && id.copy == 0).map(|(id, msg)| (id.to, msg))
 }
 
-/// Whether a message sent now can be handled by its receiver.
-pub fn reaches<P: Protocol>(world: &World<P>, from: NodeId, to: NodeId) -> bool {
+/// Returns whether a message sent now can reach its receiver and be handled.
+pub fn can_reach<P: Protocol>(world: &World<P>, from: NodeId, to: NodeId) -> bool {
     world.is_up(to) && !world.is_paused(to) && world.link_up(from, to) && !world.link_held(from, to)
 }
 
-/// Whether a command changes a setting, or the delay or fate of messages between two nodes. That may leave a premise true, but
-/// its deadline has to start over.
-pub fn retimes<Op>(command: &Command<Op>, one: NodeId, other: NodeId) -> bool {
-    let joins = |from: NodeId, to: NodeId| (from, to) == (one, other) || (from, to) == (other, one);
+/// Returns whether a command changes a setting, or the delay or delivery of messages between two nodes. A liveness check
+/// restarts its deadline after such a command, even if its premise still holds.
+pub fn changes_timing<Op>(command: &Command<Op>, one: NodeId, other: NodeId) -> bool {
+    let is_between = |from: NodeId, to: NodeId| (from, to) == (one, other) || (from, to) == (other, one);
     match *command {
         Command::Set { .. } => true,
-        Command::Link { from, to, .. } => joins(from, to),
-        Command::Message { id, .. } => joins(id.from, id.to),
+        Command::Link { from, to, .. } => is_between(from, to),
+        Command::Message { id, .. } => is_between(id.from, id.to),
         Command::Move { node, .. } => node == one || node == other,
         _ => false,
     }
@@ -32,26 +32,32 @@ pub fn retimes<Op>(command: &Command<Op>, one: NodeId, other: NodeId) -> bool {
 
 /// Counts the requests whose answer has not reached the client: they are still waiting, or were lost on the way.
 #[derive(Clone, Debug, Default)]
-pub struct Unanswered(u64);
+pub struct Unanswered {
+    count: u64,
+}
 
 impl Unanswered {
-    /// Follows a step. Clients are the nodes from `first_client` on, and `requests` says how many requests a message of theirs holds.
+    /// Updates the count. Clients are the nodes from `first_client` on. `request_count` returns the number of requests in a
+    /// client's message.
     pub fn observe<P: Protocol>(
         &mut self,
         record: &Record<P>,
         world: &World<P>,
         first_client: u32,
-        requests: impl Fn(&P::Msg) -> u64,
+        request_count: impl Fn(&P::Msg) -> u64,
     ) {
-        let Some(client) = record.event.node().filter(|node| node.0 >= first_client) else { return };
-        if matches!(&record.event, Event::Deliver { id, .. } if id.copy == 0) {
-            // A duplicated request is answered twice.
-            self.0 = self.0.saturating_sub(1);
+        let Some(client) = record.event.node() else { return };
+        if client.0 < first_client {
+            return;
         }
-        self.0 += sent_by(client, record, world).map(|(_, msg)| requests(msg)).sum::<u64>();
+        if matches!(&record.event, Event::Deliver { id, .. } if id.copy == 0) {
+            // Saturates because a duplicated request is answered twice.
+            self.count = self.count.saturating_sub(1);
+        }
+        self.count += sent_by(client, record, world).map(|(_, msg)| request_count(msg)).sum::<u64>();
     }
 
     pub const fn count(&self) -> u64 {
-        self.0
+        self.count
     }
 }

@@ -1,35 +1,28 @@
-//! Bulkheads, as a lab.
+//! Bulkheads: the catalog entry, the setup and the stage.
 
 #[cfg(test)]
 mod tests;
 
 use algorithms::traffic::{Outcome, Pool};
 use lab::prelude::*;
-use view::pane::{Block, Chart, Column, Item, Row, Series, Table};
 use view::stage::{self, Running, Waiting};
 
-use super::oracle::{BulkheadOracle, Ended, METRICS};
-use super::{Bugs, CALLER, CLIENTS, Caller, Config, Kind, Msg, Node, Note, Op, SERVERS, SERVICE_US, SERVICES, Timer};
+use super::oracle::{BulkheadMetrics, BulkheadOracle};
+use super::panes::{self, POOLS, hue_of};
+use super::workload::SERVICE_US;
+use super::{
+    Bugs, CALLER, CLIENTS, Caller, Capacity, Config, Kind, Msg, Node, Op, SERVERS, SERVICES, SHIPPING_SERVICE, Timer,
+    words,
+};
 use crate::common::{self, CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
 
-/// The lab's line in the catalogue.
+/// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<BulkheadLab>(&INFO);
 
-/// What stands in its panes.
+/// The lab's panes.
 pub static PANES: Panes = Panes::of::<BulkheadLab>(&INFO);
 
-const POOLS: PaneInfo = PaneInfo { id: "pools", title: "Pools", heading: "Pools of workers" };
-
-/// As [`Scenario`](super::Scenario) has them.
-const SCENARIOS: [(&str, &str); 4] = [
-    ("steady", "Steady"),
-    ("payment", "10 payments at once"),
-    ("shipping", "15 shipments at once"),
-    ("priorities", "Three priorities, 10 each"),
-];
-
-/// The lab.
 static INFO: LabInfo = LabInfo {
     id: "bulkhead",
     title: "Bulkhead",
@@ -42,8 +35,8 @@ static INFO: LabInfo = LabInfo {
         "n1 calls n2 for payments and n3 for shipping, each with workers of its own. See who has to wait.",
     ),
     actions: &[
-        action("Slow n3 down", || vec![cmd::request("n3", Op::Be(Service::Slow(1_000)))]),
-        action("18 shipments at once", || vec![cmd::request("c1", Op::Call(NodeId(2), 18))]),
+        action("Slow n3 down", || vec![cmd::request("n3", Op::SetMode(Service::Slow(1_000)))]),
+        action("18 shipments at once", || vec![cmd::request("c1", Op::Call(SHIPPING_SERVICE, 18))]),
     ],
     hints: &[
         hint(
@@ -51,7 +44,7 @@ static INFO: LabInfo = LabInfo {
             "Shipping is full.",
             "{who} rejects what has no room. Payments have workers of their own.",
         )
-        .with_actions(&[action("Let n3 recover", || vec![cmd::request("n3", Op::Be(Service::Works))])]),
+        .with_actions(&[action("Let n3 recover", || vec![cmd::request("n3", Op::SetMode(Service::Works))])]),
         hint(
             Trigger::Given("works"),
             "{who} is fast again.",
@@ -65,11 +58,11 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::ZOMBIE_WORK),
     ],
     params: &[
-        choice("scenario", "Calls", &SCENARIOS),
-        live(params::number("call-every-ms", "Interval of steady calls", 50, (1, 60_000), "ms")),
-        params::number("workers", "Workers of a pool (steady)", 3, (1, 100), ""),
-        params::number("queue", "Places in its queue (steady)", 5, (0, 1_000), ""),
-        params::number("patience-ms", "Clients give up after", 2_000, (1, 600_000), "ms"),
+        param(Config::SCENARIO),
+        param(Config::CALL_EVERY_MS),
+        param(Config::WORKERS),
+        param(Config::QUEUE),
+        param(Config::PATIENCE_MS),
         LATENCY.by_default_range(20, 30),
         DISTANCE,
     ],
@@ -81,10 +74,10 @@ static INFO: LabInfo = LabInfo {
         FAILS,
         WORKS,
     ],
-    metrics: &METRICS,
+    metrics: BulkheadMetrics::IDS,
     speed: 0.2,
     showcase: Showcase {
-        commands: || vec![cmd::request("n3", Op::Be(Service::Slow(1_000))).at_ms(200)],
+        commands: || vec![cmd::request("n3", Op::SetMode(Service::Slow(1_000))).at_ms(200)],
         from_us: 200_000,
         until_us: 3_200_000,
         still_us: 2_400_000,
@@ -95,24 +88,21 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// So much time is shown, in µs.
-const WINDOW_US: u64 = 6_000_000;
-
-/// How long sweeps make faults, in µs.
+/// How long a sweep injects faults.
 const CHAOS_US: u64 = 8_000_000;
 
 /// Services fail, slow down, and recover.
-const CHANGES: PlannedOps<Op> = PlannedOps {
+const MODE_CHANGES: PlannedOps<Op> = PlannedOps {
     interval_us: 700_000,
     until_us: CHAOS_US,
     swarm: false,
     next: |stream, _| {
         let node = SERVICES[stream.range(0, 1) as usize];
-        Some(Command::Request { node, op: Op::Be(Service::any(stream)) })
+        Some(Command::Request { node, op: Op::SetMode(Service::random(stream)) })
     },
 };
 
-/// Somebody wants a lot at once.
+/// In a sweep, clients send bursts of calls.
 const BATCHES: PlannedOps<Op> = PlannedOps {
     interval_us: 1_000_000,
     until_us: CHAOS_US,
@@ -138,7 +128,7 @@ impl Lab for BulkheadLab {
         let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, 4_000_000),
-            planned_ops: vec![CHANGES, BATCHES],
+            planned_ops: vec![MODE_CHANGES, BATCHES],
             ..Setup::new(names.clone(), config, BulkheadOracle::new(names), layout)
         }
     }
@@ -156,13 +146,14 @@ impl Lab for BulkheadLab {
                     let kinds: Vec<Kind> = kinds.collect();
                     node.role = "service".into();
                     node.hue = if let [kind] = *kinds { hue_of(kind) } else { None };
-                    node.label = if *service == Service::Works { "" } else { service.name() }.into();
+                    node.label = common::mode_label(*service);
                     let about: Vec<_> = kinds.iter().map(Named::name).collect();
                     node.remark = Some(about.join(", ")).filter(|about| !about.is_empty());
-                    node.work.pools = common::at_work(world, id, |timer| matches!(timer, Timer::Serve { .. }));
+                    node.work.pools = common::busy_pools(world, id, |timer| matches!(timer, Timer::Serve { .. }));
                 }
                 Some(Node::Client(client)) => {
-                    (node.role, node.label) = ("client".into(), client.0.map_or("", |last| last.name()).into());
+                    (node.role, node.label) =
+                        ("client".into(), client.last_outcome.map_or("", |last| last.name()).into());
                 }
                 None => {}
             }
@@ -190,75 +181,55 @@ impl Lab for BulkheadLab {
         match node {
             Node::Caller(caller) => {
                 let (mut busy, mut waiting) = (Map::new(), Map::new());
-                for held in caller.calls.values() {
-                    let counts = if held.begun_us.is_some() { &mut busy } else { &mut waiting };
-                    let count = counts.entry(held.call.kind.name()).or_insert_with(|| 0.into());
+                for pooled in caller.calls.values() {
+                    let counts = if pooled.started_us.is_some() { &mut busy } else { &mut waiting };
+                    let count = counts.entry(pooled.call.kind.name()).or_insert_with(|| 0.into());
                     *count = (count.as_u64().unwrap_or(0) + 1).into();
                 }
                 json!({"busy": busy, "waiting": waiting})
             }
             Node::Service(service) => json!({"is": service.name()}),
-            Node::Client(client) => json!({"last": client.0.map(|last| last.name())}),
+            Node::Client(client) => json!({"last": client.last_outcome.map(|last| last.name())}),
         }
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        let otherwise = |me: &str| match &record.event {
-            Event::Boot(_) => format!("{me} starts"),
-            Event::Deliver { id, msg } => format!("{me} hears from {}: {}", names.of(id.from), msg.name()),
-            Event::Timer { timer: Timer::Request, .. } => format!("{me} sends a request"),
-            Event::Timer { .. } => format!("{me} answers a call"),
-            _ => format!("{me} cannot do that"),
-        };
-        let text = told(record, names, |note, me| tell_note(note, me, names), |me| (otherwise(me), Weight::Routine));
-        Narration::new(text).counted(("message", "messages"))
+        words::narrate(record, names)
     }
 
     fn metrics(oracle: &BulkheadOracle) -> Vec<u64> {
-        oracle.metrics()
+        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
-        if id != CALLS.id {
-            return Pane::of([Block::Chart(waits(look)), Block::Table(pools_in_numbers(look))]);
-        }
-        let ended = look.oracle.ended.iter().rev();
-        let call = |&Ended { call, outcome, waited_us, .. }: &Ended| {
-            (call.id.1, call.client, call.kind.service(), outcome, waited_us)
-        };
-        common::calls(ended.map(call), look.names)
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == CALLS.id { panes::calls(context) } else { panes::pools(context) }
     }
-}
-
-/// The colour of a kind of calls.
-fn hue_of(kind: Kind) -> Option<u32> {
-    hue(kind as u64 + 1)
 }
 
 /// n1's pools, for the stage.
 fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool> {
     let config = world.config();
     let true_us = |clock_us: u64| world.clock(CALLER).true_time_of(clock_us, 0);
-    let kind_of = |id| caller.calls.get(id).map(|held| held.call.kind);
-    let pool = |place: usize, (workers, room)| {
+    let kind_of = |id| caller.calls.get(id).map(|pooled| pooled.call.kind);
+    let pool = |place: usize, Capacity { workers, queue }| {
         let pool: &Pool<_> = &caller.pools[place];
         let running = pool.running().iter().filter_map(|job| {
-            let held = caller.calls.get(&job.id)?;
-            let since_us = true_us(held.begun_us?);
+            let pooled = caller.calls.get(&job.id)?;
+            let since_us = true_us(pooled.started_us?);
             // As long as it takes while the service stays as it is.
-            let service = world.node(held.call.kind.service()).and_then(Node::service);
-            let called_us = 50_000 + SERVICE_US + service.map_or(0, |service| service.late_us());
-            let due_us = since_us + called_us.max(config.work_us(held.call.kind));
-            Some(Running { hue: hue_of(held.call.kind), since_us, due_us })
+            let service = world.node(pooled.call.kind.service()).and_then(Node::service);
+            let called_us = 50_000 + SERVICE_US + service.map_or(0, |service| service.extra_delay_us());
+            let due_us = since_us + called_us.max(config.work_us(pooled.call.kind));
+            Some(Running { hue: hue_of(pooled.call.kind), since_us, due_us })
         });
         let waiting = pool
             .queue()
             .iter()
-            .map(|job| Waiting { hue: kind_of(&job.id).and_then(hue_of), since_us: true_us(job.id.0) });
+            .map(|job| Waiting { hue: kind_of(&job.id).and_then(hue_of), since_us: true_us(job.id.arrived_us) });
         stage::Pool {
             // Where lines stand upright there is room for two letters.
             name: match config.kinds()[place] {
@@ -269,70 +240,10 @@ fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool
             }
             .to_owned(),
             waiting: waiting.collect(),
-            room: Some(room),
+            room: Some(queue),
             workers: Some(workers),
             running: running.collect(),
         }
     };
     config.pools().into_iter().enumerate().map(|(place, size)| pool(place, size)).collect()
-}
-
-fn tell_note(note: &Note, me: &str, names: &Names) -> Option<(String, Weight)> {
-    Some(match note {
-        Note::Accepted(call) => {
-            (format!("{me} has room for {} call #{}", call.kind.name(), call.id.1), Weight::Routine)
-        }
-        Note::Begun(call) => {
-            (format!("A worker of {me} begins {} call #{}", call.kind.name(), call.id.1), Weight::Routine)
-        }
-        Note::Left { .. } => return None,
-        Note::Ended { call, outcome } => {
-            let (client, kind) = (names.of(call.client), call.kind.name());
-            let text = match outcome {
-                Outcome::Rejected => format!("{me} has no room for {kind}: call #{} of {client} rejected", call.id.1),
-                Outcome::TimedOut => format!("{client} has given up on {kind} call #{}", call.id.1),
-                _ => format!("{me} answers {client}: {kind} call #{} {}", call.id.1, outcome.name()),
-            };
-            (text, if *outcome == Outcome::Succeeded { Weight::Routine } else { Weight::Event })
-        }
-        Note::Is(service) => common::tell_service(*service, me),
-    })
-}
-
-/// How long clients have waited for answers, by kind.
-fn waits(look: LabContext<'_, BulkheadLab>) -> Chart {
-    let now_us = look.world.time_us();
-    let series = |&kind: &Kind| {
-        let ended = look.oracle.ended.iter().filter(|ended| ended.call.kind == kind);
-        let answered = ended.filter(|ended| ended.outcome != Outcome::Rejected);
-        Series {
-            item: Item::new(kind.name()).hue(hue_of(kind)),
-            line: answered.map(|ended| (ended.at_us, Some((ended.waited_us / 1_000) as i64))).collect(),
-            band: Vec::new(),
-        }
-    };
-    Chart {
-        caption: "How long calls took".into(),
-        unit: "ms".into(),
-        from: now_us.saturating_sub(WINDOW_US),
-        until: now_us.max(WINDOW_US),
-        reach: (0, 500),
-        series: look.world.config().kinds().iter().map(series).collect(),
-        ..Chart::default()
-    }
-}
-
-fn pools_in_numbers(look: LabContext<'_, BulkheadLab>) -> Table {
-    let row = |&kind: &Kind| {
-        let account = look.oracle.account(kind);
-        let counts = [account.busy.into(), account.waiting.into(), account.rejected, account.timed_out];
-        let cells = counts.map(|count| vec![Item::new(count.to_string())]);
-        Row::new(Item::new(kind.name()).hue(hue_of(kind)), cells.into())
-    };
-    Table {
-        caption: "Who has the workers".into(),
-        corner: "Calls".into(),
-        columns: ["Served", "Waiting", "Rejected", "Timed out"].map(Column::of_numbers).into(),
-        rows: look.world.config().kinds().iter().map(row).collect(),
-    }
 }

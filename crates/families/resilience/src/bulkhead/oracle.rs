@@ -1,39 +1,42 @@
 //! The bulkhead checks. They track the calls in each pool from the caller's notes, as far as its messages and its pools
 //! confirm them.
 
-#[cfg(test)]
-mod tests;
-
-use std::collections::VecDeque;
-
+use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Observer, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, Named, Observer, Record, World};
 
-use super::{CALLER, Call, Caller, Config, Kind, Msg, Node, Note, SERVERS};
+use super::{CALLER, Call, CallId, Caller, Capacity, Config, Kind, Msg, Node, Note, SERVERS};
 use crate::wire::{self, Unanswered};
 
-const ISOLATION: Property =
+pub(super) const ISOLATION: Property =
     Property::always("isolation", "Isolation", "No call waits or is rejected because of calls to another service");
-const NO_ZOMBIES: Property =
+pub(super) const NO_ZOMBIES: Property =
     Property::always("no-zombie-work", "No Zombie Work", "No worker is kept by a call whose client has given up");
-const SPARED: Property =
+pub(super) const SPARED: Property =
     Property::sometimes("spared", "Spared", "One pool is full, and calls of another one succeed all the same");
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 3] = [ISOLATION, NO_ZOMBIES, SPARED];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 7] =
-    ["accepted", "rejected", "timed-out", "done-at-ms", "payments-lost", "slowest-payment-ms", "unanswered"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct BulkheadMetrics {
+    pub accepted: u64,
+    pub rejected: u64,
+    pub timed_out: u64,
+    pub done_at_ms: u64,
+    pub payments_lost: u64,
+    pub slowest_payment_ms: u64,
+    pub unanswered: u64,
+}
 
-/// So many ended calls are kept to be looked at.
-const KEPT: usize = 256;
+/// The number of completed calls that are kept for the panes.
+const HISTORY_MAX: usize = 256;
 
-/// How long after its client has given up a call may be in a pool, for clocks whose speed changes.
+/// How long a call may stay in its pool after its client has given up. It allows for changes of clock speed.
 const SLACK_US: u64 = 1_000;
 
-/// How the calls of a kind are.
+/// The counters of one kind of calls.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Account {
     pub waiting: u32,
@@ -41,22 +44,29 @@ pub(super) struct Account {
     pub accepted: u64,
     pub rejected: u64,
     pub timed_out: u64,
-    /// Those that got an error from the service, or were lost in a crash of n1.
+    /// Calls that got an error from the service, or were lost in a crash of the caller.
     failed: u64,
-    /// The longest that one has been at n1, whatever became of it, in µs.
+    /// The longest time that a call has spent at the caller, whatever its outcome.
     pub slowest_us: u64,
-    /// When the first one came, and how long after that one has left last, in µs.
+    /// When the first call arrived.
     since_us: Option<u64>,
+    /// The time from then until the latest call left its pool.
     done_us: u64,
 }
 
-/// A call that has ended.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Ended {
+pub(super) struct CompletedCall {
     pub call: Call,
     pub outcome: Outcome,
     pub at_us: u64,
     pub waited_us: u64,
+}
+
+/// The step in which a call entered its pool.
+#[derive(Clone, Copy, Debug)]
+struct Admission {
+    kind: Kind,
+    step: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -64,11 +74,12 @@ pub(super) struct BulkheadOracle {
     board: Board,
     /// By kind.
     pub accounts: [Account; 5],
-    /// The newest calls that have ended.
-    pub ended: VecDeque<Ended>,
+    /// The calls in the pools.
+    admissions: Map<CallId, Admission>,
+    pub completed: LastN<CompletedCall, HISTORY_MAX>,
     /// Calls whose clients have given up in this step, and that are still in their pools.
-    dead: Vec<Call>,
-    /// When n1 was resumed last, by its clock.
+    abandoned: Vec<Call>,
+    /// When the caller was last resumed, on its own clock.
     resumed_us: u64,
     unanswered: Unanswered,
 }
@@ -79,8 +90,9 @@ impl BulkheadOracle {
         Self {
             board,
             accounts: Default::default(),
-            ended: VecDeque::new(),
-            dead: Vec::new(),
+            admissions: Map::new(),
+            completed: LastN::new(),
+            abandoned: Vec::new(),
             resumed_us: 0,
             unanswered: Unanswered::default(),
         }
@@ -90,14 +102,15 @@ impl BulkheadOracle {
         &self.accounts[kind as usize]
     }
 
-    /// n1 says something of a call, at this time of its clock.
-    fn hears(&mut self, at: At, clock_us: u64, note: Note, config: &Config) {
+    /// Applies a note of the caller. `clock_us` is the caller's clock.
+    fn on_note(&mut self, at: At, clock_us: u64, note: Note, config: &Config) {
         match note {
             Note::Accepted(call) => {
                 let account = &mut self.accounts[call.kind as usize];
                 account.accepted += 1;
                 account.waiting += 1;
                 account.since_us.get_or_insert(clock_us);
+                self.admissions.insert(call.id, Admission { kind: call.kind, step: at.step });
             }
             Note::Begun(call) => {
                 let account = &mut self.accounts[call.kind as usize];
@@ -108,75 +121,85 @@ impl BulkheadOracle {
                 let account = &mut self.accounts[call.kind as usize];
                 *(if begun { &mut account.busy } else { &mut account.waiting }) -= 1;
                 account.done_us = clock_us - account.since_us.unwrap_or(clock_us);
-                self.dead.retain(|dead| *dead != call);
+                self.admissions.remove(&call.id);
+                self.abandoned.retain(|abandoned| *abandoned != call);
             }
-            Note::Ended { call, outcome } => self.ends(at, clock_us, call, outcome, config),
-            Note::Is(_) => {}
+            Note::Ended { call, outcome } => self.on_call_ended(at, clock_us, call, outcome, config),
+            Note::ModeSet(_) => {}
         }
     }
 
-    fn ends(&mut self, at: At, clock_us: u64, call: Call, outcome: Outcome, config: &Config) {
-        let waited_us = clock_us - call.id.0;
+    fn on_call_ended(&mut self, at: At, clock_us: u64, call: Call, outcome: Outcome, config: &Config) {
+        let waited_us = clock_us - call.id.arrived_us;
         let account = &mut self.accounts[call.kind as usize];
         account.slowest_us = account.slowest_us.max(waited_us);
         match outcome {
             Outcome::Succeeded => {
                 let full = |kind: &&Kind| self.is_full(**kind, config);
                 if let Some(other) = config.kinds().iter().filter(|&&kind| kind != call.kind).find(full) {
-                    let name = |kind: Kind| sim::Named::name(&kind);
                     self.board.see(&SPARED, at, |names| {
                         let who = names.of(CALLER);
-                        format!("{who} has no room for {}, and a {} call succeeds", name(*other), name(call.kind))
+                        format!("{who} has no room for {}, and a {} call succeeds", other.name(), call.kind.name())
                     });
                 }
             }
             Outcome::TimedOut => {
                 account.timed_out += 1;
-                self.dead.push(call);
+                self.abandoned.push(call);
             }
             Outcome::Rejected => {
                 account.rejected += 1;
                 let taken = account.waiting + account.busy;
-                let (workers, queue) = config.share(call.kind);
+                let Capacity { workers, queue } = config.capacity(call.kind);
                 if taken < workers + queue {
-                    self.board.violate(&ISOLATION, at, |names| {
+                    self.board.violate_with(&ISOLATION, at, |names| {
                         let (who, own) = (names.of(CALLER), workers + queue);
-                        format!("{who} rejects call #{}, though only {taken} of its {own} places are taken", call.id.1)
+                        let text = format!(
+                            "{who} rejects call #{}, though only {taken} of its {own} places are taken",
+                            call.id.number
+                        );
+                        blame_other_kinds(text, call.kind, &self.admissions).involves([call.client])
                     });
                 }
             }
             Outcome::Failed | Outcome::Cancelled => account.failed += 1,
         }
-        self.ended.push_back(Ended { call, outcome, at_us: at.time_us, waited_us });
-        self.ended.drain(..self.ended.len().saturating_sub(KEPT));
+        self.completed.push(CompletedCall { call, outcome, at_us: at.time_us, waited_us });
     }
 
     fn is_full(&self, kind: Kind, config: &Config) -> bool {
-        let (account, (workers, queue)) = (self.account(kind), config.share(kind));
+        let (account, Capacity { workers, queue }) = (self.account(kind), config.capacity(kind));
         account.waiting + account.busy >= workers + queue
     }
 
-    /// A step is over: idle workers have begun what they could.
-    fn settles(&mut self, at: At, config: &Config) {
+    /// Checks at the end of a step that no call waits while its kind has an idle worker, and that no abandoned call remains.
+    fn check_pools(&mut self, at: At, config: &Config) {
         for &kind in config.kinds() {
-            let (Account { waiting, busy, .. }, workers) = (*self.account(kind), config.share(kind).0);
+            let (Account { waiting, busy, .. }, workers) = (*self.account(kind), config.capacity(kind).workers);
             if waiting > 0 && busy < workers {
-                let what = sim::Named::name(&kind);
-                self.board.violate(&ISOLATION, at, |names| {
+                let what = kind.name();
+                self.board.violate_with(&ISOLATION, at, |names| {
                     let who = names.of(CALLER);
-                    format!("a {what} call waits at {who}, which has {workers} workers for these and serves {busy}")
+                    let text = format!(
+                        "a {what} call waits at {who}, which has {workers} workers for these and serves {busy}"
+                    );
+                    let newest = self.admissions.values().rfind(|admission| admission.kind == kind);
+                    blame_other_kinds(text, kind, &self.admissions).cites(newest.map(|admission| admission.step))
                 });
             }
         }
-        for dead in std::mem::take(&mut self.dead) {
-            self.report_zombie(at, dead);
+        for abandoned in std::mem::take(&mut self.abandoned) {
+            self.report_zombie(at, abandoned);
         }
     }
 
     fn report_zombie(&mut self, at: At, call: Call) {
-        self.board.violate(&NO_ZOMBIES, at, |names| {
+        self.board.violate_with(&NO_ZOMBIES, at, |names| {
             let [who, client] = [CALLER, call.client].map(|node| names.of(node));
-            format!("{client} has given up, and {who} still keeps its call #{}", call.id.1)
+            Reason::new(format!("{client} has given up, and {who} still keeps its call #{}", call.id.number))
+                .blames([CALLER])
+                .involves([call.client, call.kind.service()])
+                .cites(self.admissions.get(&call.id).map(|admission| admission.step))
         });
     }
 
@@ -190,46 +213,57 @@ impl BulkheadOracle {
                 Note::Left { call, .. } if caller.calls.contains_key(&call.id) => {}
                 Note::Ended { call, .. } => {
                     if let Some(outcome) = answers.next() {
-                        self.ends(at, clock_us, call, outcome, config);
+                        self.on_call_ended(at, clock_us, call, outcome, config);
                     }
                 }
-                _ => self.hears(at, clock_us, note, config),
+                _ => self.on_note(at, clock_us, note, config),
             }
         }
-        self.settles(at, config);
+        self.check_pools(at, config);
     }
 
-    /// Looks at the oldest calls in the pools, whether or not n1 has timed them out.
+    /// Looks at the oldest calls in the pools, whether or not the caller has timed them out.
     fn observe_waiting(&mut self, at: At, world: &World<Node>, caller: &Caller, clock_us: u64) {
         if let Some(oldest) = caller.calls.values().next()
             && !world.is_paused(CALLER)
-            && clock_us > (oldest.call.id.0 + world.config().patience_us).max(self.resumed_us) + SLACK_US
+            && clock_us > (oldest.call.id.arrived_us + world.config().patience_us).max(self.resumed_us) + SLACK_US
         {
             self.report_zombie(at, oldest.call);
         }
         let payments = &mut self.accounts[Kind::Payment as usize];
         if payments.waiting + payments.busy > 0
-            && let Some(held) = caller.calls.values().find(|held| held.call.kind == Kind::Payment && !held.is_dead)
+            && let Some(pooled) =
+                caller.calls.values().find(|pooled| pooled.call.kind == Kind::Payment && !pooled.abandoned)
         {
-            payments.slowest_us = payments.slowest_us.max(clock_us - held.call.id.0);
+            payments.slowest_us = payments.slowest_us.max(clock_us - pooled.call.id.arrived_us);
         }
     }
 
-    /// The numbers of [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> BulkheadMetrics {
         let sum = |of: fn(&Account) -> u64| self.accounts.iter().map(of).sum();
         let payments = self.account(Kind::Payment);
         let done_us = self.accounts.iter().map(|account| account.done_us).max().unwrap_or(0);
-        vec![
-            sum(|account| account.accepted),
-            sum(|account| account.rejected),
-            sum(|account| account.timed_out),
-            done_us / 1_000,
-            payments.rejected + payments.timed_out + payments.failed,
-            payments.slowest_us / 1_000,
-            self.unanswered.count(),
-        ]
+        BulkheadMetrics {
+            accepted: sum(|account| account.accepted),
+            rejected: sum(|account| account.rejected),
+            timed_out: sum(|account| account.timed_out),
+            done_at_ms: done_us / 1_000,
+            payments_lost: payments.rejected + payments.timed_out + payments.failed,
+            slowest_payment_ms: payments.slowest_us / 1_000,
+            unanswered: self.unanswered.count(),
+        }
     }
+}
+
+/// Blames the caller for crowding out `kind`, and cites the oldest and the newest call of another kind in its pools.
+fn blame_other_kinds(text: String, kind: Kind, admissions: &Map<CallId, Admission>) -> Reason {
+    let others = admissions.values().filter(|admission| admission.kind != kind);
+    let mut steps = others.clone().map(|admission| admission.step);
+    Reason::new(text)
+        .blames([CALLER])
+        .involves(others.map(|admission| admission.kind.service()))
+        .cites(steps.next())
+        .cites(steps.next_back())
 }
 
 impl Observer<Node> for BulkheadOracle {
@@ -245,6 +279,7 @@ impl Observer<Node> for BulkheadOracle {
                     account.failed += u64::from(account.waiting + account.busy);
                     (account.waiting, account.busy) = (0, 0);
                 }
+                self.admissions.clear();
             }
             Event::Command(Command::Resume(CALLER)) => self.resumed_us = clock_us,
             _ => {}
@@ -262,18 +297,14 @@ impl Oracle<Node> for BulkheadOracle {
         self.board.verdicts(now_us, |property| match *property {
             ISOLATION => {
                 let metrics = self.metrics();
-                format!("{} calls accepted, {} rejected", metrics[0], metrics[1])
+                format!("{} calls accepted, {} rejected", metrics.accepted, metrics.rejected)
             }
-            NO_ZOMBIES => format!("{} clients have given up", self.metrics()[2]),
+            NO_ZOMBIES => format!("{} clients have given up", self.metrics().timed_out),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }

@@ -12,6 +12,8 @@
 mod caller;
 mod lab;
 mod oracle;
+mod panes;
+mod words;
 mod workload;
 
 use algorithms::traffic::Outcome;
@@ -31,19 +33,19 @@ const CLIENTS: u32 = 3;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "Circuit breaker", default = true)]
     breaker: bool,
-    #[param]
+    #[param(title = "Calls")]
     pattern: Pattern,
-    #[param("call-every-ms")]
+    #[param("call-every-ms", title = "Interval of steady calls", default = 100, bounds = 10..=60_000, live)]
     request_interval_us: u64,
-    #[param]
+    #[param(title = "Failures in a row that open it", default = 3, bounds = 1..=100)]
     failures: u32,
-    #[param("open-ms")]
+    #[param("open-ms", title = "Time open", default = 5_000, bounds = 1..=600_000)]
     open_us: u64,
-    #[param]
+    #[param(title = "Probes that close it", default = 2, bounds = 1..=100)]
     probes: u32,
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Timeout of a call", default = 500, bounds = 1..=60_000)]
     timeout_us: u64,
     bugs: Bugs,
 }

@@ -1,255 +1,215 @@
-//! The circuit breaker checks. They follow calls and results on the wire, and compare each state that the breaker reports with the
-//! results before it and the calls after it.
+//! Checks the circuit breakers against the calls and responses on the wire.
+//!
+//! The oracle keeps its own [`Generation`] for each breaker. Every transition that the caller reports must follow from the
+//! results before it, and every call or rejection must be allowed by the state at that time.
 
-#[cfg(test)]
-mod tests;
+mod generation;
+mod stats;
 
-use std::collections::VecDeque;
+use algorithms::traffic::Outcome;
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Named, NodeId, Observer, Record, World};
 
-use algorithms::traffic::breaker::State;
-use algorithms::traffic::{Histogram, Outcome};
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, Named, NodeId, Observer, Record, Set, World};
+use super::{CALLER, Call, CallId, Config, Msg, Node, Note, SERVICES};
+use crate::wire;
+use generation::Generation;
+pub(super) use generation::Phase;
+pub(super) use stats::{BreakerMetrics, CompletedCall, Stats};
 
-use super::{CALLER, Call, CallId, Config, Msg, Node, Note, SERVERS, SERVICES};
-use crate::wire::{self, Unanswered};
-
-const TRIPS: Property = Property::always("trips", "Trips", "Enough failures in a row open the breaker");
-const FAIL_FAST: Property = Property::always("fail-fast", "Fail Fast", "No call passes while the breaker is open");
-const LIMITED_PROBES: Property = Property::always("limited-probes", "Limited Probes", "Few calls pass while half-open");
-const GENERATIONS: Property = Property::always("generations", "Generations", "Late results do not count");
-const ADMISSION: Property =
+pub(super) const TRIPS: Property = Property::always("trips", "Trips", "Enough failures in a row open the breaker");
+pub(super) const FAIL_FAST: Property =
+    Property::always("fail-fast", "Fail Fast", "No call passes while the breaker is open");
+pub(super) const LIMITED_PROBES: Property =
+    Property::always("limited-probes", "Limited Probes", "Few calls pass while half-open");
+pub(super) const GENERATIONS: Property = Property::always("generations", "Generations", "Late results do not count");
+pub(super) const ADMISSION: Property =
     Property::always("admission", "Admission", "A call is rejected only while the breaker is open or probing");
-const RECOVERY: Property = Property::sometimes("recovery", "Recovery", "Probes succeed, and the breaker closes");
+pub(super) const RECOVERY: Property =
+    Property::sometimes("recovery", "Recovery", "Probes succeed, and the breaker closes");
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 6] = [TRIPS, FAIL_FAST, LIMITED_PROBES, GENERATIONS, ADMISSION, RECOVERY];
-
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 7] =
-    ["total", "succeeded", "failed", "rejected", "transitions", "longest-wait-ms", "unanswered"];
-
-/// So many transitions and ended calls are kept to be looked at.
-const KEPT: usize = 64;
-
-/// A breaker since its last transition.
-#[derive(Clone, Debug)]
-struct Since {
-    state: State,
-    /// By n1's clock, in µs.
-    clock_us: u64,
-    /// How many calls have passed since, which of them have not ended, and how the others have.
-    passed: u32,
-    in_flight: Set<CallId>,
-    succeeded: u32,
-    failed_in_a_row: u32,
-}
-
-impl Since {
-    /// How all breakers begin.
-    const START: [Self; SERVICES.len()] = [const { Self::new(State::Closed { failures: 0 }, 0) }; SERVICES.len()];
-
-    const fn new(state: State, clock_us: u64) -> Self {
-        Self { state, clock_us, passed: 0, in_flight: Set::new(), succeeded: 0, failed_in_a_row: 0 }
-    }
-}
 
 #[derive(Clone, Debug)]
 pub(super) struct BreakerOracle {
     board: Board,
-    breakers: [Since; SERVICES.len()],
-    /// The newest transitions: when, in µs, which breaker, and its state from then on.
-    pub turns: VecDeque<(u64, usize, &'static str)>,
-    /// How often a breaker went from one state to another.
-    pub ways: Map<(&'static str, &'static str), u64>,
-    /// The calls that have ended last, and how long their clients waited, in µs.
-    pub ended: VecDeque<(Call, Outcome, u64)>,
-    /// The first six of [`METRICS`].
-    counts: [u64; 6],
-    unanswered: Unanswered,
-    /// How long clients waited, in µs.
-    pub waited: Histogram,
+    /// The current generation of each circuit's breaker.
+    generations: [Generation; SERVICES.len()],
+    pub stats: Stats,
 }
 
-impl BreakerOracle {
-    pub fn new(names: Names) -> Self {
-        let board = Board::new(&PROPERTIES, names);
-        let (turns, ended) = (VecDeque::new(), VecDeque::new());
-        Self {
-            board,
-            breakers: Since::START,
-            turns,
-            ways: Map::new(),
-            ended,
-            counts: [0; 6],
-            unanswered: Unanswered::default(),
-            waited: Histogram::new(),
-        }
-    }
-
-    /// n1 makes a call through a breaker.
-    fn passes(&mut self, at: At, service: NodeId, id: CallId, config: &Config) {
-        let breaker = &mut self.breakers[config.circuit_of(service)];
-        breaker.passed += 1;
-        breaker.in_flight.insert(id);
-        let (property, what) = match breaker.state {
-            State::Open { .. } => (&FAIL_FAST, "is open"),
-            State::HalfOpen { .. } if breaker.passed > config.probes => (&LIMITED_PROBES, "has no probe left"),
-            _ => return,
-        };
-        self.board.violate(property, at, |names| {
-            format!("{} makes call #{}, but its breaker for {} {what}", names.of(CALLER), id.number, names.of(service))
-        });
-    }
-
-    /// A call through a breaker has ended.
-    fn ends(&mut self, clock_us: u64, call: Call, outcome: Outcome, config: &Config) {
-        let breaker = &mut self.breakers[config.circuit_of(call.service)];
-        if breaker.in_flight.remove(&call.id) {
-            let succeeded = outcome == Outcome::Succeeded;
-            breaker.succeeded += u32::from(succeeded);
-            breaker.failed_in_a_row = if succeeded { 0 } else { breaker.failed_in_a_row + 1 };
-        }
-        let metric = match outcome {
-            Outcome::Succeeded => 1,
-            Outcome::Failed | Outcome::TimedOut => 2,
-            Outcome::Rejected | Outcome::Cancelled => 3,
-        };
-        let waited_us = clock_us - call.id.arrived_us;
-        self.counts[0] += 1;
-        self.counts[metric] += 1;
-        self.counts[5] = self.counts[5].max(waited_us / 1_000);
-        self.waited.record(waited_us);
-        self.ended.push_back((call, outcome, waited_us));
-        self.ended.drain(..self.ended.len().saturating_sub(KEPT));
-    }
-
-    /// A breaker has another state.
-    fn turns(&mut self, at: At, clock_us: u64, service: NodeId, state: State, config: &Config) {
-        let place = config.circuit_of(service);
-        let before = std::mem::replace(&mut self.breakers[place], Since::new(state, clock_us));
-        let is_due = match (before.state, state) {
-            (State::Closed { .. }, State::Open { .. }) => before.failed_in_a_row >= config.failures,
-            (State::HalfOpen { .. }, State::Open { .. }) => before.failed_in_a_row > 0,
-            (State::HalfOpen { .. }, State::Closed { .. }) => before.succeeded >= config.probes,
-            (_, State::HalfOpen { .. }) => clock_us >= before.clock_us + config.open_us,
-            _ => false,
-        };
-        let said = |names: &Names| {
-            let [who, whose] = [CALLER, service].map(|node| names.of(node));
-            format!("{who}’s breaker for {whose} goes from {} to {}", before.state.name(), state.name())
-        };
-        if matches!(state, State::HalfOpen { .. }) && !is_due {
-            self.board.violate(&FAIL_FAST, at, |names| said(names) + " too early");
-        } else if !is_due {
-            self.board.violate(&GENERATIONS, at, |names| said(names) + " because of an earlier call");
-        } else if matches!(state, State::Closed { .. }) {
-            self.board.see(&RECOVERY, at, said);
-        }
-        self.counts[4] += 1;
-        *self.ways.entry((before.state.name(), state.name())).or_default() += 1;
-        self.turns.push_back((at.time_us, place, state.name()));
-        self.turns.drain(..self.turns.len().saturating_sub(KEPT));
-    }
-
-    /// Checks, at the end of the step in which a call has ended, that its breaker has done what the results so far call for.
-    fn judge(&mut self, at: At, clock_us: u64, call: Call, outcome: Outcome, config: &Config) {
-        let breaker = &self.breakers[config.circuit_of(call.service)];
-        let (failures_max, may_reject) = match breaker.state {
-            State::Closed { .. } => (config.failures, false),
-            State::Open { .. } => (u32::MAX, clock_us < breaker.clock_us + config.open_us),
-            State::HalfOpen { .. } => (1, breaker.passed >= config.probes && !breaker.in_flight.is_empty()),
-        };
-        let (failures, state) = (breaker.failed_in_a_row, breaker.state.name());
-        let whose = |names: &Names| format!("{}’s breaker for {}", names.of(CALLER), names.of(call.service));
-        if config.breaker && failures >= failures_max {
-            self.board.violate(&TRIPS, at, |names| {
-                format!("{} is still {state} after {failures} failures in a row", whose(names))
-            });
-        }
-        if outcome == Outcome::Rejected && !may_reject {
-            let for_ms = (clock_us - breaker.clock_us) / 1_000;
-            self.board.violate(&ADMISSION, at, |names| {
-                format!("{} rejects call #{}, though it has been {state} for {for_ms} ms", whose(names), call.id.number)
-            });
-        }
-    }
-
-    fn observe_caller(&mut self, record: &Record<Node>, world: &World<Node>, clock_us: u64) {
-        let (at, config) = (At::of(record), world.config());
-        // The outcome of a call is what its client is sent. A note only says which call that is.
-        let answers = || {
-            wire::sent_by(CALLER, record, world)
-                .filter_map(|(_, msg)| if let Msg::Response(outcome) = msg { Some(*outcome) } else { None })
-        };
-        let mut outcomes = answers();
-        for note in record.notes() {
-            match *note {
-                Note::Ended { call, .. } => {
-                    if let Some(outcome) = outcomes.next() {
-                        self.ends(clock_us, call, outcome, config);
-                    }
-                }
-                Note::Transition { service, state } => self.turns(at, clock_us, service, state, config),
-                Note::ModeSet(_) => {}
-            }
-        }
-        // Within a step a breaker changes before n1 goes by it.
-        for (service, msg) in wire::sent_by(CALLER, record, world) {
-            if let Msg::Call { id, .. } = msg {
-                self.passes(at, service, *id, config);
-            }
-        }
-        let calls =
-            record.notes().filter_map(|note| if let Note::Ended { call, .. } = note { Some(*call) } else { None });
-        for (call, outcome) in calls.zip(answers()) {
-            self.judge(at, clock_us, call, outcome, config);
-        }
-    }
-
-    /// The numbers of [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
-        self.counts.into_iter().chain([self.unanswered.count()]).collect()
-    }
+/// The step under observation.
+#[derive(Clone, Copy)]
+struct Step<'a> {
+    at: At,
+    /// The caller's monotonic clock, by which breakers and timeouts run.
+    clock_us: u64,
+    config: &'a Config,
 }
 
 impl Observer<Node> for BreakerOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let at = At::of(record);
+        let step = Step { at, clock_us: world.clock(CALLER).monotonic_us(at.time_us), config: world.config() };
         self.board.observe(at);
-        self.unanswered.observe(record, world, SERVERS, |_| 1);
+        self.stats.observe(record, world, step.clock_us);
         if matches!(record.event, Event::Command(Command::Crash(CALLER))) {
-            self.breakers = Since::START;
-            self.turns.extend((0..SERVICES.len()).map(|place| (at.time_us, place, "closed")));
-            self.turns.drain(..self.turns.len().saturating_sub(KEPT));
+            self.generations = Default::default();
         }
-        let clock_us = world.clock(CALLER).monotonic_us(at.time_us);
         if record.event.node() == Some(CALLER) {
-            self.observe_caller(record, world, clock_us);
-        }
-        // Calls that are still waiting count toward the longest wait.
-        for circuit in world.node(CALLER).and_then(Node::caller).into_iter().flat_map(|caller| &caller.circuits) {
-            if let Some(CallId { arrived_us, .. }) = circuit.in_flight.keys().next() {
-                self.counts[5] = self.counts[5].max((clock_us - arrived_us) / 1_000);
-            }
+            self.observe_caller(step, record, world);
         }
     }
 }
 
 impl Oracle<Node> for BreakerOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+        let metrics = self.stats.metrics();
         self.board.verdicts(now_us, |property| match *property {
-            FAIL_FAST => format!("{} of {} calls rejected", self.counts[3], self.counts[0]),
-            GENERATIONS => format!("{} transitions checked", self.counts[4]),
+            FAIL_FAST => format!("{} of {} calls rejected", metrics.rejected, metrics.total),
+            GENERATIONS => format!("{} transitions checked", metrics.transitions),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
+    }
+}
+
+impl BreakerOracle {
+    pub fn new(names: Names) -> Self {
+        Self { board: Board::new(&PROPERTIES, names), generations: Default::default(), stats: Stats::new() }
     }
 
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    /// Applies a step's results and transitions first, because the caller updates a breaker before it acts on it.
+    fn observe_caller(&mut self, step: Step<'_>, record: &Record<Node>, world: &World<Node>) {
+        // A call's outcome is the response that its client gets. The note only identifies the call.
+        let mut outcomes = responses(record, world);
+        for note in record.notes() {
+            match *note {
+                Note::Ended { call, .. } => {
+                    if let Some(outcome) = outcomes.next() {
+                        self.on_call_ended(step, call, outcome);
+                    }
+                }
+                Note::Transition { service, state } => self.on_transition(step, service, state.into()),
+                Note::ModeSet(_) => {}
+            }
+        }
+        for (service, msg) in wire::sent_by(CALLER, record, world) {
+            if let Msg::Call { id, .. } = *msg {
+                self.on_call_sent(step, service, id);
+            }
+        }
+        for (call, outcome) in ended_calls(record).zip(responses(record, world)) {
+            self.check_trips(step, call.service);
+            if outcome == Outcome::Rejected {
+                self.check_rejection(step, call);
+            }
+        }
     }
+
+    fn on_call_ended(&mut self, step: Step<'_>, call: Call, outcome: Outcome) {
+        self.generations[step.config.circuit_of(call.service)].record_result(call.id, outcome, step.at.step);
+        self.stats.record_call(CompletedCall { call, outcome, waited_us: step.clock_us - call.id.arrived_us });
+    }
+
+    /// Checks that the breaker's state allows a call.
+    fn on_call_sent(&mut self, step: Step<'_>, service: NodeId, id: CallId) {
+        let generation = &mut self.generations[step.config.circuit_of(service)];
+        let describe = |names: &Names, problem: &str| {
+            let (caller, service) = (names.of(CALLER), names.of(service));
+            format!("{caller} makes call #{}, but its breaker for {service} {problem}", id.number)
+        };
+        match generation.phase {
+            Phase::Open => self.board.violate_with(&FAIL_FAST, step.at, |names| {
+                blame_breaker(describe(names, "is open"), service, generation)
+            }),
+            Phase::HalfOpen if generation.calls >= step.config.probes => {
+                self.board.violate_with(&LIMITED_PROBES, step.at, |names| {
+                    blame_breaker(describe(names, "has no probe left"), service, generation)
+                        .cites(generation.call_steps.iter().copied())
+                });
+            }
+            Phase::HalfOpen | Phase::Closed => {}
+        }
+        generation.record_call(id, step.at.step);
+    }
+
+    /// Checks that the current generation justifies a transition, and starts the next one.
+    fn on_transition(&mut self, step: Step<'_>, service: NodeId, to: Phase) {
+        let circuit = step.config.circuit_of(service);
+        let generation = &mut self.generations[circuit];
+        let from = generation.phase;
+        let describe =
+            |names: &Names| format!("{} goes from {} to {}", breaker_name(service, names), from.name(), to.name());
+        if generation.may_enter(to, step.clock_us, step.config) {
+            if to == Phase::Closed {
+                self.board.see(&RECOVERY, step.at, describe);
+            }
+        } else if to == Phase::HalfOpen {
+            self.board.violate_with(&FAIL_FAST, step.at, |names| {
+                blame_breaker(describe(names) + " too early", service, generation)
+            });
+        } else {
+            self.board.violate_with(&GENERATIONS, step.at, |names| {
+                blame_breaker(describe(names) + " because of an earlier call", service, generation)
+                    .cites(generation.late_call_step)
+            });
+        }
+        generation.advance(to, step.clock_us, step.at.step);
+        self.stats.record_transition(step.at.time_us, circuit, from, to);
+    }
+
+    /// Checks that a breaker has opened if enough calls have failed.
+    fn check_trips(&mut self, step: Step<'_>, service: NodeId) {
+        let generation = &self.generations[step.config.circuit_of(service)];
+        if step.config.breaker && generation.must_open(step.config) {
+            self.board.violate_with(&TRIPS, step.at, |names| {
+                let (breaker, phase) = (breaker_name(service, names), generation.phase.name());
+                let text =
+                    format!("{breaker} is still {phase} after {} failures in a row", generation.consecutive_failures);
+                blame_breaker(text, service, generation).cites(generation.failure_steps.iter().copied())
+            });
+        }
+    }
+
+    /// Checks that the breaker's state allows a rejection.
+    fn check_rejection(&mut self, step: Step<'_>, call: Call) {
+        let generation = &self.generations[step.config.circuit_of(call.service)];
+        if !generation.may_reject(step.clock_us, step.config) {
+            self.board.violate_with(&ADMISSION, step.at, |names| {
+                let (breaker, phase) = (breaker_name(call.service, names), generation.phase.name());
+                let (number, age_ms) = (call.id.number, (step.clock_us - generation.start_us) / 1_000);
+                let text = format!("{breaker} rejects call #{number}, though it has been {phase} for {age_ms} ms");
+                blame_breaker(text, call.service, generation).involves([call.client])
+            });
+        }
+    }
+}
+
+/// Blames the caller, and cites the transition that put its breaker into the current state.
+fn blame_breaker(text: String, service: NodeId, generation: &Generation) -> Reason {
+    Reason::new(text).blames([CALLER]).involves([service]).cites(generation.start_step)
+}
+
+fn breaker_name(service: NodeId, names: &Names) -> String {
+    format!("{}’s breaker for {}", names.of(CALLER), names.of(service))
+}
+
+/// Returns the outcomes that the caller sends to clients in a step.
+fn responses<'a>(record: &'a Record<Node>, world: &'a World<Node>) -> impl Iterator<Item = Outcome> {
+    wire::sent_by(CALLER, record, world).filter_map(|(_, msg)| match *msg {
+        Msg::Response(outcome) => Some(outcome),
+        _ => None,
+    })
+}
+
+/// Returns the calls that end in a step, in the order of their responses.
+fn ended_calls(record: &Record<Node>) -> impl Iterator<Item = Call> {
+    record.notes().filter_map(|note| match *note {
+        Note::Ended { call, .. } => Some(call),
+        _ => None,
+    })
 }

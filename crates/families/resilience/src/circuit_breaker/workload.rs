@@ -20,10 +20,13 @@ const DRAW_DOOMED: u32 = 2;
 pub(super) enum Pattern {
     /// Endless requests, each for a random service.
     #[default]
+    #[choice("Steady")]
     Steady,
     /// 20 requests for the first service: three fail, two succeed, and so on.
+    #[choice("20, in turn 3 fail, 2 succeed")]
     ThreeOfFive,
     /// 20 requests for the first service, each of which fails with a probability of 70 %.
+    #[choice("20, 70 % fail")]
     SeventyPercent,
 }
 
@@ -44,7 +47,7 @@ impl Actor<Node> for Service {
     fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         if let Msg::Call { id, doomed } = msg {
             let ok = !doomed && *self != Self::Fails;
-            fx.set_timer(Timer::Serve { id, ok }, SERVICE_US + self.late_us());
+            fx.set_timer(Timer::Serve { id, ok }, SERVICE_US + self.extra_delay_us());
         }
     }
 

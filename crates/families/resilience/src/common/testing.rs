@@ -1,84 +1,40 @@
-//! A test rig that runs a lab's protocol under its real oracle, and can mislead the oracle to make a mutant.
+//! Small additions to `testkit` for this family's tests.
 
-use check::{Oracle, Property, Status};
-use lab::prelude::{Entry, Lab, Setup};
-use session::Run;
-use sim::{Command, Observer, ParamKey, Protocol, Record, World};
+use check::{Citations, Oracle, Property};
+use lab::prelude::Lab;
+use sim::{LossReason, MessageId, NodeId, Outcome, Protocol, Record, World};
+use testkit::{Scenario, Trial};
 
-type Op<L> = <<L as Lab>::Protocol as Protocol>::Op;
-
-/// Shows an oracle each record after `alter` has changed it.
-#[derive(Clone)]
-struct Tamper<P: Protocol, O> {
-    oracle: O,
-    alter: fn(&mut Record<P>),
+/// A sent message, for a hand-built step with several outcomes. The world does not hold it, so it is recorded as lost.
+pub fn sent<P: Protocol>(from: NodeId, to: NodeId, msg: P::Msg) -> Outcome<P> {
+    let id = MessageId { from, to, number: 1, copy: 0 };
+    Outcome::Lost { id, msg, why: LossReason::Random, passed_ppm: None }
 }
 
-impl<P: Protocol, O: Observer<P>> Observer<P> for Tamper<P, O> {
-    fn observe(&mut self, record: &Record<P>, world: &World<P>) {
-        let mut record = record.clone();
-        (self.alter)(&mut record);
-        self.oracle.observe(&record, world);
-    }
+/// A mutation that hides all notes from the oracle.
+pub fn drop_notes<P: Protocol>(record: &mut Record<P>, _: &World<P>) {
+    record.outcomes.retain(|outcome| !matches!(outcome, Outcome::Noted(_)));
 }
 
-pub struct Rig<L: Lab> {
-    world: World<L::Protocol>,
-    observer: Tamper<L::Protocol, L::Oracle>,
+/// Returns the nodes and steps that a violation cites.
+#[track_caller]
+pub fn citations<L: Lab>(run: &Trial<L>, property: &Property) -> Citations {
+    run.oracle().citations(property, run.time_us()).expect("the property is violated")
 }
 
-impl<L: Lab> Rig<L> {
-    /// Boots a variant of a lab with settings such as `failures=2 probes=1`.
-    pub fn new(entry: &'static Entry, variant: &str, settings: &str) -> Self {
-        let mut run = Run { variant: entry.info.variant(variant).unwrap(), ..Run::of_entry(entry) };
-        for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-            run.settings.set(entry.info.params, key, value).unwrap();
+/// Plays a scenario with the seeds from 1 to `seeds`, and sums each metric over the runs.
+pub fn sum_over_seeds<L: Lab, const N: usize>(
+    scenario: &Scenario<L>,
+    seeds: u64,
+    until_ms: u64,
+    metrics: [&str; N],
+) -> [u64; N] {
+    let mut sums = [0; N];
+    for seed in 1..=seeds {
+        let values = scenario.clone().seed(seed).run_until_ms(until_ms).metrics(metrics);
+        for (sum, value) in sums.iter_mut().zip(values) {
+            *sum += value;
         }
-        let Setup { config, cluster, oracle, .. } = Setup::<L>::of(run.config());
-        let mut observer = Tamper { oracle, alter: |_| {} };
-        Self { world: World::new(1, config, cluster, &mut observer), observer }
     }
-
-    /// Alters every later record before the oracle sees it.
-    pub fn tamper(&mut self, alter: fn(&mut Record<L::Protocol>)) -> &mut Self {
-        self.observer.alter = alter;
-        self
-    }
-
-    pub fn run_until_ms(&mut self, time_ms: u64) -> &mut Self {
-        while self.world.next_event_us().is_some_and(|next_us| next_us <= time_ms * 1_000) {
-            self.world.step(&mut self.observer);
-        }
-        self.world.idle_until(time_ms * 1_000);
-        self
-    }
-
-    pub fn command(&mut self, command: Command<Op<L>>) -> &mut Self {
-        self.world.command(&command, &mut self.observer);
-        self
-    }
-
-    /// Applies a command that the oracle does not see.
-    pub fn hidden_command(&mut self, command: Command<Op<L>>) -> &mut Self {
-        self.world.command(&command, &mut ());
-        self
-    }
-
-    /// Changes a setting, even one that is not live: nodes that read it at boot then disagree with the oracle.
-    pub fn set(&mut self, key: &str, value: u64) -> &mut Self {
-        self.command(Command::Set { key: ParamKey::of(key), value: (value, value) })
-    }
-
-    pub fn violated(&self) -> bool {
-        self.observer.oracle.violated()
-    }
-
-    /// The reason why a property is violated.
-    #[track_caller]
-    pub fn violation(&self, property: &Property) -> String {
-        let verdicts = self.observer.oracle.verdicts(self.world.time_us());
-        let verdict = verdicts.into_iter().find(|verdict| verdict.property == *property).unwrap();
-        assert_eq!(verdict.status, Status::Violated, "{verdict:?}");
-        verdict.evidence.unwrap().reason
-    }
+    sums
 }

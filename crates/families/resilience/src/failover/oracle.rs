@@ -1,52 +1,79 @@
 //! The failover oracle. It follows health checks and calls on the wire, and finds lost writes on the disks. The router's notes
 //! only say which call an answer belongs to.
 
+mod downtime;
 mod losses;
 mod recovery;
-#[cfg(test)]
-mod tests;
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, Named, NodeId, Observer, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, Named, NodeId, Observer, Record, World};
 
-use self::losses::Losses;
+use self::downtime::Downtime;
+pub(super) use self::downtime::Promotion;
+use self::losses::{Loss, Losses};
 use self::recovery::Recovery;
-use super::{Call, CallId, Config, Head, Msg, Node, Note, REGIONS, ROUTER, Round, SERVERS, Store, Timer};
+use super::{Call, CallId, Config, Head, Msg, Node, Note, REGIONS, ROUTER, SERVERS, Store, Timer};
 use crate::wire::{self, Unanswered};
 
-const FALLBACK: Property =
+pub(super) const FALLBACK: Property =
     Property::always("fallback", "Fallback", "A read fails only if each region had its share of the deadline");
-const HYSTERESIS: Property =
+pub(super) const HYSTERESIS: Property =
     Property::always("hysteresis", "Hysteresis", "Only several checks in a row change the region");
-const LOSSLESS: Property = Property::always("planned-fail-back", "Planned Fail-back", "To go back loses no write");
-const BOUNDED_LOSS: Property =
+pub(super) const LOSSLESS: Property =
+    Property::always("planned-fail-back", "Planned Fail-back", "To go back loses no write");
+pub(super) const BOUNDED_LOSS: Property =
     Property::always("bounded-loss", "Bounded Data Loss", "A failover loses only about one copy interval of writes");
-const RECOVERY: Property =
+pub(super) const RECOVERY: Property =
     Property::eventually("write-recovery", "Write Recovery", "While a region is healthy, writes succeed again");
-const FAILOVER: Property = Property::sometimes("failover", "Failover", "Another region takes over");
+pub(super) const FAILOVER: Property = Property::sometimes("failover", "Failover", "Another region takes over");
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 6] = [FALLBACK, HYSTERESIS, LOSSLESS, BOUNDED_LOSS, RECOVERY, FAILOVER];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 7] =
-    ["succeeded", "failed", "failovers", "fail-backs", "lost-writes", "down-ms", "unanswered"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct FailoverMetrics {
+    pub succeeded: u64,
+    pub failed: u64,
+    pub failovers: u64,
+    pub fail_backs: u64,
+    /// Acknowledged writes that a new primary lacked.
+    pub lost_writes: u64,
+    /// The total time during which writes failed.
+    pub down_ms: u64,
+    pub unanswered: u64,
+}
 
-/// So many writes, ended calls and changes of the primary are remembered.
+/// The number of writes, completed calls and promotions that are remembered.
 const KEPT: usize = 256;
 
-/// Another region has become the primary.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Move {
-    pub at_us: u64,
-    pub to: NodeId,
-    /// So many acknowledged writes it did not have.
-    pub lost: u64,
-    /// How long no write succeeded, in µs, once that is known.
-    pub down_us: Option<u64>,
+pub(super) struct CompletedCall {
+    pub id: CallId,
+    pub call: Call,
+    pub outcome: Outcome,
+    pub waited_us: u64,
+}
+
+/// A read in progress.
+#[derive(Clone, Copy, Debug, Default)]
+struct OpenRead {
+    /// When each region was asked, on the router's clock; 0 if it has answered with an error.
+    asked_us: [Option<u64>; REGIONS.len()],
+    /// The step that sent it to the first region.
+    first_step: Option<u64>,
+}
+
+/// One health check of each region.
+#[derive(Clone, Copy, Debug)]
+struct Round {
+    /// On the router's clock.
+    sent_us: u64,
+    step: u64,
+    passed: [bool; REGIONS.len()],
 }
 
 /// How many health checks in a row a region has passed, or failed.
@@ -54,6 +81,8 @@ pub(super) struct Move {
 struct Streak {
     good: u32,
     bad: u32,
+    /// The step that sent the first of these checks.
+    first_step: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
@@ -65,30 +94,23 @@ pub(super) struct FailoverOracle {
     /// The router's state after its last step: where writes go, and whether it is failing back.
     head: Head,
     hands_over: bool,
-    /// Of reads that have not ended: when each region was asked, by n1’s clock, in µs; 0 if it has answered with an error.
-    reads: Map<CallId, [Option<u64>; REGIONS.len()]>,
+    reads: Map<CallId, OpenRead>,
     /// Of writes that have not ended: the epoch in which a region made each, or 0 until one has.
     writes: Map<CallId, u64>,
     losses: Losses,
     recovery: Recovery,
     unanswered: Unanswered,
-    /// When the last step was, when the last write succeeded, and since when none has, in µs.
+    pub downtime: Downtime,
+    /// The step in which each region last crashed, restarted, paused or changed its failure mode.
+    fault_steps: [Option<u64>; REGIONS.len()],
+    /// The step in which the router last started a failover or a failback.
+    decision_step: Option<u64>,
     now_us: u64,
-    written_us: u64,
-    down_since_us: Option<u64>,
-    pub moves: VecDeque<Move>,
-    /// The calls that have ended last, and how long their clients waited, in µs.
-    pub ended: VecDeque<(CallId, Call, Outcome, u64)>,
-    succeeded: u64,
-    failed: u64,
-    failovers: u64,
-    fail_backs: u64,
-    lost: u64,
-    /// The length of all outages that are over.
-    down_us: u64,
+    pub completed: LastN<CompletedCall, KEPT>,
+    counts: FailoverMetrics,
 }
 
-fn place_of(node: NodeId) -> Option<usize> {
+fn region_index(node: NodeId) -> Option<usize> {
     REGIONS.iter().position(|&region| region == node)
 }
 
@@ -106,16 +128,11 @@ impl FailoverOracle {
             recovery: Recovery::new(),
             unanswered: Unanswered::default(),
             now_us: 0,
-            written_us: 0,
-            down_since_us: None,
-            moves: VecDeque::new(),
-            ended: VecDeque::new(),
-            succeeded: 0,
-            failed: 0,
-            failovers: 0,
-            fail_backs: 0,
-            lost: 0,
-            down_us: 0,
+            downtime: Downtime::default(),
+            fault_steps: Default::default(),
+            decision_step: None,
+            completed: LastN::new(),
+            counts: FailoverMetrics::default(),
         }
     }
 
@@ -130,9 +147,9 @@ impl FailoverOracle {
                 (self.rounds, self.streaks, self.reads, self.writes) = Default::default();
             }
             Event::Timer { timer: Timer::Check, .. } => self.judge_checks(clock_us, config),
-            Event::Deliver { id, msg } => match (msg, place_of(id.from)) {
+            Event::Deliver { id, msg } => match (msg, region_index(id.from)) {
                 (Msg::Request { write: true }, _) => {
-                    self.recovery.write_arrives(at.time_us, answers.peek() == Some(&Outcome::Rejected), config);
+                    self.recovery.write_arrives(at, answers.peek() == Some(&Outcome::Rejected), config);
                 }
                 (Msg::Health { check, ok: true, .. }, Some(region)) => {
                     if let Some(round) = self.rounds.iter_mut().find(|round| round.sent_us == *check) {
@@ -141,13 +158,14 @@ impl FailoverOracle {
                 }
                 (Msg::Result { id: call, writes, .. }, _) if answers.peek() == Some(&Outcome::Succeeded) => {
                     if let Some(&epoch) = self.writes.get(call) {
-                        self.losses.acknowledge(id.from, Store { epoch, writes: *writes }, at.time_us, world);
-                        self.write_succeeds(at.time_us);
+                        self.losses.acknowledge(id.from, Store { epoch, writes: *writes }, at, world);
+                        self.downtime.write_succeeds(at.time_us);
+                        self.recovery.write_succeeds();
                     }
                 }
                 (Msg::Result { id, ok: false, .. }, Some(region)) => {
-                    if let Some(asked) = self.reads.get_mut(id) {
-                        asked[region] = Some(0);
+                    if let Some(read) = self.reads.get_mut(id) {
+                        read.asked_us[region] = Some(0);
                     }
                 }
                 _ => {}
@@ -155,13 +173,15 @@ impl FailoverOracle {
             _ => {}
         }
         for (to, msg) in wire::sent_by(ROUTER, record, world) {
-            match (msg, place_of(to)) {
+            match (msg, region_index(to)) {
                 (Msg::Check(sent_us), Some(0)) => {
-                    self.rounds.push_back(Round { sent_us: *sent_us, passed: [false; REGIONS.len()] });
+                    self.rounds.push_back(Round { sent_us: *sent_us, step: at.step, passed: [false; REGIONS.len()] });
                 }
                 (Msg::Call { id, write: true }, _) => _ = self.writes.insert(*id, 0),
                 (Msg::Call { id, write: false }, Some(region)) => {
-                    self.reads.entry(*id).or_default()[region].get_or_insert(clock_us);
+                    let read = self.reads.entry(*id).or_default();
+                    read.asked_us[region].get_or_insert(clock_us);
+                    read.first_step.get_or_insert(at.step);
                 }
                 _ => {}
             }
@@ -170,7 +190,7 @@ impl FailoverOracle {
             if let Note::Ended { id, call, .. } = *note
                 && let Some(outcome) = answers.next()
             {
-                self.call_ends(at, clock_us, (id, call, outcome), config);
+                self.on_call_ended(at, clock_us, (id, call, outcome), config);
             }
         }
         self.follow_head(record, world);
@@ -181,55 +201,45 @@ impl FailoverOracle {
         while let Some(round) = self.rounds.pop_front_if(|round| round.sent_us + config.share_us() <= clock_us) {
             for (streak, passed) in self.streaks.iter_mut().zip(round.passed) {
                 (streak.good, streak.bad) = if passed { (streak.good + 1, 0) } else { (0, streak.bad + 1) };
+                if streak.good + streak.bad == 1 {
+                    streak.first_step = Some(round.step);
+                }
             }
         }
     }
 
-    /// A read or a write has ended, at this time of n1’s clock.
-    fn call_ends(&mut self, at: At, clock_us: u64, (id, call, outcome): (CallId, Call, Outcome), config: &Config) {
-        let (succeeded, waited_us) = (outcome == Outcome::Succeeded, clock_us.saturating_sub(id.0));
-        *(if succeeded { &mut self.succeeded } else { &mut self.failed }) += 1;
-        self.ended.push_back((id, call, outcome, waited_us));
-        self.ended.drain(..self.ended.len().saturating_sub(KEPT));
+    /// Counts a call, and checks that a failed read gave every region its share. `clock_us` is the router's clock.
+    fn on_call_ended(&mut self, at: At, clock_us: u64, (id, call, outcome): (CallId, Call, Outcome), config: &Config) {
+        let (succeeded, waited_us) = (outcome == Outcome::Succeeded, clock_us.saturating_sub(id.arrived_us));
+        *(if succeeded { &mut self.counts.succeeded } else { &mut self.counts.failed }) += 1;
+        self.completed.push(CompletedCall { id, call, outcome, waited_us });
         if call.write {
             self.writes.remove(&id);
             if !succeeded {
-                self.write_fails(at.time_us.saturating_sub(waited_us));
+                self.downtime.write_fails(at.time_us.saturating_sub(waited_us));
             }
             return;
         }
-        let asked = self.reads.remove(&id).unwrap_or_default();
+        let OpenRead { asked_us: asked, first_step } = self.reads.remove(&id).unwrap_or_default();
         let short = |since_us: &Option<u64>| match *since_us {
             Some(0) => false,
             since_us => since_us.is_none_or(|since_us| clock_us < since_us + config.share_us()),
         };
         if let (false, Some(region)) = (succeeded, asked.iter().position(short)) {
-            self.board.violate(&FALLBACK, at, |names| {
+            self.board.violate_with(&FALLBACK, at, |names| {
                 let had_ms = |region: usize| asked[region].map_or(0, |since_us| clock_us - since_us) / 1_000;
                 let most = (0..REGIONS.len()).max_by_key(|&region| had_ms(region)).unwrap_or_default();
                 let [client, longest, short] = [call.client, REGIONS[most], REGIONS[region]].map(|node| names.of(node));
                 let (how, had, left) = (outcome.name().replace('-', " "), had_ms(most), had_ms(region));
-                format!("read #{} of {client} {how}: {longest} had {had} ms for it, and {short} {left} ms", id.1)
+                Reason::new(format!(
+                    "read #{} of {client} {how}: {longest} had {had} ms for it, and {short} {left} ms",
+                    id.number
+                ))
+                .blames([ROUTER])
+                .involves([call.client, REGIONS[most], REGIONS[region]])
+                .cites(first_step)
+                .cites(self.fault_steps[most])
             });
-        }
-    }
-
-    fn write_succeeds(&mut self, now_us: u64) {
-        if let Some(since_us) = self.down_since_us.take() {
-            let down_us = now_us - since_us;
-            self.down_us += down_us;
-            if let Some(last) = self.moves.back_mut().filter(|last| last.at_us >= since_us) {
-                last.down_us.get_or_insert(down_us);
-            }
-        }
-        self.written_us = now_us;
-        self.recovery.write_succeeds();
-    }
-
-    /// A write that began at this time has failed. If a later one has succeeded, it says nothing of the present.
-    fn write_fails(&mut self, since_us: u64) {
-        if since_us >= self.written_us {
-            self.down_since_us.get_or_insert(since_us);
         }
     }
 
@@ -240,49 +250,72 @@ impl FailoverOracle {
         let before = std::mem::replace(&mut self.head, router.head);
         let was_handing_over = std::mem::replace(&mut self.hands_over, router.hand_over.is_some());
         if let (false, Some(hand_over)) = (was_handing_over, router.hand_over) {
-            self.judge_decision(at, hand_over.to, false, config);
+            self.check_hysteresis(at, hand_over.to, false, config);
         }
         if self.head.epoch > before.epoch && !before.is_moving() && !self.hands_over {
-            self.judge_decision(at, before.primary, true, config);
+            self.check_hysteresis(at, before.primary, true, config);
         }
         if self.head.since > before.since {
-            self.judge_move(at, REGIONS[self.head.primary], was_handing_over, world);
+            self.on_promotion(at, REGIONS[before.primary], REGIONS[self.head.primary], was_handing_over, world);
         }
     }
 
-    /// n1 leaves a region because of its checks, or wants to go back to one.
-    fn judge_decision(&mut self, at: At, region: usize, leaves: bool, config: &Config) {
-        let Streak { good, bad } = self.streaks[region];
+    /// Checks that enough health checks in a row justify leaving a region, or going back to it.
+    fn check_hysteresis(&mut self, at: At, region: usize, leaves: bool, config: &Config) {
+        self.decision_step = Some(at.step);
+        let Streak { good, bad, first_step } = self.streaks[region];
         let (seen, needed) = if leaves { (bad, config.failures) } else { (good, config.successes) };
         if seen < needed {
-            self.board.violate(&HYSTERESIS, at, |names| {
+            self.board.violate_with(&HYSTERESIS, at, |names| {
                 let what = if leaves { "leaves" } else { "goes back to" };
                 let how = if leaves { "failed" } else { "passed" };
                 let [who, whom] = [ROUTER, REGIONS[region]].map(|node| names.of(node));
-                format!("{who} {what} {whom}, which has {how} {seen} of {needed} checks in a row")
+                Reason::new(format!("{who} {what} {whom}, which has {how} {seen} of {needed} checks in a row"))
+                    .blames([ROUTER])
+                    .involves([REGIONS[region]])
+                    .cites(first_step)
+                    .cites(self.fault_steps[region])
             });
         }
     }
 
-    /// Another region is the primary.
-    fn judge_move(&mut self, at: At, to: NodeId, planned: bool, world: &World<Node>) {
-        let lost = self.losses.promote(&mut self.board, at, to, world);
-        let said = |names: &Names| format!("{} takes over, and lacks {lost} acknowledged writes", names.of(to));
+    /// Checks which acknowledged writes a new primary lacks.
+    fn on_promotion(&mut self, at: At, from: NodeId, to: NodeId, planned: bool, world: &World<Node>) {
+        let context = [region_index(from).and_then(|index| self.fault_steps[index]), self.decision_step];
+        let Loss { writes: lost, oldest_ack_step } = self.losses.promote(&mut self.board, at, to, context, world);
+        let describe = |names: &Names| format!("{} takes over, and lacks {lost} acknowledged writes", names.of(to));
         if !planned {
-            self.board.see(&FAILOVER, at, said);
+            self.board.see(&FAILOVER, at, describe);
         } else if lost > 0 {
-            self.board.violate(&LOSSLESS, at, said);
+            self.board.violate_with(&LOSSLESS, at, |names| {
+                Reason::new(describe(names))
+                    .blames([ROUTER])
+                    .involves([from, to])
+                    .cites(oldest_ack_step)
+                    .cites(self.decision_step)
+            });
         }
-        *(if planned { &mut self.fail_backs } else { &mut self.failovers }) += 1;
-        self.lost += lost;
-        self.moves.push_back(Move { at_us: at.time_us, to, lost, down_us: None });
-        self.moves.drain(..self.moves.len().saturating_sub(KEPT));
+        *(if planned { &mut self.counts.fail_backs } else { &mut self.counts.failovers }) += 1;
+        self.counts.lost_writes += lost;
+        self.downtime.promotions.push(Promotion { at_us: at.time_us, to, lost, down_us: None });
     }
 
-    /// The numbers of [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
-        let down_ms = (self.down_us + self.down_since_us.map_or(0, |since_us| self.now_us - since_us)) / 1_000;
-        vec![self.succeeded, self.failed, self.failovers, self.fail_backs, self.lost, down_ms, self.unanswered.count()]
+    /// Remembers the latest fault of each region, for evidence.
+    fn track_faults(&mut self, record: &Record<Node>) {
+        let Some(index) = record.event.node().and_then(region_index) else { return };
+        if matches!(record.event, Event::Command(Command::Crash(_) | Command::Restart(_) | Command::Pause(_)))
+            || record.notes().any(|note| matches!(note, Note::ModeSet(_)))
+        {
+            self.fault_steps[index] = Some(record.step);
+        }
+    }
+
+    pub fn metrics(&self) -> FailoverMetrics {
+        FailoverMetrics {
+            down_ms: self.downtime.total_ms(self.now_us),
+            unanswered: self.unanswered.count(),
+            ..self.counts
+        }
     }
 }
 
@@ -291,46 +324,45 @@ impl Observer<Node> for FailoverOracle {
         self.board.observe(At::of(record));
         self.now_us = record.time_us;
         self.unanswered.observe(record, world, SERVERS, |_| 1);
+        self.track_faults(record);
         self.losses.observe(record, world);
         match (record.event.node(), &record.event) {
             (Some(ROUTER), _) => self.observe_router(record, world),
             (Some(node), Event::Timer { timer: Timer::Serve { id, write: true, .. }, .. }) => {
-                let region = world.node(node).and_then(Node::region).filter(|region| region.leads);
+                let region = world.node(node).and_then(Node::region).filter(|region| region.is_primary);
                 if let (Some(epoch @ 0), Some(region)) = (self.writes.get_mut(id), region) {
                     *epoch = region.store.epoch;
                 }
             }
             (Some(client), _)
                 if client.0 >= SERVERS
-                    && !wire::reaches(world, client, ROUTER)
+                    && !wire::can_reach(world, client, ROUTER)
                     && wire::sent_by(client, record, world).any(|(_, msg)| *msg == Msg::Request { write: true }) =>
             {
-                self.write_fails(record.time_us);
+                self.downtime.write_fails(record.time_us);
             }
             _ => {}
         }
-        self.recovery.observe(&mut self.board, record, world, self.down_since_us.is_some());
+        self.recovery.observe(&mut self.board, record, world, self.downtime.since_us.is_some());
     }
 }
 
 impl Oracle<Node> for FailoverOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            FALLBACK => format!("{} of {} requests failed", self.failed, self.succeeded + self.failed),
-            HYSTERESIS => format!("{} changes checked", self.failovers + self.fail_backs),
-            BOUNDED_LOSS => format!("{} acknowledged writes lost", self.lost),
-            RECOVERY => self.down_since_us.map_or_else(String::new, |since_us| {
+            FALLBACK => {
+                format!("{} of {} requests failed", self.counts.failed, self.counts.succeeded + self.counts.failed)
+            }
+            HYSTERESIS => format!("{} changes checked", self.counts.failovers + self.counts.fail_backs),
+            BOUNDED_LOSS => format!("{} acknowledged writes lost", self.counts.lost_writes),
+            RECOVERY => self.downtime.since_us.map_or_else(String::new, |since_us| {
                 format!("no write has succeeded for {} ms", now_us.saturating_sub(since_us) / 1_000)
             }),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }

@@ -1,94 +1,99 @@
-//! Retries: a call that has failed is tried again after a while, which grows from try to try. Limits keep that from
-//! doing more harm than the failure: so many tries, a deadline, and a budget for the retries of all calls.
+//! Retries with exponential backoff and jitter. An attempt limit, a deadline and a retry budget keep retries from doing more harm
+//! than the failure.
 //!
-//! Marc Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015; the budget is that of Finagle.
+//! Clients call the service (n1), directly or through n3 and n2, and every layer retries. A call that `failed` or was `rejected`
+//! had no effect. One that `timed-out` may have had one, so a payment is not retried after a timeout.
 //!
-//! n1 is a service. Clients call it, directly or through n3 and n2, and each of these layers retries. What comes back
-//! tells whether a call was not done (`failed`, `rejected`) or may have been (`timed-out`); a payment is not tried
-//! again after that.
+//! In the scenario `row`, clients update one row with optimistic locking: each reads its version and writes, and after a conflict
+//! backs off and starts over. They have no timeout, so a lost message stops its client.
 //!
-//! In the scenario `row` clients update one row of n1 by optimistic locking: each reads its version, writes, and after
-//! a conflict waits and reads again, without end. They have no timeout, so a lost message stops its client.
+//! Sources: Marc Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015. The retry budget follows Finagle.
 //!
-//! What it survives: crashes, pauses, cuts, lost messages, any delay. Not duplicated ones: a payment that the network
-//! doubles is made twice. That takes idempotency keys, which are left out here.
+//! Tolerates: crashes, pauses, cut links, lost messages and any delay. A payment that the network duplicates is made twice.
+//! Left out: idempotency keys, which would prevent that.
 
+mod caller;
 mod lab;
 mod oracle;
+mod panes;
+mod words;
+mod workload;
+mod writer;
 
-use algorithms::traffic::breaker::{Permit, Rules};
-use algorithms::traffic::{Backoff, Breaker, Budget, Jitter, Outcome, random};
-use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Variants};
+use algorithms::traffic::{Backoff, Jitter, Outcome};
+use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants, bug};
 
 use crate::services::Service;
-
+use caller::Caller;
 pub use lab::{ENTRY, PANES};
+use workload::Server;
+use writer::Writer;
 
-/// Who is called in the end.
 const SERVICE: NodeId = NodeId(0);
 
-/// How long it needs for a call while it works, in µs.
-const SERVICE_US: u64 = 10_000;
-
-/// One of so many calls is a payment.
-const PAYMENTS: u64 = 4;
-
-/// What draws are for.
-const DRAW_PAYS: u32 = 1;
+/// RNG stream ids.
+const DRAW_PAYMENT: u32 = 1;
 const DRAW_WAIT: u32 = 2;
+
+const JITTERS: [(&str, &str); 4] =
+    [("none", "none"), ("full", "full"), ("equal", "equal"), ("decorrelated", "decorrelated")];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param]
+    #[param(title = "What clients want")]
     scenario: Scenario,
-    #[param]
+    #[param(title = "Clients", default = 3, bounds = 1..=200)]
     clients: u32,
-    #[param]
+    #[param(title = "Layers that retry", default = 3, bounds = 1..=3)]
     layers: u32,
-    #[param("call-every-ms")]
-    call_us: u64,
-    #[param]
+    #[param("call-every-ms", title = "Interval of calls (0 = off)", default = 100, bounds = 0..=60_000, live)]
+    request_interval_us: u64,
+    #[param(title = "Tries of a call", default = 3, bounds = 1..=100)]
     tries: u32,
-    /// 0 is what the scenario has by default.
-    #[param("base-ms")]
+    /// 0 selects the scenario's default, as it does for the cap.
+    #[param("base-ms", title = "First wait (0 = 100 ms; row: 5 ms)", default = 0, bounds = 0..=60_000)]
     base_us: u64,
-    #[param("cap-ms")]
+    #[param("cap-ms", title = "Longest wait (0 = 1 s; row: 2 s)", default = 0, bounds = 0..=600_000)]
     cap_us: u64,
-    #[param]
+    #[param(title = "Jitter", default = Jitter::Full, choices = JITTERS)]
     jitter: Jitter,
-    #[param("timeout-ms")]
+    #[param("timeout-ms", title = "Timeout of a try", default = 1_000, bounds = 1..=60_000)]
     timeout_us: u64,
-    #[param("deadline-ms")]
+    #[param("deadline-ms", title = "Deadline of a call", default = 5_000, bounds = 1..=600_000)]
     deadline_us: u64,
-    #[param("budget-percent")]
+    #[param("budget-percent", title = "Retries for 100 calls", default = 20, bounds = 0..=1_000)]
     budget: u32,
-    #[param("budget-reserve")]
+    #[param("budget-reserve", title = "Retries in reserve", default = 10, bounds = 0..=100_000)]
     reserve: u32,
-    #[param]
-    breaker: Place,
+    #[param(title = "Circuit breaker")]
+    breaker: BreakerPosition,
     bugs: Bugs,
 }
 
-/// What clients are after: calls to a service, or to update one row, each once.
+/// The workload: endless calls to a service, or one update of the same row per client.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Scenario {
     #[default]
+    #[choice("Calls to a service")]
     Service,
+    #[choice("One update each of the same row")]
     Row,
 }
 
-/// Where a circuit breaker stands.
+/// The position of a circuit breaker relative to the retry loop.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
-enum Place {
+enum BreakerPosition {
     #[default]
+    #[choice("none")]
     None,
-    /// Each try has to pass it.
+    /// Every attempt goes through the breaker.
+    #[choice("inside, for each try")]
     Inside,
-    /// Each call has to pass it once, with all its tries.
+    /// A call goes through the breaker once, with all its attempts.
+    #[choice("outside, for each call")]
     Outside,
 }
 
-/// Known mistakes. All off is as published.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 struct Bugs {
     /// Waits double without an upper limit. After some failures a client sleeps long after the service is back.
@@ -103,7 +108,7 @@ struct Bugs {
 }
 
 impl Config {
-    /// Machines that are no clients: the service, and the layers before it.
+    /// Returns the number of nodes that are not clients: the service and the layers in front of it.
     const fn servers(&self) -> u32 {
         if matches!(self.scenario, Scenario::Row) { 1 } else { self.layers }
     }
@@ -122,44 +127,59 @@ impl Config {
             (0, Scenario::Row) => 5_000,
             (base_us, _) => base_us,
         };
-        let endless = matches!(self.scenario, Scenario::Row) || self.bugs.infinite_retries;
-        Backoff {
-            tries: if endless { u32::MAX } else { self.tries },
-            base_us,
-            cap_us: if self.bugs.uncapped { u64::MAX } else { self.cap_us() },
-            factor: 2,
-            jitter: self.jitter,
+        let tries = if matches!(self.scenario, Scenario::Row) { u32::MAX } else { self.tries };
+        let mut backoff = Backoff { tries, base_us, cap_us: self.cap_us(), factor: 2, jitter: self.jitter };
+        if bug!(self, infinite_retries) {
+            // No number of attempts is too many.
+            backoff.tries = u32::MAX;
         }
+        if bug!(self, uncapped) {
+            // The wait keeps doubling.
+            backoff.cap_us = u64::MAX;
+        }
+        backoff
     }
 }
 
-/// Names a call for ever: when its caller began it, by that one's clock, in µs, and which it is since then.
-type CallId = (u64, u64);
+/// Identifies a call at its caller, also across restarts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct CallId {
+    /// When the call started, on the caller's monotonic clock.
+    started_us: u64,
+    /// Counts calls since the caller booted.
+    number: u64,
+}
 
-/// What a client wants. Layers hand it on.
+/// A client's request. Every layer passes it on unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Intent {
     client: NodeId,
     id: CallId,
-    /// Whether it is a payment, which must not be made twice.
-    pays: bool,
+    /// A payment is not idempotent: it must not be executed twice.
+    is_payment: bool,
 }
 
-/// A try: whose, of which call, and which one it is, from 1 on.
-type Try = (NodeId, CallId, u32);
+/// Identifies one attempt of a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Attempt {
+    caller: NodeId,
+    call: CallId,
+    /// Counts from 1.
+    number: u32,
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 enum Msg {
-    /// From one layer to the next.
-    #[named(if attempt.2 == 1 { "call" } else { "retry" })]
+    /// Caller to the next layer.
+    #[named(if attempt.number == 1 { "call" } else { "retry" })]
     Call {
-        attempt: Try,
+        attempt: Attempt,
         intent: Intent,
     },
-    /// What has become of it.
+    /// The response to an attempt.
     #[named(outcome.name())]
     Answer {
-        attempt: Try,
+        attempt: Attempt,
         outcome: Outcome,
     },
     /// Asks for the row’s version.
@@ -175,44 +195,45 @@ enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 enum Timer {
-    /// Of clients: it is time for the next call.
+    /// Client: the next call is due.
     Request,
-    /// No answer has come to the last try of a call.
-    TimeOut(CallId),
-    /// It is time to try a call again.
+    /// Caller: the call's latest attempt has timed out.
+    #[named("time-out")]
+    Timeout(CallId),
+    /// Caller or writer: the backoff is over.
     Retry(CallId),
-    /// Of the service: a call is done.
-    Serve(Try),
+    /// Service: an attempt is done.
+    Serve(Attempt),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
 enum Op {
-    /// Of clients: to call the service.
+    /// Makes a client call the service.
     Call,
-    /// Of clients: to make a payment.
+    /// Makes a client send a payment.
     Pay,
-    /// Of the service: to be so from now on.
+    /// Sets the service's failure mode.
     #[inner]
-    Be(Service),
+    SetMode(Service),
 }
 
-/// Never written: nodes keep nothing.
+/// No node writes to its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 enum Cell {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 enum Note {
-    /// A client wants something.
+    /// A client started a request.
     Wants(Intent),
-    /// It will try again after so many µs.
+    /// An attempt failed, and the node backs off.
     Waits { tries: u32, wait_us: u64 },
-    /// The service has done what was asked.
-    Done { attempt: Try, intent: Intent },
-    /// A client’s call has ended after so many tries.
+    /// The service executed a request.
+    Done { attempt: Attempt, intent: Intent },
+    /// A client's request ended after this many attempts.
     #[named(outcome.name())]
     Ended { intent: Intent, outcome: Outcome, tries: u32 },
     #[inner]
-    Is(Service),
+    ModeSet(Service),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]
@@ -241,252 +262,9 @@ impl Protocol for Node {
     }
 
     fn load_timer(&self, me: NodeId, config: &Config) -> Option<(Timer, u64)> {
-        (matches!(self, Self::Caller(_)) && me.0 >= config.servers() && config.call_us > 0)
-            .then(|| (Timer::Request, config.call_us * u64::from(me.0 - config.servers() + 1)))
+        (matches!(self, Self::Caller(_)) && me.0 >= config.servers() && config.request_interval_us > 0)
+            .then(|| (Timer::Request, config.request_interval_us * u64::from(me.0 - config.servers() + 1)))
     }
 
     sim::actors!(Server, Caller, Writer);
-}
-
-/// A client, or a layer between clients and the service: whoever calls somebody and retries.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Caller {
-    /// How many calls it has begun.
-    number: u64,
-    budget: Budget,
-    breaker: Breaker,
-    calls: Map<CallId, Call>,
-    /// Of clients: what has become of the last call.
-    last: Option<Outcome>,
-}
-
-/// A call that has not ended.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Call {
-    intent: Intent,
-    /// Whom to answer; none where it is the client’s own.
-    of: Option<Try>,
-    tries: u32,
-    /// Whether the last try is under way. What comes later is ignored.
-    under_way: bool,
-    last_wait_us: u64,
-    deadline_us: u64,
-    permit: Option<Permit>,
-}
-
-impl Actor<Node> for Caller {
-    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let config = fx.config();
-        if let Some(place) = fx.me().0.checked_sub(config.servers()).filter(|_| config.call_us > 0) {
-            // Clients take turns.
-            fx.set_timer(Timer::Request, config.call_us * u64::from(place + 1));
-        }
-        let (budget, breaker) = (Budget::new(config.budget, config.reserve), Breaker::new(Rules::default()));
-        Self { number: 0, budget, breaker, calls: Map::new(), last: None }
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        match msg {
-            Msg::Call { attempt, intent } => self.begin(intent, Some(attempt), fx),
-            Msg::Answer { attempt: (_, id, number), outcome }
-                if self.calls.get(&id).is_some_and(|call| call.under_way && call.tries == number) =>
-            {
-                self.hear(id, outcome, fx);
-            }
-            _ => {}
-        }
-    }
-
-    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        match timer {
-            Timer::Request if fx.config().call_us == 0 => {}
-            Timer::Request => {
-                let pays = fx.draw(DRAW_PAYS, 1, PAYMENTS) == 1;
-                self.want(pays, fx);
-                fx.set_timer(Timer::Request, fx.config().call_us * u64::from(fx.config().clients));
-            }
-            Timer::TimeOut(id) => self.hear(id, Outcome::TimedOut, fx),
-            Timer::Retry(id) => self.attempt(id, fx),
-            Timer::Serve(_) => {}
-        }
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        if matches!(op, Op::Call | Op::Pay) && fx.me().0 >= fx.config().servers() {
-            self.want(op == Op::Pay, fx);
-            fx.reply(id, ());
-        }
-    }
-}
-
-impl Caller {
-    /// A client begins a call of its own.
-    fn want(&mut self, pays: bool, fx: &mut Fx<'_, Node>) {
-        let intent = Intent { client: fx.me(), id: (fx.monotonic_us(), self.number + 1), pays };
-        fx.note(Note::Wants(intent));
-        self.begin(intent, None, fx);
-    }
-
-    fn begin(&mut self, intent: Intent, of: Option<Try>, fx: &mut Fx<'_, Node>) {
-        self.number += 1;
-        let (id, config) = ((fx.monotonic_us(), self.number), fx.config());
-        let deadline_us = id.0 + config.deadline_us;
-        let permit = if config.breaker == Place::Outside { self.breaker.admit(id.0) } else { None };
-        let is_rejected = config.breaker == Place::Outside && permit.is_none();
-        self.calls.insert(id, Call { intent, of, tries: 0, under_way: false, last_wait_us: 0, deadline_us, permit });
-        if is_rejected { self.end(id, Outcome::Rejected, fx) } else { self.attempt(id, fx) }
-    }
-
-    fn attempt(&mut self, id: CallId, fx: &mut Fx<'_, Node>) {
-        let Some(call) = self.calls.get_mut(&id) else { return };
-        if fx.config().breaker == Place::Inside {
-            call.permit = self.breaker.admit(fx.monotonic_us());
-            if call.permit.is_none() {
-                return self.end(id, Outcome::Rejected, fx);
-            }
-        }
-        if call.tries == 0 {
-            self.budget.deposit();
-        }
-        (call.tries, call.under_way) = (call.tries + 1, true);
-        // Clients call the outermost layer, and each layer the one before it.
-        let next = NodeId(fx.me().0.min(fx.config().servers()) - 1);
-        fx.send(next, Msg::Call { attempt: (fx.me(), id, call.tries), intent: call.intent });
-        fx.set_timer(Timer::TimeOut(id), fx.config().timeout_us);
-    }
-
-    /// The last try of a call has ended so.
-    fn hear(&mut self, id: CallId, outcome: Outcome, fx: &mut Fx<'_, Node>) {
-        let (now_us, config) = (fx.monotonic_us(), fx.config());
-        fx.cancel_timer(Timer::TimeOut(id));
-        let Some(call) = self.calls.get_mut(&id) else { return };
-        call.under_way = false;
-        if let Some(permit) = call.permit.take_if(|_| config.breaker == Place::Inside) {
-            self.breaker.record(permit, outcome, now_us);
-        }
-        // Nobody knows whether that payment was made.
-        let in_doubt = call.intent.pays && outcome == Outcome::TimedOut && !config.bugs.retry_non_idempotent;
-        if outcome == Outcome::Succeeded || in_doubt {
-            return self.end(id, outcome, fx);
-        }
-        let drawn = random(DRAW_WAIT, fx);
-        let wait_us = config.backoff().wait_us(call.tries, call.last_wait_us, drawn);
-        let in_time =
-            |wait_us: &u64| now_us.saturating_add(*wait_us) < call.deadline_us || config.bugs.infinite_retries;
-        match wait_us.filter(in_time) {
-            Some(wait_us) if self.budget.withdraw() || config.bugs.infinite_retries => {
-                call.last_wait_us = wait_us;
-                fx.set_timer(Timer::Retry(id), wait_us);
-                fx.note(Note::Waits { tries: call.tries, wait_us });
-            }
-            _ => self.end(id, outcome, fx),
-        }
-    }
-
-    fn end(&mut self, id: CallId, outcome: Outcome, fx: &mut Fx<'_, Node>) {
-        let Some(call) = self.calls.remove(&id) else { return };
-        if let Some(permit) = call.permit {
-            self.breaker.record(permit, outcome, fx.monotonic_us());
-        }
-        if let Some(attempt) = call.of {
-            fx.send(attempt.0, Msg::Answer { attempt, outcome });
-        } else {
-            self.last = Some(outcome);
-            fx.note(Note::Ended { intent: call.intent, outcome, tries: call.tries });
-        }
-    }
-}
-
-/// The service: how it is, and the version of its row.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Server {
-    so: Service,
-    version: u64,
-    /// What it is at.
-    serving: Map<Try, Intent>,
-}
-
-impl Actor<Node> for Server {
-    fn boot(_: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        Self { so: Service::Works, version: 0, serving: Map::new() }
-    }
-
-    fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        match msg {
-            Msg::Call { attempt, .. } if self.so == Service::Fails => {
-                fx.send(from, Msg::Answer { attempt, outcome: Outcome::Failed });
-            }
-            Msg::Call { attempt, intent } => {
-                self.serving.insert(attempt, intent);
-                fx.set_timer(Timer::Serve(attempt), SERVICE_US + self.so.late_us());
-            }
-            Msg::Read => fx.send(from, Msg::Version(self.version)),
-            Msg::Write(version) => {
-                let done = version == self.version;
-                self.version += u64::from(done);
-                fx.send(from, Msg::Written { done });
-            }
-            _ => {}
-        }
-    }
-
-    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        let Timer::Serve(attempt) = timer else { return };
-        let Some(intent) = self.serving.remove(&attempt) else { return };
-        fx.note(Note::Done { attempt, intent });
-        fx.send(attempt.0, Msg::Answer { attempt, outcome: Outcome::Succeeded });
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        let Op::Be(so) = op else { return };
-        self.so = so;
-        fx.note(Note::Is(so));
-        fx.reply(id, ());
-    }
-}
-
-/// A client that updates the row once.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Writer {
-    id: CallId,
-    /// How many writes have met a conflict.
-    conflicts: u32,
-    last_wait_us: u64,
-    done: bool,
-}
-
-impl Actor<Node> for Writer {
-    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let id = (fx.monotonic_us(), 1);
-        fx.note(Note::Wants(Intent { client: fx.me(), id, pays: false }));
-        fx.send(SERVICE, Msg::Read);
-        Self { id, conflicts: 0, last_wait_us: 0, done: false }
-    }
-
-    fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
-        match msg {
-            Msg::Version(version) if !self.done => fx.send(SERVICE, Msg::Write(version)),
-            Msg::Written { done: true } if !self.done => {
-                self.done = true;
-                let intent = Intent { client: fx.me(), id: self.id, pays: false };
-                fx.note(Note::Ended { intent, outcome: Outcome::Succeeded, tries: self.conflicts + 1 });
-            }
-            Msg::Written { done: false } if !self.done => {
-                self.conflicts += 1;
-                // As in the article’s simulator, the first wait is already the second of the row.
-                let drawn = random(DRAW_WAIT, fx);
-                let wait_us = fx.config().backoff().wait_us(self.conflicts.saturating_add(1), self.last_wait_us, drawn);
-                self.last_wait_us = wait_us.unwrap_or(0);
-                fx.set_timer(Timer::Retry(self.id), self.last_wait_us);
-                fx.note(Note::Waits { tries: self.conflicts, wait_us: self.last_wait_us });
-            }
-            _ => {}
-        }
-    }
-
-    fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Node>) {
-        fx.send(SERVICE, Msg::Read);
-    }
-
-    fn on_request(&mut self, _: RequestId, _: Op, _: &mut Fx<'_, Node>) {}
 }

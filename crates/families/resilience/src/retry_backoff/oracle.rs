@@ -1,34 +1,47 @@
-//! What retries must not do. This counts the calls and retries of each caller by itself.
-
-#[cfg(test)]
-mod tests;
+//! Checks the limits on retries. It counts each caller's attempts on the wire and reads backoffs from its timers.
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
-use super::{Config, Intent, Msg, Node, Note, SERVICE, Scenario, Timer, Try};
+use super::{Attempt, CallId, Config, Intent, Msg, Node, Note, SERVICE, Scenario, Timer};
 use crate::wire;
 
-const BUDGET: Property = Property::always("retry-budget", "Retry Budget", "Retries are a small share of calls");
-const CAPPED: Property = Property::always("capped-backoff", "Capped Backoff", "No wait is longer than the cap");
-const ONCE: Property = Property::always("at-most-once", "At Most Once", "No payment is made by two tries");
-const TERMINATION: Property =
+pub(super) const BUDGET: Property =
+    Property::always("retry-budget", "Retry Budget", "Retries are a small share of calls");
+pub(super) const CAPPED: Property =
+    Property::always("capped-backoff", "Capped Backoff", "No wait is longer than the cap");
+pub(super) const ONCE: Property = Property::always("at-most-once", "At Most Once", "No payment is made by two tries");
+pub(super) const TERMINATION: Property =
     Property::eventually("termination", "Termination", "A call ends within its deadline and one more timeout");
-const RECOVERED: Property = Property::sometimes("recovered", "Recovered", "A call succeeds because it was tried again");
+pub(super) const RECOVERED: Property =
+    Property::sometimes("recovered", "Recovered", "A call succeeds because it was tried again");
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 5] = [BUDGET, CAPPED, ONCE, TERMINATION, RECOVERED];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 8] =
-    ["requests", "calls", "calls-per-100", "succeeded", "failed", "completion-ms", "last-ms", "unanswered"];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct RetryMetrics {
+    pub requests: u64,
+    /// Attempts and writes that reached the service.
+    pub calls: u64,
+    #[named("calls-per-100")]
+    pub calls_per_100: u64,
+    pub succeeded: u64,
+    pub failed: u64,
+    /// The mean duration of a request.
+    pub completion_ms: u64,
+    /// When the latest request ended.
+    pub last_ms: u64,
+    pub unanswered: u64,
+}
 
-/// So many payments and ended calls are remembered.
+/// The number of payments and completed requests that are remembered.
 const KEPT: usize = 256;
-/// Payments whose client still waits are remembered beyond that, up to so many.
+/// Payments whose client still waits are remembered beyond that, up to this many.
 const PAYMENTS_MAX: usize = 4_096;
 
 /// The tolerance for rounding in clocks.
@@ -37,35 +50,68 @@ const SLACK_US: u64 = 10;
 /// Waiting calls are checked this often.
 const SCAN_US: u64 = 100_000;
 
-/// The load of the service is counted in parts of so many µs, and so many of them are kept.
-pub(super) const PART_US: u64 = 100_000;
-const PARTS: usize = 100;
+/// The load is counted in buckets of this length.
+pub(super) const BUCKET_US: u64 = 100_000;
+const BUCKETS_MAX: usize = 100;
 
-/// A client’s call that has ended: how, and how long it took, in µs.
-pub(super) type Ended = (Intent, Outcome, u64);
+#[derive(Clone, Copy, Debug)]
+pub(super) struct CompletedRequest {
+    pub intent: Intent,
+    pub outcome: Outcome,
+    pub duration_us: u64,
+}
+
+/// The requests that clients started in one bucket of time, and the calls that reached the service.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LoadBucket {
+    pub start_us: u64,
+    pub requests: u32,
+    pub calls: u32,
+}
+
+/// The attempts that a caller has sent since it booted.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct SentCounts {
+    pub calls: u64,
+    pub retries: u64,
+    first_retry_step: Option<u64>,
+    last_retry_step: Option<u64>,
+}
+
+/// A payment that the service executed.
+#[derive(Clone, Copy, Debug)]
+struct Payment {
+    intent: Intent,
+    attempt: Attempt,
+    step: u64,
+}
+
+/// A caller's decision to retry a payment that had timed out.
+#[derive(Clone, Copy, Debug)]
+struct UnsafeRetry {
+    intent: Intent,
+    caller: NodeId,
+    step: u64,
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct RetryOracle {
     board: Board,
-    /// How many calls and how many retries each caller has sent since it booted.
-    pub sent: Map<NodeId, (u64, u64)>,
-    /// By which try the latest payments were made.
-    payments: VecDeque<(Intent, Try)>,
-    /// When clients began what has not ended, in µs of true time.
-    wanted: Map<Intent, u64>,
-    /// When each client was resumed last, by its clock.
+    pub sent: Map<NodeId, SentCounts>,
+    payments: VecDeque<Payment>,
+    /// Used only to explain a double payment.
+    unsafe_retries: LastN<UnsafeRetry, KEPT>,
+    /// The start of each open request.
+    open: Map<Intent, At>,
+    /// When each client was last resumed, on its own clock.
     resumed_us: Map<NodeId, u64>,
     next_scan_us: u64,
     now_us: u64,
-    pub ended: VecDeque<Ended>,
-    /// What clients wanted and what reached the service, in each part of time that had any.
-    pub load: VecDeque<(u64, [u32; 2])>,
-    requests: u64,
-    calls: u64,
-    succeeded: u64,
-    failed: u64,
-    took_us: u64,
-    last_us: u64,
+    pub completed: LastN<CompletedRequest, KEPT>,
+    /// Empty buckets are left out.
+    pub load: LastN<LoadBucket, BUCKETS_MAX>,
+    counts: RetryMetrics,
+    total_duration_us: u64,
 }
 
 impl RetryOracle {
@@ -74,42 +120,67 @@ impl RetryOracle {
             board: Board::new(&PROPERTIES, names),
             sent: Map::new(),
             payments: VecDeque::new(),
-            wanted: Map::new(),
+            unsafe_retries: LastN::new(),
+            open: Map::new(),
             resumed_us: Map::new(),
             next_scan_us: 0,
             now_us: 0,
-            ended: VecDeque::new(),
-            load: VecDeque::new(),
-            requests: 0,
-            calls: 0,
-            succeeded: 0,
-            failed: 0,
-            took_us: 0,
-            last_us: 0,
+            completed: LastN::new(),
+            load: LastN::new(),
+            counts: RetryMetrics::default(),
+            total_duration_us: 0,
         }
     }
 
-    /// Somebody sends the first try of a call, or another one.
-    fn sends(&mut self, at: At, caller: NodeId, number: u32, config: &Config) {
-        let (calls, retries) = self.sent.entry(caller).or_default();
-        *(if number == 1 { &mut *calls } else { &mut *retries }) += 1;
-        let (calls, retries) = (*calls, *retries);
-        let most = u64::from(config.reserve) + calls * u64::from(config.budget) / 100;
-        if retries > most {
-            self.board.violate(&BUDGET, at, |names| {
+    /// Counts an attempt, and checks a retry against its caller's budget.
+    fn on_attempt_sent(&mut self, at: At, caller: NodeId, callee: NodeId, attempt: Attempt, config: &Config) {
+        let sent = self.sent.entry(caller).or_default();
+        if attempt.number == 1 {
+            sent.calls += 1;
+            return;
+        }
+        sent.retries += 1;
+        let SentCounts { calls, retries, first_retry_step, last_retry_step } = *sent;
+        sent.first_retry_step.get_or_insert(at.step);
+        sent.last_retry_step = Some(at.step);
+        let budget = u64::from(config.reserve) + calls * u64::from(config.budget) / 100;
+        if retries > budget {
+            self.board.violate_with(&BUDGET, at, |names| {
                 let who = names.of(caller);
-                format!("{who} sends retry {retries}, and its budget for {calls} calls is {most}")
+                Reason::new(format!("{who} sends retry {retries}, and its budget for {calls} calls is {budget}"))
+                    .blames([caller])
+                    .involves([callee])
+                    .cites(first_retry_step)
+                    .cites(last_retry_step)
             });
         }
     }
 
-    /// A caller sets the timer of a retry.
-    fn waits(&mut self, at: At, who: NodeId, wait_us: u64, config: &Config) {
+    /// Checks the timer of a retry against the cap.
+    fn on_backoff(&mut self, record: &Record<Node>, caller: NodeId, wait_us: u64, config: &Config) {
         if wait_us > config.cap_us() + SLACK_US {
-            self.board.violate(&CAPPED, at, |names| {
+            self.board.violate_with(&CAPPED, At::of(record), |names| {
                 let [wait_ms, cap_ms] = [wait_us, config.cap_us()].map(|us| us / 1_000);
-                format!("{} will wait for {wait_ms} ms, and the cap is {cap_ms} ms", names.of(who))
+                Reason::new(format!("{} will wait for {wait_ms} ms, and the cap is {cap_ms} ms", names.of(caller)))
+                    .blames([caller])
+                    .cites(record.cause)
+                    .cites(self.sent.get(&caller).and_then(|sent| sent.last_retry_step))
             });
+        }
+    }
+
+    /// Remembers a retry if it follows the timeout of a payment.
+    fn track_unsafe_retry(&mut self, record: &Record<Node>, world: &World<Node>, caller: NodeId, id: CallId) {
+        let timed_out = matches!(
+            record.event,
+            Event::Timer { timer: Timer::Timeout(_), .. }
+                | Event::Deliver { msg: Msg::Answer { outcome: Outcome::TimedOut, .. }, .. }
+        );
+        if timed_out
+            && let Some(call) = world.node(caller).and_then(Node::caller).and_then(|node| node.calls.get(&id))
+            && call.intent.is_payment
+        {
+            self.unsafe_retries.push(UnsafeRetry { intent: call.intent, caller, step: record.step });
         }
     }
 
@@ -118,75 +189,89 @@ impl RetryOracle {
         let config = world.config();
         let is_overdue = |intent: &&Intent| {
             let resumed_us = self.resumed_us.get(&intent.client).copied().unwrap_or(0);
-            let due_us = (intent.id.0 + config.deadline_us).max(resumed_us) + config.timeout_us + SLACK_US;
+            let due_us = (intent.id.started_us + config.deadline_us).max(resumed_us) + config.timeout_us + SLACK_US;
             !world.is_paused(intent.client) && world.clock(intent.client).monotonic_us(at.time_us) > due_us
         };
-        if let Some(intent) = self.wanted.keys().find(is_overdue) {
-            self.board.miss(&TERMINATION, at, |names| {
+        if let Some(intent) = self.open.keys().find(is_overdue) {
+            self.board.miss_with(&TERMINATION, at, |names| {
                 let (who, deadline_ms) = (names.of(intent.client), config.deadline_us / 1_000);
-                format!("call #{} of {who} is still open, long after its deadline of {deadline_ms} ms", intent.id.1)
+                let number = intent.id.number;
+                Reason::new(format!(
+                    "call #{number} of {who} is still open, long after its deadline of {deadline_ms} ms"
+                ))
+                .blames([intent.client])
+                .cites([self.open[intent].step])
             });
         }
     }
 
-    fn hears(&mut self, at: At, who: NodeId, note: &Note) {
+    fn on_note(&mut self, at: At, node: NodeId, note: &Note) {
         match *note {
             Note::Wants(intent) => {
-                self.requests += 1;
-                self.count(at.time_us, 0);
-                self.wanted.insert(intent, at.time_us);
+                self.counts.requests += 1;
+                self.bucket(at.time_us).requests += 1;
+                self.open.insert(intent, at);
             }
-            Note::Done { attempt, intent } if intent.pays => {
-                if self.payments.iter().any(|&(paid, by)| paid == intent && by != attempt) {
-                    self.board.violate(&ONCE, at, |names| {
-                        format!("{} makes payment #{} of {} twice", names.of(who), intent.id.1, names.of(intent.client))
-                    });
-                }
-                self.payments.push_back((intent, attempt));
-                while self.payments.len() > PAYMENTS_MAX
-                    || (self.payments.len() > KEPT && !self.wanted.contains_key(&self.payments[0].0))
-                {
-                    self.payments.pop_front();
-                }
-            }
+            Note::Done { attempt, intent } if intent.is_payment => self.on_payment(at, node, attempt, intent),
             Note::Ended { intent, outcome, tries } => {
-                let took_us = at.time_us - self.wanted.remove(&intent).unwrap_or(at.time_us);
+                let duration_us = self.open.remove(&intent).map_or(0, |start| at.time_us - start.time_us);
                 if outcome == Outcome::Succeeded {
-                    self.succeeded += 1;
+                    self.counts.succeeded += 1;
                     if tries > 1 {
                         self.board
-                            .see(&RECOVERED, at, |names| format!("{} succeeds on attempt {tries}", names.of(who)));
+                            .see(&RECOVERED, at, |names| format!("{} succeeds on attempt {tries}", names.of(node)));
                     }
                 } else {
-                    self.failed += 1;
+                    self.counts.failed += 1;
                 }
-                self.took_us += took_us;
-                self.last_us = at.time_us;
-                self.ended.push_back((intent, outcome, took_us));
-                self.ended.drain(..self.ended.len().saturating_sub(KEPT));
+                self.total_duration_us += duration_us;
+                self.counts.last_ms = at.time_us / 1_000;
+                self.completed.push(CompletedRequest { intent, outcome, duration_us });
             }
-            Note::Waits { .. } | Note::Done { .. } | Note::Is(_) => {}
+            Note::Waits { .. } | Note::Done { .. } | Note::ModeSet(_) => {}
         }
     }
 
-    /// Counts what clients want (0) and what reaches the service (1).
-    fn count(&mut self, now_us: u64, what: usize) {
-        let part_us = now_us / PART_US * PART_US;
-        if self.load.back().is_none_or(|(last_us, _)| *last_us != part_us) {
-            self.load.push_back((part_us, [0; 2]));
-            self.load.drain(..self.load.len().saturating_sub(PARTS));
+    /// Checks that no other attempt has made the same payment.
+    fn on_payment(&mut self, at: At, service: NodeId, attempt: Attempt, intent: Intent) {
+        if let Some(first) = self.payments.iter().find(|paid| paid.intent == intent && paid.attempt != attempt) {
+            self.board.violate_with(&ONCE, at, |names| {
+                let [who, client] = [service, intent.client].map(|node| names.of(node));
+                let retry = self.unsafe_retries.iter().find(|retry| retry.intent == intent);
+                Reason::new(format!("{who} makes payment #{} of {client} twice", intent.id.number))
+                    .blames(retry.map(|retry| retry.caller))
+                    .involves([service, intent.client])
+                    .cites([first.step])
+                    .cites(retry.map(|retry| retry.step))
+            });
         }
-        self.load.back_mut().into_iter().for_each(|(_, counts)| counts[what] += 1);
+        self.payments.push_back(Payment { intent, attempt, step: at.step });
+        while self.payments.len() > PAYMENTS_MAX
+            || (self.payments.len() > KEPT && !self.open.contains_key(&self.payments[0].intent))
+        {
+            self.payments.pop_front();
+        }
     }
 
-    /// The numbers of [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
-        // Calls that are still waiting count with the time that they have taken so far.
-        let waiting_us: u64 = self.wanted.values().map(|since_us| self.now_us - since_us).sum();
-        let mean_ms = (self.took_us + waiting_us) / self.requests.max(1) / 1_000;
-        let unanswered = self.wanted.len() as u64;
-        let per_100 = self.calls * 100 / self.requests.max(1);
-        vec![self.requests, self.calls, per_100, self.succeeded, self.failed, mean_ms, self.last_us / 1_000, unanswered]
+    /// Returns the current bucket of the load.
+    fn bucket(&mut self, now_us: u64) -> &mut LoadBucket {
+        let start_us = now_us / BUCKET_US * BUCKET_US;
+        if self.load.back().is_none_or(|bucket| bucket.start_us != start_us) {
+            self.load.push(LoadBucket { start_us, requests: 0, calls: 0 });
+        }
+        self.load.back_mut().expect("a bucket was pushed")
+    }
+
+    pub fn metrics(&self) -> RetryMetrics {
+        // Open requests count with the time that they have taken so far.
+        let waiting_us: u64 = self.open.values().map(|start| self.now_us - start.time_us).sum();
+        let requests = self.counts.requests.max(1);
+        RetryMetrics {
+            calls_per_100: self.counts.calls * 100 / requests,
+            completion_ms: (self.total_duration_us + waiting_us) / requests / 1_000,
+            unanswered: self.open.len() as u64,
+            ..self.counts
+        }
     }
 }
 
@@ -199,10 +284,10 @@ impl Observer<Node> for RetryOracle {
             Event::Command(Command::Crash(node)) => {
                 self.sent.remove(node);
                 // A client's calls fail with it.
-                self.wanted.retain(|intent, since_us| {
+                self.open.retain(|intent, start| {
                     if intent.client == *node {
-                        self.failed += 1;
-                        self.took_us += at.time_us - *since_us;
+                        self.counts.failed += 1;
+                        self.total_duration_us += at.time_us - start.time_us;
                     }
                     intent.client != *node
                 });
@@ -211,22 +296,25 @@ impl Observer<Node> for RetryOracle {
                 self.resumed_us.insert(*node, world.clock(*node).monotonic_us(at.time_us));
             }
             Event::Deliver { id, msg: Msg::Call { .. } | Msg::Write(_) } if id.to == SERVICE => {
-                self.calls += 1;
-                self.count(at.time_us, 1);
+                self.counts.calls += 1;
+                self.bucket(at.time_us).calls += 1;
             }
             _ => {}
         }
         let Some(who) = record.event.node() else { return };
-        record.notes().for_each(|note| self.hears(at, who, note));
+        for note in record.notes() {
+            self.on_note(at, who, note);
+        }
         for outcome in &record.outcomes {
-            if let sim::Outcome::TimerSet { timer: Timer::Retry(_), due_us } = *outcome {
+            if let sim::Outcome::TimerSet { timer: Timer::Retry(id), due_us } = *outcome {
                 let clock = world.clock(who);
-                self.waits(at, who, clock.monotonic_us(due_us) - clock.monotonic_us(at.time_us), config);
+                self.on_backoff(record, who, clock.monotonic_us(due_us) - clock.monotonic_us(at.time_us), config);
+                self.track_unsafe_retry(record, world, who, id);
             }
         }
-        for (_, msg) in wire::sent_by(who, record, world) {
+        for (callee, msg) in wire::sent_by(who, record, world) {
             if let Msg::Call { attempt, .. } = *msg {
-                self.sends(at, who, attempt.2, config);
+                self.on_attempt_sent(at, who, callee, attempt, config);
             }
         }
         match config.scenario {
@@ -235,7 +323,7 @@ impl Observer<Node> for RetryOracle {
                 self.scan(at, world);
             }
             Scenario::Service => {}
-            Scenario::Row if self.wanted.is_empty() => self.board.meet(&TERMINATION),
+            Scenario::Row if self.open.is_empty() => self.board.meet(&TERMINATION),
             Scenario::Row => self.board.excuse(&TERMINATION, "updates of the row have no deadline and no timeout"),
         }
     }
@@ -244,17 +332,13 @@ impl Observer<Node> for RetryOracle {
 impl Oracle<Node> for RetryOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
-            BUDGET => format!("{} calls for {} requests", self.calls, self.requests),
-            TERMINATION => format!("{} of {} calls still open", self.wanted.len(), self.requests),
+            BUDGET => format!("{} calls for {} requests", self.counts.calls, self.counts.requests),
+            TERMINATION => format!("{} of {} calls still open", self.open.len(), self.counts.requests),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }

@@ -1,51 +1,52 @@
-//! What a page server promises. This follows threads and calls by itself, and keeps the trace of one page at a time.
+//! Checks the server's deadlines and timeouts. It also records the trace of one page at a time for the panes.
 
 mod recovery;
-#[cfg(test)]
-mod tests;
 
-use std::collections::VecDeque;
-
+use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Verdict};
-use sim::{Command, Event, Map, NodeId, Observer, Record, Set, World};
+use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use self::recovery::Recovery;
-use super::{Answer, CallId, Config, Msg, Node, Note, PageId, SERVER, SERVERS, SERVICES, Server, place_of};
+use super::{Answer, CallId, Config, Msg, Node, Note, PageId, Part, SERVER, SERVERS, SERVICES, Server, service_index};
 use crate::wire::{self, Unanswered};
 
-const DEADLINE: Property = Property::always("deadline", "Deadline", "No thread is busy with a page after its deadline");
-const TIMEOUT: Property =
+pub(super) const DEADLINE: Property =
+    Property::always("deadline", "Deadline", "No thread is busy with a page after its deadline");
+pub(super) const TIMEOUT: Property =
     Property::always("call-timeout", "Call Timeout", "Without a deadline, no thread waits for a call past its timeout");
-const RECOVERY: Property =
+pub(super) const RECOVERY: Property =
     Property::eventually("recovery", "Recovery", "Once everything works again, pages are complete again");
-const DEGRADATION: Property =
+pub(super) const DEGRADATION: Property =
     Property::sometimes("graceful-degradation", "Graceful Degradation", "A page is answered though a part is missing");
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 4] = [DEADLINE, TIMEOUT, RECOVERY, DEGRADATION];
 
-/// What is counted, as its metrics are called.
-pub(super) const METRICS: [&str; 11] = [
-    "complete",
-    "partial",
-    "errors",
-    "no-thread",
-    "complete-of-last-20",
-    "threads-busy",
-    "exhausted-at-ms",
-    "slowest-ms",
-    "calls",
-    "calls-for-nobody",
-    "unanswered",
-];
+#[derive(Clone, Copy, Debug, Default, PartialEq, Metrics)]
+pub(super) struct PagesMetrics {
+    pub complete: u64,
+    pub partial: u64,
+    pub errors: u64,
+    pub no_thread: u64,
+    #[named("complete-of-last-20")]
+    pub complete_of_last_20: u64,
+    pub threads_busy: u64,
+    /// When all threads were first busy, or 0.
+    pub exhausted_at_ms: u64,
+    pub slowest_ms: u64,
+    pub calls: u64,
+    /// Calls that were served after the server had stopped waiting.
+    pub calls_for_nobody: u64,
+    pub unanswered: u64,
+}
 
-/// How long after its deadline a page may be there, for clocks whose speed changes, in µs.
+/// How long a page may outlive its deadline. It allows for changes of clock speed.
 const SLACK_US: u64 = 1_000;
 
-/// Answers are counted in parts of so many µs, and so many parts are kept.
-pub(super) const PART_US: u64 = 500_000;
-const PARTS: usize = 40;
+/// Answers are counted in buckets of this length.
+pub(super) const BUCKET_US: u64 = 500_000;
+const BUCKETS_MAX: usize = 40;
 
 /// A trace is shown for so long at least, and work that goes on after its page for so long at most, in µs.
 const TRACE_US: u64 = 1_000_000;
@@ -72,28 +73,55 @@ pub(super) struct Trace {
     pub work: Vec<Stretch>,
 }
 
-/// What has come of requests in a part of time, and how many threads were busy at most.
+/// The answers in one bucket of time, and the peak number of busy threads.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Part {
+pub(super) struct Bucket {
     pub from_us: u64,
     /// By [`Answer`].
     pub answers: [u32; 4],
     pub busy: u32,
 }
 
+/// A page that holds a thread.
+#[derive(Clone, Copy, Debug)]
+struct OpenPage {
+    client: NodeId,
+    start: At,
+    /// Its deadline, on the server's clock.
+    due_us: Option<u64>,
+}
+
+/// A call that the server waits for.
+#[derive(Clone, Copy, Debug)]
+struct AwaitedCall {
+    sent_step: u64,
+    /// Its timeout, on the server's clock.
+    due_us: u64,
+}
+
+/// The calls to one service.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct CallCounts {
+    /// Includes retries.
+    pub calls: u64,
+    pub retries: u64,
+    /// Calls that were served after the server had stopped waiting.
+    pub wasted: u64,
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct PagesOracle {
     board: Board,
-    /// The pages that threads are at: since when, in µs, and until when they have to be answered, by n1's clock.
-    open: Map<PageId, (u64, Option<u64>)>,
-    /// The same by their deadlines.
+    open: Map<PageId, OpenPage>,
+    /// The open pages, ordered by deadline.
     due: Set<(u64, PageId)>,
-    /// When n1 was resumed last, by its clock.
+    /// When the server was last resumed, on its own clock.
     resumed_us: u64,
-    /// The calls that n1 waits for, and when each times out, by its clock.
-    awaited: Map<(NodeId, CallId), u64>,
-    /// Those of pages without a deadline, by that time.
+    awaited: Map<(NodeId, CallId), AwaitedCall>,
+    /// The awaited calls of pages without a deadline, ordered by timeout.
     timeouts: Set<(u64, NodeId, CallId)>,
+    /// The step in which each service last crashed, paused or changed its failure mode.
+    fault_steps: [Option<u64>; SERVICES.len()],
     recovery: Recovery,
     unanswered: Unanswered,
     now_us: u64,
@@ -102,9 +130,8 @@ pub(super) struct PagesOracle {
     latest: u32,
     exhausted_us: u64,
     slowest_us: u64,
-    /// By service: calls, retries among them, and calls that were served when n1 did not wait for them any more.
-    pub calls: [[u64; 3]; SERVICES.len()],
-    pub parts: VecDeque<Part>,
+    pub calls: [CallCounts; SERVICES.len()],
+    pub buckets: LastN<Bucket, BUCKETS_MAX>,
     pub trace: Option<Trace>,
 }
 
@@ -117,6 +144,7 @@ impl PagesOracle {
             resumed_us: 0,
             awaited: Map::new(),
             timeouts: Set::new(),
+            fault_steps: Default::default(),
             recovery: Recovery::default(),
             unanswered: Unanswered::default(),
             now_us: 0,
@@ -124,40 +152,39 @@ impl PagesOracle {
             latest: 0,
             exhausted_us: 0,
             slowest_us: 0,
-            calls: [[0; 3]; SERVICES.len()],
-            parts: VecDeque::new(),
+            calls: Default::default(),
+            buckets: LastN::new(),
             trace: None,
         }
     }
 
-    /// What `who` says of itself.
-    fn hears(&mut self, at: At, who: NodeId, note: Note, config: &Config) {
+    fn on_note(&mut self, at: At, who: NodeId, note: Note, config: &Config) {
         let now_us = at.time_us;
         match note {
-            Note::Begun { page, .. } => {
-                let due_us = config.deadline.then_some(page.0 + config.timeout_us);
-                self.open.insert(page, (now_us, due_us));
+            Note::Begun { page, client, .. } => {
+                let due_us = config.deadline.then_some(page.arrived_us + config.timeout_us);
+                self.open.insert(page, OpenPage { client, start: at, due_us });
                 self.due.extend(due_us.map(|due_us| (due_us, page)));
                 let busy = self.open.len() as u32;
                 if busy >= config.threads && self.exhausted_us == 0 {
                     self.exhausted_us = now_us;
                 }
-                let part = self.part(now_us);
-                part.busy = part.busy.max(busy);
+                let bucket = self.bucket(now_us);
+                bucket.busy = bucket.busy.max(busy);
                 if self.trace.as_ref().is_none_or(|trace| trace.is_over(now_us)) {
                     let (calls, work) = (Vec::new(), Vec::new());
                     self.trace = Some(Trace { page, from_us: now_us, until: None, calls, work });
                 }
             }
             Note::Called { service, call } => {
-                let [calls, retries, _] = &mut self.calls[place_of(service)];
-                *calls += 1;
-                *retries += u64::from(call.1 > 1);
+                let counts = &mut self.calls[service_index(service)];
+                counts.calls += 1;
+                counts.retries += u64::from(call.attempt > 1);
                 let stretch = Stretch { service, call, from_us: now_us, served_us: None, until: None };
                 self.traced(call).into_iter().for_each(|trace| trace.calls.push(stretch));
             }
             Note::Ended { service, call, outcome } => {
-                if let Some(due_us) = self.awaited.remove(&(service, call)) {
+                if let Some(AwaitedCall { due_us, .. }) = self.awaited.remove(&(service, call)) {
                     self.timeouts.remove(&(due_us, service, call));
                 }
                 let calls = self.traced(call).map(|trace| &mut trace.calls);
@@ -165,7 +192,7 @@ impl PagesOracle {
                     stretch.until = Some((now_us, outcome));
                 }
             }
-            Note::Answered { page, answer, .. } => self.answers(at, page, answer),
+            Note::Answered { page, answer, .. } => self.on_answer(at, page, answer),
             Note::Serves(call) => {
                 let work = self.traced(call).map(|trace| &mut trace.work);
                 if let Some(stretch) = work.and_then(|work| open(work, who, call)) {
@@ -175,23 +202,26 @@ impl PagesOracle {
             Note::Served { call, outcome } => {
                 let useless = matches!(outcome, Outcome::Succeeded | Outcome::Failed);
                 let useless = useless && !self.awaited.contains_key(&(who, call));
-                self.calls[place_of(who)][2] += u64::from(useless);
+                self.calls[service_index(who)].wasted += u64::from(useless);
                 let work = self.traced(call).map(|trace| &mut trace.work);
                 if let Some(stretch) = work.and_then(|work| open(work, who, call)) {
                     stretch.until = Some((now_us, outcome));
                 }
             }
-            Note::Is(_) | Note::Turned { .. } => {}
+            Note::ModeSet(_) => self.fault_steps[service_index(who)] = Some(at.step),
+            Note::Transition { .. } => {}
         }
     }
 
-    fn answers(&mut self, at: At, page: Option<PageId>, answer: Answer) {
+    fn on_answer(&mut self, at: At, page: Option<PageId>, answer: Answer) {
         let now_us = at.time_us;
         self.answers[answer as usize] += 1;
         self.latest = self.latest << 1 | u32::from(answer == Answer::Complete);
-        self.part(now_us).answers[answer as usize] += 1;
-        if let Some((page, (from_us, due_us))) = page.and_then(|page| Some((page, self.open.remove(&page)?))) {
-            self.slowest_us = self.slowest_us.max(now_us - from_us);
+        self.bucket(now_us).answers[answer as usize] += 1;
+        if let Some((page, OpenPage { start, due_us, .. })) =
+            page.and_then(|page| Some((page, self.open.remove(&page)?)))
+        {
+            self.slowest_us = self.slowest_us.max(now_us - start.time_us);
             due_us.into_iter().for_each(|due_us| _ = self.due.remove(&(due_us, page)));
             let trace = self.trace.as_mut().filter(|trace| trace.page == page);
             trace.into_iter().for_each(|trace| trace.until = Some((now_us, answer)));
@@ -219,17 +249,17 @@ impl PagesOracle {
                 Note::Answered { page: Some(page), .. } if server.pages.contains_key(&page) => {}
                 Note::Answered { page, .. } => {
                     if let Some(answer) = answers.next() {
-                        self.answers(at, page, answer);
+                        self.on_answer(at, page, answer);
                     }
                 }
-                _ => self.hears(at, SERVER, note, config),
+                _ => self.on_note(at, SERVER, note, config),
             }
         }
         for (service, msg) in wire::sent_by(SERVER, record, world) {
             let Msg::Call { id: call, .. } = *msg else { continue };
             let due_us = clock_us + config.timeout_us;
-            self.awaited.insert((service, call), due_us);
-            if self.open.get(&call.0).is_none_or(|(_, deadline_us)| deadline_us.is_none()) {
+            self.awaited.insert((service, call), AwaitedCall { sent_step: at.step, due_us });
+            if self.open.get(&call.page).is_none_or(|page| page.due_us.is_none()) {
                 self.timeouts.insert((due_us, service, call));
             }
         }
@@ -237,50 +267,72 @@ impl PagesOracle {
 
     /// The trace, if a call belongs to it.
     fn traced(&mut self, call: CallId) -> Option<&mut Trace> {
-        self.trace.as_mut().filter(|trace| trace.page == call.0)
+        self.trace.as_mut().filter(|trace| trace.page == call.page)
     }
 
-    fn part(&mut self, now_us: u64) -> &mut Part {
-        let from_us = now_us / PART_US * PART_US;
-        if self.parts.back().is_none_or(|part| part.from_us != from_us) {
-            self.parts.push_back(Part { from_us, answers: [0; 4], busy: self.open.len() as u32 });
-            self.parts.drain(..self.parts.len().saturating_sub(PARTS));
+    fn bucket(&mut self, now_us: u64) -> &mut Bucket {
+        let from_us = now_us / BUCKET_US * BUCKET_US;
+        if self.buckets.back().is_none_or(|bucket| bucket.from_us != from_us) {
+            self.buckets.push(Bucket { from_us, answers: [0; 4], busy: self.open.len() as u32 });
         }
-        self.parts.back_mut().expect("there is one")
+        self.buckets.back_mut().expect("there is one")
     }
 
     /// Checks that no thread is still at a page or a call that is overdue, at this time of n1's clock.
-    fn minds_deadlines(&mut self, at: At, clock_us: u64) {
+    fn check_deadlines(&mut self, at: At, clock_us: u64) {
         // What has waited for a process to go on is done in the moment in which it does.
         let is_late = |due_us: u64| clock_us > due_us.max(self.resumed_us) + SLACK_US;
         let late_ms = |due_us: u64| (clock_us - due_us).div_ceil(1_000);
         if let Some(&(due_us, page)) = self.due.iter().next()
             && is_late(due_us)
         {
-            self.board.violate(&DEADLINE, at, |names| {
+            self.board.violate_with(&DEADLINE, at, |names| {
                 let (who, late_ms) = (names.of(SERVER), late_ms(due_us));
-                format!("a thread of {who} still waits for page #{}, {late_ms} ms after its deadline", page.1)
+                let OpenPage { client, start, .. } = self.open[&page];
+                let services = self.awaited.keys().filter(|(_, call)| call.page == page).map(|&(service, _)| service);
+                Reason::new(format!(
+                    "a thread of {who} still waits for page #{}, {late_ms} ms after its deadline",
+                    page.number
+                ))
+                .blames([SERVER])
+                .involves([client])
+                .involves(services.clone())
+                .cites([start.step])
+                .cites(services.filter_map(|service| self.fault_steps[service_index(service)]))
             });
         }
-        if let Some(&(due_us, service, _)) = self.timeouts.iter().next()
+        if let Some(&(due_us, service, call)) = self.timeouts.iter().next()
             && is_late(due_us)
         {
-            self.board.violate(&TIMEOUT, at, |names| {
+            self.board.violate_with(&TIMEOUT, at, |names| {
                 let (who, whom, late_ms) = (names.of(SERVER), names.of(service), late_ms(due_us));
-                format!("a thread of {who} still waits for {whom}, {late_ms} ms after the timeout of its call")
+                Reason::new(format!(
+                    "a thread of {who} still waits for {whom}, {late_ms} ms after the timeout of its call"
+                ))
+                .blames([SERVER])
+                .involves([service])
+                .cites(self.awaited.get(&(service, call)).map(|awaited| awaited.sent_step))
+                .cites(self.fault_steps[service_index(service)])
             });
         }
     }
 
-    /// The numbers of [`METRICS`].
-    pub fn metrics(&self) -> Vec<u64> {
+    pub fn metrics(&self) -> PagesMetrics {
         let [complete, partial, errors, no_thread] = self.answers;
-        let sum = |what: usize| self.calls.iter().map(|counts| counts[what]).sum();
-        let latest = (self.latest & 0xf_ffff).count_ones().into();
-        let waiting_us = self.open.values().next().map_or(0, |(from_us, _)| self.now_us - from_us);
-        let (exhausted_ms, slowest_ms) = (self.exhausted_us / 1_000, self.slowest_us.max(waiting_us) / 1_000);
-        let (busy, unanswered) = (self.open.len() as u64, self.unanswered.count());
-        vec![complete, partial, errors, no_thread, latest, busy, exhausted_ms, slowest_ms, sum(0), sum(2), unanswered]
+        let waiting_us = self.open.values().next().map_or(0, |page| self.now_us - page.start.time_us);
+        PagesMetrics {
+            complete,
+            partial,
+            errors,
+            no_thread,
+            complete_of_last_20: (self.latest & 0xf_ffff).count_ones().into(),
+            threads_busy: self.open.len() as u64,
+            exhausted_at_ms: self.exhausted_us / 1_000,
+            slowest_ms: self.slowest_us.max(waiting_us) / 1_000,
+            calls: self.calls.iter().map(|counts| counts.calls).sum(),
+            calls_for_nobody: self.calls.iter().map(|counts| counts.wasted).sum(),
+            unanswered: self.unanswered.count(),
+        }
     }
 }
 
@@ -299,9 +351,9 @@ fn open(stretches: &mut [Stretch], service: NodeId, call: CallId) -> Option<&mut
 }
 
 /// Whether a thread of n1 is blocked on this try of a call.
-fn waits_for(server: &Server, service: NodeId, (page, number): CallId) -> bool {
-    let part = server.pages.get(&page).map(|page| &page.parts[place_of(service)]);
-    matches!(part, Some(super::Part::Called { tries, under_way: true, .. }) if *tries == number)
+fn waits_for(server: &Server, service: NodeId, CallId { page, attempt }: CallId) -> bool {
+    let part = server.pages.get(&page).map(|page| &page.parts[service_index(service)]);
+    matches!(part, Some(Part::Called { tries, in_flight: true, .. }) if *tries == attempt)
 }
 
 impl Observer<Node> for PagesOracle {
@@ -314,13 +366,16 @@ impl Observer<Node> for PagesOracle {
         let clock_us = world.clock(SERVER).monotonic_us(at.time_us);
         match &record.event {
             Event::Command(Command::Crash(SERVER)) => {
-                for (from_us, _) in std::mem::take(&mut self.open).into_values() {
-                    self.slowest_us = self.slowest_us.max(at.time_us - from_us);
+                for page in std::mem::take(&mut self.open).into_values() {
+                    self.slowest_us = self.slowest_us.max(at.time_us - page.start.time_us);
                     self.request_is_lost();
                 }
                 (self.due, self.awaited, self.timeouts, self.trace) = Default::default();
             }
             Event::Command(Command::Resume(SERVER)) => self.resumed_us = clock_us,
+            Event::Command(Command::Crash(node) | Command::Pause(node)) if SERVICES.contains(node) => {
+                self.fault_steps[service_index(*node)] = Some(at.step);
+            }
             Event::Deliver { id, msg: Msg::Call { id: call, .. } } => {
                 let (service, call) = (id.to, *call);
                 let stretch = Stretch { service, call, from_us: at.time_us, served_us: None, until: None };
@@ -331,14 +386,14 @@ impl Observer<Node> for PagesOracle {
         match (record.event.node(), world.node(SERVER).and_then(Node::server)) {
             (Some(SERVER), Some(server)) => self.observe_server(record, world, server, clock_us),
             (Some(client), _) if client.0 >= SERVERS => {
-                if !wire::reaches(world, client, SERVER) && wire::sent_by(client, record, world).next().is_some() {
+                if !wire::can_reach(world, client, SERVER) && wire::sent_by(client, record, world).next().is_some() {
                     self.request_is_lost();
                 }
             }
-            _ => record.noted().for_each(|(who, note)| self.hears(at, who, *note, config)),
+            _ => record.noted().for_each(|(who, note)| self.on_note(at, who, *note, config)),
         }
         if world.is_up(SERVER) && !world.is_paused(SERVER) {
-            self.minds_deadlines(at, clock_us);
+            self.check_deadlines(at, clock_us);
         }
     }
 }
@@ -347,16 +402,12 @@ impl Oracle<Node> for PagesOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         self.board.verdicts(now_us, |property| match *property {
             DEADLINE => format!("{} pages answered", self.answers.iter().sum::<u64>()),
-            RECOVERY => format!("{} of the last 20 pages complete", self.metrics()[4]),
+            RECOVERY => format!("{} of the last 20 pages complete", self.metrics().complete_of_last_20),
             _ => String::new(),
         })
     }
 
-    fn violated(&self) -> bool {
-        self.board.violated()
-    }
-
-    fn suspension(&self, property: &Property) -> Option<&'static str> {
-        self.board.suspension(property)
+    fn board(&self) -> Option<&Board> {
+        Some(&self.board)
     }
 }

@@ -1,40 +1,36 @@
-//! What a failover costs, and what the variants cost more.
+//! The cost of a failover, and the extra cost of each variant.
 
-use session::{Run, Session};
+mod oracle;
+
+use sim::LinkChange;
+use testkit::Scenario;
+use view::pane::{Block, Row};
 
 use super::*;
+use crate::common::testing::sum_over_seeds;
 
-/// A run that has been played for so long.
-fn play(seed: u64, variant: &str, settings: &str, commands: &Value, until_us: u64) -> Session {
-    let mut run = Run { seed, variant: INFO.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_us);
-    session
+const SEEDS: u64 = 20;
+
+fn failover() -> Scenario<FailoverLab> {
+    Scenario::new(&ENTRY)
 }
 
-/// The sum of some metrics over runs with 20 seeds.
-fn sum<const N: usize>(variant: &str, settings: &str, commands: &Value, until_us: u64, keys: [&str; N]) -> [u64; N] {
-    let of_seed = |seed| {
-        let metrics = play(seed, variant, settings, commands, until_us).metrics();
-        keys.map(|key| metrics[key].as_u64().unwrap())
-    };
-    (1..=20).map(of_seed).fold([0; N], |sum, each| std::array::from_fn(|at| sum[at] + each[at]))
+fn set_n2(mode: Service) -> cmd::LabCommand {
+    cmd::request("n2", Op::SetMode(mode))
 }
 
-fn crash() -> Value {
-    json!([{"at_us": 2_000_000, "do": "crash", "node": "n2"}])
+/// Returns the rows of the calls pane.
+fn recent_calls(scenario: &Scenario<FailoverLab>, time_ms: u64) -> Vec<Row> {
+    let mut pane = scenario.session_at_ms(time_ms).pane("calls", &PaneAsk::default()).unwrap();
+    let Block::Table(calls) = pane.blocks.swap_remove(0) else { panic!("the pane is a table") };
+    calls.rows
 }
 
 #[test]
-fn who_waits_longer_loses_time_and_who_does_not_loses_data() {
-    // n2 is down for two seconds.
-    let outage =
-        json!([{"at_us": 2_000_000, "do": "crash", "node": "n2"}, {"at_us": 4_000_000, "do": "restart", "node": "n2"}]);
-    let cost = |settings| sum("correct", settings, &outage, 6_000_000, ["failovers", "lost-writes", "down-ms"]);
+fn a_quick_failover_loses_data_and_a_slow_one_loses_time() {
+    let outage = failover().at_ms(2_000, cmd::crash("n2")).at_ms(4_000, cmd::restart("n2"));
+    let cost =
+        |settings| sum_over_seeds(&outage.clone().set(settings), SEEDS, 6_000, ["failovers", "lost-writes", "down-ms"]);
     let [failovers, lost, down_ms] = cost("failures=2");
     assert!(failovers == 20 && lost > 40 && down_ms < 20 * 1_700, "{failovers}: {lost} writes, {down_ms} ms");
     let [failovers, lost, down_ms] = cost("failures=6");
@@ -42,74 +38,65 @@ fn who_waits_longer_loses_time_and_who_does_not_loses_data() {
 }
 
 #[test]
-fn what_was_not_copied_is_lost() {
-    let lost = |settings| sum("correct", settings, &crash(), 6_000_000, ["lost-writes"])[0];
+fn writes_that_were_not_replicated_are_lost() {
+    let crash = failover().at_ms(2_000, cmd::crash("n2"));
+    let lost = |settings| sum_over_seeds(&crash.clone().set(settings), SEEDS, 6_000, ["lost-writes"])[0];
     let (seldom, often) = (lost("copy-every-ms=2000"), lost("copy-every-ms=100"));
     assert!(seldom > 4 * often && often > 0, "{seldom} and {often}");
 }
 
 #[test]
-fn to_go_back_costs_some_time_and_no_write() {
-    let commands = json!([
-        {"at_us": 2_000_000, "do": "request", "node": "n2", "op": "fails"},
-        {"at_us": 5_000_000, "do": "request", "node": "n2", "op": "works"},
-    ]);
+fn a_failback_costs_some_time_and_no_write() {
+    let outage = failover().at_ms(2_000, set_n2(Service::Fails)).at_ms(5_000, set_n2(Service::Works));
     let counts =
-        |until_us| sum("correct", "", &commands, until_us, ["failovers", "fail-backs", "lost-writes", "down-ms"]);
-    let ([_, none, lost, down_ms], [failovers, fail_backs, lost_in_all, down_in_all_ms]) =
-        (counts(5_000_000), counts(12_000_000));
-    assert_eq!((none, failovers, fail_backs, lost), (0, 20, 20, lost_in_all));
-    let more_ms = down_in_all_ms - down_ms;
-    assert!((20 * 300..20 * 1_000).contains(&more_ms), "{more_ms} ms");
+        |until_ms| sum_over_seeds(&outage, SEEDS, until_ms, ["failovers", "fail-backs", "lost-writes", "down-ms"]);
+    let [_, fail_backs_before, lost_before, down_before_ms] = counts(5_000);
+    let [failovers, fail_backs, lost, down_ms] = counts(12_000);
+    assert_eq!((fail_backs_before, failovers, fail_backs, lost), (0, 20, 20, lost_before));
+    let extra_ms = down_ms - down_before_ms;
+    assert!((20 * 300..20 * 1_000).contains(&extra_ms), "{extra_ms} ms");
 }
 
 #[test]
-fn a_shallow_check_sees_no_grey_failure() {
-    let fails = json!([{"at_us": 2_000_000, "do": "request", "node": "n2", "op": "fails"}]);
-    let slow = json!([{"at_us": 2_000_000, "do": "request", "node": "n2", "op": {"slow": 3_000}}]);
-    for commands in [fails, slow] {
-        let failovers = |settings| sum("correct", settings, &commands, 10_000_000, ["failovers"])[0];
+fn a_shallow_check_misses_a_gray_failure() {
+    for mode in [Service::Fails, Service::Slow(3_000)] {
+        let gray = failover().at_ms(2_000, set_n2(mode));
+        let failovers = |settings| sum_over_seeds(&gray.clone().set(settings), SEEDS, 10_000, ["failovers"])[0];
         assert_eq!((failovers("deep-checks=off"), failovers("deep-checks=on")), (0, 20));
     }
 }
 
 #[test]
 fn with_one_deadline_for_all_regions_no_read_gets_past_the_first() {
-    // Until n1 gives n2 up, all reads begin there.
+    // Without a failover, every read starts at n2.
     let failed = |variant| {
-        let session = play(1, variant, "failures=1000", &crash(), 6_000_000);
-        let Block::Table(calls) = session.pane("calls", &PaneAsk::default()).unwrap().blocks.swap_remove(0) else {
-            panic!("there are calls")
-        };
-        let region = |row: &Row| row.cells[1][0].text.clone();
-        (session.metrics()["failed"].as_u64().unwrap(), calls.rows.iter().any(|row| region(row) == "n3"))
+        let crash = failover().variant(variant).set("failures=1000").at_ms(2_000, cmd::crash("n2"));
+        let asks_n3 = recent_calls(&crash, 6_000).iter().any(|row| row.cells[1][0].text == "n3");
+        (crash.run_until_ms(6_000).metric("failed"), asks_n3)
     };
-    let ((few, asks_n3), (many, never)) = (failed("correct"), failed("primary-eats-deadline"));
-    // Half of the requests are writes, which fail in both.
-    assert!(many > few * 3 / 2 && asks_n3 && !never, "{few} and {many}");
+    let ((few, correct_asks_n3), (many, bug_asks_n3)) = (failed("correct"), failed("primary-eats-deadline"));
+    // Half of the requests are writes, which fail in both variants.
+    assert!(many > few * 3 / 2 && correct_asks_n3 && !bug_asks_n3, "{few} and {many}");
 }
 
 #[test]
-fn without_hysteresis_a_few_lost_messages_move_everybody_again_and_again() {
-    let loss = json!([{"at_us": 1_000_000, "do": "link", "from": "n1", "to": "n2", "loss_ppm": 50_000}]);
-    let counts = |variant| sum(variant, "", &loss, 31_000_000, ["failovers", "lost-writes"]);
+fn without_hysteresis_a_few_lost_messages_cause_repeated_failovers() {
+    let lossy =
+        failover().at_ms(1_000, cmd::link("n1", "n2", LinkChange { loss_ppm: Some(50_000), ..LinkChange::default() }));
+    let counts = |variant| sum_over_seeds(&lossy.clone().variant(variant), SEEDS, 31_000, ["failovers", "lost-writes"]);
     let ([few, little], [many, much]) = (counts("correct"), counts("flapping"));
     assert!(many > 10 * few.max(1) && much > 10 * little.max(1), "{few} and {many}, {little} and {much} writes");
 }
 
 #[test]
 fn latency_grows_with_distance() {
-    let took_ms = |settings| {
-        let metrics = sum("correct", settings, &json!([]), 5_000_000, ["succeeded"])[0];
-        let session = play(1, "correct", settings, &json!([]), 5_000_000);
-        assert!(metrics > 0);
-        let Block::Table(calls) = session.pane("calls", &PaneAsk::default()).unwrap().blocks.swap_remove(0) else {
-            panic!("there are calls")
-        };
-        let waited = |row: &Row| row.cells[3][0].text.trim_end_matches(" ms").parse::<u64>().unwrap();
-        calls.rows.iter().map(waited).min().unwrap()
+    let fastest_ms = |settings| {
+        let scenario = failover().set(settings);
+        assert!(sum_over_seeds(&scenario, SEEDS, 5_000, ["succeeded"])[0] > 0);
+        let waited_ms = |row: &Row| row.cells[3][0].text.trim_end_matches(" ms").parse::<u64>().unwrap();
+        recent_calls(&scenario, 5_000).iter().map(waited_ms).min().unwrap()
     };
-    // There and back between n1 and n2, 127 units apart, and 20 ms for the call.
-    assert!((70..=91).contains(&took_ms("")), "{}", took_ms(""));
-    assert!((30..=50).contains(&took_ms("distance-us=0")));
+    // A round trip between n1 and n2, which are 127 units apart, plus 20 ms for the call.
+    assert!((70..=91).contains(&fastest_ms("")), "{}", fastest_ms(""));
+    assert!((30..=50).contains(&fastest_ms("distance-us=0")));
 }

@@ -4,10 +4,10 @@ use std::collections::VecDeque;
 
 use algorithms::bounded::keep_last;
 use check::works::Bounds;
-use check::{At, Board};
-use sim::{Event, Map, NodeId, Record, World};
+use check::{At, Board, Reason};
+use sim::{Event, Map, NodeId, Record, World, cell};
 
-use super::{BOUNDED_LOSS, KEPT, place_of};
+use super::{BOUNDED_LOSS, KEPT, region_index};
 use crate::failover::{Cell, Msg, Node, REGIONS, Store, Timer};
 use crate::wire;
 
@@ -17,13 +17,21 @@ const BACKLOG_MAX: usize = 16;
 /// No two regions on the map are further apart than this, in units of distance.
 const DISTANCE_MAX: u64 = 700;
 
-/// Acknowledged writes of one epoch, by their numbers, and the time of the last acknowledgement.
+/// Acknowledged writes of one epoch, by their numbers, and the time and step of the last acknowledgement.
 #[derive(Clone, Copy, Debug)]
 struct Acked {
     epoch: u64,
     first: u64,
     last: u64,
     at_us: u64,
+    step: u64,
+}
+
+/// The acknowledged writes that a new primary lacks.
+pub(super) struct Loss {
+    pub writes: u64,
+    /// The step that acknowledged the oldest of them.
+    pub oldest_ack_step: Option<u64>,
 }
 
 /// Replication from the primary to one region.
@@ -65,13 +73,20 @@ impl Losses {
     }
 
     /// Records that a client was told of this write, which `region` made.
-    pub fn acknowledge(&mut self, region: NodeId, write: Store, now_us: u64, world: &World<Node>) {
+    pub fn acknowledge(&mut self, region: NodeId, write: Store, at: At, world: &World<Node>) {
+        let now_us = at.time_us;
         if self.source != (region, write.epoch) {
             self.settle(now_us);
             self.source = (region, write.epoch);
             self.review(now_us, world, |_| true);
         }
-        self.acked.push_back(Acked { epoch: write.epoch, first: write.writes, last: write.writes, at_us: now_us });
+        self.acked.push_back(Acked {
+            epoch: write.epoch,
+            first: write.writes,
+            last: write.writes,
+            at_us: now_us,
+            step: at.step,
+        });
         if self.acked.len() > KEPT {
             let pair = (0..KEPT).find(|&index| self.acked[index].epoch == self.acked[index + 1].epoch);
             if let (Some(older), Some(index)) = (self.acked.remove(pair.unwrap_or(0)), pair) {
@@ -84,13 +99,13 @@ impl Losses {
     pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let now_us = record.time_us;
         if let Some(node) = record.event.node()
-            && let Some(place) = place_of(node)
+            && let Some(index) = region_index(node)
             && let Some(region) = world.node(node).and_then(Node::region)
         {
-            let (before, backlogged) = (self.feeds[place].epoch, world.unsynced_writes(node) > BACKLOG_MAX);
-            if region.store.epoch != before || backlogged != self.backlogged[place] {
+            let (before, backlogged) = (self.feeds[index].epoch, world.unsynced_writes(node) > BACKLOG_MAX);
+            if region.store.epoch != before || backlogged != self.backlogged[index] {
                 self.settle(now_us);
-                (self.feeds[place].epoch, self.backlogged[place]) = (region.store.epoch, backlogged);
+                (self.feeds[index].epoch, self.backlogged[index]) = (region.store.epoch, backlogged);
                 match record.event {
                     _ if region.store.epoch == before => {}
                     Event::Deliver { msg: Msg::TakeOver(epoch), .. } => {
@@ -98,7 +113,7 @@ impl Losses {
                         keep_last(&mut self.bases, KEPT);
                     }
                     // A copy from another epoch has replaced all that it had.
-                    _ => (self.feeds[place].owed, self.feeds[place].since_us) = ((0, 0), None),
+                    _ => (self.feeds[index].owed, self.feeds[index].since_us) = ((0, 0), None),
                 }
                 self.review(now_us, world, |_| false);
             }
@@ -106,7 +121,7 @@ impl Losses {
         if let Event::Command(command) = &record.event {
             let source = self.source.0;
             self.settle(now_us);
-            self.review(now_us, world, |region| wire::retimes(command, source, region));
+            self.review(now_us, world, |region| wire::changes_timing(command, source, region));
         }
     }
 
@@ -126,7 +141,8 @@ impl Losses {
         let interval_us = world.config().copy_us * 9 / 8;
         self.window_us = interval_us + bounds.way_us + 2 * (BACKLOG_MAX as u64 + 1) * world.cluster().disk_sync_us.1;
         let (source, epoch) = self.source;
-        let leads = world.node(source).and_then(Node::region).is_some_and(|it| it.leads && it.store.epoch == epoch);
+        let is_primary =
+            world.node(source).and_then(Node::region).is_some_and(|it| it.is_primary && it.store.epoch == epoch);
         // The running timer may have been set under a longer interval.
         let next_copy_us = world.timers(source).find(|it| it.timer == Timer::Copy).map_or(0, |it| it.due_us);
         for (feed, region) in self.feeds.iter_mut().zip(REGIONS) {
@@ -141,7 +157,12 @@ impl Losses {
                 None
             };
             feed.last_fault = fault.or(feed.last_fault);
-            if fault.is_some() || !leads || !bounds.runs(world, source) || is_backlogged(source) || feed.epoch > epoch {
+            if fault.is_some()
+                || !is_primary
+                || !bounds.runs(world, source)
+                || is_backlogged(source)
+                || feed.epoch > epoch
+            {
                 feed.since_us = None;
             } else if feed.since_us.is_none() || restarts(region) {
                 feed.since_us = Some(now_us.max(next_copy_us.saturating_sub(interval_us)));
@@ -159,20 +180,26 @@ impl Losses {
         if store.epoch == epoch { store.writes } else { 0 }
     }
 
-    /// Judges the disk of a region that has become the primary. Returns how many acknowledged writes it lacks.
-    pub fn promote(&mut self, board: &mut Board, at: At, region: NodeId, world: &World<Node>) -> u64 {
-        let store = match world.disk(region).cell("store") {
-            Some(Cell::Store(store, _)) => *store,
-            _ => Store::EMPTY,
-        };
-        let feed = place_of(region).map(|place| self.feeds[place]).unwrap_or_default();
+    /// Judges the disk of a region that has become the primary. A violation cites the oldest lost write and the steps in `context`.
+    pub fn promote(
+        &mut self,
+        board: &mut Board,
+        at: At,
+        region: NodeId,
+        context: [Option<u64>; 2],
+        world: &World<Node>,
+    ) -> Loss {
+        let store = cell!(world.disk(region), Cell::Store(store, _) => *store).unwrap_or(Store::EMPTY);
+        let feed = region_index(region).map(|index| self.feeds[index]).unwrap_or_default();
         let newest_us = self.acked.back().map_or(0, |acked| acked.at_us);
         let (mut lost, mut oldest_us, mut overdue) = (0, newest_us, false);
+        let mut oldest_ack_step = None;
         for acked in std::mem::take(&mut self.acked) {
             let kept = self.kept(store, acked.epoch);
             if kept < acked.last {
                 lost += acked.last - kept.max(acked.first.saturating_sub(1));
                 oldest_us = oldest_us.min(acked.at_us);
+                oldest_ack_step.get_or_insert(acked.step);
                 overdue |= acked.epoch == feed.owed.0 && acked.at_us < feed.owed.1;
             }
             if kept >= acked.first {
@@ -182,13 +209,23 @@ impl Losses {
         let window_ms = self.window_us / 1_000;
         let reason = |names: &check::Names| {
             let who = names.of(region);
-            format!("{who} takes over without {lost} acknowledged writes, some of them older than {window_ms} ms")
+            Reason::new(format!(
+                "{who} takes over without {lost} acknowledged writes, some of them older than {window_ms} ms"
+            ))
+            .involves([self.source.0, region])
+            .cites(oldest_ack_step)
+            .cites(context.into_iter().flatten())
         };
         if overdue {
-            board.violate(&BOUNDED_LOSS, at, reason);
+            board.violate_with(&BOUNDED_LOSS, at, reason);
         } else if newest_us - oldest_us > self.window_us {
-            board.concede(&BOUNDED_LOSS, at, feed.last_fault.unwrap_or("replication had been interrupted"), reason);
+            board.concede_with(
+                &BOUNDED_LOSS,
+                at,
+                feed.last_fault.unwrap_or("replication had been interrupted"),
+                reason,
+            );
         }
-        lost
+        Loss { writes: lost, oldest_ack_step }
     }
 }

@@ -1,7 +1,7 @@
 //! Checks that writes succeed again within the recovery time objective (RTO) that the settings imply.
 
 use check::works::Bounds;
-use check::{At, Board};
+use check::{At, Board, Reason};
 use sim::{Event, NodeId, Record, World};
 
 use super::RECOVERY;
@@ -32,10 +32,12 @@ pub(super) struct Recovery {
     fault: Option<&'static str>,
     /// Since when the premise has held.
     calm_us: u64,
+    /// The step in which the premise last changed.
+    calm_step: Option<u64>,
     /// How often since then the router has chosen a failing region, going by checks from before.
     stale_choices: usize,
     /// When the first write since the last success arrived, and the latest.
-    first_write_us: Option<u64>,
+    first_write: Option<At>,
     last_write_us: u64,
     /// A write that arrived after the bound has to succeed by this time.
     due_us: Option<u64>,
@@ -50,10 +52,10 @@ fn bound_us(config: &Config) -> u64 {
 
 fn health(world: &World<Node>, id: NodeId) -> Health {
     let Some(region) = world.node(id).and_then(Node::region) else { return Health::Failing };
-    if region.so == Service::Fails || !wire::reaches(world, ROUTER, id) || !wire::reaches(world, id, ROUTER) {
+    if region.mode == Service::Fails || !wire::can_reach(world, ROUTER, id) || !wire::can_reach(world, id, ROUTER) {
         return Health::Failing;
     }
-    let (mut longest_us, mut jitter_us) = (SERVICE_US + region.so.late_us(), 0);
+    let (mut longest_us, mut jitter_us) = (SERVICE_US + region.mode.extra_delay_us(), 0);
     for (from, to) in [(ROUTER, id), (id, ROUTER)] {
         let (low_us, high_us) = world.link_profile(from, to).latency_us;
         longest_us += world.longest_way_us(from, to);
@@ -77,8 +79,9 @@ impl Recovery {
             involved: (0, 0),
             fault: None,
             calm_us: 0,
+            calm_step: None,
             stale_choices: 0,
-            first_write_us: None,
+            first_write: None,
             last_write_us: 0,
             due_us: None,
             reported: (false, None),
@@ -86,31 +89,37 @@ impl Recovery {
     }
 
     /// A write reaches the router, which may reject it at once.
-    pub fn write_arrives(&mut self, now_us: u64, rejected: bool, config: &Config) {
+    pub fn write_arrives(&mut self, at: At, rejected: bool, config: &Config) {
+        let now_us = at.time_us;
         // Between two fail-backs writes are accepted for at least one check interval, which sparse writes can miss.
         if rejected && now_us - self.last_write_us >= config.check_us * 7 / 8 {
             self.write_succeeds();
         }
         self.last_write_us = now_us;
-        let since_us = self.calm_us.max(*self.first_write_us.get_or_insert(now_us));
+        let since_us = self.calm_us.max(self.first_write.get_or_insert(at).time_us);
         if self.fault.is_none() && now_us > since_us + bound_us(config) {
             self.due_us.get_or_insert(now_us + config.deadline_us * 9 / 8);
         }
     }
 
     pub const fn write_succeeds(&mut self) {
-        (self.first_write_us, self.due_us) = (None, None);
+        (self.first_write, self.due_us) = (None, None);
     }
 
     /// Follows a step. `is_down` says whether a write has failed since the last one that succeeded.
     pub fn observe(&mut self, board: &mut Board, record: &Record<Node>, world: &World<Node>, is_down: bool) {
         let at = At::of(record);
         if self.due_us.take_if(|due_us| at.time_us > *due_us).is_some() {
-            let [calm_ms, failing_ms] = [self.calm_us, self.first_write_us.unwrap_or(0)].map(|us| us / 1_000);
-            board.miss(&RECOVERY, at, |_| {
-                format!(
+            let [calm_ms, failing_ms] =
+                [self.calm_us, self.first_write.map_or(0, |write| write.time_us)].map(|us| us / 1_000);
+            board.miss_with(&RECOVERY, at, |_| {
+                Reason::new(format!(
                     "a region has been healthy since {calm_ms} ms, and no write has succeeded since {failing_ms} ms"
-                )
+                ))
+                .blames([ROUTER])
+                .involves([REGIONS[self.involved.0]])
+                .cites(self.calm_step)
+                .cites(self.first_write.map(|write| write.step))
             });
         }
         let involved = world.node(ROUTER).and_then(Node::router).map_or(self.involved, |router| {
@@ -143,8 +152,8 @@ impl Recovery {
         };
         let retimed = match &record.event {
             Event::Command(command) => (0..REGIONS.len())
-                .filter(|&place| regions[place] == Health::Healthy)
-                .any(|place| wire::retimes(command, ROUTER, REGIONS[place])),
+                .filter(|&index| regions[index] == Health::Healthy)
+                .any(|index| wire::changes_timing(command, ROUTER, REGIONS[index])),
             _ => false,
         };
         if retimed || (regions, fault) != (self.regions, self.fault) {
@@ -152,6 +161,7 @@ impl Recovery {
             let next_check_us = world.timers(ROUTER).map(|timer| timer.due_us).max().unwrap_or(0);
             let config = world.config();
             self.calm_us = record.time_us.max(next_check_us.saturating_sub(config.check_us.max(config.deadline_us)));
+            self.calm_step = Some(record.step);
             (self.stale_choices, self.due_us) = (0, None);
         } else if next != self.involved.1 && regions[next] == Health::Failing && self.stale_choices < REGIONS.len() {
             self.stale_choices += 1;

@@ -1,32 +1,26 @@
-//! The figures of the article, and what the layers and variants do.
+//! Retry amplification across layers, and the numbers of Brooker's article.
 
 mod model;
+mod oracle;
 
-use session::Run;
+use testkit::Scenario;
 
 use super::*;
 
-/// A run that has been played for so long, as its metrics.
-fn play(variant: &str, settings: &str, seed: u64, commands: Value, until_us: u64) -> Map<String, Value> {
-    let mut run = Run { seed, variant: INFO.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    run.set_commands(&commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_us);
-    session.metrics()
+fn retry() -> Scenario<RetryLab> {
+    Scenario::new(&ENTRY)
 }
 
-/// How many calls n1 gets for one that a client makes while n1 fails.
+fn fail_service() -> cmd::LabCommand {
+    cmd::request("n1", Op::SetMode(Service::Fails))
+}
+
+/// Returns how many calls the failing service gets for a single request.
 fn calls(settings: &str) -> u64 {
-    let one = json!([
-        {"at_us": 0, "do": "request", "node": "n1", "op": "fails"},
-        {"at_us": 1_000, "do": "request", "node": "c1", "op": "call"},
-    ]);
-    let metrics = play("correct", &format!("call-every-ms=0 {settings}"), 1, one, 20_000_000);
-    assert_eq!((&metrics["requests"], &metrics["failed"]), (&json!(1), &json!(1)));
-    metrics["calls"].as_u64().unwrap()
+    let scenario = retry().set("call-every-ms=0").set(settings).at_ms(0, fail_service());
+    let run = scenario.at_ms(1, cmd::request("c1", Op::Call)).run_until_ms(20_000);
+    assert_eq!(run.metrics(["requests", "failed"]), [1, 1]);
+    run.metric("calls")
 }
 
 #[test]
@@ -35,14 +29,13 @@ fn three_layers_of_three_tries_are_27_calls() {
     assert!(calls("budget-reserve=2") <= 9, "each layer has two retries in reserve");
 }
 
-/// For so many clients that update one row: calls, and when they are done on average and at last, in ms, as means of
-/// 20 runs.
-fn row(clients: u32, jitter: &str) -> [u64; 3] {
+/// Lets clients race to update the row. Returns the writes and the mean and latest completion time in ms, averaged over 20 runs.
+fn row(clients: u64, jitter: &str) -> [u64; 3] {
     let each = (1..=20).map(|seed| {
-        let metrics =
-            play("correct", &format!("scenario=row clients={clients} jitter={jitter}"), seed, json!([]), 600_000_000);
-        assert_eq!(metrics["succeeded"], clients);
-        ["calls", "completion-ms", "last-ms"].map(|key| metrics[key].as_u64().unwrap())
+        let run =
+            retry().seed(seed).set(&format!("scenario=row clients={clients} jitter={jitter}")).run_until_ms(600_000);
+        assert_eq!(run.metric("succeeded"), clients);
+        run.metrics(["calls", "completion-ms", "last-ms"])
     });
     each.fold([0; 3], |sum, run| [0, 1, 2].map(|at| sum[at] + run[at])).map(|sum| sum / 20)
 }

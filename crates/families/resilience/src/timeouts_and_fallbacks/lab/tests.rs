@@ -1,49 +1,42 @@
-//! The figures of the catalogue, how a storm of retries stays, and what ends it.
+//! The numbers that the lab's text quotes, and what starts and ends a retry storm.
 
-use session::{Run, Session};
+mod oracle;
+
+use testkit::Scenario;
+use view::pane::Block;
 
 use super::*;
 
-/// A run that has been played for so long.
-fn play(variant: &str, settings: &str, commands: &Value, until_us: u64) -> Session {
-    let mut run = Run { seed: 1, variant: INFO.variant(variant).unwrap(), ..Run::of_entry(&ENTRY) };
-    for (key, value) in settings.split(' ').filter_map(|set| set.split_once('=')) {
-        run.settings.set(INFO.params, key, value).unwrap();
-    }
-    run.set_commands(commands).unwrap();
-    let mut session = run.open().unwrap();
-    session.seek(until_us);
-    session
+fn pages() -> Scenario<PagesLab> {
+    Scenario::new(&ENTRY)
 }
 
-fn numbers<const N: usize>(session: &Session, metrics: [&str; N]) -> [u64; N] {
-    let all = session.metrics();
-    metrics.map(|metric| all[metric].as_u64().unwrap_or_else(|| panic!("{metric}")))
+fn set_n4(mode: Service) -> cmd::LabCommand {
+    cmd::request("n4", Op::SetMode(mode))
 }
 
-/// One page, whose parts take five seconds each: whether it is complete, and how long it takes, in ms.
-fn one_page(variant: &str, settings: &str) -> ([u64; 2], Session) {
-    let ask = json!([{"at_us": 0, "do": "request", "node": "c1", "op": "page"}]);
-    let settings = format!("page-every-ms=0 service-ms=5000 latency-ms=0 {settings}");
-    let session = play(variant, &settings, &ask, 20_000_000);
-    (numbers(&session, ["complete", "slowest-ms"]), session)
+/// A single page whose parts take five seconds each.
+fn one_page(variant: &str, settings: &str) -> Scenario<PagesLab> {
+    let scenario = pages().variant(variant).set("page-every-ms=0 service-ms=5000 latency-ms=0").set(settings);
+    scenario.at_ms(0, cmd::request("c1", Op::Page))
 }
 
 #[test]
 fn a_page_takes_the_sum_of_its_parts_or_the_longest_or_until_its_deadline() {
+    let play = |variant, settings| one_page(variant, settings).run_until_ms(20_000).metrics(["complete", "slowest-ms"]);
     let patient = "deadline=off timeout-ms=60000";
-    assert_eq!(one_page("sequential", patient).0, [1, 15_000]);
-    assert_eq!(one_page("correct", patient).0, [1, 5_000]);
-    assert_eq!(one_page("correct", "").0, [0, 2_000]);
+    assert_eq!(play("sequential", patient), [1, 15_000]);
+    assert_eq!(play("correct", patient), [1, 5_000]);
+    assert_eq!(play("correct", ""), [0, 2_000]);
     // Timeouts of single calls add up.
-    assert_eq!(one_page("sequential", "deadline=off retries=0").0, [0, 6_000]);
-    assert_eq!(one_page("sequential", "").0, [0, 2_000]);
+    assert_eq!(play("sequential", "deadline=off retries=0"), [0, 6_000]);
+    assert_eq!(play("sequential", ""), [0, 2_000]);
 }
 
 #[test]
 fn a_trace_shows_work_that_goes_on_for_nobody() {
     let spans = |settings: &str| {
-        let (_, session) = one_page("correct", settings);
+        let session = one_page("correct", settings).session_at_ms(20_000);
         let Block::Lanes(lanes) = session.pane("trace", &PaneAsk::default()).unwrap().blocks.swap_remove(0) else {
             panic!("a trace is lanes")
         };
@@ -52,14 +45,14 @@ fn a_trace_shows_work_that_goes_on_for_nobody() {
     };
     // The page, its call to n2, and what n2 does.
     assert_eq!(spans("retries=0 deadline=off"), [2_000, 2_000, 5_000]);
-    let (_, session) = one_page("correct", "");
-    assert_eq!(numbers(&session, ["calls-for-nobody"]), [0], "services know the deadline");
+    let run = one_page("correct", "").run_until_ms(20_000);
+    assert_eq!(run.metric("calls-for-nobody"), 0, "services know the deadline");
 }
 
 /// When no thread is free any more while n4 hangs from the start, in ms; 0 if one always is.
 fn exhausted_ms(variant: &str, settings: &str) -> u64 {
-    let hang = json!([{"at_us": 0, "do": "request", "node": "n4", "op": {"slow": 60_000}}]);
-    numbers(&play(variant, &format!("latency-ms=0 {settings}"), &hang, 30_000_000), ["exhausted-at-ms"])[0]
+    let hang = pages().variant(variant).set("latency-ms=0").set(settings).at_ms(0, set_n4(Service::Slow(60_000)));
+    hang.run_until_ms(30_000).metric("exhausted-at-ms")
 }
 
 #[test]
@@ -76,30 +69,27 @@ fn threads_are_exhausted_after_their_number_by_the_rate() {
 
 #[test]
 fn one_call_after_the_other_costs_nearly_three_times_as_much() {
-    let slowest_ms = |variant| numbers(&play(variant, "", &json!([]), 5_000_000), ["slowest-ms"])[0];
+    let slowest_ms = |variant| pages().variant(variant).run_until_ms(5_000).metric("slowest-ms");
     assert!(slowest_ms("sequential") > slowest_ms("correct") * 5 / 2);
 }
 
 /// How many of the last 20 pages are complete 6, 11 and 16 s after n4 was slow for two seconds, if nothing limited retries at
 /// first, and this was switched on after the first look.
-fn after_a_short_trouble(switch: Option<&str>) -> [u64; 3] {
-    let mut commands = vec![
-        json!({"at_us": 1_000_000, "do": "request", "node": "n4", "op": {"slow": 1_000}}),
-        json!({"at_us": 3_000_000, "do": "request", "node": "n4", "op": "works"}),
-    ];
-    commands.extend(switch.map(|key| json!({"at_us": 9_000_000, "do": "set", "key": key, "value": "on"})));
-    let mut session = play("retry-storm", "", &Value::Array(commands), 0);
-    [9, 14, 19].map(|second| {
-        session.seek(second * 1_000_000);
-        numbers(&session, ["complete-of-last-20"])[0]
-    })
+fn after_a_short_trouble(switch: Option<sim::ParamSpec>) -> [u64; 3] {
+    let mut run = pages()
+        .variant("retry-storm")
+        .at_ms(1_000, set_n4(Service::Slow(1_000)))
+        .at_ms(3_000, set_n4(Service::Works))
+        .commands(switch.map(|switch| cmd::set(switch, true).at_ms(9_000)))
+        .start();
+    [9_000, 14_000, 19_000].map(|time_ms| run.run_until_ms(time_ms).metric("complete-of-last-20"))
 }
 
 #[test]
 fn a_retry_storm_outlives_its_cause_until_any_limit_ends_it() {
     assert_eq!(after_a_short_trouble(None), [0; 3]);
-    for switch in ["budget", "breaker", "bulkhead", "deadline"] {
+    for switch in [Config::BUDGET, Config::BREAKER, Config::BULKHEAD, Config::DEADLINE] {
         let [before, _, after] = after_a_short_trouble(Some(switch));
-        assert_eq!((before, after), (0, 20), "{switch}");
+        assert_eq!((before, after), (0, 20), "{}", switch.key);
     }
 }

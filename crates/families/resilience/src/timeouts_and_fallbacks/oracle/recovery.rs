@@ -2,8 +2,8 @@
 
 use algorithms::traffic::Backoff;
 use check::works::Bounds;
-use check::{At, Board};
-use sim::{Event, Record, World};
+use check::{At, Board, Reason};
+use sim::{Event, NodeId, Record, World};
 
 use super::RECOVERY;
 use crate::services::Service;
@@ -33,8 +33,12 @@ pub(super) struct Recovery {
     /// Since when the premise has held, and how long a recovery may take.
     calm_us: u64,
     bound_us: u64,
+    /// The step that restored the premise, and its node.
+    calm_step: Option<u64>,
+    calm_node: Option<NodeId>,
     /// When the last complete page was answered, and whether a request has failed since.
     complete_us: u64,
+    complete_step: Option<u64>,
     degraded: bool,
 }
 
@@ -49,12 +53,19 @@ impl Recovery {
         self.degraded = !complete;
         if complete {
             self.complete_us = at.time_us;
+            self.complete_step = Some(at.step);
         } else if self.suspension().is_none()
             && at.time_us > self.calm_us.max(self.complete_us) + self.bound_us.max(BOUND_MIN_US)
         {
             let [calm_ms, complete_ms] = [self.calm_us, self.complete_us].map(|us| us / 1_000);
-            board.miss(&RECOVERY, at, |_| {
-                format!("everything works since {calm_ms} ms, and no page was complete since {complete_ms} ms")
+            board.miss_with(&RECOVERY, at, |_| {
+                Reason::new(format!(
+                    "everything works since {calm_ms} ms, and no page was complete since {complete_ms} ms"
+                ))
+                .involves([SERVER])
+                .involves(self.calm_node)
+                .cites(self.calm_step)
+                .cites(self.complete_step)
             });
         }
         self.report(board);
@@ -79,12 +90,13 @@ impl Recovery {
             }
             Event::Command(command) => {
                 self.review(world);
-                retimed = SERVICES.iter().any(|&service| wire::retimes(command, SERVER, service));
+                retimed = SERVICES.iter().any(|&service| wire::changes_timing(command, SERVER, service));
             }
             _ => return,
         }
         if self.suspension().is_none() && (retimed || before.is_some()) {
             (self.calm_us, self.bound_us) = (record.time_us, self.derive_bound_us(world));
+            (self.calm_step, self.calm_node) = (Some(record.step), record.event.node());
         }
         if self.suspension() != before {
             self.report(board);
@@ -107,7 +119,7 @@ impl Recovery {
         let config = world.config();
         let way_us = |service| world.longest_way_us(SERVER, service).max(world.longest_way_us(service, SERVER));
         self.way_us = SERVICES.into_iter().map(way_us).max().unwrap_or(0);
-        let works = |&service| world.node(service).and_then(Node::station).is_some_and(|it| it.so == Service::Works);
+        let works = |&service| world.node(service).and_then(Node::backend).is_some_and(|it| it.mode == Service::Works);
         self.fault = SERVICES.iter().find_map(|&service| BOUNDS.fault(world, &[SERVER, service])).or_else(|| {
             if !SERVICES.iter().all(works) {
                 Some("a service fails or is slow")
@@ -153,7 +165,7 @@ impl Recovery {
         let serving = SERVICES.iter().flat_map(|&service| world.timers(service)).map(|timer| timer.due_us);
         let busy_us = calls.clone().map(|call| call.due_us).chain(serving).max().unwrap_or(0).saturating_sub(now_us);
 
-        let queued = SERVICES.iter().filter_map(|&service| Some(world.node(service)?.station()?.pool.len())).max();
+        let queued = SERVICES.iter().filter_map(|&service| Some(world.node(service)?.backend()?.pool.len())).max();
         let pages = world.node(SERVER).and_then(Node::server).map_or(0, |server| server.pages.len()) as u64;
         let tries = (pages + BURST + busy_us / spacing_us) * (u64::from(config.retries) + 1);
         let backlog = ((queued.unwrap_or(0) + calls.count()) as u64 + tries).min(u64::from(config.queue) + 1);

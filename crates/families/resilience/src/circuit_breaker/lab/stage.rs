@@ -1,0 +1,75 @@
+//! Draws the caller, the services and the clients on the stage.
+
+use algorithms::traffic::breaker::State;
+use lab::prelude::*;
+use view::stage::{Pool, Waiting};
+
+use crate::circuit_breaker::panes::breaker_state;
+use crate::circuit_breaker::{CALLER, Call, Caller, Circuit, Node, SERVERS, SERVICES, Timer};
+use crate::common;
+
+/// Places the caller in the middle, the services on its right and the clients on its left.
+pub(super) fn positions() -> Vec<layout::Point> {
+    let points = [(320, 370), (530, 260), (530, 480), (110, 230), (110, 370), (110, 510)];
+    points.map(|(x, y)| layout::Point { x, y }).into()
+}
+
+pub(super) fn decorate(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    let config = world.config();
+    for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        node.small = id.0 >= SERVERS;
+        match world.node(id) {
+            Some(Node::Caller(caller)) => {
+                node.role = "caller".into();
+                if config.bugs.lock_held_during_call {
+                    node.work.pools = lock_queues(caller, world, names);
+                }
+            }
+            Some(Node::Service(service)) => {
+                node.role = "service".into();
+                node.hue = hue(id.0.into());
+                node.label = common::mode_label(*service);
+                node.work.pools = common::busy_pools(world, id, |timer| matches!(timer, Timer::Serve { .. }));
+                if config.breaker
+                    && let Some(state) = breaker_state(id, world)
+                {
+                    node.remark = Some(breaker_remark(state));
+                    if let State::Open { until_us } = state {
+                        let due_us = world.clock(CALLER).true_time_of(until_us, world.time_us());
+                        node.timer_us = Some((due_us.saturating_sub(config.open_us), due_us));
+                    }
+                }
+            }
+            Some(Node::Client(client)) => {
+                node.role = "client".into();
+                node.label = client.last_outcome.map_or("", |outcome| outcome.name()).into();
+            }
+            None => {}
+        }
+    }
+    // Clients and services talk only to the caller.
+    stage.links.retain(|link| link.a == CALLER.index());
+}
+
+fn breaker_remark(state: State) -> String {
+    match state {
+        State::Closed { failures } if failures > 0 => format!("breaker closed, {failures} failed"),
+        State::HalfOpen { succeeded, .. } => format!("breaker half-open, {succeeded} succeeded"),
+        _ => format!("breaker {}", state.name()),
+    }
+}
+
+/// Returns one queue per circuit, with the calls that wait for its lock.
+fn lock_queues(caller: &Caller, world: &World<Node>, names: &Names) -> Vec<Pool> {
+    let waiting = |call: &Call| Waiting {
+        hue: hue(call.service.0.into()),
+        since_us: world.clock(CALLER).true_time_of(call.id.arrived_us, 0),
+    };
+    let queue = |(service, circuit): (NodeId, &Circuit)| Pool {
+        name: names.of(service).to_owned(),
+        waiting: circuit.waiting.iter().map(waiting).collect(),
+        workers: Some(0),
+        ..Pool::default()
+    };
+    SERVICES.into_iter().zip(&caller.circuits).map(queue).collect()
+}

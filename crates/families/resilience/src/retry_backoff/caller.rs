@@ -1,0 +1,150 @@
+//! The retry loop: a caller sends an attempt, and after a failure backs off and sends another while its limits allow.
+
+use algorithms::traffic::breaker::{Permit, Rules};
+use algorithms::traffic::{Breaker, Budget, Outcome, random};
+use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
+
+use super::{Attempt, BreakerPosition, CallId, DRAW_WAIT, Intent, Msg, Node, Note, Op, Timer, workload};
+
+/// A client, or a layer between the clients and the service.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Caller {
+    /// The number of calls since it started.
+    pub call_count: u64,
+    budget: Budget,
+    breaker: Breaker,
+    pub calls: Map<CallId, Call>,
+    /// The outcome of a client's latest request.
+    pub last_outcome: Option<Outcome>,
+}
+
+/// A call in progress.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Call {
+    pub intent: Intent,
+    /// The attempt of the previous layer that this call serves. `None` at a client.
+    upstream: Option<Attempt>,
+    pub tries: u32,
+    /// Whether the latest attempt awaits its response. False during a backoff.
+    in_flight: bool,
+    last_wait_us: u64,
+    deadline_us: u64,
+    permit: Option<Permit>,
+}
+
+impl Actor<Node> for Caller {
+    fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
+        workload::schedule_first_request(fx);
+        let budget = Budget::new(fx.config().budget, fx.config().reserve);
+        Self { call_count: 0, budget, breaker: Breaker::new(Rules::default()), calls: Map::new(), last_outcome: None }
+    }
+
+    fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        match msg {
+            Msg::Call { attempt, intent } => self.start_call(intent, Some(attempt), fx),
+            Msg::Answer { attempt, outcome } if self.awaits(attempt) => self.end_attempt(attempt.call, outcome, fx),
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
+        match timer {
+            Timer::Request => self.on_request_due(fx),
+            Timer::Timeout(id) => self.end_attempt(id, Outcome::TimedOut, fx),
+            Timer::Retry(id) => self.send_attempt(id, fx),
+            Timer::Serve(_) => {}
+        }
+    }
+
+    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
+        if matches!(op, Op::Call | Op::Pay) && fx.me().0 >= fx.config().servers() {
+            self.start_request(op == Op::Pay, fx);
+            fx.reply(id, ());
+        }
+    }
+}
+
+impl Caller {
+    /// Returns whether an attempt is still in flight. A response after the timeout is ignored.
+    fn awaits(&self, attempt: Attempt) -> bool {
+        self.calls.get(&attempt.call).is_some_and(|call| call.in_flight && call.tries == attempt.number)
+    }
+
+    pub fn start_call(&mut self, intent: Intent, upstream: Option<Attempt>, fx: &mut Fx<'_, Node>) {
+        let (now_us, config) = (fx.monotonic_us(), fx.config());
+        self.call_count += 1;
+        let id = CallId { started_us: now_us, number: self.call_count };
+        let deadline_us = now_us + config.deadline_us;
+        let permit = if config.breaker == BreakerPosition::Outside { self.breaker.admit(now_us) } else { None };
+        let is_rejected = config.breaker == BreakerPosition::Outside && permit.is_none();
+        let call = Call { intent, upstream, tries: 0, in_flight: false, last_wait_us: 0, deadline_us, permit };
+        self.calls.insert(id, call);
+        if is_rejected { self.end_call(id, Outcome::Rejected, fx) } else { self.send_attempt(id, fx) }
+    }
+
+    fn send_attempt(&mut self, id: CallId, fx: &mut Fx<'_, Node>) {
+        let Some(call) = self.calls.get_mut(&id) else { return };
+        if fx.config().breaker == BreakerPosition::Inside {
+            call.permit = self.breaker.admit(fx.monotonic_us());
+            if call.permit.is_none() {
+                return self.end_call(id, Outcome::Rejected, fx);
+            }
+        }
+        if call.tries == 0 {
+            self.budget.deposit();
+        }
+        call.tries += 1;
+        call.in_flight = true;
+        // Clients call the outermost layer, and each layer calls the node before it.
+        let next = NodeId(fx.me().0.min(fx.config().servers()) - 1);
+        let attempt = Attempt { caller: fx.me(), call: id, number: call.tries };
+        fx.send(next, Msg::Call { attempt, intent: call.intent });
+        fx.set_timer(Timer::Timeout(id), fx.config().timeout_us);
+    }
+
+    /// Schedules a retry if the attempt failed, a retry is safe, and no limit is reached. Otherwise ends the call.
+    fn end_attempt(&mut self, id: CallId, outcome: Outcome, fx: &mut Fx<'_, Node>) {
+        let (now_us, config) = (fx.monotonic_us(), fx.config());
+        fx.cancel_timer(Timer::Timeout(id));
+        let Some(call) = self.calls.get_mut(&id) else { return };
+        call.in_flight = false;
+        if config.breaker == BreakerPosition::Inside
+            && let Some(permit) = call.permit.take()
+        {
+            self.breaker.record(permit, outcome, now_us);
+        }
+        if outcome == Outcome::Succeeded {
+            return self.end_call(id, outcome, fx);
+        }
+        if call.intent.is_payment && outcome == Outcome::TimedOut && !bug!(fx, retry_non_idempotent) {
+            // The payment may have been made, so a retry could make it twice.
+            return self.end_call(id, outcome, fx);
+        }
+        let Some(wait_us) = config.backoff().wait_us(call.tries, call.last_wait_us, random(DRAW_WAIT, fx)) else {
+            return self.end_call(id, outcome, fx);
+        };
+        if now_us.saturating_add(wait_us) >= call.deadline_us && !bug!(fx, infinite_retries) {
+            return self.end_call(id, outcome, fx);
+        }
+        if !self.budget.withdraw() && !bug!(fx, infinite_retries) {
+            return self.end_call(id, outcome, fx);
+        }
+        call.last_wait_us = wait_us;
+        fx.set_timer(Timer::Retry(id), wait_us);
+        fx.note(Note::Waits { tries: call.tries, wait_us });
+    }
+
+    /// Reports the final outcome to the breaker and to the previous layer.
+    fn end_call(&mut self, id: CallId, outcome: Outcome, fx: &mut Fx<'_, Node>) {
+        let Some(call) = self.calls.remove(&id) else { return };
+        if let Some(permit) = call.permit {
+            self.breaker.record(permit, outcome, fx.monotonic_us());
+        }
+        if let Some(attempt) = call.upstream {
+            fx.send(attempt.caller, Msg::Answer { attempt, outcome });
+        } else {
+            self.last_outcome = Some(outcome);
+            fx.note(Note::Ended { intent: call.intent, outcome, tries: call.tries });
+        }
+    }
+}
