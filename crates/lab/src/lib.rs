@@ -20,7 +20,6 @@ pub mod history;
 pub mod info;
 pub mod json;
 pub mod kit;
-mod legacy_narration;
 pub mod memo;
 pub mod names;
 pub mod narration;

@@ -21,7 +21,6 @@ pub use crate::kit::{
     DISK_SYNC, LATENCY, before_first, bug, correct, cost, hide_idle_links, hue, hues, latencies, live, quiet_clients,
     range, servers, shortened,
 };
-pub use crate::legacy_narration::told;
 pub use crate::names::Names;
 pub use crate::narration::{Narration, OTHER, Topic, actor, event, from_notes, milestone, routine};
 pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};

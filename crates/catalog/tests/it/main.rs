@@ -11,6 +11,7 @@ mod damaged_files;
 mod decoders;
 mod distance;
 mod edits;
+mod evidence;
 mod explain;
 mod fixtures;
 mod goals;
