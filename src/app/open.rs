@@ -3,7 +3,7 @@
 //! A run cannot be read without its lab's code. So each way first finds the lab, then has the loader fetch it, and only then
 //! reads the run and replaces the open one.
 
-use catalog::address::{Chrome, Opening};
+use catalog::address::{Chrome, StartupOptions};
 use lab::InputError;
 use serde_json::Value;
 use session::Run;
@@ -21,10 +21,10 @@ const LEAD_IN_S: f64 = 4.0;
 
 impl AppState {
     /// Opens the run that an address names, then calls `then`.
-    pub(super) fn open_address(self, opening: Opening, then: impl FnOnce(&Opening) + 'static) {
+    pub(super) fn open_address(self, opening: StartupOptions, then: impl FnOnce(&StartupOptions) + 'static) {
         if opening.linked || opening.compare.is_some() {
             self.loader.with_codec(
-                move |codec| self.open_known_lab(opening.with_link_read(codec.lab_of, codec.read), then),
+                move |codec| self.open_known_lab(opening.resolve_link(codec.lab_of, codec.read), then),
                 drop,
             );
         } else {
@@ -33,9 +33,9 @@ impl AppState {
     }
 
     /// The same, once the address's lab is known.
-    fn open_known_lab(self, mut opening: Opening, then: impl FnOnce(&Opening) + 'static) {
+    fn open_known_lab(self, mut opening: StartupOptions, then: impl FnOnce(&StartupOptions) + 'static) {
         let lab = opening.lab;
-        let show_problems = move |opening: &Opening| {
+        let show_problems = move |opening: &StartupOptions| {
             self.notices.problem.set((!opening.problems.is_empty()).then(|| opening.problems.join(" · ")));
         };
         show_problems(&opening);

@@ -1,6 +1,6 @@
 //! Routing: keeps the address and the page in step, and holds the display options that the address sets.
 
-use catalog::address::{self, Chrome, Opening};
+use catalog::address::{self, Chrome, StartupOptions};
 use leptos::prelude::*;
 
 use super::state::AppState;
@@ -27,7 +27,7 @@ pub struct Router {
 
 impl Router {
     /// Takes the options from the address, and starts following the browser history.
-    pub fn new(app: AppState, opening: &Opening) -> Self {
+    pub fn new(app: AppState, opening: &StartupOptions) -> Self {
         let (home, present) = (RwSignal::new(opening.home), RwSignal::new(opening.present));
         let this = Self {
             app,
@@ -71,13 +71,13 @@ impl Router {
 
     /// The link to a lab, or to the home page for `None`.
     pub fn href(self, lab: Option<&str>) -> String {
-        let query = address::leading_to(lab, &location::query());
+        let query = address::query_for_lab(lab, &location::query());
         if query.is_empty() { location::base_url() } else { query }
     }
 
     /// Navigates to a lab, or to the home page for `None`.
     pub fn navigate(self, lab: Option<&str>) {
-        let query = address::leading_to(lab, &location::query());
+        let query = address::query_for_lab(lab, &location::query());
         if !self.embedded {
             location::push_query(&query);
             self.follow_address();
@@ -89,7 +89,7 @@ impl Router {
 
     /// Navigates from the home page to its live lab, keeping the run.
     pub fn enter_lab(self, lab: &str) {
-        location::push_query(&address::leading_to(Some(lab), &location::query()));
+        location::push_query(&address::query_for_lab(Some(lab), &location::query()));
         self.home.set(false);
         dom::scroll_to_top();
     }
@@ -100,7 +100,7 @@ impl Router {
     }
 
     /// Opens the initial address, and restores the tab's run after a reload.
-    pub fn start(self, opening: Opening) {
+    pub fn start(self, opening: StartupOptions) {
         // In an embed, the host decides what is open.
         let saved =
             if self.embedded || opening.home || opening.tour.is_some() { None } else { storage::saved_before_reload() };
@@ -131,7 +131,7 @@ impl Router {
     }
 
     /// Starts the tour that the address names, if it names one.
-    fn start_tour(self, opening: &Opening) {
+    fn start_tour(self, opening: &StartupOptions) {
         self.tours.open_address(opening.tour.as_deref(), &location::fragment());
     }
 }

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use lab::{InputError, json};
-use search::{Found, Search, Totals};
+use search::{Search, ShrunkHit, Totals};
 use serde_json::json;
 use session::Run;
 
@@ -28,7 +28,7 @@ pub fn answer(request: &str) -> Result<String, InputError> {
         search.advance()?;
     }
     let (Totals { runs, steps, commands, hits }, done) = (search.totals(), search.is_done());
-    let found = search.best().map(|Found { hit, shrunk_from }| {
+    let found = search.best().map(|ShrunkHit { hit, shrunk_from }| {
         json!({
             "name": hit.verdict.name, "reason": hit.verdict.reason,
             "shrunk_from": shrunk_from, "run": hit.run.to_json(),

@@ -41,7 +41,7 @@ impl Codec {
             data => Run::from_json(catalog::catalog(), data),
         },
         to_json: Run::to_json,
-        to_link: link::encode_at_length,
+        to_link: link::encode_uncompressed,
         derive: |contrast, first| contrast.derive(catalog::catalog(), first),
         save: Session::to_kept,
         restore: |kept| Session::of_kept(catalog::catalog(), kept),

@@ -3,8 +3,8 @@
 //! Unknown parameters are ignored. An invalid value is reported on the page and falls back to its
 //! default.
 //!
-//! Parsing has three stages: [`read`] parses the parameters, [`Opening::with_link_read`] finds the
-//! lab of a run link, and [`Opening::read_run`] builds the run once that lab's code has loaded.
+//! Parsing has three stages: [`read`] parses the parameters, [`StartupOptions::resolve_link`] finds the
+//! lab of a run link, and [`StartupOptions::read_run`] builds the run once that lab's code has loaded.
 
 use lab::command::{TIME_US_MAX, parse_duration};
 use lab::{InputError, json};
@@ -33,7 +33,7 @@ pub enum Chrome {
 }
 
 /// The startup options parsed from the URL.
-pub struct Opening {
+pub struct StartupOptions {
     /// The lab to open.
     pub lab: &'static LabListing,
     /// The requested run, which cannot be validated until the lab's code has loaded.
@@ -79,13 +79,13 @@ enum RunRequest {
     Fresh { variant: Option<String>, seed: u64, settings: Vec<(String, String)> },
 }
 
-impl Opening {
+impl StartupOptions {
     /// Resolves the lab of a run link with `lab_of`.
     ///
     /// If the link names no known lab, the error from `read_run` is added to the problems and the
     /// query alone decides what opens.
     #[must_use]
-    pub fn with_link_read(
+    pub fn resolve_link(
         mut self,
         lab_of: fn(&Value) -> Option<&'static LabListing>,
         read_run: fn(&Value) -> Result<Run, InputError>,
@@ -138,7 +138,7 @@ impl Opening {
 ///
 /// Panics if the default lab is not in the catalog.
 #[must_use]
-pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
+pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
     let mut problems = Vec::new();
     let value = |key: &str| query.iter().rev().find(|(known, _)| known == key).map(|(_, value)| value.as_str());
     let mut report = |error: InputError| problems.push(error.to_string());
@@ -231,7 +231,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> Opening {
         && tour.is_none()
         && !embedded
         && !present;
-    Opening {
+    StartupOptions {
         lab,
         request,
         home,
@@ -258,7 +258,7 @@ const DISPLAY_PARAMS: [&str; 6] = ["theme", "paused", "embed", "chrome", "presen
 /// Builds the query string for a lab, or for the home page, preserving the display parameters of
 /// `query`.
 #[must_use]
-pub fn leading_to(lab: Option<&str>, query: &[(String, String)]) -> String {
+pub fn query_for_lab(lab: Option<&str>, query: &[(String, String)]) -> String {
     let kept = query.iter().filter(|(key, _)| DISPLAY_PARAMS.contains(&key.as_str()));
     let mut parts: Vec<String> = lab.map(|lab| format!("lab={lab}")).into_iter().collect();
     // The values come from a URL and are not escaped here. Every valid one is alphanumeric.
@@ -284,9 +284,9 @@ pub fn check_speed(speed: f64) -> Result<f64, InputError> {
 mod tests {
     use super::*;
 
-    fn open(query: &[(&str, &str)], fragment: &str) -> Opening {
+    fn open(query: &[(&str, &str)], fragment: &str) -> StartupOptions {
         let query: Vec<_> = query.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
-        read(&query, fragment).with_link_read(|run| Run::lab_of(catalog(), run), read_link)
+        read(&query, fragment).resolve_link(|run| Run::lab_of(catalog(), run), read_link)
     }
 
     fn read_link(run: &Value) -> Result<Run, InputError> {
@@ -329,8 +329,8 @@ mod tests {
     fn navigation_preserves_display_params() {
         let query = [("lab", "raft-log"), ("seed", "7"), ("theme", "dark"), ("embed", "<x>")];
         let query = query.map(|(key, value)| (key.to_owned(), value.to_owned()));
-        assert_eq!(leading_to(Some("raft-election"), &query), "?lab=raft-election&theme=dark");
-        assert_eq!(leading_to(None, &query[..2]), "");
+        assert_eq!(query_for_lab(Some("raft-election"), &query), "?lab=raft-election&theme=dark");
+        assert_eq!(query_for_lab(None, &query[..2]), "");
     }
 
     #[test]

@@ -8,7 +8,7 @@ use crate::definition::{Lab, RunConfig, Setup};
 #[cfg(not(target_family = "wasm"))]
 use crate::erased::scopes::Scopes;
 #[cfg(not(target_family = "wasm"))]
-use crate::erased::sweeps::{self, Swept};
+use crate::erased::sweeps::{self, SweepOutcome};
 use crate::erased::{self, Core, Opened, read_op};
 use crate::error::InputError;
 use crate::info::LabInfo;
@@ -45,7 +45,7 @@ pub struct Entry {
     pub workload: Workload,
     /// Runs one seed under its fault plan.
     #[cfg(not(target_family = "wasm"))]
-    pub sweep_seed: fn(RunConfig<'_>, u64) -> Swept,
+    pub sweep_seed: fn(RunConfig<'_>, u64) -> SweepOutcome,
     /// The scopes for exhaustive search, if the lab supports it.
     #[cfg(not(target_family = "wasm"))]
     pub scopes: Option<Scopes>,

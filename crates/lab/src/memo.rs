@@ -9,9 +9,9 @@ const CAPACITY: usize = 4;
 
 /// A cache of the most recently computed results, with FIFO eviction.
 #[derive(Debug, Default)]
-pub struct Recent<K, V>(VecDeque<(K, V)>);
+pub struct Memo<K, V>(VecDeque<(K, V)>);
 
-impl<K: PartialEq, V> Recent<K, V> {
+impl<K: PartialEq, V> Memo<K, V> {
     /// Creates an empty cache.
     #[must_use]
     pub const fn new() -> Self {
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn computes_once_and_evicts_the_oldest() {
-        let mut recent = Recent::new();
+        let mut recent = Memo::new();
         let mut made = Vec::new();
         for key in [1, 2, 1, 3, 4, 1, 5, 2, 1] {
             assert_eq!(*recent.of(key, |key| key * 10), key * 10);

@@ -26,12 +26,12 @@ pub struct OpInfo {
     /// The arguments.
     pub args: &'static [ArgInfo],
     /// The nodes that accept it.
-    pub of: Asked,
+    pub of: OpTarget,
 }
 
 /// The nodes that accept an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Asked {
+pub enum OpTarget {
     /// Servers only.
     Servers,
     /// Servers, and also clients, which forward it to a server and retry.
@@ -68,7 +68,7 @@ pub enum ArgKind {
 /// Declares a server operation without arguments.
 #[must_use]
 pub const fn op(id: &'static str, title: &'static str, summary: &'static str) -> OpInfo {
-    OpInfo { id, title, summary, args: &[], of: Asked::Servers }
+    OpInfo { id, title, summary, args: &[], of: OpTarget::Servers }
 }
 
 /// Declares a node argument.
@@ -116,8 +116,8 @@ impl OpInfo {
 
     /// Lets clients accept the operation too.
     #[must_use]
-    pub const fn of_anybody(self) -> Self {
-        Self { of: Asked::Anybody, ..self }
+    pub const fn for_any_node(self) -> Self {
+        Self { of: OpTarget::Anybody, ..self }
     }
 
     /// Returns an example, in the form of a command's `op` field.

@@ -11,7 +11,7 @@ use sim::hash::mix;
 use view::lens::ring::{Circle, Membership, Token};
 
 use crate::hashing;
-use crate::memo::Recent;
+use crate::memo::Memo;
 
 /// The number of keys placed.
 pub const KEYS: usize = 10_000;
@@ -22,7 +22,7 @@ const BATCH_SCORES_MAX: usize = 2_000;
 
 /// A placement scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum PlacementScheme {
     /// Consistent hashing on a ring, including any virtual nodes that the user has moved.
     Ring,
     /// Rendezvous hashing, also known as highest random weight.
@@ -39,7 +39,7 @@ pub enum Way {
     Modulo,
 }
 
-impl Way {
+impl PlacementScheme {
     /// All schemes, in display order.
     pub const ALL: [Self; 7] =
         [Self::Ring, Self::Rendezvous, Self::Jump, Self::Bounded, Self::Maglev, Self::Ketama, Self::Modulo];
@@ -63,7 +63,7 @@ impl Way {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
     /// The scheme.
-    pub way: Way,
+    pub way: PlacementScheme,
     /// The highest ratio of a server's load to its weighted fair share after the change, in parts
     /// per million.
     pub max_ppm: u32,
@@ -117,7 +117,7 @@ impl Placements {
         Self { keys, sides: [before, after], rows: Vec::new(), owners, table: None }
     }
 
-    /// Returns the results so far, in the order of [`Way::ALL`].
+    /// Returns the results so far, in the order of [`PlacementScheme::ALL`].
     #[must_use]
     pub fn rows(&self) -> &[Row] {
         &self.rows
@@ -125,7 +125,7 @@ impl Placements {
 
     /// Does one batch of work. Returns `false` once there is none left.
     pub fn work(&mut self) -> bool {
-        let Some(&way) = Way::ALL.get(self.rows.len()) else {
+        let Some(&way) = PlacementScheme::ALL.get(self.rows.len()) else {
             self.keys = Vec::new();
             return false;
         };
@@ -136,7 +136,7 @@ impl Placements {
                 let done = self.owners[side].len();
                 // Only rendezvous hashing scores every server for every key.
                 let chunk = match way {
-                    Way::Rendezvous => {
+                    PlacementScheme::Rendezvous => {
                         (BATCH_SCORES_MAX / self.sides[side].servers.len().max(1)).clamp(20, BATCH_KEYS_MAX)
                     }
                     _ => BATCH_KEYS_MAX,
@@ -171,12 +171,12 @@ impl Placements {
         true
     }
 
-    fn row(&self, way: Way) -> Row {
+    fn row(&self, way: PlacementScheme) -> Row {
         let [before, after] = &self.owners;
         let name = |side: usize, owner: u32| self.sides[side].servers.get(owner as usize).map(|(name, _)| name);
         let same = |(&was, &is): (&u32, &u32)| match way {
             // Jump hash identifies buckets by number, not by name.
-            Way::Jump => was == is,
+            PlacementScheme::Jump => was == is,
             _ => name(0, was) == name(1, is),
         };
         let moved = before.iter().zip(after).filter(|pair| !same(*pair)).count() as u32;
@@ -203,8 +203,8 @@ impl Placements {
 type MovedToken = (Membership, usize, u32, u32);
 
 thread_local! {
-    static CIRCLES: RefCell<Recent<Membership, Arc<Circle>>> = const { RefCell::new(Recent::new()) };
-    static MOVED: RefCell<Recent<MovedToken, Option<Arc<Circle>>>> = const { RefCell::new(Recent::new()) };
+    static CIRCLES: RefCell<Memo<Membership, Arc<Circle>>> = const { RefCell::new(Memo::new()) };
+    static MOVED: RefCell<Memo<MovedToken, Option<Arc<Circle>>>> = const { RefCell::new(Memo::new()) };
 }
 
 /// Returns the consistent hashing ring of a membership.
@@ -239,25 +239,25 @@ fn hash_of(of: &Membership) -> HashKind {
     HashKind::ALL.into_iter().find(|kind| kind.name() == of.hash).unwrap_or(HashKind::Sha1)
 }
 
-fn table(way: Way, of: &Membership) -> Table {
+fn table(way: PlacementScheme, of: &Membership) -> Table {
     let (hash, nodes) = (hash_of(of), || of.servers.iter().map(|(name, weight)| Node::new(name, *weight)).collect());
     let weighted = of.servers.iter().any(|(_, weight)| *weight != 1);
     let spot = |&(place, index, token): &(usize, u32, u32)| {
         of.servers.get(place).map(|(name, _)| Spot { name: name.clone(), index, token })
     };
     match way {
-        Way::Ring => {
+        PlacementScheme::Ring => {
             let spots: Vec<Spot> = of.moved.iter().filter_map(spot).collect();
             Table::Keyed(Box::new(Ring::with_spots(nodes(), hash, of.vnodes, &spots)))
         }
         // With equal weights both forms agree, and the unweighted one needs no logarithms.
-        Way::Rendezvous if !weighted => Table::Keyed(Box::new(Rendezvous::new(nodes(), hash))),
-        Way::Rendezvous => Table::Keyed(Box::new(Rendezvous::weighted(nodes(), hash))),
-        Way::Jump => Table::Jump(of.servers.len() as u32),
-        Way::Bounded => Table::Bounded(Bounded::new(nodes(), hash, of.vnodes, Bounded::PERCENT)),
-        Way::Maglev => Table::Keyed(Box::new(Maglev::new(nodes(), hash))),
-        Way::Ketama => Table::Keyed(Box::new(Ketama::new(nodes()))),
-        Way::Modulo => Table::Keyed(Box::new(Modulo::new(nodes(), hash))),
+        PlacementScheme::Rendezvous if !weighted => Table::Keyed(Box::new(Rendezvous::new(nodes(), hash))),
+        PlacementScheme::Rendezvous => Table::Keyed(Box::new(Rendezvous::weighted(nodes(), hash))),
+        PlacementScheme::Jump => Table::Jump(of.servers.len() as u32),
+        PlacementScheme::Bounded => Table::Bounded(Bounded::new(nodes(), hash, of.vnodes, Bounded::PERCENT)),
+        PlacementScheme::Maglev => Table::Keyed(Box::new(Maglev::new(nodes(), hash))),
+        PlacementScheme::Ketama => Table::Keyed(Box::new(Ketama::new(nodes()))),
+        PlacementScheme::Modulo => Table::Keyed(Box::new(Modulo::new(nodes(), hash))),
     }
 }
 
@@ -285,13 +285,13 @@ mod tests {
         assert_eq!(ideal_moved, 909);
         for row in compare(&before, &after) {
             match row.way {
-                Way::Modulo => assert!((8_800..=9_300).contains(&row.moved), "{row:?}"),
-                Way::Bounded | Way::Maglev => {
+                PlacementScheme::Modulo => assert!((8_800..=9_300).contains(&row.moved), "{row:?}"),
+                PlacementScheme::Bounded | PlacementScheme::Maglev => {
                     assert!(row.moved >= ideal_moved / 2 && row.moved <= 4 * ideal_moved, "{row:?}")
                 }
                 _ => assert!(row.moved.abs_diff(ideal_moved) * 10 <= ideal_moved * 3, "{row:?}, due {ideal_moved}"),
             }
-            let most = if row.way == Way::Bounded { 1_251_000 } else { 1_450_000 };
+            let most = if row.way == PlacementScheme::Bounded { 1_251_000 } else { 1_450_000 };
             assert!((1_000_000..=most).contains(&row.max_ppm), "{row:?}");
         }
     }

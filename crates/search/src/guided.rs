@@ -48,7 +48,7 @@ pub struct Totals {
 
 /// A shrunk hit.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct ShrunkHit {
     /// The violation and the run that reproduces it.
     pub hit: Hit,
     /// The number of commands before shrinking.
@@ -98,7 +98,7 @@ pub struct Search {
     totals: Totals,
     /// A hit waiting to be shrunk, with its reactive plan if it has one.
     unshrunk: Option<(Hit, Option<Plan>, Strategy)>,
-    best: Option<Found>,
+    best: Option<ShrunkHit>,
     best_plan: Option<Plan>,
     /// The step count at which the search settles for a large hit.
     deadline: u64,
@@ -141,7 +141,7 @@ impl Search {
 
     /// Returns the smallest hit so far.
     #[must_use]
-    pub const fn best(&self) -> Option<&Found> {
+    pub const fn best(&self) -> Option<&ShrunkHit> {
         self.best.as_ref()
     }
 
@@ -321,7 +321,7 @@ impl Search {
         steps += more_steps;
         self.deadline = self.deadline.min(self.totals.steps + steps + PATIENCE_STEPS);
         if self.best().is_none_or(|best| hit.run.commands.len() < best.hit.run.commands.len()) {
-            self.best = Some(Found { hit, shrunk_from });
+            self.best = Some(ShrunkHit { hit, shrunk_from });
             self.best_plan = plan;
         }
         steps

@@ -21,7 +21,7 @@ pub mod statistics;
 #[cfg(not(target_family = "wasm"))]
 pub mod sweep;
 
-pub use guided::{Found, SMALL_HIT_COMMANDS, Search, Totals};
+pub use guided::{SMALL_HIT_COMMANDS, Search, ShrunkHit, Totals};
 pub use replay::{Hit, RunOutcome};
 pub use seeds::{planned, try_seed};
 #[cfg(not(target_family = "wasm"))]

@@ -7,7 +7,7 @@ use serde_json::Value;
 use sim::random::Stream;
 use sim::{Command, NodeId};
 
-use lab::ops::Asked;
+use lab::ops::OpTarget;
 use lab::params::{ParamInfo, Setting};
 use session::run::Run;
 
@@ -56,7 +56,7 @@ impl Space {
             let name = op.as_str().or_else(|| Some(op.as_object()?.keys().next()?.as_str())).unwrap_or_default();
             let index = requests.iter().position(|known| known.name == name).unwrap_or(requests.len());
             if index == requests.len() {
-                let is_client_op = run.entry.info.ops.iter().any(|op| op.id == name && op.of == Asked::Anybody);
+                let is_client_op = run.entry.info.ops.iter().any(|op| op.id == name && op.of == OpTarget::Anybody);
                 requests.push(RequestSamples { name: name.into(), is_client_op, ops: Vec::new(), nodes: Vec::new() });
             }
             let RequestSamples { ops, nodes, .. } = &mut requests[index];

@@ -61,7 +61,7 @@ pub fn encode(run: &Run) -> Result<String, InputError> {
 
 /// Like [`encode`], but without compression, for links that are needed immediately and never shown.
 /// This keeps the compressor out of the caller's chunk.
-pub fn encode_at_length(run: &Run) -> Result<String, InputError> {
+pub fn encode_uncompressed(run: &Run) -> Result<String, InputError> {
     encode_with(run, |bytes| URL_SAFE_NO_PAD.encode(stored_blocks(bytes)))
 }
 

@@ -9,7 +9,7 @@
 //! that requested the send, even if the send had to wait for the disk.
 
 use sim::{Command, LossReason, MessageId};
-use view::lens::space_time::{Stamp, Standing};
+use view::lens::space_time::{ProcessChange, Stamp};
 use view::narration::Weight;
 
 use lab::command::write_message_id;
@@ -37,7 +37,7 @@ pub struct Moment {
     /// The topic under which the step is counted when many are folded together.
     pub topic: Topic,
     /// The step's effect on whether the process is up.
-    pub standing: Standing,
+    pub standing: ProcessChange,
     /// The step's clock readings.
     pub stamp: Stamp,
     /// The message received, and the step that sent it.
@@ -94,10 +94,10 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
         _ => record.node().map(|node| node.0),
     };
     let standing = match &record.event {
-        PlainEvent::Boot(_) | PlainEvent::Command(Command::Restart(_)) if forgets => Standing::Anew,
-        PlainEvent::Boot(_) | PlainEvent::Command(Command::Restart(_)) => Standing::Up,
-        PlainEvent::Command(Command::Crash(_) | Command::RemoveNode(_)) => Standing::Down,
-        _ => Standing::Same,
+        PlainEvent::Boot(_) | PlainEvent::Command(Command::Restart(_)) if forgets => ProcessChange::Anew,
+        PlainEvent::Boot(_) | PlainEvent::Command(Command::Restart(_)) => ProcessChange::Up,
+        PlainEvent::Command(Command::Crash(_) | Command::RemoveNode(_)) => ProcessChange::Down,
+        _ => ProcessChange::Same,
     };
     let label = label(&record, names, info);
     let PlainRecord { step, time_us, wall_us, narration, .. } = record;

@@ -19,7 +19,7 @@ pub mod words;
 pub use condition::{Condition, Constraint};
 pub use error::TourError;
 pub use plan::{Plan, StepPlan};
-pub use player::{Player, Progress, Scene, Standing};
+pub use player::{Player, Progress, Scene, StepStatus};
 
 use serde_json::Value;
 use sim::Command;

@@ -17,7 +17,7 @@ use session::run::Run;
 
 /// The status of the current step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum StepStatus {
     /// The prediction is waiting for an answer.
     Asking,
     /// The step only shows text and waits for nothing.
@@ -187,22 +187,22 @@ impl Player {
 
     /// Inspects the session and returns the step's status. Call it right after showing a scene and
     /// whenever the run changes.
-    pub fn look(&mut self, session: &Session) -> Standing {
+    pub fn look(&mut self, session: &Session) -> StepStatus {
         if !self.is_on_step_run(session) {
-            return Standing::Away;
+            return StepStatus::Away;
         }
         let has_action = self.step().attempt.is_some();
         let since_us = match &self.edits {
-            ReaderEdits::Removed => return Standing::Away,
-            ReaderEdits::Added(..) if !has_action || self.tried => return Standing::Away,
+            ReaderEdits::Removed => return StepStatus::Away,
+            ReaderEdits::Added(..) if !has_action || self.tried => return StepStatus::Away,
             ReaderEdits::Added(at_us, _) => Some(*at_us),
-            ReaderEdits::Nothing if self.is_asking(session) => return Standing::Asking,
+            ReaderEdits::Nothing if self.is_asking(session) => return StepStatus::Asking,
             ReaderEdits::Nothing if has_action && !self.tried => None,
             ReaderEdits::Nothing => Some(self.stop().start_us),
         };
-        let Some(since_us) = since_us else { return Standing::Inviting };
+        let Some(since_us) = since_us else { return StepStatus::Inviting };
         if !self.step().waits() {
-            return if has_action { Standing::Reached } else { Standing::Reading };
+            return if has_action { StepStatus::Reached } else { StepStatus::Reading };
         }
         if !self.reached {
             self.reached = self.has_come_true(session, since_us);
@@ -216,9 +216,9 @@ impl Player {
             _ => None,
         };
         match bound_us {
-            _ if self.reached => Standing::Reached,
-            Some(within_us) if session.time_us() > since_us + within_us => Standing::Missed,
-            _ => Standing::Waiting,
+            _ if self.reached => StepStatus::Reached,
+            Some(within_us) if session.time_us() > since_us + within_us => StepStatus::Missed,
+            _ => StepStatus::Waiting,
         }
     }
 

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use lab::InputError;
 use serde_json::Value;
 use session::Loading;
-use tours::{Player, Scene, Standing, Tour, TourError, link};
+use tours::{Player, Scene, StepStatus, Tour, TourError, link};
 
 use super::{Ending, StepContent, Tours, ids};
 use crate::loader::{Resource, split_point};
@@ -153,7 +153,7 @@ impl Tours {
             return;
         }
         self.standing.set(standing);
-        if standing == Standing::Reached && !goes_on && playground.playing.get_untracked() {
+        if standing == StepStatus::Reached && !goes_on && playground.playing.get_untracked() {
             playground.pause();
         }
     }
@@ -166,7 +166,7 @@ impl Tours {
             }
         });
         self.update();
-        if self.standing.get_untracked() == Standing::Waiting
+        if self.standing.get_untracked() == StepStatus::Waiting
             && let Some(playground) = self.app.current_run()
             && !media::prefers_reduced_motion()
         {
@@ -177,7 +177,7 @@ impl Tours {
     /// Whether the step has a question and is waiting for the reader.
     fn has_open_question(self) -> bool {
         let asked = self.step.with_untracked(|step| step.as_ref().is_some_and(|step| step.prediction.is_some()));
-        asked && matches!(self.standing.get_untracked(), Standing::Asking | Standing::Inviting)
+        asked && matches!(self.standing.get_untracked(), StepStatus::Asking | StepStatus::Inviting)
     }
 
     /// Goes to the next step. In presentation mode, an open question is revealed first.
@@ -190,11 +190,11 @@ impl Tours {
 
     /// Does what the step asks of the reader. Returns false if it asks nothing.
     pub(super) fn reveal(self) -> bool {
-        let asks = self.standing.get_untracked() == Standing::Asking;
+        let asks = self.standing.get_untracked() == StepStatus::Asking;
         if asks {
             self.answer(None);
         }
-        let invites = self.standing.get_untracked() == Standing::Inviting;
+        let invites = self.standing.get_untracked() == StepStatus::Inviting;
         if invites {
             self.show(|player| player.attempt().into(), true);
         }
@@ -258,7 +258,7 @@ impl Tours {
     /// Handles a key press: slide keys in presentation mode, and otherwise the card's keys.
     fn handle_key(self, key: &str, presenting: bool) -> bool {
         match key {
-            "1" | "2" | "3" | "4" if self.standing.get_untracked() == Standing::Asking => {
+            "1" | "2" | "3" | "4" if self.standing.get_untracked() == StepStatus::Asking => {
                 self.choose_answer(usize::from(key.as_bytes()[0] - b'1'));
             }
             " " | "ArrowRight" if presenting => self.forward(),
@@ -278,7 +278,7 @@ impl Tours {
         });
         if place < count {
             self.answer(Some(place));
-            let invites = self.standing.get_untracked() == Standing::Inviting;
+            let invites = self.standing.get_untracked() == StepStatus::Inviting;
             focus::when_rendered(if invites { ids::ACTION } else { ids::NEXT });
         }
     }
@@ -291,11 +291,11 @@ impl Tours {
     /// The action that the step currently offers. Tracked.
     pub fn action(self) -> Option<StepAction> {
         match self.standing.get() {
-            Standing::Inviting => Some(StepAction::Attempt),
-            Standing::Waiting if !self.is_playing() => Some(StepAction::Watch),
-            Standing::Missed => Some(StepAction::Again),
-            Standing::Away => Some(StepAction::Return),
-            Standing::Asking | Standing::Reading | Standing::Waiting | Standing::Reached => None,
+            StepStatus::Inviting => Some(StepAction::Attempt),
+            StepStatus::Waiting if !self.is_playing() => Some(StepAction::Watch),
+            StepStatus::Missed => Some(StepAction::Again),
+            StepStatus::Away => Some(StepAction::Return),
+            StepStatus::Asking | StepStatus::Reading | StepStatus::Waiting | StepStatus::Reached => None,
         }
     }
 

@@ -6,7 +6,7 @@ mod scripting;
 
 use session::TourEntry;
 use tours::words::Paragraph;
-use tours::{Player, Prediction, Progress, Standing, link};
+use tours::{Player, Prediction, Progress, StepStatus, link};
 
 use super::state::AppState;
 use crate::loader::{LoadFailure, Resource};
@@ -44,7 +44,7 @@ pub struct Tours {
     /// The current step, while a tour is running.
     pub step: RwSignal<Option<StepContent>>,
     /// The status of the current step.
-    pub standing: RwSignal<Standing>,
+    pub standing: RwSignal<StepStatus>,
     /// The reader's prediction, the outcome, and the goals that are met.
     pub progress: RwSignal<Progress>,
     /// Set after the last step, until the user moves on.
@@ -89,7 +89,7 @@ impl Tours {
             player: StoredValue::new(None),
             text: StoredValue::new(String::new()),
             step: RwSignal::new(None),
-            standing: RwSignal::new(Standing::Reading),
+            standing: RwSignal::new(StepStatus::Reading),
             progress: RwSignal::new(Progress::default()),
             ending: RwSignal::new(None),
         };

@@ -3,7 +3,7 @@
 use lab::InputError;
 use leptos::prelude::*;
 use serde_json::{Value, json};
-use tours::{Player, Standing, Tour, link, words};
+use tours::{Player, StepStatus, Tour, link, words};
 
 use crate::loader::{LoadFailure, Resource};
 use crate::platform::api::{self, Settle, Topic, TourCall};
@@ -54,15 +54,15 @@ fn reject_on_failure(settle: &Settle) -> impl FnOnce(LoadFailure) + use<> {
     }
 }
 
-const fn name(standing: Standing) -> &'static str {
+const fn name(standing: StepStatus) -> &'static str {
     match standing {
-        Standing::Asking => "asking",
-        Standing::Reading => "reading",
-        Standing::Inviting => "inviting",
-        Standing::Waiting => "waiting",
-        Standing::Reached => "reached",
-        Standing::Missed => "missed",
-        Standing::Away => "away",
+        StepStatus::Asking => "asking",
+        StepStatus::Reading => "reading",
+        StepStatus::Inviting => "inviting",
+        StepStatus::Waiting => "waiting",
+        StepStatus::Reached => "reached",
+        StepStatus::Missed => "missed",
+        StepStatus::Away => "away",
     }
 }
 

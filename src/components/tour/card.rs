@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use tours::words::{Paragraph, Span};
-use tours::{Prediction, Progress, Standing};
+use tours::{Prediction, Progress, StepStatus};
 
 use crate::app::tour::{Ending, StepAction, StepContent, Tours, ids};
 use crate::components::icons::{Glyph, Icon};
@@ -63,13 +63,13 @@ fn card(tours: Tours) -> AnyView {
         None => None,
     };
     let status = move || match tours.standing.get() {
-        Standing::Away => "You have left the tour.",
-        Standing::Missed => "That did not happen in time.",
-        Standing::Reached => "Ready for the next step.",
-        Standing::Waiting if tours.is_playing() => "Running…",
-        Standing::Asking | Standing::Reading | Standing::Inviting | Standing::Waiting => "",
+        StepStatus::Away => "You have left the tour.",
+        StepStatus::Missed => "That did not happen in time.",
+        StepStatus::Reached => "Ready for the next step.",
+        StepStatus::Waiting if tours.is_playing() => "Running…",
+        StepStatus::Asking | StepStatus::Reading | StepStatus::Inviting | StepStatus::Waiting => "",
     };
-    let lit = move || matches!(tours.standing.get(), Standing::Reading | Standing::Reached);
+    let lit = move || matches!(tours.standing.get(), StepStatus::Reading | StepStatus::Reached);
     let next = move || if index() + 1 == count() { "Finish" } else { "Next" };
     view! {
         <section id=ids::CARD class="tour" aria-label="Tour">

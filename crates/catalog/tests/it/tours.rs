@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 use session::comparison::compare;
 use session::{Run, Session};
-use tours::{Player, Scene, Standing, Tour, link};
+use tours::{Player, Scene, StepStatus, Tour, link};
 use view::lens::comparison::{Clock, Worth};
 use view::lens::space_time::{Relation, SpaceTime, Window};
 
@@ -38,24 +38,24 @@ fn follow(player: &mut Player, index: usize) -> Session {
     let id = player.tour().id.clone();
     let mut session = show(player.enter(index));
     let mut standing = player.look(&session);
-    if standing == Standing::Asking {
+    if standing == StepStatus::Asking {
         player.answer(Some(0));
         standing = player.look(&session);
     }
-    if standing == Standing::Inviting {
+    if standing == StepStatus::Inviting {
         session = show(player.attempt());
         standing = player.look(&session);
     }
     let end_us = player.plan().stops[index].end_us;
     let mut moves = 0;
-    while standing == Standing::Waiting {
+    while standing == StepStatus::Waiting {
         let arrived = session.advance(end_us, 1);
         standing = player.look(&session);
-        assert!(!arrived || standing == Standing::Reached, "{id}, step {}: {standing:?} at its end", index + 1);
+        assert!(!arrived || standing == StepStatus::Reached, "{id}, step {}: {standing:?} at its end", index + 1);
         moves += 1;
         assert!(moves < 10_000, "{id}, step {}: no end", index + 1);
     }
-    assert!(matches!(standing, Standing::Reading | Standing::Reached), "{id}, step {}: {standing:?}", index + 1);
+    assert!(matches!(standing, StepStatus::Reading | StepStatus::Reached), "{id}, step {}: {standing:?}", index + 1);
     if let Some(prediction) = &player.step().prediction {
         let progress = player.progress();
         assert_eq!(
@@ -692,24 +692,24 @@ fn each_tour_asks_for_a_prediction() {
 fn what_is_asked_may_be_done_by_hand() {
     let mut player = player("cut-the-leader-off");
     let mut session = show(player.enter(3));
-    assert_eq!(player.look(&session), Standing::Asking);
+    assert_eq!(player.look(&session), StepStatus::Asking);
     player.answer(None);
-    assert_eq!(player.look(&session), Standing::Inviting);
+    assert_eq!(player.look(&session), StepStatus::Inviting);
     for other in ["n1", "n2", "n4", "n5"] {
         session.apply(&json!({"do": "cut", "from": "n3", "to": other})).unwrap();
-        assert_eq!(player.look(&session), Standing::Waiting);
+        assert_eq!(player.look(&session), StepStatus::Waiting);
     }
     session.seek(session.time_us() + 400_000);
-    assert_eq!(player.look(&session), Standing::Reached);
+    assert_eq!(player.look(&session), StepStatus::Reached);
     // A command counts as such.
     let mut player = self::player("two-leaders-one-term");
     let mut session = show(player.enter(2));
     // Whoever does it before answering has left the question open.
-    assert_eq!(player.look(&session), Standing::Asking);
+    assert_eq!(player.look(&session), StepStatus::Asking);
     session.apply(&json!({"do": "crash", "node": "n2"})).unwrap();
-    assert_eq!(player.look(&session), Standing::Waiting);
+    assert_eq!(player.look(&session), StepStatus::Waiting);
     session.apply(&json!({"do": "restart", "node": "n2"})).unwrap();
-    assert_eq!(player.look(&session), Standing::Reached);
+    assert_eq!(player.look(&session), StepStatus::Reached);
     // Whatever was done by hand, the next step is what it always is.
     let by_hand = show(player.enter(3)).digest();
     assert_eq!(by_hand, show(self::player("two-leaders-one-term").enter(3)).digest());
@@ -720,13 +720,13 @@ fn what_cannot_come_true_any_more_is_said() {
     let mut player = player("cut-the-leader-off");
     let mut session = show(player.enter(3));
     player.answer(None);
-    assert_eq!(player.look(&session), Standing::Inviting);
+    assert_eq!(player.look(&session), StepStatus::Inviting);
     for node in ["n1", "n2", "n3"] {
         session.apply(&json!({"do": "crash", "node": node})).unwrap();
     }
-    assert_eq!(player.look(&session), Standing::Waiting);
+    assert_eq!(player.look(&session), StepStatus::Waiting);
     session.seek(session.time_us() + 1_000_001);
-    assert_eq!(player.look(&session), Standing::Missed);
+    assert_eq!(player.look(&session), StepStatus::Missed);
     follow(&mut player, 3);
 }
 
@@ -735,29 +735,29 @@ fn a_reader_who_lets_go_is_noticed_and_may_return() {
     let mut player = player("cut-the-leader-off");
     let home = show(player.enter(2)).digest();
     let mut session = show(player.enter(2));
-    assert_eq!(player.look(&session), Standing::Waiting);
+    assert_eq!(player.look(&session), StepStatus::Waiting);
     session.seek(session.time_us() + 20_000);
-    assert_eq!(player.look(&session), Standing::Waiting, "to look ahead is not to let go");
+    assert_eq!(player.look(&session), StepStatus::Waiting, "to look ahead is not to let go");
     session.apply(&json!({"do": "crash", "node": "n1"})).unwrap();
-    assert_eq!(player.look(&session), Standing::Away);
+    assert_eq!(player.look(&session), StepStatus::Away);
     session.seek(session.time_us() + 500_000);
-    assert_eq!(player.look(&session), Standing::Away);
+    assert_eq!(player.look(&session), StepStatus::Away);
     assert!(session.undo());
-    assert_eq!(player.look(&session), Standing::Reached, "what was taken back was never done");
+    assert_eq!(player.look(&session), StepStatus::Reached, "what was taken back was never done");
     session.seek(10_000);
-    assert_eq!(player.look(&session), Standing::Away);
+    assert_eq!(player.look(&session), StepStatus::Away);
     let mut other = Run::of_lab(catalog::catalog(), "raft-election").unwrap();
     other.set_seed(9).unwrap();
     let mut other = open(&other);
     other.seek(300_000);
-    assert_eq!(player.look(&other), Standing::Away);
+    assert_eq!(player.look(&other), StepStatus::Away);
     let session = show(player.enter(2));
-    assert_eq!((player.look(&session), session.digest()), (Standing::Waiting, home));
+    assert_eq!((player.look(&session), session.digest()), (StepStatus::Waiting, home));
     // Of a tour's own command nothing may be taken back either.
     let mut session = show(player.enter(4));
-    assert_eq!(player.look(&session), Standing::Waiting);
+    assert_eq!(player.look(&session), StepStatus::Waiting);
     assert!(session.undo());
-    assert_eq!(player.look(&session), Standing::Away);
+    assert_eq!(player.look(&session), StepStatus::Away);
 }
 
 // ---------------------------------------------------------------------------------------------------------------------
@@ -992,28 +992,28 @@ fn a_prediction_that_the_run_refutes_is_refused() {
 fn a_question_may_stay_open_and_a_goal_may_be_reached_in_ones_own_way() {
     let mut player = Player::new(Tour::read(catalog::catalog(), ASKS).unwrap()).unwrap();
     let mut session = show(player.enter(0));
-    assert_eq!(player.look(&session), Standing::Asking);
+    assert_eq!(player.look(&session), StepStatus::Asking);
     player.answer(None);
-    assert_eq!(player.look(&session), Standing::Waiting);
+    assert_eq!(player.look(&session), StepStatus::Waiting);
     session.seek(player.plan().stops[0].end_us);
-    assert_eq!(player.look(&session), Standing::Reached);
+    assert_eq!(player.look(&session), StepStatus::Reached);
     assert_eq!((player.progress().said, player.progress().came_true), (None, Some(Some(1))));
     let mut session = show(player.enter(1));
-    assert_eq!(player.look(&session), Standing::Inviting);
+    assert_eq!(player.look(&session), StepStatus::Inviting);
     session.apply(&json!({"do": "request", "node": "n4", "op": "time-out"})).unwrap();
-    assert_eq!(player.look(&session), Standing::Waiting);
+    assert_eq!(player.look(&session), StepStatus::Waiting);
     assert_eq!(player.progress().met, [false]);
     session.seek(session.time_us() + 200_000);
-    assert_eq!(player.look(&session), Standing::Reached);
+    assert_eq!(player.look(&session), StepStatus::Reached);
     assert_eq!(player.progress().met, [true]);
     let mut player = self::player("cut-the-leader-off");
     let mut session = show(player.enter(3));
-    assert_eq!(player.look(&session), Standing::Asking);
+    assert_eq!(player.look(&session), StepStatus::Asking);
     // Crashed and not cut off, n3 does none of what was asked about.
     player.answer(Some(0));
     session.apply(&json!({"do": "crash", "node": "n3"})).unwrap();
     session.seek(session.time_us() + 400_000);
-    assert_eq!(player.look(&session), Standing::Reached);
+    assert_eq!(player.look(&session), StepStatus::Reached);
     assert_eq!((player.progress().said, player.progress().came_true), (Some(0), Some(None)));
 }
 

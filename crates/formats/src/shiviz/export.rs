@@ -6,7 +6,7 @@ use sim::{Map, NodeId};
 
 use lab::error::{InputError, OneLine};
 use session::moment::Moment;
-use view::lens::space_time::Standing;
+use view::lens::space_time::ProcessChange;
 
 /// The maximum number of events in a log. Every event's clock stays in memory, because a message
 /// may stay in flight for the whole run.
@@ -43,7 +43,7 @@ impl Export {
         let Some(index) = moment.process.map(|process| process as usize).filter(|&at| at < self.host_of.len()) else {
             return Ok(None);
         };
-        if moment.standing == Standing::Anew && !self.newest[self.host_of[index].index()].is_empty() {
+        if moment.standing == ProcessChange::Anew && !self.newest[self.host_of[index].index()].is_empty() {
             self.host_of[index] = NodeId(self.newest.len() as u32);
             self.newest.push(VectorClock::default());
             // Add enough primes to keep the name unique across any number of restarts.

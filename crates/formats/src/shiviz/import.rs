@@ -7,7 +7,7 @@ use algorithms::clocks::{Order, VectorClock};
 use regex_lite::Regex;
 use sim::NodeId;
 use sim::order::sorted_pairs;
-use view::lens::space_time::{Event, Message, SpaceTime, Stamp, Standing};
+use view::lens::space_time::{Event, Message, ProcessChange, SpaceTime, Stamp};
 use view::narration::Weight;
 
 use super::Hosts;
@@ -388,7 +388,7 @@ impl Imported {
                 text,
                 weight: Weight::Event,
                 topic: ("event", "events"),
-                standing: Standing::Same,
+                standing: ProcessChange::Same,
                 stamp: Stamp { vector: vector.collect(), ..Stamp::default() },
             }
         });

@@ -23,7 +23,7 @@ pub struct Sweep {
 
 /// The result of one seed.
 #[derive(Clone, Debug)]
-pub struct Swept {
+pub struct SweepOutcome {
     /// Steps executed.
     pub steps: u64,
     /// The first violation, with the commands and end point that reproduce it.
@@ -33,17 +33,17 @@ pub struct Swept {
 }
 
 /// Runs one seed under the fault plan generated from it.
-pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64) -> Swept {
+pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64) -> SweepOutcome {
     let Setup { config, cluster, oracle, names, fault_model, planned_ops, .. } = Setup::<L>::of(run);
     let requests = PlannedOps::draw(&planned_ops, seed, cluster.nodes);
     let SweepPlan { commands: mut plan, horizon_us } = fault_model.sweep_plan(seed, &Cluster::of(&names), requests);
     let result = run_seed(seed, config, cluster, oracle, &mut plan, horizon_us);
     let Some(finding) = result.finding else {
-        return Swept { steps: result.steps, hit: None, seen: result.seen };
+        return SweepOutcome { steps: result.steps, hit: None, seen: result.seen };
     };
     // Commands after the violation cannot have caused it.
     let commands: Vec<_> = plan.into_iter().filter(|stamped| stamped.at_us <= finding.time_us).collect();
     let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
     let commands = write_ops::<L>(&commands, &Names::from(names).with_added(ADDED_MAX));
-    Swept { steps: result.steps, hit: Some((finding.verdict.into(), commands, end)), seen: result.seen }
+    SweepOutcome { steps: result.steps, hit: Some((finding.verdict.into(), commands, end)), seen: result.seen }
 }

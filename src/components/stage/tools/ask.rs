@@ -1,7 +1,7 @@
 //! Asks something of a node, as a client would: the operations that a lab offers, with values to edit.
 
 use lab::command::{NamedCommand, NamedOp, OpArg};
-use lab::ops::{ArgInfo, ArgKind, Asked, OpInfo};
+use lab::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
 use leptos::prelude::*;
 
 use crate::playground::{Playground, use_playground};
@@ -36,7 +36,8 @@ fn choices(playground: Playground, of: Option<&str>) -> Vec<(&'static OpInfo, Ve
         playground.stage.with_untracked(|stage| stage.nodes.iter().map(|node| (node.id.clone(), node.small)).collect());
     let ops = playground.lab.get_untracked().ops.iter();
     let asked = ops.map(|op| {
-        let fits = |(id, small): &&(String, bool)| of.is_none_or(|of| of == id) && (op.of == Asked::Anybody || !*small);
+        let fits =
+            |(id, small): &&(String, bool)| of.is_none_or(|of| of == id) && (op.of == OpTarget::Anybody || !*small);
         let mut whom: Vec<_> = nodes.iter().filter(fits).cloned().collect();
         // A client retries and knows whom to ask, so it comes first.
         view::order::by_key(&mut whom, |(_, small)| !*small);
@@ -83,7 +84,7 @@ pub fn AskForm(of: Option<String>) -> impl IntoView {
     let playground = use_playground();
     let choices = choices(playground, of.as_deref());
     // Something that needs no election to be over, and changes something, is asked first.
-    let first = choices.iter().find(|(op, _)| op.of == Asked::Anybody).or(choices.first());
+    let first = choices.iter().find(|(op, _)| op.of == OpTarget::Anybody).or(choices.first());
     let chosen = field(first.map_or("", |(op, _)| op.id));
     let names: Vec<(String, String)> = choices.iter().map(|(op, _)| (op.id.to_owned(), op.title.to_owned())).collect();
     let choices = StoredValue::new(choices);

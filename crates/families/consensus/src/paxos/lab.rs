@@ -96,7 +96,7 @@ static INFO: LabInfo = LabInfo {
     ],
     ops: &[op("propose", "Propose", "A proposer tries to get this value chosen. An acceptor forwards it to p1.")
         .with(&[ops::number("Value", 7, (0, 999))])
-        .of_anybody()],
+        .for_any_node()],
     metrics: PaxosMetrics::IDS,
     speed: 0.015,
     showcase: Showcase {

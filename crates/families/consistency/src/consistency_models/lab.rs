@@ -71,9 +71,9 @@ pub(super) static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     ops: &[
-        op("write", "Write", "A client posts in its current thread; c1 starts a new one.").of_anybody(),
-        op("edit", "Edit", "A client edits its message in that thread.").of_anybody(),
-        op("read", "Read", "A client reads its current thread.").of_anybody(),
+        op("write", "Write", "A client posts in its current thread; c1 starts a new one.").for_any_node(),
+        op("edit", "Edit", "A client edits its message in that thread.").for_any_node(),
+        op("read", "Read", "A client reads its current thread.").for_any_node(),
     ],
     metrics: TalkMetrics::IDS,
     speed: 0.1,

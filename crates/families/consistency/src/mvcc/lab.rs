@@ -112,27 +112,31 @@ pub(super) static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     ops: &[
-        op("begin", "Begin", "A transaction begins, and stays open until it is committed or aborted.").of_anybody(),
-        op("read", "Read", "The open transaction reads a row; if none is open, one begins.").with(&[ROW]).of_anybody(),
-        op("count", "Count", "It counts the rows of a table: doctors on call, or orders.").with(&[TABLE]).of_anybody(),
+        op("begin", "Begin", "A transaction begins, and stays open until it is committed or aborted.").for_any_node(),
+        op("read", "Read", "The open transaction reads a row; if none is open, one begins.")
+            .with(&[ROW])
+            .for_any_node(),
+        op("count", "Count", "It counts the rows of a table: doctors on call, or orders.")
+            .with(&[TABLE])
+            .for_any_node(),
         op("write", "Write", "It writes a row. 0 stands for off call, or not there.")
             .with(&[ROW, ops::number("Value", 0, (-1_000_000, 1_000_000))])
-            .of_anybody(),
-        op("commit", "Commit", "The open transaction commits, or is refused.").of_anybody(),
-        op("abort", "Abort", "The open transaction is taken back.").of_anybody(),
+            .for_any_node(),
+        op("commit", "Commit", "The open transaction commits, or is refused.").for_any_node(),
+        op("abort", "Abort", "The open transaction is taken back.").for_any_node(),
         op("leave", "Leave if another stays", "A doctor goes off call if two are on call, or comes back.")
             .with(&[ROW])
-            .of_anybody(),
+            .for_any_node(),
         op("add", "Add one", "A transaction reads a row, and writes one more.")
             .with(&[text("Row", "likes", 12)])
-            .of_anybody(),
+            .for_any_node(),
         op("transfer", "Transfer", "A transaction moves money from savings to checking.")
             .with(&[ops::number("Amount", 10, (1, 1_000_000))])
-            .of_anybody(),
+            .for_any_node(),
         op("toggle", "Insert or delete", "A transaction inserts an order, or deletes it.")
             .with(&[text("Row", "order2", 12)])
-            .of_anybody(),
-        op("report", "Report", "A transaction looks at a table several times.").with(&[TABLE]).of_anybody(),
+            .for_any_node(),
+        op("report", "Report", "A transaction looks at a table several times.").with(&[TABLE]).for_any_node(),
     ],
     metrics: MvccMetrics::IDS,
     speed: 0.05,

@@ -94,8 +94,8 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("write", "Write", "A client sets x.")
             .with(&[ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))])
-            .of_anybody(),
-        op("read", "Read", "A client reads x.").of_anybody(),
+            .for_any_node(),
+        op("read", "Read", "A client reads x.").for_any_node(),
     ],
     metrics: ChainMetrics::IDS,
     speed: 0.05,

@@ -102,9 +102,9 @@ static INFO: LabInfo = LabInfo {
         params::DISTANCE,
     ],
     ops: &[
-        op("write", "Write", "A client sets a key.").with(&[KEY, ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))]).of_anybody(),
-        op("read", "Read", "A client reads a key.").with(&[KEY]).of_anybody(),
-        op("delete", "Delete", "A client deletes a key, which leaves a tombstone.").with(&[KEY]).of_anybody(),
+        op("write", "Write", "A client sets a key.").with(&[KEY, ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node(),
+        op("read", "Read", "A client reads a key.").with(&[KEY]).for_any_node(),
+        op("delete", "Delete", "A client deletes a key, which leaves a tombstone.").with(&[KEY]).for_any_node(),
     ],
     metrics: QuorumMetrics::IDS,
     speed: 0.05,

@@ -37,8 +37,8 @@ pub(crate) const ROLES: Roles = Roles {
     turning: "Failover",
 };
 
-pub(crate) const POST: OpInfo = op("post", "Post", "A client posts something.").of_anybody();
-pub(crate) const READ: OpInfo = op("read", "Read", "A client reads the feed.").of_anybody();
+pub(crate) const POST: OpInfo = op("post", "Post", "A client posts something.").for_any_node();
+pub(crate) const READ: OpInfo = op("read", "Read", "A client reads the feed.").for_any_node();
 
 /// The lab.
 static INFO: LabInfo = LabInfo {

@@ -69,7 +69,7 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("call", "Request", "A client makes calls that need a service, all at once.")
             .with(&[node("Service", "n3"), ops::number("Calls", 18, (1, 1_000))])
-            .of_anybody(),
+            .for_any_node(),
         SLOW,
         FAILS,
         WORKS,

@@ -64,7 +64,7 @@ static INFO: LabInfo = LabInfo {
     ],
     opens_with: &[("open-ms", "2000")],
     ops: &[
-        op("call", "Request", "A client wants something from a service.").with(&[node("Service", "n2")]).of_anybody(),
+        op("call", "Request", "A client wants something from a service.").with(&[node("Service", "n2")]).for_any_node(),
         FAILS,
         SLOW,
         WORKS,

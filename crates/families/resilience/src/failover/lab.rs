@@ -75,8 +75,8 @@ static INFO: LabInfo = LabInfo {
         DISTANCE.by_default(200),
     ],
     ops: &[
-        op("write", "Write", "A client writes something.").of_anybody(),
-        op("read", "Read", "A client reads something.").of_anybody(),
+        op("write", "Write", "A client writes something.").for_any_node(),
+        op("read", "Read", "A client reads something.").for_any_node(),
         FAILS,
         SLOW,
         WORKS,

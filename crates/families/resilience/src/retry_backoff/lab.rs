@@ -72,8 +72,8 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     ops: &[
-        op("call", "Request", "A client calls the service.").of_anybody(),
-        op("pay", "Pay", "A client makes a payment, which must not be made twice.").of_anybody(),
+        op("call", "Request", "A client calls the service.").for_any_node(),
+        op("pay", "Pay", "A client makes a payment, which must not be made twice.").for_any_node(),
         FAILS,
         SLOW,
         WORKS,

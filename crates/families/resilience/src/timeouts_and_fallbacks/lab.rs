@@ -90,7 +90,7 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(20, 30),
         DISTANCE,
     ],
-    ops: &[op("page", "Request a page", "A client asks n1 for a page.").of_anybody(), SLOW, FAILS, WORKS],
+    ops: &[op("page", "Request a page", "A client asks n1 for a page.").for_any_node(), SLOW, FAILS, WORKS],
     metrics: PagesMetrics::IDS,
     speed: 0.2,
     showcase: Showcase {

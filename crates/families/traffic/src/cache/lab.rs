@@ -91,8 +91,10 @@ static INFO: LabInfo = LabInfo {
     ],
     opens_with: &[("single-flight", "off")],
     ops: &[
-        op("read", "Read", "A client reads the value of a key.").with(&[ops::number("Key", 1, (1, 100))]).of_anybody(),
-        op("write", "Write", "A client writes a new value.").with(&[ops::number("Key", 1, (1, 100))]).of_anybody(),
+        op("read", "Read", "A client reads the value of a key.")
+            .with(&[ops::number("Key", 1, (1, 100))])
+            .for_any_node(),
+        op("write", "Write", "A client writes a new value.").with(&[ops::number("Key", 1, (1, 100))]).for_any_node(),
     ],
     metrics: CacheMetrics::IDS,
     speed: 0.15,

@@ -79,7 +79,7 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("call", "Request", "A client sends a request of a user.")
             .with(&[ops::number("User", 1, (1, USERS as i64))])
-            .of_anybody(),
+            .for_any_node(),
         op("release", "Next release", "n1 begins with the next version. The one that was new is the old one."),
     ],
     metrics: CanaryMetrics::IDS,

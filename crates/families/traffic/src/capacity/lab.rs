@@ -74,7 +74,7 @@ static INFO: LabInfo = LabInfo {
     opens_with: &[("latency-ms", "2..3")],
     ops: &[op("burst", "Burst", "A client sends so many requests at once.")
         .with(&[ops::number("Requests", 10, (1, 1_000))])
-        .of_anybody()],
+        .for_any_node()],
     metrics: CapacityMetrics::IDS,
     speed: 0.05,
     showcase: Showcase {

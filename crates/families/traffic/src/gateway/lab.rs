@@ -72,7 +72,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     ops: &[
-        op("request", "Request", "A client asks for a page.").of_anybody(),
+        op("request", "Request", "A client asks for a page.").for_any_node(),
         op("slow", "Slow down", "All parts of a service are slow."),
         op("works", "Recover", "A service works as before."),
     ],

@@ -73,7 +73,7 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("call", "Request", "A client sends a request for a user.")
             .with(&[ops::number("User", 1, (1, USERS as i64))])
-            .of_anybody(),
+            .for_any_node(),
         op("fails", "Fail", "A server answers every call with an error, at once."),
         op("slow", "Slow down", "A server needs so many times as long.").with(&[ops::number("Times", 4, (2, 100))]),
         op("works", "Recover", "A server works again."),

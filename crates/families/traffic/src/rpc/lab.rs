@@ -85,10 +85,10 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("add", "Add", "A client has n1 add two numbers.")
             .with(&[ops::number("a", 2, (0, 1_000_000)), ops::number("b", 3, (0, 1_000_000))])
-            .of_anybody(),
+            .for_any_node(),
         op("stream", "Stream", "A client gets so many items, one after the other.")
             .with(&[ops::number("Items", 40, (1, 1_000))])
-            .of_anybody(),
+            .for_any_node(),
         op("shut-down", "Shut down", "The server refuses new calls, ends those that it has begun, and stops."),
     ],
     metrics: RpcMetrics::IDS,

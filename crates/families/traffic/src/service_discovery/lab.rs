@@ -75,7 +75,7 @@ static INFO: LabInfo = LabInfo {
     opens_with: &[("latency-ms", "120..200")],
     ops: &[
         op("stop", "Stop gracefully", "An instance deregisters, serves a little longer, and ends."),
-        op("call", "Call", "A client calls one of the instances that are listed.").of_anybody(),
+        op("call", "Call", "A client calls one of the instances that are listed.").for_any_node(),
     ],
     metrics: DiscoveryMetrics::IDS,
     speed: 1.0,

@@ -78,9 +78,9 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("pay", "Pay", "A client pays with a fresh key, and retries for up to 30 seconds.")
             .with(&[ops::number("Dollars", 50, (1, 999))])
-            .of_anybody(),
+            .for_any_node(),
         op("reuse-key", "Reuse the key", "A client makes a new payment, $10 larger, with the key of its last one.")
-            .of_anybody(),
+            .for_any_node(),
     ],
     metrics: ChargeMetrics::IDS,
     speed: 0.12,

@@ -79,7 +79,7 @@ static INFO: LabInfo = LabInfo {
     ],
     ops: &[op("transfer", "Transfer", "A client locks both accounts and moves the money, if the payer has enough.")
         .with(&[text("from", "A", 1), text("to", "B", 1), ops::number("amount", 10, (1, 100))])
-        .of_anybody()],
+        .for_any_node()],
     metrics: BankMetrics::IDS,
     speed: 0.3,
     showcase: Showcase {

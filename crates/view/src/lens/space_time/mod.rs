@@ -42,14 +42,14 @@ pub struct Event {
     /// What it is counted as where many are folded, in the singular and the plural.
     pub topic: (&'static str, &'static str),
     /// What it means for the process.
-    pub standing: Standing,
+    pub standing: ProcessChange,
     /// What clocks say of it.
     pub stamp: Stamp,
 }
 
 /// Whether a process is there after an event.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Standing {
+pub enum ProcessChange {
     /// As before.
     #[default]
     Same,
@@ -244,9 +244,9 @@ impl SpaceTime {
         for (number, event) in (0u32..).zip(&self.events) {
             begins.push(causes.len() as u32);
             if let Some(line) = lines.get_mut(event.process as usize) {
-                causes.extend(line.last().copied().filter(|_| event.standing != Standing::Anew));
+                causes.extend(line.last().copied().filter(|_| event.standing != ProcessChange::Anew));
                 line.push(number);
-                turns[event.process as usize].extend((event.standing != Standing::Same).then_some(number));
+                turns[event.process as usize].extend((event.standing != ProcessChange::Same).then_some(number));
             }
             // Room for the sends; the count becomes the place of the next one.
             let room = received[number as usize];
@@ -410,7 +410,7 @@ pub(crate) mod tests {
             label: String::new(),
             weight,
             topic: ("event", "events"),
-            standing: Standing::Same,
+            standing: ProcessChange::Same,
             stamp: Stamp::default(),
         };
         let message = |from: u32, to: u32, sender: u32, receiver: u32, kind: &str| Message {

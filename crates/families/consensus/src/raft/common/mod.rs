@@ -125,10 +125,10 @@ pub const TIME_OUT: OpInfo = op(
 pub const TRANSFER: OpInfo =
     op("transfer", "Transfer leadership", "The leader hands over to another server.").with(&[node("To", "n2")]);
 pub const PUT: OpInfo =
-    op("put", "Write", "Sets a key.").with(&[KEY, ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))]).of_anybody();
-pub const GET: OpInfo = op("get", "Read", "Reads a key.").with(&[KEY]).of_anybody();
+    op("put", "Write", "Sets a key.").with(&[KEY, ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node();
+pub const GET: OpInfo = op("get", "Read", "Reads a key.").with(&[KEY]).for_any_node();
 pub const ADD: OpInfo =
-    op("add", "Add", "Adds to a key.").with(&[KEY, ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))]).of_anybody();
+    op("add", "Add", "Adds to a key.").with(&[KEY, ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node();
 pub const ADD_SERVER: OpInfo =
     op("add-server", "Add a server", "A machine joins the cluster.").with(&[node("Server", "n6")]);
 pub const REMOVE_SERVER: OpInfo =

@@ -96,8 +96,8 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("put", "Write", "Sets a key.")
             .with(&[key("k1", KEY_BYTES_MAX), ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))])
-            .of_anybody(),
-        op("get", "Read", "Reads a key.").with(&[key("k1", KEY_BYTES_MAX)]).of_anybody(),
+            .for_any_node(),
+        op("get", "Read", "Reads a key.").with(&[key("k1", KEY_BYTES_MAX)]).for_any_node(),
         op("add-server", "Add a server", "A server joins the ring.").with(&[node("Server", "n6")]),
         op("remove-server", "Remove a server", "A server leaves the ring.").with(&[node("Server", "n2")]),
         op("weight", "Change a weight", "A server gets more or fewer virtual nodes.")

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use lab::memo::Recent;
-use lab::placements::{KEYS, Placements, Row as SchemeRow, Way, ideal};
+use lab::memo::Memo;
+use lab::placements::{KEYS, PlacementScheme, Placements, Row as SchemeRow, ideal};
 use lab::prelude::*;
 use view::lens::ring::{Circle, Membership, grouped, percent};
 use view::pane::{Block, Column, Does, Item, Mark, Pattern, Row, Table};
@@ -96,7 +96,7 @@ fn tried(now: &Circle, ask: &PaneAsk) -> Option<Arc<Circle>> {
 }
 
 thread_local! {
-    static COMPARED: RefCell<Recent<[Membership; 2], Placements>> = const { RefCell::new(Recent::new()) };
+    static COMPARED: RefCell<Memo<[Membership; 2], Placements>> = const { RefCell::new(Memo::new()) };
 }
 
 /// The pane [`PLACEMENTS`]: what the last change does; before there is any, or where `compare` is `join`, what one more
@@ -137,7 +137,7 @@ pub(super) fn placements(look: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pa
         caption: String::new(),
         corner: "Scheme".to_owned(),
         columns: vec![Column::of_words("Moved"), Column::of_numbers("Most loaded")],
-        rows: Way::ALL.iter().enumerate().map(|(place, way)| row(*way, rows.get(place), least)).collect(),
+        rows: PlacementScheme::ALL.iter().enumerate().map(|(place, way)| row(*way, rows.get(place), least)).collect(),
     };
     let note = "“Most loaded” is relative to the fair share. Jump hashing can only add or remove its last bucket, so that is what is counted here. Jump and modulo ignore weights.";
     let blocks = [Block::text([what]), Block::Table(table), Block::text([Item::new(note).pattern(Pattern::Faint)])];
@@ -145,7 +145,7 @@ pub(super) fn placements(look: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pa
 }
 
 /// A way to place keys, and what comes of it; until that is counted, that it is.
-fn row(way: Way, outcome: Option<&SchemeRow>, least: u32) -> Row {
+fn row(way: PlacementScheme, outcome: Option<&SchemeRow>, least: u32) -> Row {
     let cells = outcome.map_or_else(
         || vec![vec![Item::new("counting…").mark(Some(Mark::Waits)).pattern(Pattern::Faint)]],
         |SchemeRow { max_ppm, moved, .. }| {

@@ -13,7 +13,7 @@ use view::Condition;
 use view::lens::ring::{Ask, Change, Circle, Key, Membership, NewOwners, Ring, Scheme, Server};
 
 use super::words;
-use lab::memo::Recent;
+use lab::memo::Memo;
 use lab::names::Names;
 
 /// Most keys that are shown.
@@ -149,7 +149,7 @@ pub(super) fn membership(config: &Config, members: &Members) -> Membership {
 
 thread_local! {
     /// Shares that were counted key by key.
-    static COUNTED: RefCell<Recent<(Scheme, Membership), Arc<Circle>>> = const { RefCell::new(Recent::new()) };
+    static COUNTED: RefCell<Memo<(Scheme, Membership), Arc<Circle>>> = const { RefCell::new(Memo::new()) };
 }
 
 /// The ring of some members; without arcs only the shares of all keys.

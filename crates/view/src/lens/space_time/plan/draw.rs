@@ -8,7 +8,7 @@ use super::ink::Class;
 use super::labels::{LABELLED, LETTER};
 use super::strokes::{arrow, capsule, cross, dot, fine_arrow, ring};
 use super::viewport::Viewport;
-use super::{Drawing, Label, Lit, Message, Scene, Standing, Way};
+use super::{Drawing, Label, Lit, Message, ProcessChange, Scene, Way};
 use crate::geometry::Spot;
 use crate::narration::Weight;
 
@@ -46,13 +46,13 @@ impl Scene<'_> {
             for &event in turns {
                 let place = viewport.place(self.moment(event)).max(begin).min(end);
                 match self.event(event).standing {
-                    Standing::Same => {}
-                    Standing::Down => {
+                    ProcessChange::Same => {}
+                    ProcessChange::Down => {
                         if let Some(from) = from.take() {
                             piece(from, place);
                         }
                     }
-                    Standing::Up | Standing::Anew => from = from.or(Some(place)),
+                    ProcessChange::Up | ProcessChange::Anew => from = from.or(Some(place)),
                 }
             }
             if let Some(from) = from {
@@ -163,11 +163,11 @@ impl Scene<'_> {
             };
         }
         match (event.standing, event.weight) {
-            (Standing::Down, _) => Class::Down,
-            (Standing::Up | Standing::Anew, _) => Class::Up,
-            (Standing::Same, Weight::Milestone) => Class::Major,
-            (Standing::Same, Weight::Event) => Class::Dot,
-            (Standing::Same, Weight::Routine) => Class::Routine,
+            (ProcessChange::Down, _) => Class::Down,
+            (ProcessChange::Up | ProcessChange::Anew, _) => Class::Up,
+            (ProcessChange::Same, Weight::Milestone) => Class::Major,
+            (ProcessChange::Same, Weight::Event) => Class::Dot,
+            (ProcessChange::Same, Weight::Routine) => Class::Routine,
         }
     }
 

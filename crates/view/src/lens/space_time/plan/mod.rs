@@ -16,7 +16,7 @@ mod viewport;
 
 use std::fmt::Write as _;
 
-use super::{Event, Folded, Index, Message, SpaceTime, Standing};
+use super::{Event, Folded, Index, Message, ProcessChange, SpaceTime};
 use crate::geometry::Spot;
 
 pub use badge::Badge;
