@@ -28,9 +28,8 @@ pub fn new(args: &[String]) -> Result<(), String> {
     let root = paths::root();
     let folder = write(&root.join("xtask/templates/lab"), &systems::home(), family, id)?;
     println!("wrote {}, and its line in the family's lib.rs", folder.strip_prefix(&root).unwrap_or(&folder).display());
-    println!("next, to record its runs, and whenever you have changed something:");
-    println!("  NETSPLIT_LAB={id} UPDATE_EXPECT=1 cargo test -p netsplit-catalog --test it fixtures");
-    println!("  cargo xtask test lab {id}");
+    println!("next, record its runs and test it: cargo xtask test lab {id} --update");
+    println!("docs/WRITING-A-LAB.md explains each file");
     Ok(())
 }
 
@@ -113,7 +112,10 @@ fn check_id(id: &str) -> Result<(), String> {
     if id.len() > ID_MAX {
         return Err(format!("`{id}` is too long: {ID_MAX} letters are the most"));
     }
-    let taken = ["lib", "main", "lab"].iter().chain(&KEYWORDS).any(|word| *word == id);
+    let taken = ["lib", "main", "lab", "sim", "check", "algorithms", "view", "testkit"]
+        .iter()
+        .chain(&KEYWORDS)
+        .any(|word| *word == id);
     if taken { Err(format!("`{id}` means something in Rust; take another word")) } else { Ok(()) }
 }
 

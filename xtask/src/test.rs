@@ -10,6 +10,7 @@ use std::thread;
 
 use crate::build::{self, BuildProfile};
 use crate::setup::{self, Needs, Tools, system};
+use native::Expectations;
 use report::Report;
 
 const SUITES: &str = "full, fast, sim, page, unsplit, trunk, recipes and lab ID";
@@ -34,7 +35,8 @@ pub fn command(args: &[String]) -> Result<bool, String> {
                 native::sweep_recipes(&mut report);
             }
         }
-        ["lab", id] => native::lab(&mut report, id)?,
+        ["lab", id] => native::lab(&mut report, id, Expectations::Check)?,
+        ["lab", id, "--update"] => native::lab(&mut report, id, Expectations::Update)?,
         ["lab"] => return Err("`test lab` takes the identifier of a lab".into()),
         ["page"] => {
             Tools::start(Needs::TESTS)?.wait()?;

@@ -81,8 +81,16 @@ pub fn sim(report: &mut Report) {
     report.suite("family tests", cargo::families(&[]), count_cargo);
 }
 
+/// What to do with a lab's recorded runs, scripts and README.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Expectations {
+    Check,
+    /// Record them anew before testing.
+    Update,
+}
+
 /// One lab's own tests, those of its family's shared code, and its part of the tests of all labs, with fewer seeds.
-pub fn lab(report: &mut Report, id: &str) -> Result<(), String> {
+pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<(), String> {
     let all = systems::all()?;
     let system = all.iter().find(|system| system.id == id).ok_or_else(|| {
         let known = all.iter().map(|system| system.id.as_str()).collect::<Vec<_>>().join(", ");
@@ -97,6 +105,12 @@ pub fn lab(report: &mut Report, id: &str) -> Result<(), String> {
     let others = all.iter().filter(|other| other.family() == system.family() && !id.ends_with(&other.id));
     for other in others {
         own.arg("--skip").arg(other.id.replace('-', "_") + "::");
+    }
+    if expectations == Expectations::Update {
+        let mut record = cargo::catalog(&["--", "fixtures::"]);
+        record.env("NETSPLIT_LAB", id).env("UPDATE_EXPECT", "1");
+        report.suite("record", Ok(record), count_cargo);
+        own.env("UPDATE_EXPECT", "1");
     }
     report.suite("family", Ok(own), count_cargo);
     let mut tests = cargo::catalog(&["--"]);

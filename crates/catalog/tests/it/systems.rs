@@ -141,7 +141,7 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
         let run = folder.join("bugs").join(format!("{variant}.json")).is_file();
         need(run, &format!("bugs/{variant}.json is its minimal run: `{explore}` finds one"));
     }
-    let record = format!("NETSPLIT_LAB={} UPDATE_EXPECT=1 cargo test -p netsplit-catalog --test it fixtures", info.id);
+    let record = format!("cargo xtask test lab {} --update", info.id);
     let parity = files(&folder.join("parity"), ".json").len() >= 4;
     need(parity, &format!("parity/ has four runs or more: `{record}` makes them"));
     let tours = !files(&folder.join("tours"), ".toml").is_empty();
