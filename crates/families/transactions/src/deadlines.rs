@@ -53,7 +53,7 @@ impl<K: Ord> Deadlines<K> {
                 Ok(bound_us) => {
                     let new = Deadline { since_us: at.time_us, bound_us, nodes, step };
                     let old = self.running.get(&key).copied().unwrap_or(new);
-                    running.insert(key, Deadline { bound_us: bound_us.max(old.bound_us), ..old });
+                    running.insert(key, Deadline { bound_us: bound_us.max(old.bound_us), nodes, ..old });
                 }
                 Err(why) => suspended = suspended.or(Some(why)),
             }

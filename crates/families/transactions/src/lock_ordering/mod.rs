@@ -40,11 +40,7 @@ type Tx = (u32, u64);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
-    #[param(
-        title = "Strategy",
-        default = Strategy::Ordered,
-        live
-    )]
+    #[param(title = "Strategy", default = Strategy::Ordered, live)]
     strategy: Strategy,
     /// Each has an account, and pays the next one.
     #[param(title = "Clients and accounts", default = 2, bounds = 2..=ACCOUNTS.len() as u64)]

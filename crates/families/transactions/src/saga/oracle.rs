@@ -60,6 +60,13 @@ pub(super) struct OrderHistory {
     ended: Option<At>,
 }
 
+impl OrderHistory {
+    /// Returns a service whose step is in effect, and stays so if the saga never ends.
+    fn service_in_effect(&self) -> Option<NodeId> {
+        (1..=STEPS).map(NodeId).rfind(|service| self.steps[service.index() - 1].work.in_effect())
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct SagaOracle {
     board: Board,
@@ -243,7 +250,7 @@ impl Observer<Node> for SagaOracle {
         let wait = |(&id, history): (&u64, &OrderHistory)| Wait {
             key: id,
             allowance: self.allowance(history, world),
-            nodes: [ORDERS, hub(world)],
+            nodes: [ORDERS, history.service_in_effect().unwrap_or(hub(world))],
             step: history.started.unwrap_or(at).step,
         };
         let waits: Vec<_> = open.map(wait).collect();

@@ -86,6 +86,13 @@ fn a_saga_resumes_whenever_the_orchestrator_or_the_broker_crashes() {
 }
 
 #[test]
+fn a_lost_saga_involves_the_service_whose_step_is_left_in_effect() {
+    let outage = [cmd::crash("n1").at_ms(100), cmd::restart("n1").at_ms(200)];
+    let session = saga("orchestrated", "").variant("no-log").commands(outage).session_at_ms(20_000);
+    assert_eq!(session.violation().unwrap().citations.involved, [ORDERS, NodeId(1)]);
+}
+
+#[test]
 fn a_step_that_arrives_after_its_compensation_is_blocked() {
     let order = Order { id: 1, fails_at: 0, hangs: false };
     let mut payment = Bench::<Node>::boot(NodeId(1), 4, Config::default()).0;
