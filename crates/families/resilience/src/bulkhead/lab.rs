@@ -175,8 +175,6 @@ impl Lab for BulkheadLab {
         if let Msg::Request { calls, .. } = *msg { Some(calls).filter(|&calls| calls > 1) } else { None }
     }
 
-    /// Of n1 how many workers are `busy` and how many calls are `waiting`, by what they are about; of a service how it
-    /// `is`; of a client its `last` outcome.
     fn detail(node: &Node, _: &Names) -> Value {
         match node {
             Node::Caller(caller) => {
@@ -210,7 +208,7 @@ impl Lab for BulkheadLab {
     }
 }
 
-/// n1's pools, for the stage.
+/// Draws the caller's pools.
 fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool> {
     let config = world.config();
     let true_us = |clock_us: u64| world.clock(CALLER).true_time_of(clock_us, 0);
@@ -220,7 +218,7 @@ fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool
         let running = pool.running().iter().filter_map(|job| {
             let pooled = caller.calls.get(&job.id)?;
             let since_us = true_us(pooled.started_us?);
-            // As long as it takes while the service stays as it is.
+            // An estimate that assumes that the service keeps its failure mode.
             let service = world.node(pooled.call.kind.service()).and_then(Node::service);
             let called_us = 50_000 + SERVICE_US + service.map_or(0, |service| service.extra_delay_us());
             let due_us = since_us + called_us.max(config.work_us(pooled.call.kind));
@@ -231,7 +229,7 @@ fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool
             .iter()
             .map(|job| Waiting { hue: kind_of(&job.id).and_then(hue_of), since_us: true_us(job.id.arrived_us) });
         stage::Pool {
-            // Where lines stand upright there is room for two letters.
+            // A vertical queue has room for only two letters.
             name: match config.kinds()[place] {
                 Kind::High => "H",
                 Kind::Medium => "M",

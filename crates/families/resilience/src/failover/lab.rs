@@ -103,7 +103,7 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// Where it opens, in µs: by then something has been written and copied.
+/// The lab opens at this time, after the first writes have been replicated.
 const OPENING_US: u64 = 1_300_000;
 
 /// How long a sweep injects faults.
@@ -163,12 +163,12 @@ impl Lab for FailoverLab {
                         && router.is_some_and(|router| {
                             router.hand_over.map(|hand_over| hand_over.to).or(next(router.head)) == Some(index)
                         });
-                    let so = match region.mode {
+                    let mode = match region.mode {
                         Service::Works => "",
                         Service::Fails => ", fails",
                         Service::Slow(_) => ", slow",
                     };
-                    node.remark = Some(format!("{} · {} writes{so}", PLACES[index], region.store.writes));
+                    node.remark = Some(format!("{} · {} writes{mode}", PLACES[index], region.store.writes));
                 }
                 Some(Node::Client(client)) => {
                     (node.role, node.label) =
@@ -196,8 +196,6 @@ impl Lab for FailoverLab {
         }
     }
 
-    /// Of n1 which region is the `primary`; of a region how it `is`, whether it `leads`, in which `epoch`, and how many
-    /// `writes` it has; of a client its `last` outcome.
     fn detail(node: &Node, names: &Names) -> Value {
         match node {
             Node::Router(router) => json!({"primary": names.of(REGIONS[router.head.primary])}),

@@ -95,7 +95,7 @@ pub(super) struct FailoverOracle {
     head: Head,
     hands_over: bool,
     reads: Map<CallId, OpenRead>,
-    /// Of writes that have not ended: the epoch in which a region made each, or 0 until one has.
+    /// The open writes, each with the epoch in which a region applied it, or 0 until then.
     writes: Map<CallId, u64>,
     losses: Losses,
     recovery: Recovery,

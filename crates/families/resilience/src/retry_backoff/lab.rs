@@ -95,7 +95,7 @@ static INFO: LabInfo = LabInfo {
 /// How long a sweep injects faults.
 const CHAOS_US: u64 = 8_000_000;
 
-/// All but those that double messages.
+/// No duplicates: a duplicated payment is made twice.
 const FAULTS: [FaultKind; 9] = [
     FaultKind::Crash,
     FaultKind::Cut,
@@ -129,7 +129,7 @@ impl Lab for RetryLab {
         let mut setup = Setup {
             fault_model: FaultModel::of(&FAULTS, CHAOS_US, 4_000_000),
             planned_ops: vec![MODE_CHANGES],
-            ..Setup::new(names.clone(), config, RetryOracle::new(names), places(servers, clients as usize))
+            ..Setup::new(names.clone(), config, RetryOracle::new(names), positions(servers, clients as usize))
         };
         setup.cluster.bell = true;
         setup
@@ -154,7 +154,7 @@ impl Lab for RetryLab {
                 Some(Node::Caller(caller)) => {
                     node.role = if is_client { "client" } else { "caller" }.into();
                     node.label = caller.last_outcome.map_or("", |last| last.name()).into();
-                    node.work.pools = vec![tries(world, id, caller)];
+                    node.work.pools = vec![call_pool(world, id, caller)];
                 }
                 Some(Node::Writer(writer)) => {
                     node.role = "client".into();
@@ -187,8 +187,6 @@ impl Lab for RetryLab {
         }
     }
 
-    /// Of the service how it `is` and the `version` of its row; of who calls it how many `calls` have not ended, and its
-    /// `last` outcome; of a client that updates the row whether it is `done`, and after how many `conflicts`.
     fn detail(node: &Node, _: &Names) -> Value {
         match node {
             Node::Server(server) => json!({"is": server.mode.name(), "version": server.version}),
@@ -216,11 +214,11 @@ impl Lab for RetryLab {
     }
 }
 
-/// From how many clients on they are drawn as a crowd.
+/// More clients than this are drawn as a crowd.
 const CROWD: u32 = 8;
 
 /// Clients on the left, the layers in a row behind them, the service last; or clients around what they call.
-fn places(servers: u32, clients: usize) -> Vec<layout::Point> {
+fn positions(servers: u32, clients: usize) -> Vec<layout::Point> {
     if clients > CROWD as usize || servers == 1 && clients > 4 {
         // The layers stand in the middle.
         let middle = |place| layout::Point { x: 320 + (servers as i32 - 1) * 55 - place * 110, y: 300 };
@@ -232,8 +230,8 @@ fn places(servers: u32, clients: usize) -> Vec<layout::Point> {
     (0..servers as i32).map(server).chain((0..clients as i32).map(client)).collect()
 }
 
-/// The calls of a caller: those whose try is under way, and those that wait to be tried again.
-fn tries(world: &World<Node>, node: NodeId, caller: &Caller) -> Pool {
+/// Draws a caller's calls: attempts in flight as running, and backoffs as waiting.
+fn call_pool(world: &World<Node>, node: NodeId, caller: &Caller) -> Pool {
     let mut pool = Pool::default();
     for timer in world.timers(node) {
         match timer.timer {

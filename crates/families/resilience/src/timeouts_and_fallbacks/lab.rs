@@ -105,7 +105,7 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// How long sweeps make faults, in µs, and how long everything works after that.
+/// How long a sweep injects faults, and how long it continues without them.
 const CHAOS_US: u64 = 8_000_000;
 const CALM_US: u64 = 14_000_000;
 
@@ -157,7 +157,7 @@ impl Lab for PagesLab {
                     let clock = world.clock(id);
                     let running = server.pages.iter().map(|(page, held)| {
                         let since_us = clock.true_time_of(page.arrived_us, 0);
-                        // What n1 waits for, where that is one service.
+                        // A page that waits for exactly one service takes its hue.
                         let mut waits = held.parts.iter().zip(SERVICES).filter(|(part, _)| part.is_called());
                         let only = waits.next().filter(|_| waits.next().is_none());
                         let hue = only.and_then(|(_, service)| hue(service.0.into()));
@@ -208,8 +208,6 @@ impl Lab for PagesLab {
         }
     }
 
-    /// Of n1 how many threads are `busy`, and the state of each `breaker`, by its service; of a service how it `is`, and how
-    /// many calls are `there`; of a client its `last` answer.
     fn detail(node: &Node, names: &Names) -> Value {
         match node {
             Node::Server(server) => {

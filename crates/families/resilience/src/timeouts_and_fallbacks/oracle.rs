@@ -48,22 +48,22 @@ const SLACK_US: u64 = 1_000;
 pub(super) const BUCKET_US: u64 = 500_000;
 const BUCKETS_MAX: usize = 40;
 
-/// A trace is shown for so long at least, and work that goes on after its page for so long at most, in µs.
+/// The minimum time that a trace is shown, and the maximum time that it follows work after its page was answered.
 const TRACE_US: u64 = 1_000_000;
 const LATE_US: u64 = 5_000_000;
 
-/// Something that lasts: a call of n1, or what a service does with it.
+/// A span of the trace: a call at the server, or a service's work on it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Stretch {
     pub service: NodeId,
     pub call: CallId,
     pub from_us: u64,
-    /// Of services: since when somebody is at it.
+    /// When the service's worker started the call.
     pub served_us: Option<u64>,
     pub until: Option<(u64, Outcome)>,
 }
 
-/// All that is done for a page, in µs of true time.
+/// The calls and the work for one page, in true time.
 #[derive(Clone, Debug)]
 pub(super) struct Trace {
     pub page: PageId,
@@ -238,7 +238,7 @@ impl PagesOracle {
         self.recovery.request_is_lost(&mut self.board);
     }
 
-    /// Follows a step of n1. Its notes count only as far as its state and its messages bear them out.
+    /// Follows a step of the server. A note counts only if its state and its messages confirm it.
     fn observe_server(&mut self, record: &Record<Node>, world: &World<Node>, server: &Server, clock_us: u64) {
         let (at, config) = (At::of(record), world.config());
         let mut answers = wire::sent_by(SERVER, record, world)
@@ -278,9 +278,9 @@ impl PagesOracle {
         self.buckets.back_mut().expect("there is one")
     }
 
-    /// Checks that no thread is still at a page or a call that is overdue, at this time of n1's clock.
+    /// Checks that no page or call is overdue. `clock_us` is the server's clock.
     fn check_deadlines(&mut self, at: At, clock_us: u64) {
-        // What has waited for a process to go on is done in the moment in which it does.
+        // Timers that expire during a pause fire when the server resumes.
         let is_late = |due_us: u64| clock_us > due_us.max(self.resumed_us) + SLACK_US;
         let late_ms = |due_us: u64| (clock_us - due_us).div_ceil(1_000);
         if let Some(&(due_us, page)) = self.due.iter().next()
@@ -337,7 +337,7 @@ impl PagesOracle {
 }
 
 impl Trace {
-    /// Whether it may make room for another one.
+    /// Returns whether the next trace may replace this one.
     fn is_over(&self, now_us: u64) -> bool {
         let works = self.work.iter().any(|stretch| stretch.until.is_none());
         let until_us = self.until.map(|(until_us, _)| until_us);
@@ -345,12 +345,12 @@ impl Trace {
     }
 }
 
-/// What goes on of a call.
+/// Returns a call's unfinished span.
 fn open(stretches: &mut [Stretch], service: NodeId, call: CallId) -> Option<&mut Stretch> {
     stretches.iter_mut().find(|it| (it.service, it.call) == (service, call) && it.until.is_none())
 }
 
-/// Whether a thread of n1 is blocked on this try of a call.
+/// Returns whether a thread is blocked on this attempt.
 fn waits_for(server: &Server, service: NodeId, CallId { page, attempt }: CallId) -> bool {
     let part = server.pages.get(&page).map(|page| &page.parts[service_index(service)]);
     matches!(part, Some(Part::Called { tries, in_flight: true, .. }) if *tries == attempt)
