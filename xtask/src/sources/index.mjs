@@ -167,7 +167,8 @@ export function indexOf(system) {
       const library = [...reached].slice(1).filter(([fn]) => (fn.inLibrary ? isSubstantial(fn) : role(fn) === "support" && mutates(fn) && !files[fn.file].path.endsWith("/bounded.rs"))).map(([fn, via]) => ({ fn: functions.indexOf(fn), via }));
       const onlyCallsWorkload = mutating.some(({ target }) => role(target) === "workload") && ![...reached.keys()].some((fn) => fn !== handler && fn !== matcher && isAlgorithm(fn));
       const ways = sites.map(({ fn, node }, site) => ({ site, via: !inside(node, dead) && reached.get(functions[fn]) }));
-      const workload = role(handler) === "workload" || onlyCallsWorkload || undefined;
+      // A boot that starts a workload also recovers the node's state.
+      const workload = role(handler) === "workload" || (onlyCallsWorkload && handler.name !== "boot") || undefined;
       return { lit, reaches: ways.filter(({ via }) => via), library, variants: arm && variantsOf(matcher, arm), workload };
     });
   }
