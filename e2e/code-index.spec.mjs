@@ -62,7 +62,7 @@ test("every event of every lab resolves to lines that lead to its notes", () => 
 test("the lines are those of that event at that kind of node", () => {
   for (const [lab, actor, handler, event, notes, has, lacks] of [
     ["raft-log", "Server", "on_message", "request-vote", [], /Msg::RequestVote .*fn on_request_vote/s, "Msg::PreVote"],
-    ["raft-log", "Server", "on_timer", "election", ["became-candidate"], /=> self.stand.*fn stand/s, "check_quorum"],
+    ["raft-log", "Server", "on_timer", "election", ["became-candidate"], /=> self.campaign.*fn campaign/s, "check_quorum"],
     ["raft-log", "Server", "on_request", "put", [], /Op::Kv.*fn on_direct_request/s, "Op::TimeOut"],
     ["raft-log", "Client", "on_message", "not-leader", [], /fn ask_again/, "Msg::ClientReply"],
     ["two-phase-commit", "Coordinator", "on_message", "vote-yes", [], /Msg::Vote .*fn count_yes/s, "yes: false"],

@@ -15,7 +15,7 @@ test("the source comes when the lens opens, and a rule of the story is one click
   await toggle(page).click();
   await expect(lens(page)).toContainText("it has a majority");
   await expect(lit(lens(page), "Msg::RequestVoteReply")).toBeInViewport();
-  await expect(lit(lens(page), "fn on_vote")).toBeVisible();
+  await expect(lit(lens(page), "fn on_request_vote_reply")).toBeVisible();
   await expect(lens(page), "the rule on the way to the note").toContainText("if elected(votes)");
   await expect(lit(lens(page), "Note::Proposed")).not.toBeInViewport();
   for (const [name, line] of [["proposed", "Note::Proposed"], ["became leader", "Note::BecameLeader"]]) {
