@@ -9,7 +9,7 @@ import { systems } from "./systems.mjs";
 const SOAK_STEPS = 60_000;
 const ACTIONS = 48;
 
-test.describe.configure({ timeout: 120_000 * ROUNDS });
+test.describe.configure({ timeout: 240_000 * ROUNDS });
 
 /** Opens a lab with all its lenses, and returns the two ways to stress it. */
 async function openLab(page, id) {

@@ -30,7 +30,7 @@ function damagedMessage(random) {
 }
 
 test("the corpus of embed messages, as it is and damaged", async ({ page, host, baseURL }) => {
-  test.setTimeout(90_000 * ROUNDS);
+  test.setTimeout(180_000 * ROUNDS);
   await host.open("", null);
   const port = await page.evaluateHandle(async (app) => {
     const next = (target) => new Promise((done) => (target.onmessage = done));

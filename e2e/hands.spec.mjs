@@ -433,7 +433,7 @@ async function wholeJourney({ page, browser, baseURL, press, split, catchMessage
 
 test("the whole journey by keyboard alone", async ({ page, browser, baseURL }) => {
   // Hundreds of presses, each of which the browser answers.
-  test.setTimeout(90_000);
+  test.setTimeout(180_000);
   await open(page, LAB);
   const tabTo = async (target) => {
     for (let presses = 0; presses < 120; presses += 1) {

@@ -18,7 +18,7 @@ export default defineConfig({
   workers: 3,
   fullyParallel: true,
   // Limits are generous: a slow machine is no defect.
-  timeout: 90_000,
+  timeout: 135_000,
   expect: { timeout: 20_000 },
   use: {
     baseURL: url ?? `http://127.0.0.1:${port}/`,

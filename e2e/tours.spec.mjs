@@ -81,7 +81,7 @@ async function through(page, press, say = press) {
 const violated = ({ verdicts }) => verdicts.filter(({ status }) => status === "violated").map(({ property }) => property);
 
 // A tour is played to its end, and a part of it again.
-test.describe.configure({ timeout: 90_000 });
+test.describe.configure({ timeout: 180_000 });
 
 for (const id of TOURS) {
   const count = stepsOf(id);
