@@ -7,9 +7,11 @@ use std::cmp::Reverse;
 
 use sim::{Command, NodeId, Set};
 use view::narration::{Sentence, Weight};
+use view::timeline::MarkKind;
 
 use crate::session::Session;
 use lab::Violation;
+use lab::command_text::Words;
 use lab::plain::{PlainEvent, PlainRecord};
 
 /// The maximum number of sentences, including the last one about the violating step.
@@ -59,9 +61,11 @@ impl Session {
     pub fn causes(&self, violation: &Violation) -> Vec<Sentence> {
         let Some(last) = self.look(violation.step) else { return Vec::new() };
         let mut ranked = ranked_past(self, violation, &last);
-        // The worst fault is always included, however many steps are cited.
+        // The worst fault is always included, however many steps are cited. A pause counts for more than its end.
         let faults = ranked.iter_mut().filter(|(_, record)| is_fault(record));
-        if let Some((rank, _)) = faults.max_by_key(|(_, record)| (base_rank(record, false, false), record.step)) {
+        if let Some((rank, _)) =
+            faults.max_by_key(|(_, record)| (!self.is_repair(record), base_rank(record, false, false), record.step))
+        {
             *rank = CITED + 1;
         }
         // Among equals, the latest step is closest to the violation.
@@ -76,6 +80,12 @@ impl Session {
         }
         view::order::by_key(&mut causes, |record| record.step);
         causes.into_iter().map(PlainRecord::into_sentence).collect()
+    }
+
+    /// Whether a step is a command that ends a fault.
+    fn is_repair(&self, record: &PlainRecord) -> bool {
+        let PlainEvent::Command(command) = &record.event else { return false };
+        Words::of(command, None, self.names(), self.run_as_opened().entry.info).kind == MarkKind::Repair
     }
 }
 
