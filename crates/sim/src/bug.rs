@@ -6,6 +6,7 @@
 /// a plain field access, so it also works in a `const fn`.
 ///
 /// ```
+/// # extern crate netsplit_sim as sim;
 /// # struct Bugs { minority_quorum: bool }
 /// # struct Config { acceptors: usize, bugs: Bugs }
 /// use sim::bug;

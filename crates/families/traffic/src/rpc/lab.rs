@@ -21,7 +21,7 @@ pub static PANES: Panes = Panes::of::<RpcLab>(&INFO);
 const CALLS: PaneInfo = PaneInfo { id: "calls", title: "Calls", heading: "The latest calls" };
 
 /// How many messages are lost, of those on links that no command has changed.
-pub(super) const LOSS: ParamInfo = live(params::number("loss-ppm", "Message loss", 100_000, (0, 1_000_000), "ppm"));
+const LOSS: ParamInfo = live(params::number(super::LOSS_KEY, "Message loss", 100_000, (0, 1_000_000), "ppm"));
 
 /// The lab.
 static INFO: LabInfo = LabInfo {

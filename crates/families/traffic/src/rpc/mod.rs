@@ -37,6 +37,9 @@ const RESTART_US: u64 = 2_000_000;
 /// Clients try so often.
 const TRIES: u32 = 4;
 
+/// The setting for message loss, which belongs to the links and so has no field in [`Config`].
+const LOSS_KEY: &str = "loss-ppm";
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {
     #[param(title = "Calls are executed", default = Mode::AtMostOnce)]
@@ -199,7 +202,7 @@ impl Protocol for Node {
     }
 
     fn set(config: &mut Config, link: &mut LinkProfile, key: ParamKey, value: (u64, u64)) {
-        if key == lab::LOSS.id() {
+        if key == ParamKey::of(LOSS_KEY) {
             link.loss_ppm = value.0 as u32;
         } else {
             config.set(key, value);

@@ -4,7 +4,8 @@ use sim::NodeId;
 use sim::testing::{Bench, Sent, Unsynced};
 
 use super::*;
-use crate::commitment::{BALANCE, Parts, Reason, Tx, lab::CommitLab};
+use crate::commitment::lab::CommitLab;
+use crate::commitment::{BALANCE, Parts, Reason, Tx};
 
 const N2: NodeId = NodeId(1);
 const N3: NodeId = NodeId(2);
