@@ -121,33 +121,39 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
     let keys = expected.as_object().into_iter().flat_map(|fields| fields.keys());
     need(
         keys.eq(["sweep", "settings", "bugs"].iter()),
-        "expect.json has `sweep`, `settings` and `bugs`, in this order",
+        "expect.json needs `sweep`, `settings` and `bugs`, in this order",
     );
     for key in ["seeds", "steps_min"] {
         let number = expected["sweep"][key].as_u64();
-        need(number.is_some_and(|number| number > 0), &format!("expect.json: `sweep.{key}` is a number above zero"));
+        need(
+            number.is_some_and(|number| number > 0),
+            &format!("expect.json: `sweep.{key}` must be a number above zero"),
+        );
     }
     let settings = expected["settings"].as_array().is_some_and(|settings| !settings.is_empty());
-    need(settings, "expect.json: `settings` has other settings for sweeps, such as \"nodes=5 latency-ms=0..0\"");
+    need(settings, "expect.json: `settings` needs other settings to sweep, such as \"nodes=5 latency-ms=0..0\"");
+    let record = format!("cargo xtask test lab {} --update", info.id);
     let session = Run::of_entry(entry).open().unwrap();
     let properties: Vec<&str> = session.verdicts().iter().map(|verdict| verdict.property).collect();
     for variant in info.variants.iter().filter(|variant| variant.kind == VariantKind::Bug).map(|variant| variant.id) {
         let bug = &expected["bugs"][variant];
         let told = bug["story"].as_str().is_some_and(|story| !story.is_empty());
-        need(told, &format!("expect.json: `bugs.{variant}.story` says what its run shows"));
+        need(told, &format!("expect.json: `bugs.{variant}.story` must say what its run shows"));
         let known = bug["property"].as_str().is_some_and(|property| properties.contains(&property));
-        need(known, &format!("expect.json: `bugs.{variant}.property` is the one that it violates"));
-        let explore = format!("netsplit explore {} --variant {variant} --guided", info.id);
+        need(known, &format!("expect.json: `bugs.{variant}.property` must be the id of one of {properties:?}"));
+        let explore = format!("netsplit explore {} --variant {variant} --guided --json", info.id);
         let run = folder.join("bugs").join(format!("{variant}.json")).is_file();
-        need(run, &format!("bugs/{variant}.json is its minimal run: `{explore}` finds one"));
+        need(
+            run,
+            &format!("bugs/{variant}.json is missing: save the output of `{explore}` there, then run `{record}`"),
+        );
     }
-    let record = format!("cargo xtask test lab {} --update", info.id);
     let parity = files(&folder.join("parity"), ".json").len() >= 4;
-    need(parity, &format!("parity/ has four runs or more: `{record}` makes them"));
+    need(parity, &format!("parity/ needs at least four runs: `{record}` records them if it is empty"));
     let tours = !files(&folder.join("tours"), ".toml").is_empty();
-    need(tours, "tours/ has a tour, 1-ID.toml: docs/TOURS.md says how to write one");
+    need(tours, "tours/ needs a tour, 1-ID.toml: docs/TOURS.md says how to write one");
     let tested = sources_with_shared(folder).iter().any(|text| text.contains("#[test]"));
-    need(tested, "its paper's claims are tests beside its source, or scripts that a test plays");
+    need(tested, "the lab has no tests: add a `#[test]` to tests.rs or lab/tests.rs");
     for kind in [
         LensKind::Checks,
         LensKind::Metrics,
@@ -157,14 +163,14 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
         LensKind::Code,
         LensKind::Story,
     ] {
-        need(info.lenses.contains(&kind), &format!("`lenses` offers {}", kind.id()));
+        need(info.lenses.contains(&kind), &format!("`lenses` must include {}", kind.id()));
     }
     let own = info.lenses.iter().any(|kind| matches!(kind, LensKind::Pane(_)) || asks_its_lab(*kind));
-    need(own, "`lenses` offers a pane of its own");
-    need(!info.opening_lenses.is_empty(), "`opening_lenses` says what is open at first");
-    need(!info.metrics.is_empty(), "`metrics` has numbers that a run reports");
-    need(!info.ops.is_empty(), "`ops` has something to ask of a node");
-    need(!info.summary.is_empty() && !info.prompt.0.is_empty(), "`summary` and `prompt` say what there is to see");
+    need(own, "`lenses` must include one of the lab's own panes");
+    need(!info.opening_lenses.is_empty(), "`opening_lenses` needs at least one lens");
+    need(!info.metrics.is_empty(), "`metrics` needs at least one metric");
+    need(!info.ops.is_empty(), "`ops` needs at least one operation");
+    need(!info.summary.is_empty() && !info.prompt.0.is_empty(), "`summary` and `prompt` must not be empty");
     lacks
 }
 
@@ -184,8 +190,7 @@ fn an_empty_folder_lacks_everything() {
     let entry = entry("raft-log");
     let nowhere = Path::new(env!("CARGO_TARGET_TMPDIR")).join("no-such-system");
     let lacking = lacks(entry, &nowhere).join("\n");
-    for part in
-        ["`sweep`", "sweep.seeds", "`settings` has", ".story`", ".property`", "bugs/", "parity/", "tours/", "tests"]
+    for part in ["`sweep`", "sweep.seeds", "`settings`", ".story`", ".property`", "bugs/", "parity/", "tours/", "tests"]
     {
         assert!(lacking.contains(part), "{part}: {lacking}");
     }

@@ -23,5 +23,10 @@ fn an_addition_reaches_every_replica() {
 #[test]
 fn violates_monotonic_when_the_last_message_wins() {
     let run = n1_adds_1000().variant("last-message-wins").run_until_ms(5_000);
-    assert_eq!(run.violated(), [MONOTONIC.name]);
+    assert_eq!(run.violated(), [MONOTONIC.id]);
+}
+
+#[test]
+fn recorded_runs_replay_and_buttons_are_valid() {
+    testkit::check_family(&[&ENTRY]);
 }
