@@ -49,12 +49,25 @@ pub fn remove(args: &[String]) -> Result<(), String> {
         }
         None => return Err("git does not say whether everything is committed, so nothing is removed".into()),
     }
-    let lib = system.family().join("src/lib.rs");
-    let lines = without_line(&read(&lib)?, &line(id))?;
-    fs::remove_dir_all(&system.folder).map_err(|error| format!("{}: {error}", system.folder.display()))?;
-    put(&lib, &lines)?;
+    delete(&system.folder, id)?;
     println!("removed {id}: its folder, and its line in the family's lib.rs");
     Ok(())
+}
+
+/// Generates a lab from the template, runs `action`, and removes the lab again.
+pub fn with_generated<T>(family: &str, id: &str, action: impl FnOnce() -> Result<T, String>) -> Result<T, String> {
+    let folder = write(&paths::root().join("xtask/templates/lab"), &systems::home(), family, id)?;
+    let result = action();
+    delete(&folder, id)?;
+    result
+}
+
+/// Deletes a lab's folder and its line.
+fn delete(folder: &Path, id: &str) -> Result<(), String> {
+    let lib = folder.with_file_name("lib.rs");
+    let lines = without_line(&read(&lib)?, &line(id))?;
+    fs::remove_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    put(&lib, &lines)
 }
 
 /// Writes a system's folder and its line. Either all of it is there afterwards, or nothing.

@@ -43,6 +43,7 @@ cargo xtask COMMAND
        unsplit               the same journeys, and parity, on a page without chunks; only when asked for
        trunk                 the smoke journeys on a page that Trunk builds; a part of `full` where Trunk is on the PATH
        recipes               the GNU parallel and Dask commands of docs/SWEEPS.md
+       template              a lab generated from the template
        lab ID                what one lab needs after a change: its own tests, and its part of the common ones
   build [--draft]            build the page into dist/ and hold its sizes to the budgets; --draft is for looking at it while at work
   bundle [LAB…] [-o FILE]    write netsplit.html, one file that opens from disk: all labs or these, and any .toml files named

@@ -13,7 +13,7 @@ use crate::setup::{self, Needs, Tools, system};
 use native::Expectations;
 use report::Report;
 
-const SUITES: &str = "full, fast, sim, page, unsplit, trunk, recipes and lab ID";
+const SUITES: &str = "full, fast, sim, page, unsplit, trunk, recipes, template and lab ID";
 
 /// Runs what was asked for. False if anything failed; the report has said so then, and its counts are the last line.
 pub fn command(args: &[String]) -> Result<bool, String> {
@@ -37,6 +37,7 @@ pub fn command(args: &[String]) -> Result<bool, String> {
         }
         ["lab", id] => native::lab(&mut report, id, Expectations::Check)?,
         ["lab", id, "--update"] => native::lab(&mut report, id, Expectations::Update)?,
+        ["template"] => native::template(&mut report)?,
         ["lab"] => return Err("`test lab` takes the identifier of a lab".into()),
         ["page"] => {
             Tools::start(Needs::TESTS)?.wait()?;
@@ -99,7 +100,8 @@ fn full(report: &mut Report) -> Result<(), String> {
     if setup::on_path(&["trunk"]).is_some() {
         page::trunk(report);
     }
-    Ok(())
+    // Last, because it changes the catalog for a moment.
+    native::template(report)
 }
 
 /// Starts to build the page, and returns a function that waits for the result.

@@ -118,3 +118,9 @@ pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<
     report.suite("lab", Ok(tests), count_cargo);
     Ok(())
 }
+
+/// Generates a lab and tests it, as the first commands of docs/WRITING-A-LAB.md do.
+pub fn template(report: &mut Report) -> Result<(), String> {
+    const ID: &str = "template-check";
+    crate::lab::with_generated("messaging", ID, || lab(report, ID, Expectations::Update))
+}
