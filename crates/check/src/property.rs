@@ -116,7 +116,7 @@ pub struct Evidence {
     pub step: u64,
     /// The time of that step, in µs.
     pub time_us: u64,
-    /// Why, as a sentence. [`Oracle::citations`] has its nodes and steps as data.
+    /// Why, as a sentence. [`Oracle::citations`](crate::Oracle::citations) has its nodes and steps as data.
     pub reason: String,
 }
 
