@@ -16,7 +16,7 @@ pub fn by_crate(wasm: &[u8]) -> BTreeMap<String, usize> {
         // A name may stand right behind its length, which can look like a letter.
         let Some(start) = word.windows(2).position(|pair| pair == b"_R") else { continue };
         let symbol = String::from_utf8_lossy(&word[start..]);
-        if let Some(name) = first_crate(&symbol).filter(|_| !is_of_rusts_trait(&symbol)) {
+        if let Some(name) = first_crate(&symbol).filter(|_| !is_of_rusts_trait(&symbol) && !is_closure_shim(&symbol)) {
             *counts.entry(name.to_owned()).or_default() += 1;
         }
     }
@@ -26,6 +26,11 @@ pub fn by_crate(wasm: &[u8]) -> BTreeMap<String, usize> {
 /// Whether a function is what a trait of Rust's own asks of a type.
 fn is_of_rusts_trait(symbol: &str) -> bool {
     ["_RNvX", "_RINvX"].iter().any(|start| symbol.starts_with(start)) && symbol.contains("_4core")
+}
+
+/// Whether a function is the shim that makes a closure a function pointer. Labs with equal buttons share one.
+fn is_closure_shim(symbol: &str) -> bool {
+    symbol.starts_with("_RNvYNC") && symbol.contains("_4core3ops8function6FnOnce")
 }
 
 /// The crate that a symbol's function is written in.
@@ -56,6 +61,9 @@ mod tests {
     /// Two enumerations with as many values are hashed alike.
     const HASH: &str = "_RINvXs1I_NtCs3vlnLcXxKEk_16netsplit_traffic14load_balancingNtB7_6HealthNtNtCsgXGp5Oqx2Ny_4core4hash4Hash4hash";
 
+    /// A button that heals all links, which labs of several families have.
+    const SHIM: &str = "_RNvYNCNvNtNtCs86GVtUEGsmv_18netsplit_consensus13raft_election3lab4INFOs_0INtNtNtCsgXGp5Oqx2Ny_4core3ops8function6FnOnceuE9call_onceBa_";
+
     #[test]
     fn a_symbol_says_which_crate_it_is_of() {
         assert_eq!(first_crate(OWN), Some("netsplit_consensus"));
@@ -71,6 +79,7 @@ mod tests {
         let file = |symbols: &[&str]| [b"\0asm\x01", symbols.join("\0").as_bytes(), b"\x02"].concat();
         assert!(misplaced(&file(&[GENERIC]), &families, None).is_empty());
         assert!(misplaced(&file(&[HASH]), &["traffic".to_owned()], None).is_empty());
+        assert!(misplaced(&file(&[SHIM]), &families, Some("engine")).is_empty());
         assert_eq!(misplaced(&file(&[GENERIC, OWN]), &families, None).len(), 1);
         assert!(misplaced(&file(&[OWN]), &families, Some("consensus")).is_empty());
         assert!(misplaced(&file(&[OWN]), &families, Some("raft_log_panes_on_raft_log_on_consensus")).is_empty());
