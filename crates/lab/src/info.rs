@@ -23,7 +23,7 @@ pub struct LabInfo {
     pub title: &'static str,
     /// Alternative kebab-case names, accepted wherever the id is.
     pub aliases: &'static [&'static str],
-    /// The id of the lab's family.
+    /// The title of the lab's family.
     pub family: &'static str,
     /// A one-sentence description.
     pub summary: &'static str,
@@ -74,7 +74,7 @@ pub struct Card {
     pub title: &'static str,
     /// Alternative names.
     pub aliases: &'static [&'static str],
-    /// The id of the lab's family.
+    /// The title of the lab's family.
     pub family: &'static str,
     /// A one-sentence description.
     pub summary: &'static str,

@@ -244,8 +244,8 @@ impl<P: Protocol> Record<P> {
         })
     }
 
-    /// The messages that left in this step, whether or not the network lost them at once. `world`
-    /// must be the world as this step left it.
+    /// The messages that left in this step, whether or not the network lost them at once, and the duplicates that it made.
+    /// `world` must be the world as this step left it.
     pub fn sent<'a>(&'a self, world: &'a World<P>) -> impl Iterator<Item = (MessageId, &'a P::Msg)> {
         self.outcomes.iter().filter_map(|outcome| match outcome {
             Outcome::Sent { id, slot, .. } => world.flight_in(*slot).map(|flight| (*id, flight.msg)),
