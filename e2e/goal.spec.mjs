@@ -113,7 +113,7 @@ test("what broke names its causes in order, marks who was part of it, and shows 
   await page.getByRole("button", { name: "Watch it break" }).click();
   const causes = page.getByRole("list", { name: "How it came about" }).getByRole("button");
   await expect(causes).toHaveText([/n1 starts an election for term 1/, /n1 crashes/, /n1 restarts/, /n1 votes for n5/]);
-  await expect(page.getByText("The vote is kept in memory only: a server that restarts votes again in the same term.", { exact: true })).toBeVisible();
+  await expect(page.getByRole("region", { name: "What broke" }).getByText("The vote is kept in memory only: a server that restarts votes again in the same term.", { exact: true })).toBeVisible();
   await expect(page.getByRole("button", { name: /^n1, .*part of what broke$/ })).toBeVisible();
   // n5 is named as well, but did nothing wrong.
   await expect(page.getByRole("button", { name: /part of what broke$/ })).toHaveCount(1);

@@ -42,12 +42,14 @@ fn import(text: &str) -> bool {
 
 /// Whether the history has operations in some format, for some model. A violation names one of its lines.
 fn history(text: &str) -> bool {
+    // A lone carriage return ends a line too.
+    let lines = text.replace("\r\n", "\n").replace('\r', "\n").lines().count();
     let mut accepted = false;
     for (_, format) in Format::ALL {
         for (_, object) in Object::ALL {
             if let Ok(report) = jepsen::check(text, format, object, &Value::Null, 10_000).inspect_err(one_line) {
                 assert_eq!(report.first_unexplained.is_some(), report.linearizable == Some(false));
-                assert!(report.first_unexplained.is_none_or(|line| (1..=text.lines().count()).contains(&line)));
+                assert!(report.first_unexplained.is_none_or(|line| (1..=lines).contains(&line)));
                 accepted |= report.operations > 0;
             }
         }
