@@ -25,7 +25,7 @@ impl Kind {
     }
 }
 
-/// How a property stands.
+/// The status of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
     /// An `Always` that has not been broken.
@@ -54,7 +54,7 @@ impl Status {
     }
 }
 
-/// What a property is, apart from any run.
+/// The definition of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Property {
     /// Stable kebab-case identifier, such as `election-safety`.
@@ -68,19 +68,19 @@ pub struct Property {
 }
 
 impl Property {
-    /// What holds at every step.
+    /// Defines a safety property, which holds at every step.
     #[must_use]
     pub const fn always(id: &'static str, name: &'static str, claim: &'static str) -> Self {
         Self { id, name, claim, kind: Kind::Always }
     }
 
-    /// What comes true in time.
+    /// Defines a liveness property, which comes true before a deadline.
     #[must_use]
     pub const fn eventually(id: &'static str, name: &'static str, claim: &'static str) -> Self {
         Self { id, name, claim, kind: Kind::Eventually }
     }
 
-    /// What is seen at least once.
+    /// Defines a situation that a run should reach at least once.
     #[must_use]
     pub const fn sometimes(id: &'static str, name: &'static str, claim: &'static str) -> Self {
         Self { id, name, claim, kind: Kind::Sometimes }
@@ -120,16 +120,16 @@ pub struct Evidence {
     pub reason: String,
 }
 
-/// How one property stands in one run.
+/// The result of checking one property in one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
     /// Which property.
     pub property: Property,
-    /// How it stands.
+    /// Its status.
     pub status: Status,
     /// The step, time and reason of a violation, or of the first time it was met.
     pub evidence: Option<Evidence>,
-    /// What the verdict rests on, for people: "2 terms checked". May be empty.
+    /// The basis of the verdict, for display: "2 terms checked". May be empty.
     pub basis: String,
 }
 

@@ -20,7 +20,7 @@ pub enum FencedMsg {
     StaleToken(u64),
 }
 
-/// What a [`FencedStore`] did with a write.
+/// The outcome of a write at a [`FencedStore`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 pub enum FencedNote {
     /// It applied the write of this node, with this token.
