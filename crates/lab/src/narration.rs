@@ -20,13 +20,13 @@ pub const OTHER: Topic = ("other step", "other steps");
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[must_use]
 pub struct Narration {
-    /// What happened and why.
+    /// The subject, action and reason.
     pub statement: Statement,
     /// How much it matters.
     pub weight: Weight,
     /// A word or two beside the step's dot in the space-time diagram; by default the name of the message or timer.
     pub label: Option<String>,
-    /// What the step counts as in a summary such as "9 heartbeats, 1 disk sync".
+    /// The step's category in a summary such as "9 heartbeats, 1 disk sync".
     pub topic: Topic,
     /// The algorithm's clocks at this step, if it keeps any.
     pub stamp: Option<Stamp>,

@@ -12,7 +12,7 @@ pub struct Statement {
     pub subject: Option<String>,
     /// The subject's possessive ending, if it has one: the `'s` of `n1's timer runs out`.
     pub possessive: Option<&'static str>,
-    /// What the subject does: `votes for n5`.
+    /// The verb phrase: `votes for n5`.
     pub action: String,
     /// The action for several subjects: `vote for n5`. Without it a group reads `Each of n1 and n2 votes for n5`.
     pub plural: Option<String>,
@@ -54,7 +54,7 @@ impl Statement {
     }
 }
 
-/// What a sentence reports.
+/// The kind of a sentence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SentenceKind {
     /// A step of the run.

@@ -60,7 +60,7 @@ pub(super) struct Slot {
     pub conflict: Option<Decree>,
 }
 
-/// Who takes a value as decided.
+/// The source of a decision: a majority of acceptors, or a learner.
 #[derive(Clone, Copy)]
 enum Decider<'a> {
     Majority(&'a Set<NodeId>),

@@ -1,4 +1,4 @@
-//! What the papers say of setting clocks, as runs.
+//! Tests of the papers' claims about clock synchronization.
 
 use std::cell::RefCell;
 
