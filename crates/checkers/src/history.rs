@@ -42,6 +42,24 @@ pub struct Op {
     pub outcome: Outcome,
     /// Whether it was invoked after all faults had healed and the system had time to converge.
     pub is_final: bool,
+    /// The meaning of its events' `line`.
+    pub locator: Locator,
+}
+
+/// The way in which a witness refers to an event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Locator {
+    /// By its line in a file.
+    Line,
+    /// By its step in a simulation.
+    Step,
+}
+
+impl Locator {
+    /// Returns "line 8" or "step 8".
+    pub(crate) fn at(self, number: usize) -> String {
+        format!("{} {number}", if self == Self::Line { "line" } else { "step" })
+    }
 }
 
 impl Op {
@@ -61,7 +79,10 @@ impl Op {
     #[must_use]
     pub fn name(&self) -> String {
         let adjective = if self.is_final { "final " } else { "" };
-        format!("the {adjective}{} on line {} (process {})", self.f, self.line(), self.process)
+        match self.locator {
+            Locator::Line => format!("the {adjective}{} on line {} (process {})", self.f, self.line(), self.process),
+            Locator::Step => format!("{}'s {adjective}{} in step {}", self.process, self.f, self.line()),
+        }
     }
 }
 

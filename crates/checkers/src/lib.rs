@@ -16,4 +16,4 @@ mod testing;
 pub mod txn;
 
 pub use analysis::{Analysis, Anomaly};
-pub use history::{Event, Malformed, Op, Outcome, quote};
+pub use history::{Event, Locator, Malformed, Op, Outcome, quote};

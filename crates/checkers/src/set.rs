@@ -62,7 +62,7 @@ fn report_unexpected(read: &Op, member: &Value, add: Option<&Op>, analysis: &mut
         let why = match add {
             None => "nobody added".to_owned(),
             Some(add) if add.outcome == Outcome::Failed => format!("comes from {}, and that failed", add.name()),
-            Some(add) => format!("was not added until line {}", add.call.line),
+            Some(add) => format!("was not added until {}", add.locator.at(add.call.line)),
         };
         format!("{} returned {}, which {why}", read.name(), quote(member))
     });

@@ -15,7 +15,15 @@ pub fn history(text: &'static str) -> Vec<Op> {
         let event = |offset| Event { order: 2 * line as u32 + offset, line, value: value.clone() };
         if matches!(kind, "invoke" | "final" | "done") {
             let (process, is_final) = (process.to_owned(), kind == "final");
-            ops.push(Op { process, f, call: event(0), end: None, outcome: Outcome::Unknown, is_final });
+            ops.push(Op {
+                process,
+                f,
+                call: event(0),
+                end: None,
+                outcome: Outcome::Unknown,
+                is_final,
+                locator: crate::Locator::Line,
+            });
         }
         let outcome = match kind {
             "ok" | "done" => Outcome::Ok,

@@ -1,11 +1,10 @@
 //! A client: it has one request open at a time, and reports each to the history.
 
 use sim::Fx;
+use workloads::{Completion, Generator, Request};
 
-use crate::generator::{Generator, Request};
-use crate::node::{Completion, Invocation, Node, Note, Timer};
+use crate::node::{Invocation, Node, Note, Timer};
 use crate::protocol::Message;
-use crate::replies;
 
 /// The most requests of one client's final phase, in case a log never ends.
 const FINAL_REQUESTS_MAX: u32 = 100;
@@ -38,7 +37,7 @@ pub(crate) struct Client {
 
 impl Client {
     pub fn new(index: u32) -> Self {
-        Self { index, state: State::Idle, generator: Generator::new(index), msg_id: 0, open: None }
+        Self { index, state: State::Idle, generator: Generator::new(index, 0), msg_id: 0, open: None }
     }
 
     pub fn start(&mut self, fx: &mut Fx<'_, Node>) {
@@ -57,15 +56,15 @@ impl Client {
 
     pub fn read_finally(&mut self, fx: &mut Fx<'_, Node>) {
         self.state = State::Final { requests: 1 };
-        let request = self.generator.final_request(fx.config());
+        let request = self.generator.final_request(&fx.config().mix(), 0);
         self.send(request, fx);
     }
 
     pub fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match (timer, self.state) {
             (Timer::NextRequest, State::Loading { .. }) => {
-                let test = fx.config();
-                let request = self.generator.next(test, &mut |low, high| fx.draw(DRAW_REQUEST, low, high));
+                let request =
+                    self.generator.next(&fx.config().mix(), &mut |low, high| fx.draw(DRAW_REQUEST, low, high));
                 self.send(request, fx);
             }
             (Timer::NextRequest, _) => {}
@@ -76,7 +75,7 @@ impl Client {
     pub fn on_message(&mut self, message: &Message, fx: &mut Fx<'_, Node>) {
         // A reply to an earlier request came after its timeout, or twice.
         let Some(request) = self.open.as_ref().filter(|_| message.body["in_reply_to"] == self.msg_id) else { return };
-        let completion = replies::interpret(fx.config().workload, request, &message.body);
+        let completion = workloads::interpret(fx.config().workload, request, &message.body);
         if let Completion::Ok(result) = &completion {
             self.generator.on_result(request, result);
         }
@@ -86,12 +85,9 @@ impl Client {
 
     fn send(&mut self, request: Request, fx: &mut Fx<'_, Node>) {
         self.msg_id += 1;
-        let mut body = request.fields.clone();
-        body["type"] = request.f.into();
-        body["msg_id"] = self.msg_id.into();
         let is_final = matches!(self.state, State::Final { .. });
         fx.note(Note::Invoked(Invocation { f: request.f, value: request.value.clone(), is_final }));
-        fx.send(fx.config().server_of(self.index), Message::new(fx.me(), body));
+        fx.send(fx.config().server_of(self.index), Message::new(fx.me(), request.body(self.msg_id)));
         fx.set_timer(Timer::Timeout, fx.config().timeout_us());
         self.open = Some(request);
     }

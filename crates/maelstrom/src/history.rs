@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use checkers::{Event, Op, Outcome};
+use checkers::{Event, Locator, Op, Outcome};
 use serde_json::{Value, json};
+use workloads::Completion;
+use workloads::errors::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
 
-use crate::node::{Completion, Invocation};
-use crate::protocol::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, is_definite};
+use crate::node::Invocation;
 use crate::settings::{Role, Test};
 
 /// The load stops at this size, which leaves room for the final reads within the limits of `check-history`.
@@ -66,6 +67,7 @@ impl History {
             end: None,
             outcome: Outcome::Unknown,
             is_final,
+            locator: Locator::Line,
         });
     }
 
@@ -86,12 +88,11 @@ impl History {
                 (&call.value, None, Some(format!("no reply within {} ms", test.timeout_us() / 1_000)))
             }
         };
-        let is_query = matches!(f, "read" | "poll" | "list_committed_offsets");
-        let stats = self.stats.entry(f).or_default();
-        let (kind, outcome, count) = match error {
-            None => ("ok", Outcome::Ok, &mut stats.ok),
-            Some(_) if is_query || code.is_some_and(is_definite) => ("fail", Outcome::Failed, &mut stats.fail),
-            Some(_) => ("info", Outcome::Unknown, &mut stats.info),
+        let (stats, outcome) = (self.stats.entry(f).or_default(), completion.outcome(f));
+        let (kind, count) = match outcome {
+            Outcome::Ok => ("ok", &mut stats.ok),
+            Outcome::Failed => ("fail", &mut stats.fail),
+            Outcome::Unknown => ("info", &mut stats.info),
         };
         *count += 1;
         stats.mismatched += u64::from(f == "cas" && matches!(code, Some(KEY_DOES_NOT_EXIST | PRECONDITION_FAILED)));

@@ -6,24 +6,21 @@
 #![deny(missing_docs)]
 
 mod client;
-mod generator;
 mod history;
+mod keys;
 mod nemesis;
 mod node;
 mod protocol;
 mod recorder;
-mod replies;
 mod runner;
-mod service;
 mod settings;
 #[cfg(test)]
 mod tests;
-mod topology;
 mod verdict;
 
 pub use history::{FunctionStats, History};
 pub use recorder::Traffic;
-pub use runner::{Abort, Host, Output, Phase, Recording, run};
-pub use settings::{Test, Workload};
-pub use topology::Topology;
+pub use runner::{Abort, Host, LoggedMessage, Output, Phase, Recording, run};
+pub use settings::Test;
 pub use verdict::{Report, analyze};
+pub use workloads::{Topology, Workload};

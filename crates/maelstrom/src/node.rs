@@ -2,11 +2,14 @@
 
 use serde_json::Value;
 use sim::{Disk, Fx, Named, NodeId, ParamKey, Params, Protocol, RequestId};
+use workloads::{Completion, SERVICES, Service};
 
 use crate::client::Client;
 use crate::protocol::Message;
-use crate::service::Service;
-use crate::settings::{Role, SERVICES, Test};
+use crate::settings::{Role, Test};
+
+/// RNG stream ids.
+const DRAW_STALENESS: u32 = 1;
 
 #[derive(Clone, Debug, Hash)]
 pub(crate) enum Node {
@@ -50,17 +53,6 @@ pub(crate) struct Invocation {
     pub is_final: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Completion {
-    /// The operation succeeded, with this value in the history.
-    Ok(Value),
-    /// The node replied with this body of type `error`.
-    Error(Value),
-    /// The reply does not follow the workload's protocol, for this reason.
-    Malformed(String),
-    Timeout,
-}
-
 /// No node writes to the simulated disk.
 #[derive(Clone, Debug, Hash, Named)]
 pub(crate) enum Cell {}
@@ -94,7 +86,11 @@ impl Protocol for Node {
     fn on_message(&mut self, _: NodeId, message: Message, fx: &mut Fx<'_, Self>) {
         match self {
             Self::External => {}
-            Self::Service(service) => service.on_message(&message, fx),
+            Self::Service(service) => {
+                let reply =
+                    service.handle(message.src.0, &message.body, |low, high| fx.draw(DRAW_STALENESS, low, high));
+                fx.send(message.src, Message::new(fx.me(), reply));
+            }
             Self::Client(client) => client.on_message(&message, fx),
         }
     }

@@ -1,4 +1,4 @@
-//! Maelstrom's wire format: one JSON message per line, and its error codes.
+//! Maelstrom's wire format: one JSON message per line.
 
 use std::rc::Rc;
 
@@ -7,21 +7,6 @@ use serde_json::{Value, json};
 use sim::{Named, NodeId};
 
 use crate::settings::Test;
-
-pub(crate) const NOT_SUPPORTED: u64 = 10;
-pub(crate) const MALFORMED_REQUEST: u64 = 12;
-pub(crate) const KEY_DOES_NOT_EXIST: u64 = 20;
-pub(crate) const PRECONDITION_FAILED: u64 = 22;
-
-/// Returns whether an error code says that the operation did not happen. Timeouts, crashes and unknown codes leave that open.
-pub(crate) const fn is_definite(code: u64) -> bool {
-    matches!(code, 1 | 10 | 11 | 12 | 14 | 20 | 21 | 22 | 30)
-}
-
-/// Builds the body of an error reply.
-pub(crate) fn error(code: u64, text: &str) -> Value {
-    json!({"type": "error", "code": code, "text": text})
-}
 
 /// A message on the simulated network.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

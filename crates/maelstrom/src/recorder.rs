@@ -1,5 +1,7 @@
 //! The observer of a test: it keeps the history, counts messages, and collects those that leave the simulator.
 
+use std::collections::BTreeMap;
+
 use sim::{Event, MessageId, Observer, Outcome, Record, World};
 
 use crate::history::History;
@@ -21,6 +23,7 @@ pub struct Traffic {
 /// A message that has arrived or was lost.
 #[derive(Clone, Debug)]
 pub(crate) struct Transit {
+    pub sent_us: u64,
     pub time_us: u64,
     pub id: MessageId,
     pub message: Message,
@@ -33,24 +36,27 @@ pub(crate) struct Recorder {
     pub traffic: Traffic,
     /// The messages that the runner has not seen yet.
     pub transits: Vec<Transit>,
+    /// The time at which each message in flight was sent.
+    sent_us: BTreeMap<MessageId, u64>,
 }
 
 impl Observer<Node> for Recorder {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let (test, time_us) = (world.config(), record.time_us);
         let known = self.transits.len();
+        self.sent_us.extend(record.sent(world).map(|(id, _)| (id, time_us)));
+        let mut end = |id: &MessageId, message: &Message, is_lost| {
+            let sent_us = self.sent_us.remove(id).unwrap_or(time_us);
+            self.transits.push(Transit { sent_us, time_us, id: *id, message: message.clone(), is_lost });
+        };
         match &record.event {
-            Event::Deliver { id, msg } => {
-                self.transits.push(Transit { time_us, id: *id, message: msg.clone(), is_lost: false })
-            }
-            Event::Vanish { id, msg } => {
-                self.transits.push(Transit { time_us, id: *id, message: msg.clone(), is_lost: true })
-            }
+            Event::Deliver { id, msg } => end(id, msg, false),
+            Event::Vanish { id, msg } => end(id, msg, true),
             _ => {}
         }
         for outcome in &record.outcomes {
             if let Outcome::Lost { id, msg, .. } = outcome {
-                self.transits.push(Transit { time_us, id: *id, message: msg.clone(), is_lost: true });
+                end(id, msg, true);
             }
         }
         for Transit { id, is_lost, .. } in &self.transits[known..] {

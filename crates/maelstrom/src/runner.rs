@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 use checkers::quote;
 use serde_json::{Value, json};
 use sim::{ClusterConfig, Command, LinkChange, NodeId, World};
+use workloads::Workload;
 
-use crate::generator;
 use crate::history::History;
+use crate::keys;
 use crate::nemesis::{self, Partition};
 use crate::node::{Node, Op};
 use crate::protocol::Message;
 use crate::recorder::{Recorder, Traffic, Transit};
-use crate::settings::{Role, Test, Workload};
+use crate::settings::{Role, Test};
 
 /// The time that a node has to answer `init`, and then `topology`.
 const SETUP_TIMEOUT_US: u64 = 10_000_000;
@@ -32,6 +33,21 @@ pub struct Output {
     pub node: usize,
     /// The line, without its end.
     pub line: String,
+}
+
+/// A message that has arrived or was lost.
+#[derive(Clone, Copy, Debug)]
+pub struct LoggedMessage<'a> {
+    /// The time at which it was sent.
+    pub sent_us: u64,
+    /// The time at which it arrived or was lost.
+    pub time_us: u64,
+    /// The real sender. A node that forwards a request may keep its client as `src`.
+    pub from: &'a str,
+    /// The message as a node receives it.
+    pub json: &'a Value,
+    /// Whether a partition dropped it.
+    pub is_lost: bool,
 }
 
 /// The reason why a test ended early.
@@ -74,7 +90,7 @@ pub trait Host {
     fn next_output(&mut self, until_us: u64) -> Result<Option<Output>, Abort>;
 
     /// Reports a message that has arrived or was lost.
-    fn log(&mut self, _time_us: u64, _message: &Value, _is_lost: bool) {}
+    fn log(&mut self, _message: &LoggedMessage<'_>) {}
 
     /// Reports the current phase, and the number of operations so far.
     fn show_progress(&mut self, _phase: Phase, _operations: usize) {}
@@ -195,7 +211,7 @@ impl<H: Host> Runner<'_, H> {
     }
 
     fn move_keys(&mut self) {
-        let first_key = generator::first_key(self.test, &self.recorder.history);
+        let first_key = keys::first_key(self.test, &self.recorder.history);
         if first_key > self.first_key && matches!(self.phase, Phase::Load | Phase::Partitioned) {
             self.first_key = first_key;
             self.tell_clients(&Op::MoveKeys(first_key));
@@ -294,10 +310,10 @@ impl<H: Host> Runner<'_, H> {
             self.world.step(&mut self.recorder);
         }
         self.world.idle_until(time_us);
-        for Transit { time_us, id, message, is_lost } in std::mem::take(&mut self.recorder.transits) {
+        for Transit { sent_us, time_us, id, message, is_lost } in std::mem::take(&mut self.recorder.transits) {
             self.messages += 1;
             let json = message.to_json(self.messages, id.to, self.test);
-            self.host.log(time_us, &json, is_lost);
+            self.host.log(&LoggedMessage { sent_us, time_us, from: &self.test.name(id.from), json: &json, is_lost });
             match (self.test.role(id.to), message.body["in_reply_to"].as_u64()) {
                 _ if is_lost => {}
                 (Role::Server(node), _) => {

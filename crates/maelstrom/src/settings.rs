@@ -2,62 +2,7 @@
 
 use checkers::txn::Isolation;
 use sim::NodeId;
-
-use crate::topology::Topology;
-
-/// The requests that clients send, and the check of their history.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Workload {
-    /// Nodes return the payload that they get.
-    Echo,
-    /// Nodes generate globally unique ids.
-    UniqueIds,
-    /// Every message reaches every node.
-    Broadcast,
-    /// An eventually consistent grow-only set.
-    GSet,
-    /// An eventually consistent counter with increments.
-    GCounter,
-    /// An eventually consistent counter with increments and decrements.
-    PnCounter,
-    /// A linearizable key-value store with compare-and-set.
-    #[default]
-    LinKv,
-    /// Append-only logs with committed offsets.
-    Kafka,
-    /// Transactions over registers.
-    TxnRwRegister,
-    /// Transactions over lists.
-    TxnListAppend,
-}
-
-impl Workload {
-    /// Every workload, with Maelstrom's name for it.
-    pub const ALL: [(&str, Self); 10] = [
-        ("echo", Self::Echo),
-        ("unique-ids", Self::UniqueIds),
-        ("broadcast", Self::Broadcast),
-        ("g-set", Self::GSet),
-        ("g-counter", Self::GCounter),
-        ("pn-counter", Self::PnCounter),
-        ("lin-kv", Self::LinKv),
-        ("kafka", Self::Kafka),
-        ("txn-rw-register", Self::TxnRwRegister),
-        ("txn-list-append", Self::TxnListAppend),
-    ];
-
-    /// Returns the name in [`ALL`](Self::ALL).
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        Self::ALL.into_iter().find(|&(_, workload)| workload == self).map_or("", |(name, _)| name)
-    }
-
-    /// Returns whether the test ends with a recovery period and a final read by each client.
-    #[must_use]
-    pub const fn has_final_reads(self) -> bool {
-        matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka)
-    }
-}
+use workloads::{Mix, SERVICES, Topology, Workload};
 
 /// The settings of a test. The defaults are Maelstrom's.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -116,9 +61,6 @@ impl Default for Test {
     }
 }
 
-/// The names of the services.
-pub(crate) const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
-
 /// A participant. The simulator numbers them in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
@@ -137,6 +79,11 @@ impl Test {
     #[must_use]
     pub fn is_reserved(name: &str) -> bool {
         SERVICES.contains(&name) || name.strip_prefix('c').is_some_and(|number| number.parse::<u32>().is_ok())
+    }
+
+    pub(crate) const fn mix(&self) -> Mix {
+        let Self { workload, clients, key_count, txn_length_max, .. } = *self;
+        Mix { workload, clients, key_count, txn_length_max, without_cas: false }
     }
 
     pub(crate) fn id(&self, role: Role) -> NodeId {

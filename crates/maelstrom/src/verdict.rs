@@ -4,10 +4,11 @@ use checkers::txn::{self, Datatype};
 use checkers::{Analysis, Malformed, Outcome, counter, kafka, replies, set};
 use formats::jepsen::{self, Format, Object};
 use serde_json::{Value, json};
+use workloads::Workload;
 
 use crate::history::{FunctionStats, History};
 use crate::runner::{Abort, Recording};
-use crate::settings::{Test, Workload};
+use crate::settings::Test;
 
 /// The verdict on a test, with its latencies.
 #[derive(Clone, Debug, Default)]

@@ -146,6 +146,7 @@ fn simulate(model: Model, datatype: Datatype, count: usize, mut seed: u64) -> Ve
                 end: None,
                 outcome: Outcome::Unknown,
                 is_final: false,
+                locator: crate::Locator::Line,
             });
             continue;
         };

@@ -40,8 +40,8 @@ pub(super) fn describe(all: &Transactions<'_>, cycle: &[Edge<'_>]) -> Vec<String
     let mut witness = vec![format!("{length} transactions each have to come before the next, in a cycle: {meaning}")];
     let mut from = cycle.last().map_or(0, |edge| edge.to);
     for edge in cycle.iter().take(STEPS_MAX) {
-        let (first, second) = (all.history[from].line(), all.history[edge.to].line());
-        witness.push(format!("line {first} before line {second}: {}", explain(all, edge.reason, first, second)));
+        let [first, second] = [from, edge.to].map(|index| all.history[index].locator.at(all.history[index].line()));
+        witness.push(format!("{first} before {second}: {}", explain(all, edge.reason, &first, &second)));
         from = edge.to;
     }
     if length > STEPS_MAX {
@@ -50,7 +50,7 @@ pub(super) fn describe(all: &Transactions<'_>, cycle: &[Edge<'_>]) -> Vec<String
     witness
 }
 
-fn explain(all: &Transactions<'_>, reason: Reason<'_>, first: usize, second: usize) -> String {
+fn explain(all: &Transactions<'_>, reason: Reason<'_>, first: &str, second: &str) -> String {
     let (verb, misses) = match all.datatype {
         Datatype::List => ("appended", "lacks"),
         Datatype::Register => ("wrote", "is older than"),
@@ -59,29 +59,24 @@ fn explain(all: &Transactions<'_>, reason: Reason<'_>, first: usize, second: usi
     let key = |write: WriteId| all.key(all.writes[write].key);
     match reason {
         Reason::WriteWrite(earlier, later) => {
-            format!(
-                "line {second} {verb} {} to key {} after the {} of line {first}",
-                value(later),
-                key(later),
-                value(earlier)
-            )
+            format!("{second} {verb} {} to key {} after the {} of {first}", value(later), key(later), value(earlier))
         }
         Reason::UnseenWrite(seen, unseen) => format!(
-            "no read of key {} has the {} that line {second} {verb}, so it can only follow the {} of line {first}",
+            "no read of key {} has the {} that {second} {verb}, so it can only follow the {} of {first}",
             key(unseen),
             value(unseen),
             value(seen),
         ),
         Reason::WriteRead(write) => {
-            format!("line {second} read the {} that line {first} {verb} to key {}", value(write), key(write))
+            format!("{second} read the {} that {first} {verb} to key {}", value(write), key(write))
         }
         Reason::ReadWrite(read, write) | Reason::StaleRead(read, write) => format!(
-            "line {first} read {} from key {}, which {misses} the {} that line {second} {verb}",
+            "{first} read {} from key {}, which {misses} the {} that {second} {verb}",
             quote(read),
             key(write),
             value(write),
         ),
         Reason::Process => "one client ran them in this order".into(),
-        Reason::Realtime => format!("line {first} finished before line {second} began"),
+        Reason::Realtime => format!("{first} finished before {second} began"),
     }
 }

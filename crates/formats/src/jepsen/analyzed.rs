@@ -93,6 +93,7 @@ fn convert(operation: Operation, workload: Workload) -> Op {
         end: operation.end.map(event),
         outcome,
         is_final: false,
+        locator: checkers::Locator::Line,
     }
 }
 

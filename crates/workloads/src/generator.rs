@@ -1,34 +1,61 @@
 //! The requests of each workload.
 //!
-//! Clients share no state. Written values are unique because each client takes every nth integer, and the runner moves the keys
-//! in use on as operations accumulate, which keeps each key's history short.
+//! Clients share no state. Written values are unique because each client takes every nth integer.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::history::History;
-use crate::settings::{Test, Workload};
+use crate::workload::Workload;
 
-/// The number of `lin-kv` operations per key. It bounds the cost of the linearizability search.
-const REGISTER_OPS: u64 = 100;
-/// The number of operations that one with an unknown outcome counts as, because it costs the search far more.
-const REGISTER_UNKNOWN_WEIGHT: u64 = 10;
 /// `lin-kv` uses few values, so that a `cas` often matches.
 const REGISTER_VALUE_MAX: u64 = 4;
 
 /// Draws a number from an inclusive range.
-pub(crate) type Draw<'a> = &'a mut dyn FnMut(u64, u64) -> u64;
+pub type Draw<'a> = &'a mut dyn FnMut(u64, u64) -> u64;
 
-/// One operation: the type of its message, its value in the history, and the message's other fields.
+/// The kinds of requests that clients send.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Mix {
+    /// The workload.
+    pub workload: Workload,
+    /// The number of clients.
+    pub clients: u32,
+    /// The number of keys in use at a time, for `kafka` and transactions; at least one.
+    pub key_count: u64,
+    /// The most micro-operations in a transaction; at least one.
+    pub txn_length_max: u64,
+    /// Whether `lin-kv` only reads and writes. Its values are then unique.
+    pub without_cas: bool,
+}
+
+/// One operation.
 #[derive(Clone, Debug, Hash)]
-pub(crate) struct Request {
+pub struct Request {
+    /// The type of its message.
     pub f: &'static str,
+    /// Its value in the history.
     pub value: Value,
+    /// The other fields of its message.
     pub fields: Value,
 }
 
 impl Request {
+    /// Returns whether requests of this type change nothing.
+    #[must_use]
+    pub fn is_query(f: &str) -> bool {
+        matches!(f, "read" | "poll" | "list_committed_offsets")
+    }
+
+    /// Returns the body of its message.
+    #[must_use]
+    pub fn body(&self, msg_id: u64) -> Value {
+        let mut body = self.fields.clone();
+        body["type"] = self.f.into();
+        body["msg_id"] = msg_id.into();
+        body
+    }
+
     fn bare(f: &'static str) -> Self {
         Self { f, value: Value::Null, fields: json!({}) }
     }
@@ -42,7 +69,7 @@ impl Request {
 
 /// One client's source of requests.
 #[derive(Clone, Debug, Default, Hash)]
-pub(crate) struct Generator {
+pub struct Generator {
     client: u64,
     values_used: u64,
     /// The lowest key in use.
@@ -53,67 +80,59 @@ pub(crate) struct Generator {
     uncommitted: BTreeMap<String, i64>,
 }
 
-/// Returns the lowest key in use after a history. It follows the operations and not the clock, so that those of slow nodes still
-/// meet on the same keys.
-pub(crate) fn first_key(test: &Test, history: &History) -> u64 {
-    let operations = history.ops.len() as u64;
-    match test.workload {
-        Workload::LinKv => {
-            let unknown: u64 = history.stats.values().map(|stats| stats.info).sum();
-            (operations + (REGISTER_UNKNOWN_WEIGHT - 1) * unknown) / REGISTER_OPS
-        }
-        // Half of the operations are sends.
-        Workload::Kafka => operations / (2 * test.writes_per_key).max(1),
-        // A transaction has (1 + length) / 2 steps on average, and half of them write.
-        Workload::TxnRwRegister | Workload::TxnListAppend => {
-            operations / (4 * test.writes_per_key).div_ceil(1 + test.txn_length_max).max(1)
-        }
-        _ => 0,
-    }
-}
-
 impl Generator {
-    pub fn new(client: u32) -> Self {
-        Self { client: client.into(), ..Self::default() }
+    /// Creates the generator of a client, counted from 0. It skips the client's first `values_used` unique values.
+    #[must_use]
+    pub fn new(client: u32, values_used: u64) -> Self {
+        Self { client: client.into(), values_used, ..Self::default() }
     }
 
-    fn unique_value(&mut self, test: &Test) -> u64 {
+    /// Moves on to the keys from `first_key`, and forgets its offsets in the others.
+    pub fn restart_at(&mut self, first_key: u64) {
+        *self = Self { first_key, ..Self::new(self.client as u32, self.values_used) };
+    }
+
+    fn unique_value(&mut self, mix: &Mix) -> u64 {
         self.values_used += 1;
-        (self.values_used - 1) * u64::from(test.clients) + self.client
+        (self.values_used - 1) * u64::from(mix.clients) + self.client
     }
 
     /// Returns the next request of the load.
-    pub fn next(&mut self, test: &Test, draw: Draw<'_>) -> Request {
-        match test.workload {
-            Workload::Echo => Request::with("echo", "echo", format!("Please echo {}", self.unique_value(test))),
+    pub fn next(&mut self, mix: &Mix, draw: Draw<'_>) -> Request {
+        match mix.workload {
+            Workload::Echo => Request::with("echo", "echo", format!("Please echo {}", self.unique_value(mix))),
             Workload::UniqueIds => Request::bare("generate"),
+            Workload::LinKv if mix.without_cas => match draw(0, 2) {
+                0 => write_request(self.first_key, self.unique_value(mix) + 1),
+                _ => read_request(self.first_key),
+            },
             Workload::LinKv => register_request(self.first_key, draw),
-            Workload::Kafka => self.log_request(test, draw),
-            Workload::TxnRwRegister => self.transaction(test, "w", draw),
-            Workload::TxnListAppend => self.transaction(test, "append", draw),
+            Workload::Kafka => self.log_request(mix, draw),
+            Workload::TxnRwRegister => self.transaction(mix, "w", draw),
+            Workload::TxnListAppend => self.transaction(mix, "append", draw),
             _ if draw(0, 1) == 0 => Request::bare("read"),
-            Workload::Broadcast => Request::with("broadcast", "message", self.unique_value(test)),
-            Workload::GSet => Request::with("add", "element", self.unique_value(test)),
+            Workload::Broadcast => Request::with("broadcast", "message", self.unique_value(mix)),
+            Workload::GSet => Request::with("add", "element", self.unique_value(mix)),
             Workload::GCounter => Request::with("add", "delta", draw(0, 4)),
             Workload::PnCounter => Request::with("add", "delta", draw(0, 9) as i64 - 5),
         }
     }
 
-    fn transaction(&mut self, test: &Test, write: &str, draw: Draw<'_>) -> Request {
+    fn transaction(&mut self, mix: &Mix, write: &str, draw: Draw<'_>) -> Request {
         let first = self.first_key;
-        let steps = 0..draw(1, test.txn_length_max);
-        let step = |_| match (draw(0, 1), first + draw(0, test.key_count - 1)) {
+        let steps = 0..draw(1, mix.txn_length_max);
+        let step = |_| match (draw(0, 1), first + draw(0, mix.key_count - 1)) {
             (0, key) => json!(["r", key, null]),
-            (_, key) => json!([write, key, self.unique_value(test)]),
+            (_, key) => json!([write, key, self.unique_value(mix)]),
         };
         Request::with("txn", "txn", steps.map(step).collect::<Value>())
     }
 
-    fn log_request(&mut self, test: &Test, draw: Draw<'_>) -> Request {
-        let (first, last) = (self.first_key, self.first_key + test.key_count - 1);
+    fn log_request(&mut self, mix: &Mix, draw: Draw<'_>) -> Request {
+        let (first, last) = (self.first_key, self.first_key + mix.key_count - 1);
         match draw(0, 9) {
             0..=4 => {
-                let (key, message) = (draw(first, last).to_string(), self.unique_value(test));
+                let (key, message) = (draw(first, last).to_string(), self.unique_value(mix));
                 Request { f: "send", value: json!([key, message]), fields: json!({"key": key, "msg": message}) }
             }
             _ if !self.uncommitted.is_empty() => {
@@ -133,12 +152,12 @@ impl Generator {
         Request::with("poll", "offsets", json!(self.positions))
     }
 
-    /// Returns the first request of the final phase. In `kafka` it polls every key from its start.
-    pub fn final_request(&mut self, test: &Test) -> Request {
-        if test.workload != Workload::Kafka {
+    /// Returns the first request of the final phase. In `kafka` it polls every key from `oldest_key` on, from its start.
+    pub fn final_request(&mut self, mix: &Mix, oldest_key: u64) -> Request {
+        if mix.workload != Workload::Kafka {
             return Request::bare("read");
         }
-        let keys = 0..self.first_key + test.key_count;
+        let keys = oldest_key..self.first_key + mix.key_count;
         self.positions = keys.map(|key| (key.to_string(), 0)).collect();
         self.uncommitted.clear();
         self.poll()
@@ -176,8 +195,16 @@ impl Generator {
 fn register_request(key: u64, draw: Draw<'_>) -> Request {
     let (kind, from, to) = (draw(0, 3), draw(0, REGISTER_VALUE_MAX), draw(0, REGISTER_VALUE_MAX));
     match kind {
-        0 => Request { f: "write", value: json!([key, to]), fields: json!({"key": key, "value": to}) },
+        0 => write_request(key, to),
         1 => Request { f: "cas", value: json!([key, [from, to]]), fields: json!({"key": key, "from": from, "to": to}) },
-        _ => Request { f: "read", value: json!([key, null]), fields: json!({"key": key}) },
+        _ => read_request(key),
     }
+}
+
+fn write_request(key: u64, value: u64) -> Request {
+    Request { f: "write", value: json!([key, value]), fields: json!({"key": key, "value": value}) }
+}
+
+fn read_request(key: u64) -> Request {
+    Request { f: "read", value: json!([key, null]), fields: json!({"key": key}) }
 }

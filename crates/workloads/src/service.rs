@@ -3,19 +3,21 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use sim::{Fx, NodeId};
 
-use crate::node::Node;
-use crate::protocol::{KEY_DOES_NOT_EXIST, MALFORMED_REQUEST, Message, NOT_SUPPORTED, PRECONDITION_FAILED, error};
+use crate::errors::{KEY_DOES_NOT_EXIST, MALFORMED_REQUEST, NOT_SUPPORTED, PRECONDITION_FAILED, error};
+
+/// The names of the services.
+pub const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 
 /// The number of updates by which `seq-kv` may lag.
 const LAG_MAX: u64 = 32;
 
-/// RNG stream ids.
-const DRAW_STALENESS: u32 = 1;
+/// A service and its data.
+#[derive(Clone, Debug, Hash)]
+pub struct Service(Store);
 
 #[derive(Clone, Debug, Hash)]
-pub(crate) enum Service {
+enum Store {
     Versioned(KvStore),
     LastWriteWins(LwwStore),
     /// The next timestamp.
@@ -23,30 +25,41 @@ pub(crate) enum Service {
 }
 
 impl Service {
+    /// Creates one of [`SERVICES`].
+    #[must_use]
     pub fn named(name: &str) -> Self {
-        match name {
-            "lin-kv" => Self::Versioned(KvStore::linearizable()),
-            "seq-kv" => Self::Versioned(KvStore::sequential()),
-            "lww-kv" => Self::LastWriteWins(LwwStore::default()),
-            _ => Self::Timestamps(0),
+        Self(match name {
+            "lin-kv" => Store::Versioned(KvStore::linearizable()),
+            "seq-kv" => Store::Versioned(KvStore::sequential()),
+            "lww-kv" => Store::LastWriteWins(LwwStore::default()),
+            _ => Store::Timestamps(0),
+        })
+    }
+
+    /// Returns the most values that it keeps per key.
+    #[must_use]
+    pub const fn versions_max(&self) -> u64 {
+        match &self.0 {
+            Store::Versioned(store) => store.lag_max + 2,
+            _ => 2,
         }
     }
 
-    pub fn on_message(&mut self, Message { src, body }: &Message, fx: &mut Fx<'_, Node>) {
-        let draw = |low, high| fx.draw(DRAW_STALENESS, low, high);
-        let mut reply = match self {
-            Self::Versioned(store) => store.handle(*src, body, draw),
-            Self::LastWriteWins(store) => store.handle(body, draw),
-            Self::Timestamps(next) if body["type"] == "ts" => {
+    /// Carries out the request of a sender, and returns the body of the reply. `draw` picks a number from an inclusive range.
+    pub fn handle(&mut self, sender: u32, body: &Value, draw: impl FnMut(u64, u64) -> u64) -> Value {
+        let mut reply = match &mut self.0 {
+            Store::Versioned(store) => store.handle(sender, body, draw),
+            Store::LastWriteWins(store) => store.handle(body, draw),
+            Store::Timestamps(next) if body["type"] == "ts" => {
                 *next += 1;
                 json!({"type": "ts_ok", "ts": *next - 1})
             }
-            Self::Timestamps(_) => error(NOT_SUPPORTED, "this service supports ts"),
+            Store::Timestamps(_) => error(NOT_SUPPORTED, "this service supports ts"),
         };
         if let Some(id) = body.get("msg_id") {
             reply["in_reply_to"] = id.clone();
         }
-        fx.send(*src, Message::new(fx.me(), reply));
+        reply
     }
 }
 
@@ -59,7 +72,7 @@ fn key_of(request: &Value) -> String {
 
 /// An eventually consistent store with two replicas. Each request goes to a random one, which half the time first catches up.
 #[derive(Clone, Debug, Default, Hash)]
-pub(crate) struct LwwStore {
+struct LwwStore {
     clock: u64,
     /// Each key's timestamp and value at both replicas.
     values: BTreeMap<String, [(u64, Option<Value>); 2]>,
@@ -85,12 +98,12 @@ impl LwwStore {
 /// A request first runs against a random version, no older than the last one that its sender saw. If it changes nothing there,
 /// that is its result; otherwise it runs against the latest. This is sequential consistency, and without lag linearizability.
 #[derive(Clone, Debug, Hash)]
-pub(crate) struct KvStore {
+struct KvStore {
     lag_max: u64,
     latest: u64,
     /// Each key's values by its JSON text, with the version that introduced them, oldest first.
     values: BTreeMap<String, Vec<(u64, Value)>>,
-    seen_by: BTreeMap<NodeId, u64>,
+    seen_by: BTreeMap<u32, u64>,
 }
 
 /// Applies a request to a key's value. Returns the reply and any changed value.
@@ -114,11 +127,11 @@ fn apply<'a>(request: &'a Value, current: Option<&Value>) -> (Value, Option<&'a 
 }
 
 impl KvStore {
-    pub const fn linearizable() -> Self {
+    const fn linearizable() -> Self {
         Self { lag_max: 0, latest: 0, values: BTreeMap::new(), seen_by: BTreeMap::new() }
     }
 
-    pub fn sequential() -> Self {
+    fn sequential() -> Self {
         Self { lag_max: LAG_MAX, ..Self::linearizable() }
     }
 
@@ -126,7 +139,7 @@ impl KvStore {
         self.values.get(key)?.iter().rfind(|&&(since, _)| since <= version).map(|(_, value)| value)
     }
 
-    fn handle(&mut self, sender: NodeId, request: &Value, draw: impl FnOnce(u64, u64) -> u64) -> Value {
+    fn handle(&mut self, sender: u32, request: &Value, draw: impl FnOnce(u64, u64) -> u64) -> Value {
         let (key, oldest) = (key_of(request), self.latest.saturating_sub(self.lag_max));
         let version = draw(self.seen_by.get(&sender).map_or(oldest, |&seen| seen.max(oldest)), self.latest);
         if let (reply, None) = apply(request, self.value_at(&key, version)) {
@@ -152,7 +165,7 @@ mod tests {
 
     /// Sends a request that sees the oldest version allowed.
     fn ask(store: &mut KvStore, sender: u32, request: Value) -> Value {
-        store.handle(NodeId(sender), &request, |oldest, _| oldest)
+        store.handle(sender, &request, |oldest, _| oldest)
     }
 
     #[test]

@@ -1,12 +1,42 @@
 //! Validates a node's reply, and turns it into the completion of an operation.
 
-use checkers::quote;
+use checkers::{Outcome, quote};
 use serde_json::{Value, json};
 
+use crate::errors::{KEY_DOES_NOT_EXIST, is_definite};
 use crate::generator::Request;
-use crate::node::Completion;
-use crate::protocol::KEY_DOES_NOT_EXIST;
-use crate::settings::Workload;
+use crate::workload::Workload;
+
+/// The end of an operation, as its client saw it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Completion {
+    /// The operation succeeded, with this value in the history.
+    Ok(Value),
+    /// The node replied with this body of type `error`.
+    Error(Value),
+    /// The reply does not follow the workload's protocol, for this reason.
+    Malformed(String),
+    /// No reply came in time.
+    Timeout,
+}
+
+impl Completion {
+    /// Returns whether an operation with the function `f` took effect. A query never leaves that open.
+    #[must_use]
+    pub fn outcome(&self, f: &str) -> Outcome {
+        match self {
+            Self::Ok(_) => Outcome::Ok,
+            _ if Request::is_query(f) || self.error_code().is_some_and(is_definite) => Outcome::Failed,
+            _ => Outcome::Unknown,
+        }
+    }
+
+    /// Returns the code of an error reply.
+    #[must_use]
+    pub fn error_code(&self) -> Option<u64> {
+        if let Self::Error(body) = self { body["code"].as_u64() } else { None }
+    }
+}
 
 /// A field that a reply must have.
 struct Field<'a> {
@@ -41,7 +71,9 @@ fn completes(completed: &Value, requested: &Value, workload: Workload) -> bool {
     completed.len() == requested.len() && completed.iter().zip(requested).all(step_fits)
 }
 
-pub(crate) fn interpret(workload: Workload, request: &Request, reply: &Value) -> Completion {
+/// Returns the completion that the body of a reply stands for.
+#[must_use]
+pub fn interpret(workload: Workload, request: &Request, reply: &Value) -> Completion {
     let malformed = |problem: String| Completion::Malformed(format!("{problem}: {}", quote(reply)));
     let is_register_read = workload == Workload::LinKv && request.f == "read";
     let expected_type = format!("{}_ok", request.f);

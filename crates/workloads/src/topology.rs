@@ -41,7 +41,8 @@ impl Topology {
     }
 
     /// Returns the map from each node to its neighbors.
-    pub(crate) fn neighbors(self, nodes: &[String]) -> Map<String, Value> {
+    #[must_use]
+    pub fn neighbors(self, nodes: &[String]) -> Map<String, Value> {
         let count = nodes.len();
         let neighbors_of = |me: usize| {
             let neighbors = (0..count).filter(|&other| other != me && self.links(me.min(other), me.max(other), count));
