@@ -31,6 +31,7 @@ const INPUTS: &[&str] = &[
     "xtask/src/embed.mjs",
     "xtask/src/notices.mjs",
     "xtask/src/order.mjs",
+    "xtask/src/sandbox",
     "xtask/src/shrink.mjs",
     "xtask/src/site",
     "xtask/src/site.mjs",

@@ -9,7 +9,7 @@ use std::thread;
 
 use crate::build::BuildProfile;
 use crate::hash::Fnv;
-use crate::{files, paths, proc, setup, stopwatch, symbols, systems, trim};
+use crate::{files, paths, proc, sandbox, setup, stopwatch, symbols, systems, trim};
 
 /// What shrinks wasm.
 const SHRINKER: &str = "xtask/src/shrink.mjs";
@@ -44,6 +44,10 @@ pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
     files::remove_dir(&fresh)?;
     let mut page = Page { fresh, named: Vec::new(), profile };
     let code = page.code(&bound, profile)?;
+    let interpreter = files::read(&sandbox::build()?)?;
+    page.named("sandbox", "wasm", &interpreter)?;
+    // The command line looks for it under its plain name.
+    files::write(&page.fresh.join(sandbox::FILE_NAME), &interpreter)?;
     let first = match profile {
         BuildProfile::Publish => Some(stopwatch::time("pictures", || page.first())?),
         // The pictures alone, as posters of embeds.
@@ -93,11 +97,16 @@ pub fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
             flags.push(format!("--remap-path-prefix={}={name}", place.display()));
         }
     }
+    cargo.env("NETSPLIT_SANDBOX_FILE", hashed_name("sandbox", "wasm", &files::read(&sandbox::build()?)?));
     cargo.env_remove("RUSTFLAGS").env("CARGO_ENCODED_RUSTFLAGS", flags.join("\u{1f}"));
     if !stopwatch::time("compiling", || proc::compile(cargo, "compiling the page", |line| println!("{line}")))?.ok {
         return Err("compiling the page failed".into());
     }
     Ok(paths::target().join(TARGET).join(cargo_profile).join("netsplit-app.wasm"))
+}
+
+fn hashed_name(stem: &str, ending: &str, content: &[u8]) -> String {
+    format!("{stem}-{}.{ending}", Fnv::new().field(content).hex())
 }
 
 fn cargo_home() -> Result<PathBuf, String> {
@@ -175,7 +184,7 @@ impl Page {
     /// Writes a file under a name that follows from its content.
     fn named(&mut self, stem: &str, ending: &str, content: &[u8]) -> Result<String, String> {
         let content = self.minified(ending, content)?;
-        let name = format!("{stem}-{}.{ending}", Fnv::new().field(&content).hex());
+        let name = hashed_name(stem, ending, &content);
         files::write(&self.fresh.join(&name), &content)?;
         self.named.push(name.clone());
         Ok(name)

@@ -9,6 +9,7 @@ const TSC_OPTIONS = [
   ...["--target", "es2023", "--module", "preserve"],
 ];
 const BROWSER = ["--lib", "es2023,dom", "xtask/page-globals.d.ts"];
+const SANDBOX = ["--lib", "es2023", "--moduleDetection", "force", "packages/netsplit/node.d.ts"];
 const NODE = ["--lib", "es2023", "--types", "node"];
 
 /** @param {string[]} files */
@@ -37,7 +38,8 @@ function checkTypes(files, environment) {
 const files = checkedFiles();
 const sources = files.filter((file) => !file.startsWith("e2e/"));
 const forNode = sources.filter((file) => /\.[cm]js$/.test(file));
-const forBrowser = sources.filter((file) => !forNode.includes(file));
-const passed = [lint(files), checkTypes(forBrowser, BROWSER), checkTypes(forNode, NODE)];
+const forSandbox = sources.filter((file) => file.startsWith("crates/"));
+const forBrowser = sources.filter((file) => !forNode.includes(file) && !forSandbox.includes(file));
+const passed = [lint(files), checkTypes(forBrowser, BROWSER), checkTypes(forNode, NODE), checkTypes(forSandbox, SANDBOX)];
 console.log(`linted ${files.length} files, type-checked ${sources.length}`);
 process.exitCode = passed.includes(false) ? 1 : 0;

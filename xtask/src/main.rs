@@ -17,6 +17,7 @@ mod patch;
 mod paths;
 mod proc;
 mod recipes;
+mod sandbox;
 mod serve;
 mod setup;
 mod shots;
@@ -48,6 +49,7 @@ cargo xtask COMMAND
   build [--draft]            build the page into dist/ and hold its sizes to the budgets; --draft is for looking at it while at work
   bundle [LAB…] [-o FILE]    write netsplit.html, one file that opens from disk: all labs or these, and any .toml files named
   pack [-o FILE]             build the page if needed, and write the npm package netsplit-VERSION.tgz
+  sandbox                    build target/sandbox.wasm, the interpreter that the command line needs for scripts
   engines                    build the page, and add those of earlier engines at dist/engine/N/, built from git history
   serve [--port N]           serve dist/ as it is, under the strict content security policy
   parity                     compare native and browser digests, and bisect to the first step that differs
@@ -111,6 +113,7 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
         "bench" => bench::command(rest),
         "bundle" => single::command(rest),
         "pack" => pack::command(rest),
+        "sandbox" => takes_nothing(command, rest).and_then(|()| sandbox::build().map(drop)),
         "engines" => takes_nothing(command, rest).and_then(|()| engines::command()),
         "serve" => {
             let options = ServeOptions::parse(command, rest, false)?;

@@ -17,6 +17,9 @@ import { dirname, join } from "node:path";
  */
 
 const TARGET = "wasm32-unknown-unknown";
+const SANDBOX =
+  "sandbox.wasm is a modified build of quickjs-wasi, under the license below. That contains QuickJS-NG (MIT, copyright Fabrice Bellard,\n" +
+  "Charlie Gordon, Ben Noordhuis and Saúl Ibarra Corretgé) and wasi-libc (MIT OR Apache-2.0, with parts of musl under MIT).";
 const RULE = "=".repeat(100);
 
 /** @param {string[]} args */
@@ -61,6 +64,7 @@ const sections = [
   "netsplit's WebAssembly files contain the Rust standard library (MIT OR Apache-2.0, by the Rust Project Developers) and the crates below.\n" +
     "The license files that they ship follow the list. For a crate that ships none, the standard text of its license applies.",
   crates.map(indexEntry).join("\n"),
+  `${RULE}\n${SANDBOX}\n${RULE}\n\n${readFileSync("node_modules/quickjs-wasi/LICENSE", "utf8").trim()}`,
   ...[...cratesByText].map(([text, labels]) => `${RULE}\n${labels.join("\n")}\n${RULE}\n\n${text}`),
 ];
 writeFileSync(process.argv[2], `${sections.join("\n\n")}\n`);

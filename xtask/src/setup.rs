@@ -15,7 +15,7 @@ use std::thread::{self, JoinHandle};
 use std::time::Instant;
 
 use crate::hash::Fnv;
-use crate::{files, patch, paths, proc};
+use crate::{files, patch, paths, proc, sandbox};
 
 const NODE_MAJOR_MIN: u32 = 20;
 
@@ -62,6 +62,7 @@ impl Tools {
         });
         wasm_target()?;
         npm_packages(&paths::root())?;
+        sandbox::build()?;
         if needs.browser {
             browsers::chromium()?;
         }
@@ -75,6 +76,12 @@ impl Tools {
         self.build
             .map_or(Ok(()), |build| build.join().unwrap_or_else(|_| Err("a tool's build ended unexpectedly".into())))
     }
+}
+
+/// Checks Node.js, and installs the project's npm packages.
+pub fn node_packages() -> Result<(), String> {
+    node_is_new_enough()?;
+    npm_packages(&paths::root())
 }
 
 /// Installs the tools that build the sites in `docs/examples/`.

@@ -12,7 +12,11 @@ const labs = contents.filter((name) => !own.includes(name));
 
 const { CHUNKS, LABS, panesOf } = await import(`data:text/javascript;base64,${page.read(page.named("chunks.js")).toString("base64")}`);
 const withGrounds = (chunk) => (CHUNKS[chunk] ? [basename(CHUNKS[chunk][0]), ...withGrounds(CHUNKS[chunk][2])] : []);
-const codeOf = (ids) => new Set(ids.flatMap((id) => [...["kit", LABS[id], panesOf(LABS[id])].flatMap(withGrounds), page.named(`source-${id}.json`)]));
+const extrasOf = (id) => (id === "own-node" ? ["sandbox.wasm", "script.js"] : [`source-${id}.json`]).map(page.named);
+// A lab may build on chunks of the page itself, which every file needs.
+const ofPage = new Set(withGrounds("histories"));
+const chunksOf = (id) => ["kit", LABS[id], panesOf(LABS[id])].flatMap(withGrounds).filter((file) => !ofPage.has(file));
+const codeOf = (ids) => new Set(ids.flatMap((id) => [...chunksOf(id), ...extrasOf(id)]));
 const ofAllLabs = codeOf(Object.keys(LABS));
 const wanted = labs.length > 0 ? codeOf(labs) : ofAllLabs;
 

@@ -57,6 +57,7 @@ impl Options {
 /// Sweeps everything; false when `correct` was violated or a witness was never seen.
 pub fn command(args: &[String]) -> Result<bool, String> {
     let Options { seeds, first_seed, guided_steps, correct_only } = Options::parse(args)?;
+    crate::sandbox::build()?;
     proc::show(
         proc::cargo(&["build", "--profile", "sweeps", "--package", "netsplit-cli"]),
         "building the command line",
@@ -65,6 +66,9 @@ pub fn command(args: &[String]) -> Result<bool, String> {
     let mut sound = true;
     for lab in objects(&labs) {
         let id = text(lab, "id").ok_or("a lab has no id")?;
+        let divisor = if is_slow(id)? { SLOW_DIVISOR } else { 1 };
+        let [seeds, guided_steps, blind_seeds] =
+            [seeds, guided_steps, BLIND_SEEDS].map(|count| count.div_ceil(divisor));
         let started = Instant::now();
         let total = sweep(id, &["--random-settings"], first_seed..first_seed + seeds)?;
         let rate = seeds as f64 / started.elapsed().as_secs_f64();
@@ -88,19 +92,28 @@ pub fn command(args: &[String]) -> Result<bool, String> {
         let variants = variants.split_once("\"params\":").map_or(variants, |(before, _)| before);
         for variant in objects(variants).filter(|variant| text(variant, "kind") != Some("correct")) {
             let name = text(variant, "id").ok_or("a variant has no id")?;
-            let total = sweep(id, &["--variant", name], 0..BLIND_SEEDS)?;
+            let total = sweep(id, &["--variant", name], 0..blind_seeds)?;
             let first = total.first.map_or("none".to_owned(), |seed| seed.to_string());
             let kind = text(variant, "kind").unwrap_or_default();
             let found: Vec<_> =
                 total.properties.iter().map(|(property, count)| format!("{property} {count}")).collect();
             println!(
-                "  {name} ({kind}): {} of {BLIND_SEEDS}, first seed {first}; {}",
+                "  {name} ({kind}): {} of {blind_seeds}, first seed {first}; {}",
                 total.violations,
                 found.join(", ")
             );
         }
     }
     Ok(sound)
+}
+
+/// A lab that runs an interpreter gets this fraction of the seeds and steps.
+const SLOW_DIVISOR: u64 = 100;
+
+/// Whether a lab's `expect.json` sets `sweep.slow`.
+fn is_slow(lab: &str) -> Result<bool, String> {
+    let system = crate::systems::all()?.into_iter().find(|system| system.id == lab).ok_or("a lab has no folder")?;
+    Ok(crate::files::read_text(&system.folder.join("expect.json"))?.contains(r#""slow": true"#))
 }
 
 /// The results of a sweep or of several searches.

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::paths;
+use crate::{files, paths};
 
 /// A system's folder.
 pub struct System {
@@ -62,7 +62,9 @@ pub fn below(home: &Path) -> Result<Vec<System>, String> {
 /// As [`gather`], for Trunk, which calls it as its last hook.
 pub fn gather_for_trunk() -> Result<(), String> {
     let staging = std::env::var_os("TRUNK_STAGING_DIR").ok_or("TRUNK_STAGING_DIR is not set: Trunk calls `gather`")?;
-    gather(Path::new(&staging))
+    let staging = Path::new(&staging);
+    files::write(&staging.join(crate::sandbox::FILE_NAME), &files::read(&crate::sandbox::build()?)?)?;
+    gather(staging)
 }
 
 /// Copies the minimal run of each mistake to `bugs/LAB/VARIANT.json` below a folder that is to be published.

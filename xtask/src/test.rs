@@ -21,6 +21,10 @@ pub fn command(args: &[String]) -> Result<bool, String> {
     if !consent.is_empty() {
         system::allow();
     }
+    // These suites start no other tools.
+    if matches!(args[..], ["fast" | "sim" | "recipes" | "template"] | ["lab", _, ..]) {
+        crate::sandbox::build()?;
+    }
     let mut report = Report::default();
     match args[..] {
         [] => core(&mut report)?,

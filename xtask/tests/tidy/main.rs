@@ -12,20 +12,22 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Each package of the workspace with those it may depend on. Order matters: tests may use whatever stands further up.
-const ARROWS: [(&str, &[&str]); 31] = [
+const ARROWS: [(&str, &[&str]); 34] = [
     ("derive", &[]),
     ("sim", &["derive"]),
     ("view", &[]),
     ("render", &["view"]),
     ("check", &["sim"]),
     ("checkers", &[]),
+    ("workloads", &["checkers"]),
+    ("sandbox", &[]),
     ("algorithms", &["sim", "check"]),
     ("lab", &["sim", "check", "algorithms", "view"]),
     ("session", &["sim", "check", "algorithms", "view", "render", "lab"]),
     ("search", &["sim", "check", "lab", "session"]),
     ("tours", &["sim", "view", "lab", "session"]),
     ("formats", &["sim", "check", "checkers", "algorithms", "view", "lab", "session"]),
-    ("maelstrom", &["sim", "checkers", "formats"]),
+    ("maelstrom", &["sim", "checkers", "workloads", "formats"]),
     ("testkit", &["sim", "check", "view", "render", "lab", "session", "search"]),
     ("consensus", FAMILY),
     ("time", FAMILY),
@@ -39,6 +41,7 @@ const ARROWS: [(&str, &[&str]); 31] = [
     ("storage", FAMILY),
     ("parallel", FAMILY),
     ("operations", FAMILY),
+    ("custom", &["sim", "check", "checkers", "workloads", "sandbox", "algorithms", "lab", "view"]),
     (
         "catalog",
         &[
@@ -59,10 +62,11 @@ const ARROWS: [(&str, &[&str]); 31] = [
             "storage",
             "parallel",
             "operations",
+            "custom",
         ],
     ),
-    ("cli", &["checkers", "view", "lab", "session", "search", "tours", "formats", "maelstrom", "catalog"]),
-    ("app", &["view", "render", "lab", "session", "search", "tours", "formats", "catalog"]),
+    ("cli", &["checkers", "sandbox", "view", "lab", "session", "search", "tours", "formats", "maelstrom", "catalog"]),
+    ("app", &["sandbox", "view", "render", "lab", "session", "search", "tours", "formats", "catalog"]),
     ("example", &["sim", "check"]),
     ("xtask", &[]),
 ];
