@@ -147,6 +147,12 @@ impl LabInfo {
         self.params.iter().any(|param| param.id() == sim::ParamKey::LATENCY_MS)
     }
 
+    /// Whether the lab's nodes run a script that the user can replace.
+    #[must_use]
+    pub fn takes_script(&self) -> bool {
+        self.lenses.iter().any(|lens| matches!(lens, LensKind::Script))
+    }
+
     /// Defaults for the fields that a lab leaves out: `..LabInfo::BASE`.
     pub const BASE: Self = Self {
         id: "",

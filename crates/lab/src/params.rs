@@ -1,5 +1,7 @@
 //! Lab parameters: their declarations, bounds, units and values.
 
+use std::sync::Arc;
+
 use serde_json::Value;
 pub use sim::params::ParamKind as Shape;
 use sim::{Map, ParamKey, ParamSpec};
@@ -253,6 +255,8 @@ pub const IN_ORDER: ParamInfo =
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Settings {
     given: Map<&'static str, Setting>,
+    /// The source of the nodes, in a lab that [takes one](crate::LabInfo::takes_script). `session::Run::set_script` validates it.
+    pub script: Option<Arc<str>>,
 }
 
 impl Settings {

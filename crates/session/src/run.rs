@@ -19,6 +19,12 @@ pub use lab::state::End;
 /// The version of the run JSON format.
 pub const FORMAT_VERSION: u64 = 1;
 
+/// The format of a run with a script. Other runs keep [`FORMAT_VERSION`], so that older programs still read them.
+const SCRIPT_FORMAT_VERSION: u64 = 2;
+
+/// The largest script, in bytes.
+pub const SCRIPT_BYTES_MAX: usize = 64 * 1024;
+
 /// The engine version. It is incremented whenever any golden digest changes.
 pub const ENGINE_VERSION: u64 = 2;
 
@@ -160,6 +166,20 @@ impl Run {
         Ok(())
     }
 
+    /// Validates and sets the script that the nodes run. A byte order mark and the kind of line ends make no difference.
+    pub fn set_script(&mut self, source: &str) -> Result<(), InputError> {
+        if !self.entry.info.takes_script() {
+            return Err(InputError::new("script", format!("{} runs no script; own-node does", self.entry.info.id)));
+        }
+        let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+        if source.len() > SCRIPT_BYTES_MAX {
+            let (size, limit) = (source.len().div_ceil(1024), SCRIPT_BYTES_MAX / 1024);
+            return Err(InputError::new("script", format!("has {size} KiB; the limit is {limit} KiB")));
+        }
+        self.settings.script = Some(source.into());
+        Ok(())
+    }
+
     /// Replaces the commands with those parsed from a JSON array.
     pub fn set_commands(&mut self, value: &Value) -> Result<(), InputError> {
         let entry = self.entry;
@@ -176,10 +196,12 @@ impl Run {
         check_depth(value)?;
         let mut fields = Fields::of(value, "a run")?;
         let format = fields.whole("format", u64::MAX)?.unwrap_or(FORMAT_VERSION);
-        if format != FORMAT_VERSION {
+        if !(FORMAT_VERSION..=SCRIPT_FORMAT_VERSION).contains(&format) {
             return Err(InputError::new(
                 "format",
-                format!("{format} is not known here; this is netsplit's format {FORMAT_VERSION}"),
+                format!(
+                    "{format} is not known here; this netsplit reads formats {FORMAT_VERSION} and {SCRIPT_FORMAT_VERSION}"
+                ),
             ));
         }
         let (engine, revision) = (fields.whole("engine", u64::MAX)?, fields.whole("revision", u64::MAX)?);
@@ -205,6 +227,14 @@ impl Run {
                 }
             }
         }
+        match fields.get("script") {
+            Some(Value::String(source)) => run.set_script(source)?,
+            Some(other) => return Err(InputError::new("script", format!("is a text, not {}", kind_of(other)))),
+            None if format == SCRIPT_FORMAT_VERSION => {
+                return Err(InputError::new("script", format!("is missing; a run of format {format} has one")));
+            }
+            None => {}
+        }
         if let Some(commands) = fields.get("commands") {
             run.set_commands(commands)?;
         }
@@ -223,7 +253,8 @@ impl Run {
     pub fn to_json(&self) -> Value {
         let names = self.names();
         let mut map = Map::new();
-        map.insert("format".into(), FORMAT_VERSION.into());
+        let format = if self.settings.script.is_some() { SCRIPT_FORMAT_VERSION } else { FORMAT_VERSION };
+        map.insert("format".into(), format.into());
         map.insert("engine".into(), self.engine.into());
         map.insert("revision".into(), self.revision.into());
         map.insert("lab".into(), self.entry.info.id.into());
@@ -231,6 +262,9 @@ impl Run {
         map.insert("seed".into(), self.seed.into());
         let info = self.entry.info;
         map.insert("set".into(), self.settings.to_json(info.params));
+        if let Some(source) = &self.settings.script {
+            map.insert("script".into(), (**source).into());
+        }
         debug_assert!(self.commands.len() <= COMMANDS_MAX, "a run has too many commands");
         let commands = self.commands.iter();
         let commands = commands.map(|stamped| command::write_stamped(stamped, &names, info, Value::clone));

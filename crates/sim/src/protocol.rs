@@ -110,6 +110,12 @@ pub trait Protocol: Clone + Hash + Debug + 'static {
         64
     }
 
+    /// The memory that a copy of this node takes, in bytes, if that can be large. A [`Timeline`](crate::Timeline) keeps fewer
+    /// keyframes of such nodes.
+    fn keyframe_bytes(&self) -> usize {
+        0
+    }
+
     /// Where [`Fx::save`] puts a value. By default every value is a named cell. A protocol with numbered files maps one
     /// variant of its [`Protocol::Cell`] to [`Storage::File`] and one to [`Storage::DeleteFile`], and reads them from
     /// [`Disk::files`]. Keep large contents in an `Rc`, because each keyframe copies the disk.

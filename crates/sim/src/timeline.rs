@@ -21,8 +21,14 @@ use crate::world::{ClusterConfig, World};
 /// Most keyframes a branch keeps; when it is reached, every second one goes.
 pub const KEYFRAMES_MAX: usize = 128;
 
+/// The most that the keyframes of a branch may take, by [`Protocol::keyframe_bytes`].
+const KEYFRAME_BYTES_MAX: usize = 64 << 20;
+
 /// Steps between keyframes of a fresh branch.
 const SPACING_STEPS: u64 = 256;
+
+/// The [extra work](Observer::extra_work) that brings the next keyframe one step closer. Keyframes of such runs are expensive too.
+const WORK_PER_SPACING_STEP: u64 = 32;
 
 /// Most records that are kept for readers.
 const RECORDS_MAX: usize = 4_096;
@@ -47,6 +53,12 @@ struct Branch<P: Protocol, O> {
     explored_step: u64,
     /// How many of the commands had been applied there; the rest is planned.
     explored_commands: usize,
+}
+
+/// Returns the number of keyframes that a branch may keep of a world like this one.
+fn keyframes_max<P: Protocol>(world: &World<P>) -> usize {
+    let bytes: usize = world.node_ids().filter_map(|id| world.node(id)).map(P::keyframe_bytes).sum();
+    KEYFRAME_BYTES_MAX.checked_div(bytes).map_or(KEYFRAMES_MAX, |count| count.clamp(2, KEYFRAMES_MAX))
 }
 
 /// Keeps the newest records.
@@ -276,9 +288,10 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         branch.explored_step = branch.explored_step.max(step);
         branch.explored_commands = branch.explored_commands.max(self.driver.applied());
         let newest = branch.keyframes.last().expect("a branch starts with a keyframe");
-        if step >= newest.world.step_count() + branch.spacing_steps {
+        let work = self.driver.observer.extra_work().saturating_sub(newest.observer.extra_work());
+        if step + work / WORK_PER_SPACING_STEP >= newest.world.step_count() + branch.spacing_steps {
             branch.keyframes.push(Rc::new(self.driver.clone()));
-            if branch.keyframes.len() > KEYFRAMES_MAX {
+            if branch.keyframes.len() > keyframes_max(&self.driver.world) {
                 let mut index = 0;
                 branch.keyframes.retain(|_| {
                     index += 1;

@@ -57,6 +57,14 @@ impl<L: Lab> Scenario<L> {
         self
     }
 
+    /// Sets the script that the nodes run.
+    #[must_use]
+    #[track_caller]
+    pub fn script(mut self, source: &str) -> Self {
+        self.run.set_script(source).unwrap_or_else(|error| panic!("{error}"));
+        self
+    }
+
     /// Applies settings such as `nodes=5 latency-ms=10..20`. Settings decide the names of nodes, so they come before any
     /// command.
     #[must_use]

@@ -64,6 +64,12 @@ impl<'a> RunConfig<'a> {
         (low, high)
     }
 
+    /// Returns the user's script, if the run has one.
+    #[must_use]
+    pub fn script(&self) -> Option<&'a str> {
+        self.settings.script.as_deref()
+    }
+
     /// Returns a parameter as a count, saturating at `u32::MAX`.
     #[must_use]
     pub fn count(&self, param: &ParamInfo) -> u32 {

@@ -146,6 +146,8 @@ pub trait Core {
     fn suspension(&self, property: &check::Property) -> Option<&'static str>;
     fn citations(&self, property: &check::Property) -> Option<check::Citations>;
     fn metrics(&self) -> Vec<u64>;
+    /// See [`sim::Observer::extra_work`].
+    fn extra_work(&self) -> u64;
     /// Returns the leadership history.
     fn spans(&self) -> &Spans;
     /// Returns the progress through the lab's hints.

@@ -38,4 +38,8 @@ impl<L: Lab> Observer<L::Protocol> for Observers<L> {
         let (model, names) = (&self.model, &self.names);
         self.tracker.observe_losses(record, world, |msg| Some(model.as_ref()?.label(msg, names)?.text));
     }
+
+    fn extra_work(&self) -> u64 {
+        self.oracle.extra_work()
+    }
 }

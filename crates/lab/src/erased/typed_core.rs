@@ -247,6 +247,10 @@ impl<L: Lab> Core for TypedCore<L> {
         L::metrics(&self.timeline.observer().oracle)
     }
 
+    fn extra_work(&self) -> u64 {
+        sim::Observer::extra_work(self.timeline.observer())
+    }
+
     fn spans(&self) -> &Spans {
         self.timeline.observer().tracker.spans()
     }

@@ -186,10 +186,14 @@ impl Session {
         }
     }
 
-    /// Advances toward `until_us` by at most `steps` steps. Returns whether it reached that time.
+    /// Advances toward `until_us` by at most `steps` steps, or fewer if they are expensive. Returns whether it reached that time.
     pub fn advance(&mut self, until_us: u64, steps: u32) -> bool {
         let until_us = until_us.min(TIME_US_MAX);
+        let work_max = self.core.extra_work() + u64::from(steps);
         for _ in 0..steps {
+            if self.core.extra_work() > work_max {
+                break;
+            }
             if !self.core.step_until(until_us) {
                 self.core.settle(until_us);
                 self.sync_spans();

@@ -264,6 +264,12 @@ impl<P: Protocol> Record<P> {
 pub trait Observer<P: Protocol>: Clone {
     /// Called after each step, with the world as the step left it.
     fn observe(&mut self, record: &Record<P>, world: &World<P>);
+
+    /// The work of the steps so far beyond that of ordinary ones, in units of an ordinary step. It spaces keyframes and slices
+    /// playback, and has no effect on the run.
+    fn extra_work(&self) -> u64 {
+        0
+    }
 }
 
 /// Watches nothing.

@@ -6,6 +6,7 @@
 pub mod comparison;
 pub mod inspector;
 pub mod ring;
+pub mod script;
 pub mod space_time;
 
 pub use comparison::Comparison;
@@ -34,6 +35,8 @@ pub enum LensKind {
     Wire,
     /// The algorithm's source, with the handler that ran last.
     Code,
+    /// An editor for the script that the nodes run.
+    Script,
     /// What happened, in sentences.
     Story,
     /// A pane that a lab has of its own.
@@ -42,7 +45,7 @@ pub enum LensKind {
 
 impl LensKind {
     /// Those that are built in.
-    pub const BUILT_IN: [Self; 8] = [
+    pub const BUILT_IN: [Self; 9] = [
         Self::Checks,
         Self::Metrics,
         Self::Inspector,
@@ -50,6 +53,7 @@ impl LensKind {
         Self::Comparison,
         Self::Wire,
         Self::Code,
+        Self::Script,
         Self::Story,
     ];
 
@@ -64,6 +68,7 @@ impl LensKind {
             Self::Comparison => "comparison",
             Self::Wire => "wire",
             Self::Code => "code",
+            Self::Script => "script",
             Self::Story => "story",
             Self::Pane(info) => info.id,
         }
@@ -80,6 +85,7 @@ impl LensKind {
             Self::Comparison => "Clocks",
             Self::Wire => "Wire",
             Self::Code => "Code",
+            Self::Script => "Script",
             Self::Story => "Story",
             Self::Pane(info) => info.title,
         }
@@ -96,6 +102,7 @@ impl LensKind {
             Self::Comparison => "Two events, clock by clock",
             Self::Wire => "On the wire",
             Self::Code => "Code",
+            Self::Script => "The script that every node runs",
             Self::Story => "What happened",
             Self::Pane(info) => info.heading,
         }
@@ -113,6 +120,10 @@ impl LensKind {
 pub trait Question: Any {
     /// The answer.
     type Answer: Any;
+}
+
+impl Question for script::Ask {
+    type Answer = script::Script;
 }
 
 impl Question for ring::Ask {
