@@ -12,6 +12,9 @@ export const systems = readdirSync(FAMILIES)
     return names.sort().map((name) => ({ id: name.replaceAll("_", "-"), folder: new URL(`${name}/`, source) }));
   });
 
+/** The systems that have a Code lens. The others show the script that they run. */
+export const indexed = systems.filter(({ id }) => id !== "own-node");
+
 /** A file in the folder of a lab's system. */
 export function fileOf(lab, path) {
   const system = systems.find(({ id }) => id === lab);

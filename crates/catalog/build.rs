@@ -14,7 +14,7 @@ use std::{env, fs};
 use serde_json::Value;
 
 /// The families in display order, each with the question that its labs answer.
-const FAMILIES: [(&str, &str); 12] = [
+const FAMILIES: [(&str, &str); 13] = [
     ("consensus", "Who decides?"),
     ("time", "What came first?"),
     ("partitioning", "Where does it live?"),
@@ -27,6 +27,7 @@ const FAMILIES: [(&str, &str); 12] = [
     ("storage", "What is left after a crash?"),
     ("parallel", "Why is it not faster?"),
     ("operations", "Will it hold up in production?"),
+    ("custom", "Does your algorithm work?"),
 ];
 
 fn main() {
@@ -102,6 +103,10 @@ fn chunks_of(family: &str, module: &str, source: &Path) -> (String, String) {
         "consensus" => format!("{family}_on_engine"),
         // This lab shares its placement code with the ring's stage, which the rest of its family does not need.
         "partitioning" if module == "hash_ring" => "ring_on_partitioning_on_kit_on_engine".to_owned(),
+        // This family shares the checkers with the history viewer, and no other lab should load them.
+        "custom" => {
+            "custom_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine".to_owned()
+        }
         // The code that only labs with a board share stays out of the kit.
         _ if lab_modules(source).iter().all(|lab| mentions_board(&source.join(lab))) => {
             format!("{family}_on_board_on_kit_on_engine")

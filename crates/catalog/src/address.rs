@@ -49,6 +49,8 @@ pub struct StartupOptions {
     pub compare: Option<String>,
     /// The tour to start.
     pub tour: Option<String>,
+    /// The path of a ShiViz log to show, relative to the page.
+    pub log: Option<String>,
     /// Whether the page is embedded in another page.
     pub embedded: bool,
     /// The amount of UI around the stage.
@@ -239,6 +241,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         picture,
         compare,
         tour,
+        log: named("log"),
         embedded,
         chrome,
         present,

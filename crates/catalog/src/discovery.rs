@@ -74,7 +74,7 @@ pub const PATHS: [Path; 12] = [
             "service-mesh",
         ],
     },
-    Path::new("Consensus", &["raft-election", "raft-log", "state-machine", "paxos", "lease-election"]),
+    Path::new("Consensus", &["raft-election", "raft-log", "state-machine", "paxos", "lease-election", "own-node"]),
     Path::new(
         "Surviving outages",
         &["timeouts-and-fallbacks", "retry-backoff", "circuit-breaker", "bulkhead", "failover"],

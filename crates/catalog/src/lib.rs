@@ -49,6 +49,12 @@ pub fn has_board(lab: &LabListing) -> bool {
     BOARD_LABS.contains(&lab.card.id)
 }
 
+/// Returns whether a lab runs scripts. The page loads the sandbox only for these labs.
+#[must_use]
+pub fn runs_scripts(lab: &LabListing) -> bool {
+    lab.family.id == CUSTOM.id
+}
+
 /// The limits of a lab's model, for readers. Each text continues a heading and starts in lower case.
 #[derive(Clone, Copy, Debug)]
 pub struct ModelLimits {

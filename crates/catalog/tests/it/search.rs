@@ -5,6 +5,7 @@ use search::{Hit, SMALL_HIT_COMMANDS, Search};
 use session::{Run, link};
 
 use crate::sweeps::{base, each_lab, status};
+use crate::systems::scaled;
 
 /// Every bug is found and shrunk within so many steps.
 const BUDGET_STEPS: u64 = 10_000_000;
@@ -38,7 +39,7 @@ fn every_bug_is_found_and_shrunk_to_a_link_that_replays() {
 #[test]
 fn every_correct_variant_survives() {
     each_lab(|lab, _| {
-        if let Some(found) = search(&base(lab, "correct"), 0, 400_000).best() {
+        if let Some(found) = search(&base(lab, "correct"), 0, scaled(lab, 400_000)).best() {
             panic!("{lab}: {:?}\nnetsplit replay '{}'", found.hit.verdict, link::encode(&found.hit.run).unwrap());
         }
     });

@@ -10,7 +10,7 @@ use search::sweep::{SeedResult, Sweep, sweep_seed};
 use serde_json::Value;
 use session::{Run, link};
 
-use crate::systems::{bugs, entries, expectations, of_one_lab};
+use crate::systems::{bugs, entries, expectations, of_one_lab, scaled};
 
 /// So many seeds while somebody works on one lab: enough to see a blunder within seconds.
 const SEEDS_OF_ONE_LAB: u64 = 200;
@@ -102,7 +102,7 @@ fn correct_survives_random_settings() {
         let distinct: BTreeSet<_> =
             (0..100).map(|seed| search::with_random_settings(&base, seed).to_json()["set"].to_string()).collect();
         assert!(distinct.len() > 50, "{lab}: only {} different settings in 100 seeds", distinct.len());
-        for seed in 0..100 {
+        for seed in 0..scaled(lab, 100) {
             if let Some(hit) = sweep_seed(&base, seed, Sweep { shrink: false, random_settings: true }).hit {
                 panic!("{lab}, seed {seed}: {:?}\nnetsplit replay '{}'", hit.verdict, link::encode(&hit.run).unwrap());
             }
@@ -115,7 +115,7 @@ fn correct_survives_with_other_settings() {
     each_lab(|lab, expected| {
         for settings in expected["settings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             let base = with(lab, settings);
-            for seed in 0..120 {
+            for seed in 0..scaled(lab, 120) {
                 let hit = sweep(&base, seed, false).hit;
                 assert!(hit.is_none(), "{lab} {settings}, seed {seed}: {:?}", hit.unwrap().verdict);
             }
@@ -209,7 +209,7 @@ fn a_seed_plays_the_same_with_and_without_the_types_of_its_lab() {
     let told = |hit: search::Hit| (hit.verdict, hit.run.end);
     for bug in bugs() {
         let base = base(bug.lab, &bug.variant);
-        for seed in 0..3 {
+        for seed in 0..scaled(bug.lab, 3) {
             let (swept, tried) = (sweep(&base, seed, false), search::try_seed(&base, seed).unwrap());
             let what = format!("{} {}, seed {seed}", bug.lab, bug.variant);
             assert_eq!((tried.steps, tried.hit.map(told)), (swept.steps, swept.hit.map(told)), "{what}");
@@ -230,7 +230,7 @@ fn whatever_a_sweep_plans_can_be_read_back() {
         bases.extend((0..5).map(|seed| search::with_random_settings(&base(lab, "correct"), seed)));
         for base in bases {
             wrong.extend(
-                (0..40).find_map(|seed| {
+                (0..scaled(lab, 40)).find_map(|seed| {
                     Some(format!("{lab}, seed {seed}: {}", search::planned(&base, seed).open().err()?))
                 }),
             );

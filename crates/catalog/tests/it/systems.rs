@@ -69,6 +69,11 @@ pub fn expectations(lab: &str) -> Value {
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
+/// Scales a number of seeds or steps to a lab. One whose `sweep.slow` is set runs an interpreter, and gets a twentieth.
+pub fn scaled(lab: &str, count: u64) -> u64 {
+    if expectations(lab)["sweep"]["slow"] == true { count.div_ceil(20) } else { count }
+}
+
 /// The mistakes of the systems that are looked at, in the order of the catalogue.
 pub fn bugs() -> Vec<Bug> {
     let of_lab = |lab: &'static str| {
@@ -133,9 +138,10 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
     let settings = expected["settings"].as_array().is_some_and(|settings| !settings.is_empty());
     need(settings, "expect.json: `settings` needs other settings to sweep, such as \"nodes=5 latency-ms=0..0\"");
     let record = format!("cargo xtask test lab {} --update", info.id);
-    let session = Run::of_entry(entry).open().unwrap();
-    let properties: Vec<&str> = session.verdicts().iter().map(|verdict| verdict.property).collect();
-    for variant in info.variants.iter().filter(|variant| variant.kind == VariantKind::Bug).map(|variant| variant.id) {
+    for variant in info.variants.iter().filter(|variant| variant.kind == VariantKind::Bug) {
+        let session = Run { variant, ..Run::of_entry(entry) }.open().unwrap();
+        let properties: Vec<&str> = session.verdicts().iter().map(|verdict| verdict.property).collect();
+        let variant = variant.id;
         let bug = &expected["bugs"][variant];
         let told = bug["story"].as_str().is_some_and(|story| !story.is_empty());
         need(told, &format!("expect.json: `bugs.{variant}.story` must say what its run shows"));
@@ -160,7 +166,7 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
         LensKind::Inspector,
         LensKind::SpaceTime,
         LensKind::Wire,
-        LensKind::Code,
+        if info.takes_script() { LensKind::Script } else { LensKind::Code },
         LensKind::Story,
     ] {
         need(info.lenses.contains(&kind), &format!("`lenses` must include {}", kind.id()));

@@ -1,0 +1,232 @@
+//! The lab: its settings, its variants and the cluster.
+
+#[cfg(test)]
+mod tests;
+
+use std::any::Any;
+
+use lab::InputError;
+use lab::info::VariantKind;
+use lab::prelude::*;
+use lab::scene::SceneModel;
+use view::lens::script;
+use workloads::SERVICES;
+
+use super::oracle::{ScriptMetrics, ScriptOracle};
+use super::panes::{self, CONSOLE};
+use super::scene::ScriptScene;
+use super::starters::{self, Template};
+use super::{Config, Faults, LOAD_US, Msg, Node, Note, Role, Timer, choice_id, words};
+
+const WITHOUT_CHECK: Entry = Entry::of::<ScriptLab>(&INFO);
+
+/// The lab's entry in the catalog.
+pub static ENTRY: Entry = Entry {
+    open: |run, seed, commands| {
+        sandbox::check_available().map_err(|problem| InputError::new("", problem))?;
+        (WITHOUT_CHECK.open)(run, seed, commands)
+    },
+    ..WITHOUT_CHECK
+};
+
+/// The lab's panes, which the page loads on demand.
+pub static PANES: Panes = Panes::of::<ScriptLab>(&INFO);
+
+/// Declares the variant of a template. Its texts must not give the bug away.
+macro_rules! template {
+    ($template:expr, $title:literal, $summary:literal) => {{
+        const TEMPLATE: Template = $template;
+        const OVERRIDES: &[(&str, Setting)] = &[("workload", Setting::number(TEMPLATE.workload as u64))];
+        VariantInfo { id: TEMPLATE.id, title: $title, summary: $summary, kind: VariantKind::Bug, overrides: OVERRIDES }
+    }};
+}
+
+static INFO: LabInfo = LabInfo {
+    id: "own-node",
+    title: "Write your own node",
+    aliases: &["script", "maelstrom"],
+    family: "Your own",
+    summary: "Write a node in JavaScript, let a search find its bug, step back through it, and share it as a link.",
+    topics: &["javascript", "editor", "gossip glomers", "jepsen", "deterministic simulation testing", "abd"],
+    prompt: (
+        "Every node runs the script in the editor.",
+        "Cut one off and watch it catch up, or change the script and run it.",
+    ),
+    actions: &[action("Cut off n1", || vec![cmd::cut("n1", "n2"), cmd::cut("n1", "n3")])],
+    variants: &[
+        correct("The nodes run your script, or else the workload's starter script."),
+        template!(
+            starters::BROADCAST,
+            "broadcast template",
+            "Broadcast by gossip with retries. It has one bug to find."
+        ),
+        template!(starters::COUNTER, "counter template", "A counter as a CRDT. It has one bug to find."),
+        template!(starters::REGISTER, "register template", "A register on majorities. It has one bug to find."),
+        template!(starters::RAFT, "Raft template", "A key-value store on Raft. It has one bug to find."),
+    ],
+    params: &[
+        param(Config::WORKLOAD),
+        param(Config::NODES),
+        param(Config::CLIENTS),
+        param(Config::REQUEST_EVERY_MS),
+        param(Config::RECOVERY_MS),
+        param(Config::FAULTS),
+        param(Config::CONSISTENCY),
+        LATENCY,
+        DISK_SYNC,
+    ],
+    ops: &[op("request", "Send a request", "The client sends the workload's next request now.")
+        .for_any_node()
+        .sent_to(&["c1", "c2", "c3", "c4"])],
+    metrics: ScriptMetrics::IDS,
+    speed: 0.1,
+    roles: Some(&Roles {
+        holder: "leader",
+        holds: "",
+        seeker: "candidate",
+        seeks: "candidate",
+        number: "term",
+        turning: "Election",
+    }),
+    showcase: Showcase {
+        from_us: 200_000,
+        until_us: 1_800_000,
+        still_us: 1_005_000,
+        speed: 0.1,
+        ..LabInfo::BASE.showcase
+    },
+    lenses: &[
+        LensKind::Script,
+        LensKind::Pane(&CONSOLE),
+        LensKind::Checks,
+        LensKind::Metrics,
+        LensKind::Inspector,
+        LensKind::SpaceTime,
+        LensKind::Wire,
+        LensKind::Story,
+    ],
+    opening_lenses: &[LensKind::Script, LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+/// Faults end this long before the load does, so that the cluster has its whole recovery time before the final reads.
+const HEALED_EARLY_US: u64 = 200_000;
+
+fn fault_model(config: &Config) -> FaultModel {
+    use FaultKind::*;
+    let mut kinds = vec![Cut, Partition, LatencySpike, Hold, DropMessage];
+    if config.faults != Faults::Network {
+        kinds.extend([Crash, Pause, ClockDrift, ClockOffset]);
+    }
+    if config.faults == Faults::Duplicates {
+        kinds.extend([Loss, DuplicateMessage]);
+    }
+    // The calm is long enough for two requests in a row to time out after the recovery.
+    let calm_us = HEALED_EARLY_US + config.recovery_us + 5 * config.timeout_us() / 2;
+    FaultModel { servers: config.servers, ..FaultModel::of(&kinds, LOAD_US - HEALED_EARLY_US, calm_us) }
+}
+
+pub(super) struct ScriptLab;
+
+impl Lab for ScriptLab {
+    type Protocol = Node;
+    type Oracle = ScriptOracle;
+
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        let mut config: Config = run.config();
+        if let Some(template) = starters::template(run.variant.id).filter(|_| run.script().is_none()) {
+            config.workload = template.workload;
+        }
+        config.source =
+            run.script().map_or_else(|| starters::source(config.workload, run.variant.id).into(), Into::into);
+        // A service is there if the script has its name as a string.
+        let is_used =
+            |name: &&str| ['"', '\'', '`'].iter().any(|quote| config.source.contains(&format!("{quote}{name}{quote}")));
+        let services: Vec<&str> = SERVICES.into_iter().filter(is_used).collect();
+        let names = check::Names::servers_and_clients(config.servers, config.clients);
+        let names = services.iter().fold(names, |names, service| names.and(service));
+        config.addresses = names.first().map(str::to_owned).collect();
+        let (oracle, layout) = (ScriptOracle::new(names.clone(), &config), super::scene::layout(&config));
+        Setup { fault_model: fault_model(&config), ..Setup::new(names, config, oracle, layout) }
+    }
+
+    /// The starter scripts have fixed timeouts and intervals.
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        let config: Config = run.config();
+        let is_fast = run.range(&LATENCY).1 <= 30 && run.range(&DISK_SYNC).1 <= 5;
+        is_fast
+            && config.faults != Faults::Duplicates
+            && config.servers <= 7
+            && (1_500_000..=3_000_000).contains(&config.recovery_us)
+    }
+
+    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
+        Some(Box::new(ScriptScene::new(&run.config())))
+    }
+
+    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+            node.small = !world.config().is_server(id);
+            node.role = world.node(id).map_or("", sim::Protocol::actor).to_lowercase();
+            let role = world.node(id).and_then(Node::server).map(|server| server.role);
+            node.in_charge = matches!(role, Some(Role::Leader(_)));
+            node.contends = matches!(role, Some(Role::Candidate(_)));
+        }
+        quiet_clients(stage);
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        let shape = match msg.kind {
+            "error" => MessageShape::Square,
+            kind if kind.ends_with("_ok") => MessageShape::Diamond,
+            _ => MessageShape::Triangle,
+        };
+        (shape, None)
+    }
+
+    fn detail(node: &Node, _: &Names) -> Value {
+        match node {
+            Node::Server(server) => {
+                json!({"shown": server.shown(), "error": server.error.as_ref().map(ToString::to_string)})
+            }
+            Node::Client(_) => json!({}),
+            Node::Service(service) => json!({"requests": service.requests}),
+        }
+    }
+
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
+        words::narrate(record, names)
+    }
+
+    fn role_change(note: &Note) -> Option<RoleChange> {
+        match *note {
+            Note::Became(Role::Leader(term)) => Some(RoleChange::Holds(term.into())),
+            Note::Became(Role::Candidate(term)) => Some(RoleChange::Seeks(term.into())),
+            Note::Became(Role::Follower) => Some(RoleChange::Ends),
+            _ => None,
+        }
+    }
+
+    fn metrics(oracle: &ScriptOracle) -> Vec<u64> {
+        oracle.metrics.values()
+    }
+
+    fn opening_us(world: &World<Node>) -> u64 {
+        before_first(world, 10_000, |_, timer| timer == Timer::NextRequest)
+    }
+
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+        panes::console(context)
+    }
+
+    fn answer(question: &dyn Any, LabContext { world, oracle, names }: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+        question.downcast_ref::<script::Ask>()?;
+        let config = world.config();
+        let error = oracle.first_error.as_ref().map(|(node, error)| script::Error {
+            message: format!("{}: {}", names.of(*node), error.message),
+            position: error.position,
+        });
+        let workload = choice_id(Config::WORKLOAD, config.workload as usize);
+        Some(Box::new(script::Script { source: config.source.clone(), workload, error }))
+    }
+}

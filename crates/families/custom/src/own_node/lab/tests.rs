@@ -1,0 +1,203 @@
+//! Tests of whole runs. The catalog's sweeps show that the starter scripts pass.
+
+use check::Property;
+use lab::cmd;
+use serde_json::json;
+use session::{Catalog, Run};
+use testkit::Scenario;
+
+use super::super::oracle::*;
+use super::super::{Workload, starters};
+use super::{ENTRY, ScriptLab};
+
+fn lab() -> Scenario<ScriptLab> {
+    Scenario::new(&ENTRY)
+}
+
+/// A workload's starter script with one change.
+#[track_caller]
+fn mutant(id: &str, workload: Workload, right: &str, wrong: &str) -> Scenario<ScriptLab> {
+    let source = starters::source(workload, "correct");
+    assert_eq!(source.matches(right).count(), 1, "{right}");
+    lab().set(&format!("workload={id}")).script(&source.replace(right, wrong))
+}
+
+#[track_caller]
+fn assert_violates(scenario: &Scenario<ScriptLab>, property: Property, words: &str) {
+    let mut trial = scenario.start();
+    trial.run_until(9_000, |trial| check::Oracle::violated(trial.oracle()));
+    assert_eq!(trial.violated(), [property.id], "{:?}", trial.verdicts());
+    let reason = trial.violation(&property);
+    assert!(reason.contains(words), "{reason}");
+}
+
+#[test]
+fn each_template_differs_from_its_starter_in_one_place() {
+    for variant in &ENTRY.info.variants[1..] {
+        let template = starters::template(variant.id).unwrap();
+        assert_eq!(starters::source(template.workload, "correct").matches(template.bug.0).count(), 1, "{}", variant.id);
+    }
+}
+
+#[test]
+fn violates_echo_with_a_truncated_reply() {
+    let scenario = mutant("echo", Workload::Echo, "return { echo };", "return { echo: echo.slice(0, 13) };");
+    assert_violates(&scenario, ECHO, "but got back \"Please echo 1\"");
+}
+
+#[test]
+fn violates_unique_ids_after_a_restart_without_a_boot_number() {
+    let scenario = mutant("unique-ids", Workload::UniqueIds, "disk.save(boot);", "");
+    scenario.run_until_ms(2_000).assert_no_violation();
+    let restarted = scenario.at_ms(600, cmd::crash("n2")).at_ms(610, cmd::restart("n2"));
+    assert_violates(&restarted, UNIQUE_IDS, "both got the id \"n2-1-1\"");
+}
+
+#[test]
+fn violates_convergence_without_retries_but_only_after_the_heal() {
+    let once = mutant("g-set", Workload::GSet, "() => console.log(`no answer from ${id}`)", "() => pending.clear()");
+    let cut = once.at_ms(0, cmd::cut("n1", "n2"));
+    let run = cut.run_until_ms(4_000);
+    run.assert_no_violation();
+    assert_eq!(run.suspension(&CONVERGENCE), Some("a link that it depends on is cut"));
+    assert_violates(&cut.at_ms(1_500, cmd::heal_all()), CONVERGENCE, "is missing from c");
+}
+
+#[test]
+fn violates_convergence_when_a_counter_drops_decrements() {
+    let scenario = mutant("pn-counter", Workload::PnCounter, "?.version >= count.version", "?.sum >= count.sum");
+    assert_violates(&scenario, CONVERGENCE, "but the acknowledged adds sum to");
+}
+
+#[test]
+fn violates_no_phantoms_when_values_become_strings() {
+    let scenario =
+        mutant("broadcast", Workload::Broadcast, "learn(value, from);\n});", "learn(`${value}`, from);\n});");
+    assert_violates(&scenario, NO_PHANTOMS, "which nobody added");
+}
+
+#[test]
+fn violates_log_order_when_a_send_overwrites_the_log() {
+    let blind = "node.rpc(\"lin-kv\", { type: \"write\", key: `log-${key}`, value: [...log, msg] })";
+    let scenario = mutant("kafka", Workload::Kafka, "cas(`log-${key}`, log, [...log, msg])", blind);
+    assert_violates(&scenario.set("request-every-ms=20"), LOG_ORDER, "of key");
+}
+
+#[test]
+fn violates_isolation_without_compare_and_set() {
+    for (id, workload) in [("txn-list-append", Workload::TxnListAppend), ("txn-rw-register", Workload::TxnRwRegister)] {
+        let scenario = mutant(id, workload, "type: \"cas\",", "type: \"write\", value: to,");
+        assert_violates(&scenario.set("request-every-ms=20"), ISOLATION, "step ");
+    }
+}
+
+#[test]
+fn violates_progress_when_a_node_never_answers() {
+    let scenario =
+        mutant("echo", Workload::Echo, "return { echo };", "return node.id === 'n2' ? sleep(900) : { echo };");
+    assert_violates(&scenario, PROGRESS, "n2 fails two requests in a row");
+}
+
+#[test]
+fn violates_valid_replies_with_a_misnamed_field() {
+    let scenario = mutant("broadcast", Workload::Broadcast, "messages: [...seen],", "");
+    assert_violates(&scenario, VALID_REPLIES, "\"messages\" must be a list");
+}
+
+#[test]
+fn violates_no_errors_at_each_limit() {
+    let flood = "node.on('x', () => { for (const id of node.ids) node.send(id, { type: 'x' }); }); node.send('n1', { type: 'x' });";
+    for (source, words) in [
+        ("\nlet = = 1", "n1 stops: line 2: SyntaxError"),
+        ("\n\nfor (;;) Math.abs(1)", "line 3: out of fuel"),
+        ("setInterval(() => { for (let i = 0; i < 1e5; i++); }, 1)", "out of fuel"),
+        ("new Uint8Array(2e7)", "line 1: out of memory: a node has 16"),
+        (flood, "message flood"),
+        ("node.send('n2', { type: 'x', pad: 'x'.repeat(7e4) })", "a message to n2 has 69 KiB"),
+        ("setInterval(() => { for (let i = 0; i < 300; i++) setTimeout(() => {}, 1e6); }, 5)", "too many timers"),
+        ("const big = 'x'.repeat(6e4); setInterval(() => disk.append(big), 20)", "the disk is full"),
+        ("const big = 'x'.repeat(6e4); setInterval(() => disk.save(big), 4)", "too much output"),
+        ("", "sent \"echo\", which has no handler"),
+    ] {
+        let source = if source.is_empty() {
+            String::new()
+        } else {
+            format!("node.on('echo', ({{ echo }}) => ({{ echo }})); {source}")
+        };
+        assert_violates(&lab().set("workload=echo nodes=2").script(&source), NO_ERRORS, words);
+    }
+}
+
+#[test]
+fn a_service_refuses_writes_beyond_its_size() {
+    let fill = "node.on('echo', ({ echo }) => ({ echo })); let stored = 0, code; node.show(() => [stored, code]);
+        (async () => { for (;;) await node.rpc('lin-kv', { type: 'write', key: stored, value: 'x'.repeat(6e4) }), stored++; })()
+        .catch((error) => (code = error.code));";
+    let run = lab().set("workload=echo nodes=1").script(fill).run_until_ms(300);
+    assert_eq!(run.detail("n1")["shown"], json!([4, 11]));
+}
+
+#[test]
+fn a_service_keeps_its_data_through_a_crash() {
+    let scenario =
+        lab().set("workload=txn-list-append").at_ms(500, cmd::crash("lin-kv")).at_ms(520, cmd::restart("lin-kv"));
+    scenario.run_until_ms(2_000).assert_no_violation();
+}
+
+#[test]
+fn looking_and_seeking_change_nothing() {
+    let scenario = lab()
+        .set("workload=lin-kv")
+        .script(&(starters::source(Workload::LinKv, "correct") + "node.show(() => term++);"));
+    let scenario = scenario.at_ms(700, cmd::crash("n1")).at_ms(800, cmd::restart("n1"));
+    let expected = scenario.session_at_ms(1_500).digest();
+    let mut session = scenario.session_at_ms(1_200);
+    for time_us in [300_000, 1_000_000, 0, 1_500_000] {
+        drop(session.stage());
+        session.seek(time_us);
+    }
+    assert_eq!(session.digest(), expected);
+    assert!(session.facts().keyframes > 1);
+}
+
+#[test]
+fn an_expensive_script_advances_in_short_slices() {
+    let busy = "node.on('echo', ({ echo }) => ({ echo })); setInterval(() => { for (let i = 0; i < 3e4; i++); }, 50)";
+    let mut session = lab().set("workload=echo").script(busy).session_at_ms(0);
+    assert!(!session.advance(10_000_000, 3_000));
+    assert!(session.step_count() < 60, "{}", session.step_count());
+}
+
+#[test]
+fn a_script_is_stored_in_format_2_however_it_was_saved() {
+    static CODE: session::Code = session::Code::Here(&ENTRY);
+    static FAMILY: session::Family = session::Family { id: "custom", question: "" };
+    static LABS: [session::LabListing; 1] =
+        [session::LabListing { card: super::INFO.card(), family: &FAMILY, code: &CODE }];
+    let read = |run| {
+        Run::from_json(&Catalog { labs: &LABS, tours: &[] }, &run)
+            .map(|run| run.to_json())
+            .map_err(|error| error.to_string())
+    };
+    let stored = read(json!({"lab": "own-node", "script": "\u{feff}// é\r\nlet a;\r"})).unwrap();
+    assert_eq!((&stored["format"], &stored["script"]), (&json!(2), &json!("// é\nlet a;\n")));
+    assert_eq!(read(stored.clone()), Ok(stored));
+    assert_eq!(read(json!({"lab": "own-node"})).unwrap()["format"], 1);
+    assert_eq!(
+        read(json!({"lab": "own-node", "script": " ".repeat(70_000)})).unwrap_err(),
+        "script: has 69 KiB; the limit is 64 KiB"
+    );
+}
+
+#[test]
+fn the_scene_shows_each_node_s_fields_and_its_error() {
+    for settings in ["workload=broadcast", "workload=lin-kv nodes=5", "workload=kafka clients=4"] {
+        testkit::scene::check(&mut lab().set(settings).session_at_ms(0), 2_500_000);
+    }
+    let failing =
+        lab().set("workload=echo").script("node.show(() => ({ mood: '<b>' }));\nassert(node.id !== 'n2', 'not me')");
+    let scene = failing.session_at_ms(0).stage().scene.unwrap();
+    assert_eq!(scene.cards[0].rows[0].value, "<b>");
+    assert_eq!(scene.cards[1].status.as_ref().unwrap().text, "Error in line 2");
+    assert_eq!(scene.callout.unwrap().text, "AssertionError: not me");
+}

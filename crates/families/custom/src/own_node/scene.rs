@@ -1,0 +1,263 @@
+//! The stage: the fields that each node shows, the clients' latest requests, and errors with their line.
+
+use algorithms::bounded::LastN;
+use lab::prelude::*;
+use lab::scene::*;
+use view::layout::Point;
+use workloads::Completion;
+use workloads::errors::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
+
+use super::lab::ScriptLab;
+use super::server::Server;
+use super::{Config, LOAD_US, Msg, Node, Note, Role, intern, words};
+
+/// The headlines' window.
+const WINDOW_US: u64 = 2_000_000;
+/// A larger cluster is drawn as a ring of round nodes.
+const CARDS_MAX: u32 = 5;
+const ROWS: usize = 2;
+const ROW_CHARS: usize = 16;
+const LABEL_CHARS: usize = 18;
+/// Longer messages are not parsed for their label.
+const LABELED_BYTES_MAX: usize = 2_000;
+
+/// Returns the default positions: servers on a circle, each client near its first server, and services in the middle.
+pub(super) fn layout(config: &Config) -> Vec<Point> {
+    let mut points = layout::circle(config.servers as usize);
+    let mut corners = layout::corners(4);
+    for client in 0..config.clients {
+        let server = points[(client % config.servers) as usize];
+        let distance = |corner: &Point| (corner.x - server.x).pow(2) + (corner.y - server.y).pow(2);
+        let nearest = (0..corners.len()).min_by_key(|&index| distance(&corners[index])).unwrap_or(0);
+        points.push(corners.remove(nearest));
+    }
+    let services = (config.addresses.len() - points.len()) as i32;
+    let x = |index: i32| layout::WIDTH / 2 + (2 * index + 1 - services) * 45;
+    points.extend((0..services).map(|index| Point { x: x(index), y: layout::HEIGHT / 2 }));
+    points
+}
+
+#[derive(Clone, Default)]
+struct Calls {
+    outcomes: LastN<CallOutcome, 7>,
+    latest: Option<Note>,
+}
+
+#[derive(Clone)]
+pub(super) struct ScriptScene {
+    servers: u32,
+    /// By client.
+    calls: Vec<Calls>,
+    /// 100 for each request that succeeded, and 0 for the others.
+    successes: Events,
+    messages: Events,
+    messages_counted: u64,
+    /// The pairs of nodes and services that have exchanged a message, the lower one first.
+    links: sim::Set<(NodeId, NodeId)>,
+}
+
+impl ScriptScene {
+    pub fn new(config: &Config) -> Self {
+        Self {
+            servers: config.servers,
+            calls: vec![Calls::default(); config.clients as usize],
+            successes: Events::new(WINDOW_US),
+            messages: Events::new(WINDOW_US),
+            messages_counted: 0,
+            links: sim::Set::new(),
+        }
+    }
+
+    fn calls(&self, node: NodeId) -> Option<&Calls> {
+        self.calls.get(node.0.checked_sub(self.servers)? as usize)
+    }
+
+    /// Each client's link to its latest server, and the links of the other nodes.
+    fn wires(&self, config: &Config) -> Vec<Wire> {
+        let (servers, clients) = (config.servers as usize, config.clients as usize);
+        let server_of = |client: usize| match &self.calls[client].latest {
+            Some(Note::Invoked(invocation) | Note::Completed(invocation, ..)) => invocation.server.index(),
+            _ => client % servers,
+        };
+        let mut wires: Vec<Wire> = (0..clients).map(|client| Wire::new(servers + client, server_of(client))).collect();
+        if config.servers <= CARDS_MAX {
+            wires.extend(self.links.iter().map(|(from, to)| Wire::new(from.index(), to.index())));
+        }
+        wires
+    }
+
+    fn headlines(&self, now_us: u64) -> Vec<Headline> {
+        let (successes, rates) = (self.successes.means(now_us), self.messages.rates(now_us));
+        let percent = successes.last().filter(|_| self.successes.counts(now_us).last() > Some(&0)).copied();
+        let succeeded = percent.map_or("–".into(), |percent| format!("{percent} %"));
+        let rate = format!("{}/s", rates.last().unwrap_or(&0));
+        vec![
+            Headline {
+                label: "Requests that succeed",
+                value: succeeded,
+                history: successes,
+                warning: percent.is_some_and(|percent| percent < 50),
+            },
+            Headline { label: "Messages among nodes", value: rate, history: rates, warning: false },
+        ]
+    }
+}
+
+fn server_card(id: NodeId, server: Option<&Server>) -> Card {
+    let shown = server.map_or(&Value::Null, Server::shown);
+    let row = |label: &str, value| {
+        let label = intern::word(&label.chars().take(ROW_CHARS / 2 + 1).collect::<String>());
+        Row::new(label, words::brief(value, ROW_CHARS - 1 - label.len()))
+    };
+    let mut rows: Vec<Row> = match shown {
+        Value::Object(fields) => fields.iter().take(ROWS).map(|(label, value)| row(label, value)).collect(),
+        Value::Null => Vec::new(),
+        other => vec![row("state", other)],
+    };
+    rows.resize(ROWS, Row::new("", ""));
+    let status = server.and_then(|server| server.error.as_ref()).map(|error| {
+        Status::new(
+            StatusKind::Trouble,
+            error.position.map_or("Error".into(), |(line, _)| format!("Error in line {line}")),
+        )
+    });
+    let token = match server.map(|server| server.role) {
+        Some(Role::Leader(term)) => {
+            Some(Token { kind: TokenKind::Crown, label: "leader".into(), hue: hue(term.into()), valid: true })
+        }
+        _ => None,
+    };
+    Card { rows, status, token, ..Card::new(id.index(), 1) }
+}
+
+fn client_card(id: NodeId, calls: &Calls) -> Card {
+    let row = match &calls.latest {
+        Some(Note::Invoked(invocation)) => Row::new(short_name(invocation.f), "waiting"),
+        Some(Note::Completed(invocation, completion, _)) => {
+            let label = short_name(invocation.f);
+            let value = match completion {
+                Completion::Ok(value) => match words::result(invocation, value) {
+                    Some(result) => words::brief(result, ROW_CHARS - 1 - label.len()),
+                    None if invocation.f == "write" => invocation.value[1].to_string(),
+                    None if invocation.value.is_number() => invocation.value.to_string(),
+                    None => "ok".into(),
+                },
+                Completion::Timeout => "timeout".into(),
+                error if is_mismatch(error) => "no match".into(),
+                _ => "error".into(),
+            };
+            Row::new(label, value)
+        }
+        _ => Row::new("", ""),
+    };
+    Card { rows: vec![row], outcomes: Some(calls.outcomes.iter().copied().collect()), ..Card::new(id.index(), 0) }
+}
+
+/// Whether a `cas` has found another value or none, which is a result and not a failure.
+fn is_mismatch(completion: &Completion) -> bool {
+    matches!(completion.error_code(), Some(KEY_DOES_NOT_EXIST | PRECONDITION_FAILED))
+}
+
+fn short_name(f: &'static str) -> &'static str {
+    match f {
+        "broadcast" => "send",
+        "generate" => "id",
+        _ => f.split('_').next().unwrap_or(f),
+    }
+}
+
+fn callout(LabContext { world, oracle, .. }: LabContext<'_, ScriptLab>) -> Option<Callout> {
+    if let Some((node, error)) = &oracle.first_error {
+        let title = error
+            .position
+            .map_or("The script has stopped.".into(), |(line, _)| format!("The script stopped in line {line}."));
+        return Some(Callout::new(Target::Node(node.index()), title, words::clip(&error.message, 90)));
+    }
+    let (config, now_us) = (world.config(), world.time_us());
+    let is_recovering = config.is_paused_at(now_us) && now_us % config.round_us() < LOAD_US + config.recovery_us;
+    is_recovering.then(|| {
+        let text = "The nodes get time to converge. Then a final read checks each of them.";
+        Callout::new(Target::Node(config.servers as usize), "The clients pause.", text)
+    })
+}
+
+impl SceneModel<ScriptLab> for ScriptScene {
+    fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, ScriptLab>) {
+        for _ in self.messages_counted..context.oracle.metrics.messages {
+            self.messages.add(record.time_us, 1);
+        }
+        self.messages_counted = context.oracle.metrics.messages;
+        if let Event::Deliver { id, .. } = record.event
+            && id.from != id.to
+            && [id.from, id.to].iter().all(|&end| self.calls(end).is_none())
+        {
+            self.links.insert((id.from.min(id.to), id.from.max(id.to)));
+        }
+        for (node, note) in record.noted() {
+            let Some(calls) = node.0.checked_sub(self.servers).and_then(|index| self.calls.get_mut(index as usize))
+            else {
+                continue;
+            };
+            calls.latest = Some(note.clone());
+            let outcome = match note {
+                Note::Completed(_, Completion::Ok(_), _) => CallOutcome::Ok,
+                Note::Completed(_, error, _) if is_mismatch(error) => CallOutcome::Ok,
+                Note::Completed(_, Completion::Timeout, _) => CallOutcome::TimedOut,
+                Note::Completed(..) => CallOutcome::Failed,
+                _ => {
+                    calls.outcomes.push(CallOutcome::Waiting);
+                    continue;
+                }
+            };
+            if let Some(last) = calls.outcomes.back_mut() {
+                *last = outcome;
+            }
+            self.successes.add(record.time_us, if outcome == CallOutcome::Ok { 100 } else { 0 });
+        }
+    }
+
+    fn identity(&self, node: NodeId, _: &Names) -> Identity {
+        // Scripts address each other by id, so the stage shows no other name.
+        let kind = match self.calls(node) {
+            Some(_) => NodeKind::Client,
+            None if node.0 < self.servers => NodeKind::Service,
+            None => NodeKind::Database,
+        };
+        Identity::new("", kind)
+    }
+
+    fn scene(&self, context: LabContext<'_, ScriptLab>) -> Scene {
+        let (world, config) = (context.world, context.world.config());
+        let card = |id: NodeId| match self.calls(id) {
+            Some(calls) => client_card(id, calls),
+            None if config.is_server(id) => server_card(id, world.node(id).and_then(Node::server)),
+            None if id.index() < config.addresses.len() => Card::new(id.index(), 2),
+            None => Card { status: Some(Status::new(StatusKind::Idle, "Not a member")), ..Card::new(id.index(), 2) },
+        };
+        Scene {
+            flow: if config.servers <= CARDS_MAX { Flow::Down } else { Flow::Mesh },
+            wires: self.wires(config),
+            cards: world.node_ids().map(card).collect(),
+            callout: callout(context),
+            headlines: self.headlines(world.time_us()),
+            controls: vec![Control::slider("request-every-ms", "Request every", (20, 500), 10)],
+            ..Scene::default()
+        }
+    }
+
+    /// The type of the message and its first field.
+    fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
+        let body =
+            (msg.body.len() <= LABELED_BYTES_MAX).then(|| serde_json::from_str::<Value>(&msg.body).ok()).flatten();
+        let fields = body.as_ref().and_then(Value::as_object).into_iter().flatten();
+        let mut payload = fields.filter(|(name, _)| !["type", "msg_id", "in_reply_to", "key"].contains(&name.as_str()));
+        let room = LABEL_CHARS.saturating_sub(msg.kind.len() + 1);
+        let text = match payload.next() {
+            Some((_, value)) if room >= 3 && !value.is_object() => {
+                format!("{} {}", msg.kind, words::brief(value, room))
+            }
+            _ => words::clip(msg.kind, LABEL_CHARS),
+        };
+        Some(MessageLabel::new(text.trim_end()))
+    }
+}
