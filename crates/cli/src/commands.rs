@@ -7,7 +7,7 @@ mod diff;
 mod explore;
 mod import;
 mod list;
-mod open;
+pub mod open;
 mod render;
 mod replay;
 mod ring;

@@ -69,6 +69,14 @@ pub fn in_file(path: &str, error: &impl Display) -> Failure {
     Failure::Input(format!("{}: {error}", name(path)))
 }
 
+/// Fails if a run needs the JavaScript interpreter, and that is missing. Sweeps cannot report this later.
+pub fn check_runnable(run: Run) -> Result<Run, Failure> {
+    if run.entry.info.takes_script() {
+        sandbox::check_available().map_err(Failure::Input)?;
+    }
+    Ok(run)
+}
+
 /// The lab with this id or alias.
 pub fn lab(id: &str) -> Result<&'static LabListing, Failure> {
     catalog::catalog().find(id).map_err(|_| Failure::Input(format!("there is no lab \"{id}\"; {}", lab_hint(id))))

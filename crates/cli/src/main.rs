@@ -28,6 +28,7 @@ fn main() -> ExitCode {
 }
 
 fn run() -> Result<u8, Failure> {
+    sandbox::native::set_fallback(commands::open::page::folder);
     let mut out = Output::stdout();
     let code = match args::parse(std::env::args_os().skip(1))? {
         Parsed::Text(text) => out.write_all(text.as_bytes()).map(|()| exit::OK)?,

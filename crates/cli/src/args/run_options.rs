@@ -16,7 +16,7 @@ pub const FOR_HELP: &str = "Simulated time, such as 250ms or 1m [default: 10s, o
 /// The length of a run without `--for`, in µs.
 const HORIZON_US: u64 = 10_000_000;
 
-/// `--variant` and `--set`.
+/// `--variant`, `--set` and `--script`.
 #[derive(Clone, Default, clap::Args)]
 pub struct LabOptions {
     /// A variant of the lab, such as a known bug [default: correct]
@@ -26,6 +26,10 @@ pub struct LabOptions {
     /// Change a setting of the lab; repeatable
     #[arg(long, value_name = "KEY=VALUE", value_parser = values::assignment)]
     pub set: Vec<(String, String)>,
+
+    /// A JavaScript file for the nodes of the lab own-node
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub script: Option<String>,
 }
 
 impl LabOptions {
@@ -38,18 +42,22 @@ impl LabOptions {
         for (key, value) in &self.set {
             run.settings.set(run.entry.info.params, key, value)?;
         }
-        Ok(run)
+        if let Some(path) = &self.script {
+            run.set_script(&input::read_file(path)?).map_err(|error| input::in_file(path, &error))?;
+        }
+        input::check_runnable(run)
     }
 
     /// The options as command-line arguments.
     pub fn to_words(&self) -> Vec<String> {
         let variant = self.variant.iter().map(|variant| ["--variant".to_owned(), variant.clone()]);
         let settings = self.set.iter().map(|(key, value)| ["--set".to_owned(), format!("{key}={value}")]);
-        variant.chain(settings).flatten().collect()
+        let script = self.script.iter().map(|path| ["--script".to_owned(), path.clone()]);
+        variant.chain(settings).chain(script).flatten().collect()
     }
 }
 
-/// `--seed`, `--variant`, `--set` and `--commands`.
+/// `--seed`, `--variant`, `--set`, `--script` and `--commands`.
 #[derive(Default, clap::Args)]
 pub struct RunOptions {
     /// The seed of all randomness in the run [default: 1]
@@ -92,6 +100,7 @@ impl RunOptions {
             ("--seed", self.seed.is_some()),
             ("--variant", self.lab.variant.is_some()),
             ("--set", !self.lab.set.is_empty()),
+            ("--script", self.lab.script.is_some()),
             ("--commands", self.commands.is_some()),
         ];
         match options.iter().find(|(_, given)| *given) {

@@ -1,17 +1,19 @@
 //! `netsplit open`: shows a run in the page.
 
-mod page;
+pub mod page;
+mod recording;
 mod server;
 
 use std::env;
 use std::io::Write;
+use std::path::Path;
 
 use clap::{ArgMatches, ValueHint};
 use serde_json::Value;
 use session::{Run, link};
 
 use self::page::Page;
-use crate::args::run_options::{RUN_HELP, RunOptions};
+use crate::args::run_options::RunOptions;
 use crate::args::{self, values};
 use crate::exit::{self, Failure};
 use crate::help;
@@ -20,6 +22,7 @@ use crate::output::say;
 const NOTES: &str = "\
 Serves the page on 127.0.0.1 until Ctrl-C, prints the run's address, and opens it in the default
 browser, or in the program that `BROWSER` names. Without a run, it opens the home page.
+The folder of a `netsplit test` opens as a space-time diagram of its messages and stderr.
 
 The page is not part of this program. It is taken from the first of:
 
@@ -42,11 +45,13 @@ const EXAMPLES: &[(&str, &str)] = &[
     ),
 ];
 
+const RUN_OPTIONS: &[&str] = &["seed", "variant", "set", "script", "commands", "at"];
+
 /// Show a run in the page, in a browser
 #[derive(clap::Args)]
 #[command(after_help = help::text(NOTES, EXAMPLES))]
 pub struct Args {
-    #[arg(help = RUN_HELP)]
+    /// A lab, a link, a file, or the folder of a test; - reads stdin
     run: Option<String>,
 
     #[command(flatten)]
@@ -70,17 +75,32 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, matches: &ArgMatches, out: &mut impl Write) -> Result<u8, Failure> {
+    let mut log = None;
     let (query, fragment) = match &args.run {
+        Some(folder) if recording::is_recording(folder) => {
+            args::refuse(matches, "the folder of a test", RUN_OPTIONS)?;
+            let (text, is_whole) = recording::to_log(Path::new(folder))?;
+            if !is_whole {
+                say("the test is too long for the page, which shows only its beginning");
+            }
+            log = Some(text);
+            (format!("lab=vector-clocks&stage=space-time&paused=1&log={}", server::LOG), String::new())
+        }
         Some(source) => address_of(&args.options.run(source)?, args.at_us)?,
         None => {
-            args::refuse(matches, "open without a run", &["seed", "variant", "set", "commands", "at"])?;
+            args::refuse(matches, "open without a run", RUN_OPTIONS)?;
             Default::default()
         }
     };
     let (base, server) = match page::find(args.page.as_deref())? {
+        Page::Hosted(_) if log.is_some() => {
+            return Err(Failure::input(
+                "a hosted page cannot read the folder of a test; name the page's folder with --page",
+            ));
+        }
         Page::Hosted(url) => (url, None),
         Page::Folder(folder) => {
-            let server = server::start(&folder, args.port.map(|port| port as u16))?;
+            let server = server::start(&folder, args.port.map(|port| port as u16), log)?;
             say(&format!("serving {} until Ctrl-C", folder.display()));
             (server.url(), Some(server))
         }
@@ -103,7 +123,7 @@ pub fn run(args: &Args, matches: &ArgMatches, out: &mut impl Write) -> Result<u8
 /// The query and the fragment that name a run. A fresh run goes into the query, because the page then starts to play it.
 fn address_of(run: &Run, at_us: Option<u64>) -> Result<(String, String), Failure> {
     let (mut query, mut fragment) = (form_urlencoded::Serializer::new(String::new()), String::new());
-    if run.commands.is_empty() && run.layout.is_empty() && run.end.is_none() {
+    if run.commands.is_empty() && run.layout.is_empty() && run.end.is_none() && run.settings.script.is_none() {
         // With a variant, the page adds no opening settings of its own.
         query.append_pair("lab", run.entry.info.id).append_pair("variant", run.variant.id);
         query.append_pair("seed", &run.seed.to_string());

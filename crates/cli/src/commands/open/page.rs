@@ -33,6 +33,11 @@ pub fn find(option: Option<&str>) -> Result<Page, Failure> {
     nearby.find(|folder| is_page(folder)).or_else(installed_globally).map(Page::Folder).ok_or(Failure::input(NOT_FOUND))
 }
 
+/// The folder of the page that [`find`] finds by default, unless that is a hosted one.
+pub fn folder() -> Option<PathBuf> {
+    if let Ok(Page::Folder(folder)) = find(None) { Some(folder) } else { None }
+}
+
 fn named(source: &str, location: &str) -> Result<Page, Failure> {
     if location.starts_with("http://") || location.starts_with("https://") {
         return Ok(Page::Hosted(location.split('#').next().unwrap_or(location).to_owned()));

@@ -5,6 +5,7 @@ use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, TcpListener};
 use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
+use std::sync::Arc;
 
 use oxhttp::ListeningServer;
 use oxhttp::model::{Body, Method, Request, Response, StatusCode, header};
@@ -18,6 +19,9 @@ const DEFAULT_PORTS: Range<u16> = 8080..8130;
 const CONTENT_SECURITY_POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
 
 const TEXT: &str = "text/plain; charset=utf-8";
+
+/// The path of the log that is served beside the page.
+pub const LOG: &str = "test.log";
 
 /// A server that runs on its own threads.
 pub struct Server {
@@ -37,14 +41,15 @@ impl Server {
     }
 }
 
-/// Serves a folder on this port, or on the first free default port.
-pub fn start(folder: &Path, port: Option<u16>) -> Result<Server, Failure> {
+/// Serves a folder, and any log, on this port, or on the first free default port.
+pub fn start(folder: &Path, port: Option<u16>, log: Option<String>) -> Result<Server, Failure> {
+    let log: Option<Arc<str>> = log.map(Arc::from);
     let root = folder.canonicalize().map_err(|error| Failure::Input(format!("{}: {error}", folder.display())))?;
     if let Some(port) = port {
-        return listen(&root, port).map_err(|error| Failure::Input(format!("--port: cannot use {port}: {error}")));
+        return listen(&root, log, port).map_err(|error| Failure::Input(format!("--port: cannot use {port}: {error}")));
     }
     for port in DEFAULT_PORTS {
-        match listen(&root, port) {
+        match listen(&root, log.clone(), port) {
             Err(error) if error.kind() == ErrorKind::AddrInUse => {}
             result => return result.map_err(|error| Failure::Input(format!("cannot use port {port}: {error}"))),
         }
@@ -53,19 +58,22 @@ pub fn start(folder: &Path, port: Option<u16>) -> Result<Server, Failure> {
     Err(Failure::Input(format!("ports {first} to {last} are all in use; choose one with --port")))
 }
 
-fn listen(root: &Path, mut port: u16) -> io::Result<Server> {
+fn listen(root: &Path, log: Option<Arc<str>>, mut port: u16) -> io::Result<Server> {
     if port == 0 {
         // oxhttp does not tell which port it got.
         port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
     }
     let root = root.to_path_buf();
-    let server = oxhttp::Server::new(move |request| respond(&root, request));
+    let server = oxhttp::Server::new(move |request| respond(&root, log.as_deref(), request));
     Ok(Server { listening: server.bind((Ipv4Addr::LOCALHOST, port)).spawn()?, port })
 }
 
-fn respond(root: &Path, request: &Request<Body>) -> Response<Body> {
+fn respond(root: &Path, log: Option<&str>, request: &Request<Body>) -> Response<Body> {
     let is_head = request.method() == Method::HEAD;
-    let file = resolve(root, request.uri().path()).and_then(|path| Some((content_type(&path), fs::read(path).ok()?)));
+    let file = match (log, request.uri().path()) {
+        (Some(log), path) if path.strip_prefix('/') == Some(LOG) => Some((TEXT, log.into())),
+        (_, path) => resolve(root, path).and_then(|path| Some((content_type(&path), fs::read(path).ok()?))),
+    };
     let (status, content_type, body) = match file {
         _ if request.method() != Method::GET && !is_head => {
             (StatusCode::METHOD_NOT_ALLOWED, TEXT, b"only GET and HEAD are allowed\n".to_vec())

@@ -13,8 +13,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use lab::text::escape_controls;
-use maelstrom::{Abort, Host, Output, Phase, Test};
-use serde_json::Value;
+use maelstrom::{Abort, Host, LoggedMessage, Output, Phase, Test};
 
 use super::store::{Log, Store};
 use crate::exit::Failure;
@@ -249,9 +248,10 @@ impl Host for Processes<'_> {
         }
     }
 
-    fn log(&mut self, time_us: u64, message: &Value, is_lost: bool) {
+    fn log(&mut self, &LoggedMessage { sent_us, time_us, from, json, is_lost }: &LoggedMessage<'_>) {
         if !self.store.messages.is_full() {
-            let line = format!("{{\"time\":{},\"lost\":{is_lost},\"message\":{message}}}", time_us * 1_000);
+            let (sent, time) = (sent_us * 1_000, time_us * 1_000);
+            let line = format!(r#"{{"sent":{sent},"time":{time},"from":"{from}","lost":{is_lost},"message":{json}}}"#);
             self.store.messages.write_line(&line);
         }
     }

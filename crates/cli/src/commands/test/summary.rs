@@ -42,5 +42,6 @@ pub fn print(
     if let Some(text) = latencies(&report.stable_latencies_us) {
         writeln!(out, "stable in   {text}")?;
     }
-    writeln!(out, "files       {}", folder.display())
+    writeln!(out, "files       {}", folder.display())?;
+    writeln!(out, "diagram     netsplit open {}", folder.display())
 }
