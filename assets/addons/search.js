@@ -18,10 +18,11 @@ const search = (page, run, first, hear) => startJob(page, "search-worker.js", se
 
 export async function start(page) {
   const netsplit = await window.netsplit.ready;
-  const { lab, variant, set: current } = netsplit.run();
+  await document.querySelector("netsplit-script")?.runEdits?.();
+  const { lab, variant, set: current, script } = netsplit.run();
   const own = opened?.key === JSON.stringify([lab, current]) ? opened.set : current;
   // Recordings and tours often turn the workload off, and a search without one finds nothing.
-  const set = document.documentElement.hasAttribute("data-preset-settings") ? {} : own;
+  const set = document.documentElement.hasAttribute("data-preset-settings") && script === undefined ? {} : own;
   const { variants } = netsplit.labs().find(({ id }) => id === lab);
   const chosen = make("select", { onchange: begin }, ...variants.map(({ id, title }) => make("option", { value: id, selected: id === variant }, title)));
   const figures = ["Runs", "Runs per second", "Steps", "Faults and requests"].map((name) => [make("dt", {}, name), make("dd")]);
@@ -54,12 +55,14 @@ export async function start(page) {
 
   function begin() {
     stop();
-    const run = { lab, variant: chosen.value, set };
+    const run = { lab, variant: chosen.value, set, script };
     const [key, began] = [JSON.stringify(run), performance.now()];
     const first = nextSeeds.get(key) ?? 0;
     for (const [, value] of figures) value.textContent = "0";
     status.textContent =
-      variants[chosen.selectedIndex].kind === "bug"
+      script !== undefined
+        ? "Searching your script… The search goes on until it finds a violation or you stop it."
+        : variants[chosen.selectedIndex].kind === "bug"
         ? "Searching… Most bugs take a few seconds. The rarest can take a minute or more."
         : "Searching… This variant has no known bug. Pick a faulty one to see a search succeed.";
     if (Object.keys(set).length) status.append(make("small", {}, `It keeps this run’s settings: ${listed(Object.entries(set))}.`));
@@ -90,7 +93,7 @@ export async function start(page) {
   const sheet = dialog(
     "Find a bug",
     make("p", {}, "The search injects random faults and builds on the runs that reach something new. A run that fails a check is cut down to what it needs."),
-    make("label", { class: "entry" }, make("span", {}, "Variant"), chosen),
+    script === undefined && make("label", { class: "entry" }, make("span", {}, "Variant"), chosen),
     make("dl", {}, ...figures.map((pair) => make("div", {}, ...pair))),
     status,
     actions,

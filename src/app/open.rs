@@ -7,6 +7,7 @@ use catalog::address::{Chrome, SPEED_RANGE, StartupOptions};
 use lab::InputError;
 use serde_json::Value;
 use session::Run;
+use view::Picture;
 use view::lens::LensKind;
 use view::pane::RunAt;
 
@@ -60,6 +61,10 @@ impl AppState {
             let playground = self.show(&run, opening.time_us);
             playground.set_speed(opening.speed);
             playground.picture.set(opening.picture.unwrap_or(run.entry.info.picture));
+            if opening.log.is_some() {
+                playground.picture.set(Picture::SpaceTime);
+                self.pending_log.set(opening.log.clone());
+            }
             if let Some(lenses) = &opening.lenses {
                 playground.open_lenses(lenses);
             }

@@ -20,6 +20,8 @@ pub struct AppState {
     pub playground: RwSignal<Option<Playground>>,
     /// Whether the run came from a shared link and has not been played yet.
     pub from_link: RwSignal<bool>,
+    /// The path of a log that the address names, until the diagram has fetched it.
+    pub pending_log: RwSignal<Option<String>>,
     /// Incremented whenever the theme changes.
     pub theme_version: RwSignal<u32>,
     /// The tab's saved state, while it is being restored.
@@ -36,6 +38,7 @@ impl AppState {
             loader: Loader::new(debug, load_views),
             playground: RwSignal::new(None),
             from_link: RwSignal::new(false),
+            pending_log: RwSignal::new(None),
             theme_version: RwSignal::new(0),
             restoring: StoredValue::new(None),
             owner: StoredValue::new(Owner::current()),

@@ -41,6 +41,8 @@ pub enum Part {
     ComparisonLens,
     /// A log to show in place of the run.
     LogForm,
+    /// Fetches the log that the address names.
+    LogLoader,
     /// The buttons and sliders over a scene's board.
     BoardControls,
     RingLayer,
@@ -66,6 +68,7 @@ pub enum Part {
     DivergenceMark(Axis),
     Inspector,
     Code,
+    Script,
     Pane(&'static PaneInfo),
     /// What can be done to what is picked.
     Actions(Selection),

@@ -41,16 +41,25 @@ pub fn VariantMenu() -> impl IntoView {
         playground.revision.track();
         playground.variant.get().kind == VariantKind::Correct && !playground.read(is_sound)
     });
+    let has_script = Memo::new(move |_| {
+        playground.revision.track();
+        playground.read(|session| session.run_as_opened().settings.script.is_some())
+    });
     let options = move || {
         let chosen = playground.variant.get().id;
         let option = move |variant: &'static VariantInfo| {
             let is_chosen = variant.id == chosen;
-            let label = move || if is_chosen && weakened.get() { WEAKENED.to_owned() } else { variant_label(variant) };
+            let label = move || match is_chosen {
+                true if has_script.get() => "Edited script".to_owned(),
+                true if weakened.get() => WEAKENED.to_owned(),
+                _ => variant_label(variant),
+            };
             view! { <option value=variant.id selected=is_chosen>{label}</option> }
         };
         playground.lab.get().variants.iter().map(option).collect_view()
     };
     let look = move || match playground.variant.get().kind {
+        _ if has_script.get() => ("cost", Icon::Code),
         VariantKind::Correct if weakened.get() => ("weakened", Icon::Warning),
         VariantKind::Correct => ("correct", Icon::Check),
         VariantKind::Bug => ("bug", Icon::Bug),

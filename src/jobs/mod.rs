@@ -6,7 +6,7 @@ mod statistics;
 use lab::InputError;
 use session::LoadError;
 
-use crate::loader::split_point;
+use crate::loader::{load_code, split_point};
 use crate::platform::worker::JobRequest;
 
 /// Answers a request. Both are JSON.
@@ -24,7 +24,7 @@ split_point! {
 
 split_point! {
     fn load_histories() -> Job = formats::jepsen::page::answer;
-    chunk "histories" at histories_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
+    chunk "histories" at histories_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
 }
 
 /// Loads the code of the lab and of the job, then runs the job.
@@ -32,7 +32,7 @@ pub async fn run(JobRequest { job, input, lab }: JobRequest) -> Result<String, S
     let not_loaded = |LoadError(problem)| problem;
     if let Some(lab) = lab {
         let lab = catalog::catalog().find(&lab).map_err(|error| error.to_string())?;
-        lab.load().await.map_err(not_loaded)?;
+        load_code(lab).await.map_err(not_loaded)?;
         lab.load_panes().await.map_err(not_loaded)?;
     }
     let loaded = match job.as_str() {

@@ -9,7 +9,7 @@ mod split;
 use leptos::task::spawn_local;
 use session::{LabListing, LoadError, Loading, TourEntry};
 
-use crate::platform::{api, chunks, hooks, timers};
+use crate::platform::{api, chunks, hooks, sandbox, timers};
 use crate::reactive::{RwSignal, StoredValue};
 
 use codec::{Codec, codec};
@@ -172,7 +172,7 @@ impl Loader {
             // Fetch the board's chunk beside the lab's. A failure is reported below.
             spawn_local(async move { drop((self.load_views)(lab).await) });
         }
-        lab.load().await.map_err(|error| lab_error(lab, "", error))?;
+        load_code(lab).await?;
         // Every lab builds on the views' chunk, so it has arrived by now.
         (self.load_views)(lab).await
     }
@@ -249,6 +249,20 @@ impl Loader {
             on_failure(LoadFailure::Failed(problem));
         }
     }
+}
+
+split_point! {
+    fn sandbox_loader() -> fn() -> Loading<()> = || Box::pin(async { sandbox::load().await.map_err(LoadError) });
+    chunk "custom" at custom_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
+}
+
+/// Loads what a lab needs to simulate a run: its code, and the sandbox if it runs scripts.
+pub async fn load_code(lab: &'static LabListing) -> Result<(), LoadError> {
+    lab.load().await.map_err(|error| lab_error(lab, "", error))?;
+    if catalog::runs_scripts(lab) {
+        sandbox_loader().await?().await?;
+    }
+    Ok(())
 }
 
 async fn load_panes(lab: &'static LabListing) -> Result<(), LoadError> {

@@ -20,6 +20,7 @@ pub mod media;
 pub mod net;
 pub mod renderer;
 pub mod runtime;
+pub mod sandbox;
 pub mod sound;
 pub mod storage;
 pub mod theme;

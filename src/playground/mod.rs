@@ -19,6 +19,7 @@
 
 mod arrange;
 mod board;
+mod catch_up;
 mod clock;
 mod commands;
 mod explain;
@@ -241,6 +242,17 @@ impl Playground {
     /// Goes to where the run is best seen first: a given time, its recorded end, or the lab's
     /// opening.
     pub fn go_to_start(self, time_us: Option<u64>) {
+        let (has_script, end_us) = self.read(|session| {
+            let run = session.run_as_opened();
+            (run.settings.script.is_some(), run.end.as_ref().map(|end| end.time_us))
+        });
+        match time_us.max(end_us) {
+            Some(until_us) if has_script => self.catch_up(until_us, move || self.jump_to_start(time_us)),
+            _ => self.jump_to_start(time_us),
+        }
+    }
+
+    fn jump_to_start(self, time_us: Option<u64>) {
         let (divergence, remarks) = self.with_session(|session| {
             let recorded = session.run_as_opened().end.is_some();
             let divergence = if recorded { session.check_end().err() } else { None };

@@ -19,6 +19,7 @@ use super::lenses::differences::Differences;
 use super::lenses::explanation::ExplanationLens;
 use super::lenses::inspector::InspectorLens;
 use super::lenses::metrics::Metrics;
+use super::lenses::script::ScriptLens;
 use super::more::items::MoreItems;
 use super::pane::PaneLens;
 use super::panel::Panel;
@@ -35,7 +36,7 @@ use super::space_time::bar::SpaceTimeBar;
 use super::space_time::comparison::ComparisonLens;
 use super::space_time::diagram::Diagram;
 use super::space_time::diagram::story::StoryMarks;
-use super::space_time::log::LogForm;
+use super::space_time::log::{LogForm, LogLoader};
 use super::stage::board::BoardControls;
 use super::stage::ghost::Ghosts;
 use super::stage::side::Side;
@@ -94,6 +95,7 @@ fn space_time(part: Part) -> Option<AnyView> {
 
 fn logs(part: Part) -> Option<AnyView> {
     Some(match part {
+        Part::LogLoader => view! { <LogLoader /> }.into_any(),
         Part::LogForm => view! { <LogForm /> }.into_any(),
         _ => return None,
     })
@@ -136,7 +138,11 @@ fn lenses(part: Part) -> Option<AnyView> {
 }
 
 fn code(part: Part) -> Option<AnyView> {
-    matches!(part, Part::Code).then(|| view! { <CodeLens /> }.into_any())
+    match part {
+        Part::Code => Some(view! { <CodeLens /> }.into_any()),
+        Part::Script => Some(view! { <ScriptLens /> }.into_any()),
+        _ => None,
+    }
 }
 
 fn panes(part: Part) -> Option<AnyView> {

@@ -101,10 +101,10 @@ fn show(part: Part) -> AnyView {
             ("controls", || Box::pin(load_controls()))
         }
         Checks | Metrics | CommandList | Causes | CauseMarks(_) | Inspector => ("lenses", || Box::pin(load_lenses())),
-        Code => ("code", || Box::pin(load_code())),
+        Code | Script => ("code", || Box::pin(load_code())),
         Pane(_) => ("panes", || Box::pin(load_panes())),
         Diagram(_) | SpaceTimeBar | SpaceTimeLens | ComparisonLens => ("space_time", || Box::pin(load_space_time())),
-        LogForm => ("logs", || Box::pin(load_logs())),
+        LogForm | LogLoader => ("logs", || Box::pin(load_logs())),
         Explanation | StoryMarks | Differences | DivergenceMark(_) => ("explain", || Box::pin(load_explain())),
         BoardControls => ("board", || Box::pin(load_board_controls())),
         RingLayer | RingBar | TokenSlider | RingFields(_) => ("ring", || Box::pin(load_ring())),

@@ -8,6 +8,7 @@ pub mod differences;
 pub mod explanation;
 pub mod inspector;
 pub mod metrics;
+pub mod script;
 pub mod story;
 pub mod wire;
 

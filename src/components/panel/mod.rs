@@ -1,4 +1,4 @@
-//! The panel: three tabs with the lenses, and a summary of the checks. On a phone it is below the playback row, and opens on demand.
+//! The panel: tabs with the lenses, and a summary of the checks. On a phone it is below the playback row, and opens on demand.
 
 mod state;
 mod summary;
@@ -104,6 +104,7 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
     let suspended = Memo::new(move |_| {
         playground.verdicts.with(|verdicts| verdicts.iter().filter(|verdict| verdict.suspended.is_some()).count())
     });
+    let takes_script = Memo::new(move |_| playground.lab.get().takes_script());
     let button = move |tab: Tab| {
         let alarm = move || {
             (tab == Tab::Checks && violated.get())
@@ -131,7 +132,8 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
     };
     view! {
         <div class="tabs" role="tablist" aria-label="Panel" on:keydown=move |event| focus::rove(&event)>
-            {Tab::ALL.map(button)}
+            {move || takes_script.get().then(|| button(Tab::Script))}
+            {Tab::COMMON.map(button)}
         </div>
     }
     .into_any()
@@ -159,6 +161,7 @@ fn lens_part(kind: LensKind) -> AnyView {
         LensKind::Metrics => Part::Metrics,
         LensKind::Inspector => Part::Inspector,
         LensKind::Code => Part::Code,
+        LensKind::Script => Part::Script,
         LensKind::SpaceTime => Part::SpaceTimeLens,
         LensKind::Comparison => Part::ComparisonLens,
         LensKind::Pane(info) => Part::Pane(info),

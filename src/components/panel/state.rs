@@ -19,17 +19,20 @@ const OF_NETWORK: [LensKind; 3] = [LensKind::Wire, LensKind::SpaceTime, LensKind
 /// A tab of the panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tab {
+    Script,
     Story,
     Checks,
     Inspect,
 }
 
 impl Tab {
-    pub const ALL: [Self; 3] = [Self::Story, Self::Checks, Self::Inspect];
+    /// The tabs that every lab has.
+    pub const COMMON: [Self; 3] = [Self::Story, Self::Checks, Self::Inspect];
 
     /// The tab that holds a lens.
     fn of(kind: LensKind) -> Self {
         match kind {
+            LensKind::Script => Self::Script,
             LensKind::Story => Self::Story,
             LensKind::Checks => Self::Checks,
             _ => Self::Inspect,
@@ -38,6 +41,7 @@ impl Tab {
 
     pub const fn title(self) -> &'static str {
         match self {
+            Self::Script => "Script",
             Self::Story => "Story",
             Self::Checks => "Checks",
             Self::Inspect => "Inspect",
@@ -47,6 +51,7 @@ impl Tab {
     /// The id of the tab's button.
     pub const fn element_id(self) -> &'static str {
         match self {
+            Self::Script => "tab-script",
             Self::Story => "tab-story",
             Self::Checks => "tab-checks",
             Self::Inspect => "tab-inspect",
@@ -199,9 +204,10 @@ impl PanelState {
         }
     }
 
-    /// Shows lenses together, in the tab of the first. Without any, the panel returns to the story.
+    /// Shows lenses together, in the tab of the first. Without any, the panel returns to the script or the story.
     fn show(self, lenses: Vec<LensKind>) {
-        self.tab.set(lenses.first().map_or(Tab::Story, |&first| Tab::of(first)));
+        let usual = if self.playground.lab.get_untracked().takes_script() { Tab::Script } else { Tab::Story };
+        self.tab.set(lenses.first().map_or(usual, |&first| Tab::of(first)));
         self.expanded.set(!lenses.is_empty());
         self.extra.set(lenses);
     }
@@ -224,13 +230,14 @@ impl PanelState {
         }
     }
 
-    /// Brings up a lens because of an event in the run. It replaces the story, and joins anything that the user has chosen.
+    /// Brings up a lens because of an event in the run. It replaces the story, leaves the editor its room, and joins anything
+    /// else that the user has chosen.
     fn add(self, kind: LensKind) {
         self.choose(kind);
-        if self.tab.get_untracked() == Tab::Story {
-            self.tab.set(Tab::of(kind));
-        } else {
-            self.extra.update(|extra| extra.push(kind));
+        match self.tab.get_untracked() {
+            Tab::Script => {}
+            Tab::Story => self.tab.set(Tab::of(kind)),
+            Tab::Checks | Tab::Inspect => self.extra.update(|extra| extra.push(kind)),
         }
     }
 }

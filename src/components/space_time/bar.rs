@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use view::lens::space_time::plan::Axis;
 
+use crate::app::use_app;
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::parts::Part;
@@ -12,6 +13,7 @@ use super::{SpaceTimeState, use_space_time};
 /// The buttons above a diagram.
 #[component]
 pub fn SpaceTimeBar() -> impl IntoView {
+    let pending_log = use_app().pending_log;
     let state = use_space_time();
     let axis = move |name: &'static str, axis: Axis| {
         view! {
@@ -61,6 +63,7 @@ pub fn SpaceTimeBar() -> impl IntoView {
             </Popover>
         </div>
         <OpenLogLine />
+        {move || pending_log.with(Option::is_some).then(|| Part::LogLoader.show())}
     }
     .into_any()
 }

@@ -8,7 +8,8 @@ use formats::shiviz::{
 use lab::text::escape_controls;
 use leptos::prelude::*;
 
-use crate::platform::{clipboard, files};
+use crate::app::use_app;
+use crate::platform::{clipboard, files, net};
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::popover::Closer;
@@ -193,6 +194,28 @@ pub fn LogForm() -> impl IntoView {
         </div>
     }
     .into_any()
+}
+
+/// Fetches the log that the address names, and shows it with the diagram's tools.
+#[component]
+pub fn LogLoader() -> impl IntoView {
+    let (app, state, place) = (use_app(), use_space_time(), super::Place::of_lab());
+    let name = app.pending_log.get_untracked().unwrap_or_default();
+    net::fetch_text(&name.clone(), move |text| {
+        app.pending_log.set(None);
+        let executions = text.and_then(|text| {
+            let files = [LogFile { name: String::new(), text }];
+            let log = import_files(&files, None, None).map_err(|error| error.to_string())?;
+            Ok(log.executions.iter().map(|execution| recorded(execution, &files)).collect())
+        });
+        match executions {
+            Ok(executions) => {
+                state.open_log(name, executions);
+                place.tools_open.set(true);
+            }
+            Err(problem) => app.notices.report(format!("log: {name}: {problem}")),
+        }
+    });
 }
 
 /// What somebody has typed, if anything.

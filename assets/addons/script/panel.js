@@ -1,0 +1,194 @@
+// The editor with its toolbar and status line. Running a script opens a new run through `window.netsplit`.
+import { make, save } from "../kit/dom.js";
+import { draftTitle, loadDrafts, saveDraft } from "./drafts.js";
+import { Editor } from "./editor.js";
+import { API, TEMPLATES, WORKLOADS } from "./workloads.js";
+
+const LAB = "own-node";
+const RUN_KEY = /Mac|iP/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
+
+/**
+ * The script of the open run.
+ * @typedef {object} Running
+ * @property {string} source
+ * @property {string} workload
+ * @property {string} [error]
+ * @property {number} [line]
+ */
+
+/** @param {string} value @param {string} label */
+const option = (value, label) => make("option", { value }, label);
+
+/** @param {string} label @param {() => unknown} onclick */
+const link = (label, onclick) => make("button", { class: "plain", onclick }, label);
+
+export class ScriptPanel {
+  /** @type {Running} */
+  #running = { source: "", workload: "" };
+  /** The draft that edits go to. It is made by the first edit. @type {string | undefined} */
+  #draftId;
+  #isStored = true;
+  /** The number of commands that the run has taken over from the previous one. */
+  #replayed = 0;
+  #editor = new Editor({ onEdit: () => this.#onEdit(), onRun: () => this.#run() });
+  #workload = make("select", { onchange: () => this.#onEdit() }, ...Object.keys(WORKLOADS).map((id) => option(id, id)));
+  #menu = make("select", { "aria-label": "Open or save a script", onfocus: () => this.#fillMenu(), onchange: () => this.#onMenu() });
+  #status = make("p", { class: "script-status", role: "status" });
+  #requests = make("p");
+
+  element = make(
+    "div",
+    { class: "script-panel" },
+    make(
+      "div",
+      { class: "script-bar" },
+      make("button", { class: "primary", title: RUN_KEY, onclick: () => this.#run() }, "Run"),
+      make("label", {}, make("span", {}, "Workload"), this.#workload),
+      this.#menu,
+    ),
+    this.#editor.element,
+    this.#status,
+    make(
+      "details",
+      { class: "script-help" },
+      make("summary", {}, "Requests and API"),
+      make("div", { tabindex: "0" }, this.#requests, make("dl", {}, ...API.flatMap(([code, text]) => [make("dt", {}, code), make("dd", {}, text)]))),
+    ),
+  );
+
+  /** Follows the open run. Edits that were made on top of its script come back with it. @param {Running} running */
+  showRun(running) {
+    const before = this.#running;
+    this.#running = running;
+    const isNew = running.source !== before.source;
+    if (isNew && running.source !== this.#editor.text) {
+      const draft = loadDrafts().find(({ base }) => base === running.source);
+      [this.#draftId, this.#replayed] = [draft?.id, 0];
+      this.#editor.open(draft?.source ?? running.source);
+      this.#workload.value = draft && draft.source !== running.source ? draft.workload : running.workload;
+      this.#fillMenu();
+    } else if (running.workload !== before.workload) {
+      this.#workload.value = running.workload;
+    }
+    if (isNew || running.error !== before.error || running.line !== before.line) {
+      this.#editor.markError(running.error, this.#isEdited() ? undefined : running.line);
+    }
+    this.#showStatus();
+  }
+
+  #isEdited() {
+    return this.#editor.text !== this.#running.source || this.#workload.value !== this.#running.workload;
+  }
+
+  #onEdit() {
+    this.#store(this.#running.source);
+    this.#showStatus();
+  }
+
+  /** @param {string} base */
+  #store(base) {
+    this.#draftId ??= `${Date.now()}-${Math.random()}`;
+    this.#isStored = saveDraft({ id: this.#draftId, source: this.#editor.text, workload: this.#workload.value, base, savedMs: Date.now() });
+  }
+
+  #showStatus() {
+    const { error, line } = this.#running;
+    this.#requests.textContent = `Clients send: ${WORKLOADS[this.#workload.value]}`;
+    if (this.#isEdited()) {
+      const warning = this.#isStored ? "" : " This browser does not store drafts.";
+      this.#say("edited", `Edited. Press Run or ${RUN_KEY}.${warning} `, link("Revert", () => this.#revert()));
+    } else if (error) {
+      this.#say("error", ...(line ? [link(`Line ${line}`, () => this.#editor.goToLine(line)), " "] : []), error);
+    } else if (this.#replayed > 0) {
+      this.#say("replay", "This run repeats the faults of the previous one. ", link("Run without them", () => this.#run(false)));
+    } else {
+      this.#say("running", "Every node runs this script.");
+    }
+  }
+
+  /** @param {string} kind @param {(string | HTMLElement)[]} parts */
+  #say(kind, ...parts) {
+    // A screen reader repeats the line whenever it is replaced.
+    if (this.#status.textContent !== make("p", {}, ...parts.map((part) => (typeof part === "string" ? part : part.textContent))).textContent) {
+      this.#status.replaceChildren(...parts);
+    }
+    this.#status.dataset.kind = kind;
+  }
+
+  /** Shows the running script again. The edits stay among the drafts. */
+  #revert() {
+    this.#store(this.#editor.text);
+    this.#draftId = undefined;
+    this.#editor.open(this.#running.source);
+    this.#workload.value = this.#running.workload;
+    this.#showStatus();
+  }
+
+  /** Opens and plays a run. Returns whether that worked. @param {(netsplit: any) => Promise<unknown>} load */
+  async #play(load) {
+    try {
+      const netsplit = await window.netsplit.ready;
+      netsplit.endTour();
+      await load(netsplit);
+      if (!netsplit.getState().verdicts.some(isViolated)) netsplit.play();
+      return true;
+    } catch (error) {
+      this.#say("error", `The script cannot run: ${/** @type {Error} */ (error).message}`);
+      return false;
+    }
+  }
+
+  /** Runs the editor's script. With the previous run's faults, it also goes to the moment of that run's violation. */
+  #run(withFaults = true) {
+    const [script, workload] = [this.#editor.text, this.#workload.value];
+    return this.#play(async (netsplit) => {
+      const { seed, set, commands } = netsplit.run();
+      const violation = netsplit.getState().verdicts.find((/** @type {any} */ it) => isViolated(it) && it.property !== "no-errors");
+      const run = { lab: LAB, seed, set: { ...set, workload }, script };
+      const isRepeat = withFaults && workload === this.#running.workload;
+      this.#replayed = isRepeat ? commands.length : 0;
+      // A command may name a service that this script no longer uses.
+      await netsplit.load({ ...run, commands: isRepeat ? commands : [] }).catch(() => ((this.#replayed = 0), netsplit.load(run)));
+      if (this.#draftId) this.#store(script);
+      if (isRepeat && violation) netsplit.seek(violation.time_us);
+      this.#showStatus();
+    });
+  }
+
+  /** Runs the editor's script if it is not the one that is running. */
+  async runEdits() {
+    if (this.#isEdited()) await this.#run(false);
+  }
+
+  #fillMenu() {
+    /** @param {string} label @param {HTMLElement[]} options */
+    const group = (label, options) => options.length > 0 && make("optgroup", { label }, ...options);
+    const groups = [
+      group("Templates with a bug to find", Object.entries(TEMPLATES).map(([id, title]) => option(`template ${id}`, title))),
+      group("Correct starter scripts", Object.keys(WORKLOADS).map((id) => option(`starter ${id}`, id))),
+      group("Your drafts", loadDrafts().map((draft) => option(`draft ${draft.id}`, draftTitle(draft)))),
+      group("This script", [option("save", "Save as node.js")]),
+    ];
+    this.#menu.replaceChildren(option("", "Open…"), ...groups.filter(Boolean));
+  }
+
+  #onMenu() {
+    const [kind, id] = this.#menu.value.split(" ");
+    this.#menu.value = "";
+    if (kind === "save") return save("node.js", new Blob([this.#editor.text], { type: "text/javascript" }));
+    if (this.#isEdited()) this.#revert();
+    this.#replayed = 0;
+    const draft = loadDrafts().find((it) => it.id === id);
+    if (kind === "template") return this.#play((netsplit) => netsplit.load({ lab: LAB, variant: id }));
+    if (kind === "starter") return this.#play((netsplit) => netsplit.load({ lab: LAB, set: { workload: id } }));
+    if (!draft) return;
+    [this.#draftId, this.#workload.value] = [draft.id, draft.workload];
+    this.#editor.open(draft.source);
+    return this.#run(false);
+  }
+}
+
+/** @param {{ status: string }} verdict */
+function isViolated(verdict) {
+  return verdict.status === "violated";
+}

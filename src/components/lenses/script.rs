@@ -1,0 +1,32 @@
+//! The script's editor. This only passes on the run's script and its error; `assets/addons/script.js` does the rest.
+
+use leptos::prelude::*;
+use view::lens::{LensKind, script};
+
+use crate::platform::hooks;
+use crate::playground::use_playground;
+use crate::reactive::Memo;
+
+/// The script lens.
+#[component]
+pub fn ScriptLens() -> impl IntoView {
+    let playground = use_playground();
+    hooks::start_addon("script");
+    let script = Memo::new(move |_| {
+        playground.revision.track();
+        let script = playground.read(|session| session.ask(&script::Ask)).unwrap_or_default();
+        (script.source.to_string(), script.workload, script.error)
+    });
+    let error = move |read: fn(&script::Error) -> Option<String>| move || script.with(|it| read(it.2.as_ref()?));
+    view! {
+        <section class="lens lens-script" aria-label=LensKind::Script.heading()>
+            <netsplit-script
+                data-source=move || script.with(|it| it.0.clone())
+                data-workload=move || script.with(|it| it.1)
+                data-error=error(|error| Some(error.message.clone()))
+                data-line=error(|error| Some(error.position?.0.to_string()))
+            ></netsplit-script>
+        </section>
+    }
+    .into_any()
+}
