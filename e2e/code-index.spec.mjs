@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "@playwright/test";
 import { locate } from "../assets/addons/code/locate.js";
 import { indexOf } from "../xtask/src/sources/index.mjs";
-import { fileOf, filesOf, systems } from "./systems.mjs";
+import { fileOf, filesOf, indexed, systems } from "./systems.mjs";
 
 const cli = (...args) => spawnSync(process.env.NETSPLIT_CLI, args, { encoding: "utf8", maxBuffer: 256 << 20 }).stdout;
 const indexOfLab = (lab) => indexOf(systems.find(({ id }) => id === lab));
@@ -34,7 +34,7 @@ test("every event of every lab resolves to lines that lead to its notes", () => 
   test.slow();
   const labs = JSON.parse(cli("list", "--json"));
   const wrong = new Set();
-  for (const system of systems) {
+  for (const system of indexed) {
     const index = indexOf(system);
     const actors = Object.keys(index.handlers);
     const recorded = ["bugs", "parity"].flatMap((folder) => filesOf(system, folder, ".json")).map((file) => [fileURLToPath(file)]);

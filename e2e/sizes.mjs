@@ -21,6 +21,8 @@ export const OVER_LIMIT = {
   "consistency-models": 565_000,
   crdt: 561_000,
   home: 558_000,
+  // It has the interpreter, and builds on the chunks that other labs fetch later.
+  "own-node": 1_400_000,
   "primary-log-replication": 574_000,
   quorum: 586_000,
   "single-leader": 572_000,
@@ -83,7 +85,7 @@ export function held(group, figures) {
 /** What each lab weighs: its chunk, and those it builds on up to its family's. */
 async function labWeights() {
   const { CHUNKS, LABS } = await import(dist(builtFile("chunks", "js")));
-  const own = (chunk) => (["engine", "kit", "ring"].includes(chunk) ? 0 : weight(CHUNKS[chunk][0].slice(2)) + own(CHUNKS[chunk][2]));
+  const own = (chunk) => (["engine", "kit", "ring", "stills"].includes(chunk) ? 0 : weight(CHUNKS[chunk][0].slice(2)) + own(CHUNKS[chunk][2]));
   return Object.entries(LABS).map(([lab, chunk]) => [lab, own(chunk)]);
 }
 

@@ -61,7 +61,7 @@ test("the first screen of the home page and of every lab keeps to its budget", a
   expect(grown).toEqual([]);
 });
 
-test("opening any other lab takes four requests at most, and one more for a board", async ({ page }) => {
+test("opening any other lab takes four requests at most, and more only for a board or for scripts", async ({ page }) => {
   test.setTimeout(400_000);
   for (const { id } of systems.filter(({ id }) => id !== "raft-election")) {
     // A fresh page, so that no lab finds what another one has fetched.
@@ -77,7 +77,8 @@ test("opening any other lab takes four requests at most, and one more for a boar
     page.off("request", note);
     const forBoard = asked.some((url) => url.endsWith(`/${builtFile("board", "wasm")}`));
     expect(forBoard, `${id} loads the board's code`).toBe(await page.evaluate(() => window.netsplit.getState().scene?.board.length > 0));
-    expect.soft(asked.length - Number(forBoard), `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
+    const forScripts = id === "own-node" ? asked.filter((url) => /\/(sandbox|script|code|checkers|stills)-/.test(url)).length : 0;
+    expect.soft(asked.length - Number(forBoard) - forScripts, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
     expect(asked.length, id).toBeGreaterThanOrEqual(1);
   }
 });

@@ -11,7 +11,7 @@ use std::process::{Command, Stdio};
 use crate::{browser, build, files, paths, proc};
 use table::Table;
 
-const PARTS: [&str; 7] = ["engine", "peers", "wasm", "scrub", "checker", "memory", "load"];
+const PARTS: [&str; 8] = ["engine", "peers", "wasm", "scrub", "checker", "memory", "load", "scripts"];
 
 pub fn command(args: &[String]) -> Result<(), String> {
     let named: Vec<&str> = args.iter().map(String::as_str).filter(|&arg| arg != "--json").collect();
@@ -21,6 +21,7 @@ pub fn command(args: &[String]) -> Result<(), String> {
     // The peers are compared with the engine.
     let wanted =
         |part: &&str| named.is_empty() || named.contains(part) || (*part == "engine" && named.contains(&"peers"));
+    crate::sandbox::build()?;
     let mut table = Table::default();
     table.note(&machine());
     let mut result = Ok(());
@@ -51,11 +52,18 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
             peers.env_remove("RUSTFLAGS");
             table.read(&output(peers, "the peers' benchmark")?)
         }
-        "load" if !build::is_current(build::BuildProfile::Publish)? => {
-            table.note("The loading times are left out: run `cargo xtask build` first.");
+        "load" | "scripts" if !build::is_current(build::BuildProfile::Publish)? => {
+            table.note(&format!("`{part}` is left out: run `cargo xtask build` first."));
             Ok(())
         }
         "load" => table.read(&output(browser::node(&["e2e/load.mjs"])?, "the benchmark of loading")?),
+        "scripts" => {
+            // The interpreter is optimized in this profile too, and takes nearly all of the time.
+            proc::show(proc::cargo(&["build", "--package", "netsplit-cli"]), "building the command line")?;
+            let mut script = browser::node(&["e2e/bench-scripts.mjs"])?;
+            script.arg(paths::cli("debug"));
+            table.read(&output(script, "the benchmark of scripts")?)
+        }
         _ => {
             let inputs = paths::target().join(format!("bench/{part}.json"));
             files::write(&inputs, b"")?;

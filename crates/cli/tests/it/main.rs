@@ -18,4 +18,5 @@ mod png;
 mod programs;
 mod released;
 mod ring;
+mod scripts;
 mod sweep;

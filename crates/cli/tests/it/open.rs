@@ -112,3 +112,27 @@ fn the_address_names_the_same_run() {
     assert_eq!(address(""), "https://example.org/a/\n");
     refused("open --seed 3", "open without a run does not take --seed");
 }
+
+#[cfg(unix)]
+#[test]
+fn the_folder_of_a_test_is_served_as_a_log_with_stderr() {
+    let folder = empty_folder("open-test");
+    make_page(&folder.join("dist"), "the page");
+    crate::programs::write_node(&folder, &format!("echo started >&2\n{}", crate::programs::ECHO));
+    let mut test = command("test -w echo --bin node --node-count 2 --rate 20 --time-limit 0.5 --latency 20");
+    assert_eq!(finish(test.current_dir(&folder)).0, 0);
+    let server = Server::start(command("open store/echo-1").current_dir(&folder));
+    let response = server.request("GET", "/test.log");
+    let log = response.split_once("\r\n\r\n").unwrap().1;
+    assert_eq!(log.matches("stderr: started\nn").count(), 2, "{log}");
+    let messages = fs::read_to_string(folder.join("store/echo-1/messages.jsonl")).unwrap().lines().count();
+    let imported = formats::shiviz::import_files(
+        &[formats::shiviz::LogFile { name: String::new(), text: log.into() }],
+        None,
+        None,
+    );
+    let execution = &imported.unwrap().executions[0].log;
+    assert_eq!((execution.events.len(), execution.malformed.len()), (2 * messages + 2, 0));
+    refused("open open-test/store/echo-1 --page https://example.org/", "a hosted page cannot read");
+    refused("open open-test/store/echo-1 --seed 2", "--seed");
+}
