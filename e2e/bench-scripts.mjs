@@ -9,6 +9,17 @@ const row = (...cells) => console.log(["row", ...cells].join("\t"));
 
 async function openLab(query = "") {
   const page = await browser.newPage({ baseURL: url, serviceWorkers: "block", viewport: { width: 1280, height: 800 } });
+  await page.addInitScript(() => {
+    // Code that uses a memory has to ask for its buffer.
+    const { get } = Object.getOwnPropertyDescriptor(WebAssembly.Memory.prototype, "buffer");
+    window.memories = new Set();
+    Object.defineProperty(WebAssembly.Memory.prototype, "buffer", {
+      get() {
+        window.memories.add(this);
+        return get.call(this);
+      },
+    });
+  });
   await open(page, `?lab=${LAB}&paused=1${query}`);
   await page.locator(".cm-content").waitFor();
   return page;
@@ -61,12 +72,8 @@ async function memory(workload) {
   const violated = await page.evaluate(() => netsplit.getState().verdicts.find(({ status }) => status === "violated"));
   if (violated) throw new Error(`${workload}: ${violated.reason}`);
   await page.evaluate(() => void netsplit.seek(333e6));
-  const session = await page.context().newCDPSession(page);
-  const { result: prototype } = await session.send("Runtime.evaluate", { expression: "WebAssembly.Memory.prototype" });
-  const { objects } = await session.send("Runtime.queryObjects", { prototypeObjectId: prototype.objectId });
-  const functionDeclaration = "function () { return this.reduce((sum, memory) => sum + memory.buffer.byteLength, 0); }";
-  const { result } = await session.send("Runtime.callFunctionOn", { objectId: objects.objectId, functionDeclaration });
-  row(`10 min of ${workload}, 25 nodes`, "wasm memories", result.value / 1e6, "MB", "");
+  const bytes = await page.evaluate(() => [...window.memories].reduce((sum, memory) => sum + memory.buffer.byteLength, 0));
+  row(`10 min of ${workload}, 25 nodes`, "wasm memories", bytes / 1e6, "MB", "");
   await page.close();
 }
 

@@ -108,6 +108,22 @@ test("a draft survives a reload, another script and a stranger's link", async ({
   await expect(menu.getByRole("option", { name: /^Theirs, changed/ })).toBeAttached();
 });
 
+test("two tabs keep both their drafts, and a tour shows its own script", async ({ page, context }) => {
+  await openLab(page, "variant=broadcast-template");
+  await write(page, "// First");
+  const other = await context.newPage();
+  await openLab(other, "variant=broadcast-template");
+  await write(other, "// Second");
+  await other.close();
+  await editor(page).press("End");
+  await page.keyboard.type("!");
+  const menu = page.getByRole("combobox", { name: "Open or save a script" });
+  await menu.focus();
+  await expect(menu.getByRole("option", { name: /^(First!|Second) / })).toHaveCount(2);
+  await open(page, "?tour=own-node");
+  await expect(editor(page)).toContainText("Broadcast by gossip");
+});
+
 test("a link to a slow script leaves the page responsive while it replays", async ({ page }) => {
   await openLab(page);
   const script = `${ECHO}setInterval(() => { for (let i = 0; i < 5e4; i++); }, 50);`;

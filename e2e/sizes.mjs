@@ -13,7 +13,7 @@ const GROWTH_MAX = 1.05;
 const FILE_NOISE_BYTES = 32;
 
 /** What no commit may exceed, in bytes. A screen that shows one of the `stages` may weigh that much more. */
-export const LIMITS = { screen: 555_000, home: 340_000, lab: 100_000, stages: { board: 40_000, ring: 100_000, "space-time": 100_000 } };
+export const LIMITS = { screen: 555_000, home: 340_000, lab: 100_000, scriptLab: 150_000, stages: { board: 40_000, ring: 100_000, "space-time": 100_000 } };
 /** The first screens that miss `LIMITS.screen`, each with the size that it must not exceed. */
 export const OVER_LIMIT = {
   cap: 560_000,
@@ -103,8 +103,10 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   row("together", Object.values(figures).reduce((sum, now) => sum + now, 0));
   const kept = readdirSync(dist("")).length;
   console.log(`${kept} files lie in dist/, those of earlier builds among them`);
-  const labs = (await labWeights()).sort(([, a], [, b]) => a - b);
+  const weights = (await labWeights()).sort(([, a], [, b]) => a - b);
+  const [[scriptLab], labs] = [true, false].map((wanted) => weights.filter(([lab]) => (lab === "own-node") === wanted));
   const limited = [
+    ["own-node, with its checkers,", scriptLab[1], LIMITS.scriptLab],
     [`the largest lab, ${labs.at(-1)[0]},`, labs.at(-1)[1], LIMITS.lab],
     ...Object.entries(LIMITS.stages).map(([stage, limit]) => [`the stage ${stage}`, figures[`${stage}.wasm`], limit]),
   ];

@@ -5,7 +5,7 @@ import { ScriptPanel } from "./script/panel.js";
 let panel;
 
 class ScriptElement extends HTMLElement {
-  static observedAttributes = ["data-source", "data-workload", "data-error", "data-line"];
+  static observedAttributes = ["data-source", "data-workload", "data-error", "data-line", "data-tour"];
 
   connectedCallback() {
     panel ??= new ScriptPanel();
@@ -24,8 +24,8 @@ class ScriptElement extends HTMLElement {
   }
 
   #update() {
-    const { source, workload, error, line } = this.dataset;
-    if (this.isConnected && source !== undefined && workload) panel?.showRun({ source, workload, error, line: Number(line) || undefined });
+    const { source, workload, error, line, tour } = this.dataset;
+    if (this.isConnected && source !== undefined && workload) panel?.showRun({ source, workload, error, line: Number(line) || undefined, isTour: tour !== undefined });
   }
 }
 

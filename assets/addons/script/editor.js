@@ -1,5 +1,5 @@
 // CodeMirror, set up for scripts. It lives in a shadow root, where it needs no inline style sheet.
-import { autocompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
+import { autocompletion, closeBrackets, closeBracketsKeymap, insertBracket } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { javascript, javascriptLanguage, scopeCompletionSource } from "@codemirror/lang-javascript";
 import { HighlightStyle, bracketMatching, indentOnInput, syntaxHighlighting } from "@codemirror/language";
@@ -39,6 +39,18 @@ const THEME = EditorView.theme({
   ".cm-gutter-lint .cm-gutterElement": { padding: "3px 0 0 3px" },
 });
 
+/**
+ * Types over a selection. Chromium would copy its style to the new text, which the content security policy refuses.
+ * @param {InputEvent} event
+ * @param {EditorView} view
+ */
+function replaceSelection({ inputType, data }, view) {
+  if (inputType !== "insertText" || !data || view.state.selection.main.empty) return false;
+  // A bracket or a quote encloses the selection.
+  view.dispatch(insertBracket(view.state, data) ?? view.state.update(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true }));
+  return true;
+}
+
 export class Editor {
   element = document.createElement("div");
   #view;
@@ -54,6 +66,7 @@ export class Editor {
       THEME,
       EditorView.lineWrapping,
       EditorView.contentAttributes.of({ "aria-label": "Script. Tab indents; to leave, press Escape and then Tab.", tabindex: "0" }),
+      EditorView.domEventHandlers({ beforeinput: replaceSelection }),
       EditorView.updateListener.of((update) => update.docChanged && onEdit()),
     ];
     const root = this.element.attachShadow({ mode: "open" });

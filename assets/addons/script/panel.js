@@ -14,6 +14,7 @@ const RUN_KEY = /Mac|iP/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
  * @property {string} workload
  * @property {string} [error]
  * @property {number} [line]
+ * @property {boolean} [isTour] A tour talks about the running script, so drafts stay away.
  */
 
 /** @param {string} value @param {string} label */
@@ -27,6 +28,8 @@ export class ScriptPanel {
   #running = { source: "", workload: "" };
   /** The draft that edits go to. It is made by the first edit. @type {string | undefined} */
   #draftId;
+  /** That draft's text as this tab last saw it. */
+  #draftSource = "";
   #isStored = true;
   /** The number of commands that the run has taken over from the previous one. */
   #replayed = 0;
@@ -60,10 +63,10 @@ export class ScriptPanel {
   showRun(running) {
     const before = this.#running;
     this.#running = running;
-    const isNew = running.source !== before.source;
+    const isNew = running.source !== before.source || (running.isTour && !before.isTour);
     if (isNew && running.source !== this.#editor.text) {
-      const draft = loadDrafts().find(({ base }) => base === running.source);
-      [this.#draftId, this.#replayed] = [draft?.id, 0];
+      const draft = running.isTour ? undefined : loadDrafts().find(({ base }) => base === running.source);
+      [this.#draftId, this.#draftSource, this.#replayed] = [draft?.id, draft?.source ?? "", 0];
       this.#editor.open(draft?.source ?? running.source);
       this.#workload.value = draft && draft.source !== running.source ? draft.workload : running.workload;
       this.#fillMenu();
@@ -87,7 +90,10 @@ export class ScriptPanel {
 
   /** @param {string} base */
   #store(base) {
-    this.#draftId ??= `${Date.now()}-${Math.random()}`;
+    // Another tab may have changed the draft. Then both texts are kept.
+    const isOwn = loadDrafts().some(({ id, source }) => id === this.#draftId && source === this.#draftSource);
+    if (!this.#draftId || !isOwn) this.#draftId = `${Date.now()}-${Math.random()}`;
+    this.#draftSource = this.#editor.text;
     this.#isStored = saveDraft({ id: this.#draftId, source: this.#editor.text, workload: this.#workload.value, base, savedMs: Date.now() });
   }
 
@@ -182,7 +188,7 @@ export class ScriptPanel {
     if (kind === "template") return this.#play((netsplit) => netsplit.load({ lab: LAB, variant: id }));
     if (kind === "starter") return this.#play((netsplit) => netsplit.load({ lab: LAB, set: { workload: id } }));
     if (!draft) return;
-    [this.#draftId, this.#workload.value] = [draft.id, draft.workload];
+    [this.#draftId, this.#draftSource, this.#workload.value] = [draft.id, draft.source, draft.workload];
     this.#editor.open(draft.source);
     return this.#run(false);
   }

@@ -75,6 +75,12 @@ impl<M: Model, T: Ord + Copy> ClientHistory<M, T> {
         self.check.violation().map(|(_, witness)| witness)
     }
 
+    /// Whether every key is still being judged; see [`LIMITS`].
+    #[must_use]
+    pub fn is_complete(&self) -> bool {
+        !matches!(self.check.judgement(), Judgement::Unknown { .. })
+    }
+
     /// What the verdict rests on.
     #[must_use]
     pub fn basis(&self) -> String {

@@ -121,7 +121,8 @@
     /** @param {any} fields */
     const onResult = (fields) => answer({ type: `${body.type}_ok`, ...(typeof fields === "object" && fields) });
     /** @param {unknown} error */
-    const onError = (error) => (error instanceof RpcError ? answer({ type: "error", code: error.code, text: error.message }) : fail(error));
+    const onError = (error) =>
+      error instanceof RpcError && body.msg_id !== undefined ? answer({ type: "error", code: error.code, text: error.message }) : fail(error);
     try {
       const result = handler(body, src);
       if (result instanceof Promise) result.then(onResult, onError);

@@ -39,6 +39,7 @@ fn a_handler_replies_with_its_result_or_its_rpc_error() {
     let odd = deliver(&mut machine, r#"{"type":"half","n":3,"msg_id":2}"#);
     assert!(odd.text.ends_with(r#"{"type":"error","code":22,"text":"odd","in_reply_to":2}"#), "{odd:?}");
     assert_eq!(deliver(&mut machine, r#"{"type":"half","n":4}"#).text, "");
+    assert_eq!(error_of(&deliver(&mut machine, r#"{"type":"half","n":3}"#)).message, "RpcError: odd");
 }
 
 #[test]

@@ -231,7 +231,10 @@ impl Run {
             Some(Value::String(source)) => run.set_script(source)?,
             Some(other) => return Err(InputError::new("script", format!("is a text, not {}", kind_of(other)))),
             None if format == SCRIPT_FORMAT_VERSION => {
-                return Err(InputError::new("script", format!("is missing; a run of format {format} has one")));
+                return Err(InputError::new(
+                    "format",
+                    format!("{format} is for a run with a script, and this has none"),
+                ));
             }
             None => {}
         }

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use view::lens::{LensKind, script};
 
+use crate::app::tour::Tours;
 use crate::platform::hooks;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
@@ -11,6 +12,7 @@ use crate::reactive::Memo;
 #[component]
 pub fn ScriptLens() -> impl IntoView {
     let playground = use_playground();
+    let tours = expect_context::<Tours>();
     hooks::start_addon("script");
     let script = Memo::new(move |_| {
         playground.revision.track();
@@ -25,6 +27,7 @@ pub fn ScriptLens() -> impl IntoView {
                 data-workload=move || script.with(|it| it.1)
                 data-error=error(|error| Some(error.message.clone()))
                 data-line=error(|error| Some(error.position?.0.to_string()))
+                data-tour=move || tours.is_running().then_some("")
             ></netsplit-script>
         </section>
     }

@@ -196,25 +196,22 @@ pub fn LogForm() -> impl IntoView {
     .into_any()
 }
 
-/// Fetches the log that the address names, and shows it with the diagram's tools.
+/// Fetches the log that the address names, and shows it.
 #[component]
 pub fn LogLoader() -> impl IntoView {
-    let (app, state, place) = (use_app(), use_space_time(), super::Place::of_lab());
+    let (app, state) = (use_app(), use_space_time());
     let name = app.pending_log.get_untracked().unwrap_or_default();
     net::fetch_text(&name.clone(), move |text| {
-        app.pending_log.set(None);
         let executions = text.and_then(|text| {
             let files = [LogFile { name: String::new(), text }];
             let log = import_files(&files, None, None).map_err(|error| error.to_string())?;
             Ok(log.executions.iter().map(|execution| recorded(execution, &files)).collect())
         });
         match executions {
-            Ok(executions) => {
-                state.open_log(name, executions);
-                place.tools_open.set(true);
-            }
+            Ok(executions) => state.open_log(name, executions),
             Err(problem) => app.notices.report(format!("log: {name}: {problem}")),
         }
+        app.pending_log.set(None);
     });
 }
 

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use view::Picture;
 
+use crate::app::use_app;
 use crate::app::use_router;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
@@ -35,9 +36,11 @@ pub fn PictureSwitch() -> impl IntoView {
 #[component]
 pub fn PictureBar() -> impl IntoView {
     let (playground, router, space_time) = (use_playground(), use_router(), space_time::Place::of_lab());
+    let pending_log = use_app().pending_log;
     let shown = Memo::new(move |_| {
         let is_other_view = playground.picture.get() != playground.lab.get().picture;
-        let has_tools = space_time.shown.get() && (space_time.tools_open.get() || space_time.is_logged());
+        let has_tools = space_time.shown.get()
+            && (space_time.tools_open.get() || space_time.is_logged() || pending_log.with(Option::is_some));
         !router.home.get() && (is_other_view || has_tools)
     });
     let bar = move || {

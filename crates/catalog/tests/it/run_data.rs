@@ -123,7 +123,11 @@ fn what_is_wrong_with_a_run_is_named() {
     assert_eq!(error(json!([])), "a run is an object, not a list");
     assert_eq!(
         error(json!({"format": 2, "lab": "raft-election"})),
-        "format: 2 is not known here; this is netsplit's format 1"
+        "format: 2 is for a run with a script, and this has none"
+    );
+    assert_eq!(
+        error(json!({"format": 3, "lab": "raft-election"})),
+        "format: 3 is not known here; this netsplit reads formats 1 and 2"
     );
     assert!(
         error(json!({"lab": "raft-election", "variant": "x"}))

@@ -12,6 +12,9 @@ const ADDS_MAX: u32 = 3_000;
 /// The most final requests of one client in a round, in case a log never ends.
 const FINAL_REQUESTS_MAX: u32 = 30;
 
+/// The time after which a client may move on to another server.
+const TURN_US: u64 = 500_000;
+
 /// The ids and values that each incarnation may use.
 const PER_INCARNATION: u64 = 1_000_000;
 
@@ -72,6 +75,15 @@ impl Actor<Node> for Client {
     }
 }
 
+/// Returns the number of new keys in each round.
+const fn keys_per_round(config: &Config) -> u64 {
+    match config.workload {
+        Workload::LinKv => 1,
+        Workload::Kafka | Workload::TxnRwRegister | Workload::TxnListAppend => config.mix().key_count,
+        _ => 0,
+    }
+}
+
 fn pause(fx: &mut Fx<'_, Node>) {
     let pause_us = fx.draw(DRAW_PAUSE, 1, 2 * fx.config().request_us);
     // A long pause must not skip the final reads.
@@ -85,11 +97,7 @@ impl Client {
         let round = fx.monotonic_us() / config.round_us();
         if round != self.round {
             (self.round, self.final_requests) = (round, 0);
-            self.generator.restart_at(match config.workload {
-                Workload::Register => 0,
-                Workload::LinKv => round,
-                _ => round * config.mix().key_count,
-            });
+            self.generator.restart_at(round * keys_per_round(config));
         }
     }
 
@@ -101,7 +109,7 @@ impl Client {
             self.send_load(fx);
         } else if elapsed_us < final_us {
             fx.set_timer(Timer::NextRequest, final_us - elapsed_us);
-        } else if let Some((request, server)) = self.next_final_request(config) {
+        } else if let Some((request, server)) = self.next_final_request(config, fx.monotonic_us()) {
             self.final_requests += 1;
             self.send(request, server, true, fx);
         } else {
@@ -110,9 +118,11 @@ impl Client {
         }
     }
 
-    /// Returns its server in a round. With fewer clients than servers, they move on so that every server gets requests.
-    fn server(&self, config: &Config, round: u64) -> NodeId {
-        let shift = if config.clients < config.servers { round * u64::from(config.clients) } else { 0 };
+    /// Returns its server. With fewer clients than servers, they move on so that every server gets requests: in each round, or
+    /// twice a second where a round has keys of its own.
+    fn server(&self, config: &Config, now_us: u64) -> NodeId {
+        let turn = if keys_per_round(config) > 0 { now_us / TURN_US } else { self.round };
+        let shift = if config.clients < config.servers { turn * u64::from(config.clients) } else { 0 };
         NodeId(((u64::from(self.index) + shift) % u64::from(config.servers)) as u32)
     }
 
@@ -126,11 +136,11 @@ impl Client {
                 request = self.generator.final_request(&config.mix(), 0);
             }
         }
-        self.send(request, self.server(config, self.round), false, fx);
+        self.send(request, self.server(config, fx.monotonic_us()), false, fx);
     }
 
     /// In `kafka` it polls its server to the end of the logs. Otherwise the clients share out one read of each server.
-    fn next_final_request(&mut self, config: &Config) -> Option<(Request, NodeId)> {
+    fn next_final_request(&mut self, config: &Config, now_us: u64) -> Option<(Request, NodeId)> {
         let (mix, first_key) = (config.mix(), self.generator.first_key);
         if config.workload != Workload::Kafka {
             let server = NodeId(self.index + self.final_requests * config.clients);
@@ -141,7 +151,7 @@ impl Client {
             1..FINAL_REQUESTS_MAX => self.generator.next_final_request()?,
             _ => return None,
         };
-        Some((request, self.server(config, self.round)))
+        Some((request, self.server(config, now_us)))
     }
 
     fn send(&mut self, request: Request, server: NodeId, is_final: bool, fx: &mut Fx<'_, Node>) {

@@ -122,7 +122,7 @@ fn fault_model(config: &Config) -> FaultModel {
         kinds.extend([Loss, DuplicateMessage]);
     }
     // The calm is long enough for two requests in a row to time out after the recovery.
-    let calm_us = HEALED_EARLY_US + config.recovery_us + 5 * config.timeout_us() / 2;
+    let calm_us = HEALED_EARLY_US + config.recovery_us + config.final_us() + 3 * config.timeout_us() / 2;
     FaultModel { servers: config.servers, ..FaultModel::of(&kinds, LOAD_US - HEALED_EARLY_US, calm_us) }
 }
 

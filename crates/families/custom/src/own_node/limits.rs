@@ -3,6 +3,8 @@
 /// The fuel for a script's top level, and for each byte that it reads from its disk after a restart.
 pub(super) const BOOT_FUEL: u64 = 1_000_000;
 pub(super) const BOOT_FUEL_PER_BYTE: u64 = 40;
+/// The most fuel for one event.
+pub(super) const EVENT_FUEL: u64 = 5_000_000;
 /// The fuel for one call of the function given to `node.show`.
 pub(super) const SHOW_FUEL: u32 = 200_000;
 pub(super) const SHOW_BYTES_MAX: usize = 16 << 10;
@@ -54,8 +56,8 @@ pub(super) struct Budget {
 impl Budget {
     pub fn new(servers: u32, now_us: u64) -> Self {
         Self {
-            fuel: Bucket::full(5_000_000, 20_000_000),
-            messages: Bucket::full(1_000, 2_000),
+            fuel: Bucket { level: EVENT_FUEL, burst: 10 * EVENT_FUEL, per_second: 20_000_000 },
+            messages: Bucket::full(5_000 / u64::from(servers.max(5)), 2_000),
             bytes: Bucket::full(1 << 20, (12 << 20) / u64::from(servers.max(3))),
             refilled_ms: now_us / 1_000,
         }
@@ -64,8 +66,13 @@ impl Budget {
     pub fn refill(&mut self, now_us: u64) {
         let elapsed_ms = now_us / 1_000 - self.refilled_ms;
         self.refilled_ms += elapsed_ms;
-        for bucket in [&mut self.fuel, &mut self.messages, &mut self.bytes] {
-            bucket.level = bucket.burst.min(bucket.level + elapsed_ms * bucket.per_second / 1_000);
+        if elapsed_ms == 0 {
+            return;
+        }
+        // A node that was paused gets its whole backlog at once, so for this instant it may exceed a burst.
+        for (bucket, backlog_s_max) in [(&mut self.fuel, 120), (&mut self.messages, 10), (&mut self.bytes, 0)] {
+            let gain = elapsed_ms * bucket.per_second / 1_000;
+            bucket.level = bucket.burst.min(bucket.level + gain).max(gain.min(backlog_s_max * bucket.per_second));
         }
     }
 }

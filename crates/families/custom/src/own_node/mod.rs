@@ -145,8 +145,13 @@ impl Config {
     }
 
     /// The length of a round: the load, the recovery and the final reads. Each round has its own keys.
-    const fn round_us(&self) -> u64 {
-        LOAD_US + self.recovery_us + self.timeout_us()
+    fn round_us(&self) -> u64 {
+        LOAD_US + self.recovery_us + self.final_us()
+    }
+
+    /// The time for the final reads. A client reads its share of the servers one by one.
+    fn final_us(&self) -> u64 {
+        self.timeout_us().max(u64::from(self.servers.div_ceil(self.clients)) * self.recovery_us / 10)
     }
 
     /// Whether the clients send no load at this time.

@@ -5,9 +5,9 @@ use lab::prelude::*;
 use lab::scene::*;
 use view::layout::Point;
 use workloads::Completion;
-use workloads::errors::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
 
 use super::lab::ScriptLab;
+use super::oracle::is_result;
 use super::server::Server;
 use super::{Config, LOAD_US, Msg, Node, Note, Role, intern, words};
 
@@ -143,7 +143,7 @@ fn client_card(id: NodeId, calls: &Calls) -> Card {
                     None => "ok".into(),
                 },
                 Completion::Timeout => "timeout".into(),
-                error if is_mismatch(error) => "no match".into(),
+                error if is_result(invocation.f, error) => "no match".into(),
                 _ => "error".into(),
             };
             Row::new(label, value)
@@ -151,11 +151,6 @@ fn client_card(id: NodeId, calls: &Calls) -> Card {
         _ => Row::new("", ""),
     };
     Card { rows: vec![row], outcomes: Some(calls.outcomes.iter().copied().collect()), ..Card::new(id.index(), 0) }
-}
-
-/// Whether a `cas` has found another value or none, which is a result and not a failure.
-fn is_mismatch(completion: &Completion) -> bool {
-    matches!(completion.error_code(), Some(KEY_DOES_NOT_EXIST | PRECONDITION_FAILED))
 }
 
 fn short_name(f: &'static str) -> &'static str {
@@ -200,8 +195,7 @@ impl SceneModel<ScriptLab> for ScriptScene {
             };
             calls.latest = Some(note.clone());
             let outcome = match note {
-                Note::Completed(_, Completion::Ok(_), _) => CallOutcome::Ok,
-                Note::Completed(_, error, _) if is_mismatch(error) => CallOutcome::Ok,
+                Note::Completed(invocation, completion, _) if is_result(invocation.f, completion) => CallOutcome::Ok,
                 Note::Completed(_, Completion::Timeout, _) => CallOutcome::TimedOut,
                 Note::Completed(..) => CallOutcome::Failed,
                 _ => {

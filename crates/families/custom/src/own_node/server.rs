@@ -28,6 +28,8 @@ pub(super) struct Server {
     budget: Budget,
     /// The fuel that the latest event took.
     pub fuel_used: u32,
+    /// The time of the latest event.
+    wall_us: u64,
     /// Whether the latest event has sent a message.
     has_sent: bool,
     timers: Set<u32>,
@@ -47,6 +49,7 @@ impl Actor<Node> for Server {
             transcript: 0,
             budget: Budget::new(config.servers, fx.monotonic_us()),
             fuel_used: 0,
+            wall_us: 0,
             has_sent: false,
             timers: Set::new(),
             saved_bytes: saved(disk).map_or(0, str::len),
@@ -93,8 +96,9 @@ fn boot_json(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> String {
         "neighbors": Topology::Grid.neighbors(ids)[id], "addresses": *config.addresses,
     });
     let seed = fx.draw(DRAW_SEED, 0, u32::MAX.into());
-    // A late reply to an earlier incarnation must not match a request of this one.
-    let msg_id = u64::from(fx.incarnation()) * 1_000_000_000;
+    // A late reply to an earlier incarnation must not match a request of this one, and neither must the
+    // reply to a client's request that the script has passed on.
+    let msg_id = (u64::from(fx.incarnation()) + 1) * 1_000_000_000;
     let saved = saved(disk).map(|json| format!(r#""saved":{json},"#)).unwrap_or_default();
     let entries = disk.entries().join(",");
     format!(r#"{{"node":{node},"seed":{seed},"msgId":{msg_id},"stored":{{{saved}"entries":[{entries}]}}}}"#)
@@ -103,12 +107,12 @@ fn boot_json(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> String {
 impl Server {
     fn run_within_budget(&mut self, event: Event<'_>, fx: &mut Fx<'_, Node>) {
         self.budget.refill(fx.monotonic_us());
-        self.run(event, self.budget.fuel.level, fx);
+        self.run(event, self.budget.fuel.level.min(limits::EVENT_FUEL), fx);
         self.budget.fuel.take(self.fuel_used.into());
     }
 
     fn run(&mut self, event: Event<'_>, fuel: u64, fx: &mut Fx<'_, Node>) {
-        (self.fuel_used, self.has_sent) = (0, false);
+        (self.fuel_used, self.has_sent, self.wall_us) = (0, false, fx.wall_us());
         let Some(machine) = &mut self.machine else { return };
         let output = machine.handle(event, fuel as u32, fx.wall_us());
         self.fuel_used = output.fuel_used;
@@ -214,7 +218,7 @@ impl Server {
     pub fn shown(&self) -> &Value {
         self.shown.get_or_init(|| {
             let Some(mut machine) = self.machine.clone() else { return Rc::default() };
-            Rc::new(match machine.handle(Event::Show, limits::SHOW_FUEL, 0).effects().last() {
+            Rc::new(match machine.handle(Event::Show, limits::SHOW_FUEL, self.wall_us).effects().last() {
                 Some(Effect::Show(json)) if json.len() <= limits::SHOW_BYTES_MAX => {
                     serde_json::from_str(json).unwrap_or_default()
                 }

@@ -99,6 +99,44 @@ fn violates_progress_when_a_node_never_answers() {
 }
 
 #[test]
+fn violates_progress_when_every_request_is_refused() {
+    for (code, words) in [(20, "a txn gets error 20"), (30, "12 requests of the type txn in a row are aborted")] {
+        let refuse = format!("node.on('txn', () => {{ throw new RpcError({code}); }})");
+        assert_violates(&lab().set("workload=txn-list-append").script(&refuse), PROGRESS, words);
+    }
+}
+
+#[test]
+fn the_final_reads_reach_the_last_of_many_nodes() {
+    let scenario = mutant(
+        "broadcast",
+        Workload::Broadcast,
+        "messages: [...seen],",
+        "messages: node.id === 'n9' ? [] : [...seen],",
+    );
+    assert_violates(&scenario.set("nodes=9 clients=1 latency-ms=35..45"), CONVERGENCE, "is missing");
+}
+
+#[test]
+fn a_single_client_notices_that_a_store_is_not_replicated() {
+    let local = mutant("lin-kv", Workload::LinKv, "node.on(type, submit)", "node.on(type, apply)");
+    assert_violates(&local.set("clients=1"), check::clients::LINEARIZABILITY, "returned");
+}
+
+#[test]
+fn linearizability_is_suspended_once_it_cannot_be_judged() {
+    let forgetful = "node.on('write', () => { throw new RpcError(0); }); node.on('read', () => ({ value: Date.now() < 3e3 ? null : -1 }))";
+    let run = lab().set("workload=register request-every-ms=20 recovery-ms=9000").script(forgetful).run_until_ms(3_500);
+    assert_ne!(run.status(&check::clients::LINEARIZABILITY), check::Status::Holds);
+}
+
+#[test]
+fn the_backlog_of_a_long_pause_is_within_the_limits() {
+    let scenario = lab().set("workload=lin-kv").at_ms(1_000, cmd::pause("n2")).at_ms(21_000, cmd::resume("n2"));
+    scenario.run_until_ms(21_500).assert_no_violation();
+}
+
+#[test]
 fn violates_valid_replies_with_a_misnamed_field() {
     let scenario = mutant("broadcast", Workload::Broadcast, "messages: [...seen],", "");
     assert_violates(&scenario, VALID_REPLIES, "\"messages\" must be a list");

@@ -10,7 +10,7 @@ use check::clients::{ClientHistory, LINEARIZABILITY};
 use check::works::{Backlogs, Bounds};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sandbox::ScriptError;
-use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 use workloads::errors::{ABORT, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT};
 use workloads::{Completion, Request};
 
@@ -49,6 +49,9 @@ const SERVED_IN_FAULT: Property = Property::sometimes(
 /// The fuel that takes as long as an ordinary step.
 const FUEL_PER_STEP: u64 = 500;
 
+/// The number of aborts in a row at which a type of request makes no progress.
+const ABORTS_MAX: u32 = 12;
+
 /// The number of log lines that the console keeps.
 const CONSOLE_LINES: usize = 40;
 
@@ -84,6 +87,10 @@ pub(super) struct ScriptOracle {
     open: Map<NodeId, At>,
     /// The step of each server's latest failure, if that came after the recovery time and nothing has succeeded since.
     failures: Map<NodeId, u64>,
+    /// The aborts of each type of request since its latest success.
+    aborts: Map<&'static str, u32>,
+    /// The servers that have had a final read since the latest write.
+    finally_read: Set<NodeId>,
     work: u64,
     pub first_error: Option<(NodeId, Rc<ScriptError>)>,
     pub console: LastN<ConsoleLine, CONSOLE_LINES>,
@@ -110,6 +117,8 @@ impl ScriptOracle {
             last_write_us: 0,
             open: Map::new(),
             failures: Map::new(),
+            aborts: Map::new(),
+            finally_read: Set::new(),
             work: 0,
             first_error: None,
             console: LastN::new(),
@@ -122,6 +131,8 @@ impl ScriptOracle {
     fn set_health(&mut self, health: Result<u64, &'static str>, config: &Config) {
         self.health = health;
         self.failures.clear();
+        self.aborts.clear();
+        self.finally_read.clear();
         for property in [PROGRESS].iter().chain(converges(config).then_some(&CONVERGENCE)) {
             match health {
                 Ok(_) => self.board.lack(property),
@@ -165,6 +176,7 @@ impl ScriptOracle {
         self.open.insert(client, at);
         if !Request::is_query(invocation.f) {
             self.last_write_us = at.time_us;
+            self.finally_read.clear();
             if converges(config) && self.health.is_ok() {
                 self.board.lack(&CONVERGENCE);
             }
@@ -181,14 +193,17 @@ impl ScriptOracle {
         let blame = |text: String| Reason::new(text).blames([server]).involves([client]).cites([began.step]);
         let mut malformed = None;
         match reply.completion {
-            Completion::Ok(_) => self.metrics.succeeded += 1,
-            Completion::Error(_) => self.metrics.refused += 1,
+            result if is_result(f, result) => self.metrics.succeeded += 1,
+            Completion::Ok(_) | Completion::Error(_) => self.metrics.refused += 1,
             Completion::Malformed(problem) => malformed = Some(problem.clone()),
             Completion::Timeout => self.metrics.timed_out += 1,
         }
         if matches!(config.workload, Workload::Register | Workload::LinKv) {
             match register::complete(&mut self.registers, at, client, reply) {
-                Ok(None) => {}
+                Ok(None) if self.registers.is_complete() => {}
+                Ok(None) => self.board.concede(&LINEARIZABILITY, at, "the check has given up on a key", |_| {
+                    "too many writes have an unknown outcome".into()
+                }),
                 Ok(Some(reason)) => self.board.violate_with(&LINEARIZABILITY, at, |_| reason.blames([server])),
                 Err(problem) => malformed = Some(problem),
             }
@@ -199,7 +214,8 @@ impl ScriptOracle {
             self.work += judged.work;
             if is_final && matches!(reply.completion, Completion::Ok(_)) {
                 self.metrics.final_reads += 1;
-                if converges(config) {
+                self.finally_read.insert(server);
+                if converges(config) && self.finally_read.len() == config.servers as usize {
                     self.board.meet(&CONVERGENCE);
                 }
             }
@@ -218,19 +234,28 @@ impl ScriptOracle {
 
     fn check_progress(&mut self, at: At, began: At, Reply { invocation, completion, .. }: Reply<'_>, config: &Config) {
         let Invocation { f, server, .. } = *invocation;
-        let is_ok = matches!(completion, Completion::Ok(_));
-        if is_ok && let Err(why) = self.health {
-            self.board.see(&SERVED_IN_FAULT, at, |names| format!("{} serves a {f} while {why}", names.of(server)));
+        let has_succeeded = is_result(f, completion);
+        if has_succeeded {
+            self.aborts.remove(&f);
+            if let Err(why) = self.health {
+                self.board.see(&SERVED_IN_FAULT, at, |names| format!("{} serves a {f} while {why}", names.of(server)));
+            }
         }
         if !self.has_recovered_by(began.time_us, config) {
             return;
         }
-        // These errors are results.
-        if is_ok
-            || matches!(completion.error_code(), Some(ABORT | KEY_DOES_NOT_EXIST | PRECONDITION_FAILED | TXN_CONFLICT))
-        {
+        if has_succeeded {
             self.failures.remove(&server);
             self.board.meet(&PROGRESS);
+        } else if matches!(completion.error_code(), Some(ABORT | TXN_CONFLICT)) {
+            // An abort is normal, as long as others commit.
+            self.failures.remove(&server);
+            let aborts = self.aborts.entry(f).or_default();
+            *aborts += 1;
+            if *aborts >= ABORTS_MAX {
+                let text = format!("{ABORTS_MAX} requests of the type {f} in a row are aborted in a healthy cluster");
+                self.board.miss_with(&PROGRESS, at, |_| Reason::new(text).blames([server]).cites([began.step]));
+            }
         } else if let Some(earlier) = self.failures.insert(server, at.step) {
             self.board.miss_with(&PROGRESS, at, |names| {
                 let how =
@@ -241,6 +266,12 @@ impl ScriptOracle {
             });
         }
     }
+}
+
+/// Whether a request has succeeded. A `cas` that finds another value or none has.
+pub(super) fn is_result(f: &str, completion: &Completion) -> bool {
+    let is_mismatch = f == "cas" && matches!(completion.error_code(), Some(KEY_DOES_NOT_EXIST | PRECONDITION_FAILED));
+    is_mismatch || matches!(completion, Completion::Ok(_))
 }
 
 /// The end of a client's request.
