@@ -14,7 +14,9 @@ test.describe.configure({ timeout: 240_000 * ROUNDS });
 /** Opens a lab with all its lenses, and returns the two ways to stress it. */
 async function openLab(page, id) {
   const lab = native("list").find((lab) => lab.id === id);
-  await open(page, `?lab=${id}&seed=${SEED}&paused=1&lens=${lab.lenses}`);
+  // The default script's set grows, and with it the cost of a step. `cargo xtask bench scripts` measures its memory.
+  const settings = id === "own-node" ? "&set.workload=echo" : "";
+  await open(page, `?lab=${id}&seed=${SEED}&paused=1&lens=${lab.lenses}${settings}`);
   await expect(page.locator(".problem")).toHaveCount(0);
   const frames = await page.evaluateHandle(manualFrames);
   return {

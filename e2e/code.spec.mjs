@@ -93,6 +93,8 @@ test("every lab shows its last handler", async ({ page }) => {
   test.slow();
   await open(page, RAFT);
   for (const lab of await page.evaluate(() => window.netsplit.labs().map(({ id }) => id))) {
+    // It shows its script instead.
+    if (lab === "own-node") continue;
     await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => (window.netsplit.pause(), window.netsplit.seek(300_000))), lab);
     await expect(async () => {
       await openLens(page, "Code", (button) => button.dispatchEvent("click"));
