@@ -29,7 +29,7 @@ test("a script runs from the editor, with the digest that the command line gives
   await write(page, source);
   await expect(status(page)).toContainText("Edited");
   await page.keyboard.press("ControlOrMeta+Enter");
-  await expect(status(page)).toHaveText("Every node runs this script.");
+  await expect(status(page)).toContainText("Every node runs this script.");
   await expect(page.locator(".stage svg").getByText("<b>é").first()).toBeVisible();
   expect(await page.evaluate(() => netsplit.run())).toMatchObject({ format: 2, script: source });
   await expectAccessible(page);
@@ -80,7 +80,7 @@ test("a message flood is stopped, and the corrected script runs", async ({ page 
   await expect(status(page)).toContainText("message flood", { timeout: 30_000 });
   await write(page, ECHO);
   await button(page, "Run").click();
-  await expect(status(page)).toHaveText("Every node runs this script.");
+  await expect(status(page)).toContainText("Every node runs this script.");
   expect(await violation(page)).toBeUndefined();
 });
 

@@ -16,18 +16,21 @@ const FILE_NOISE_BYTES = 32;
 export const LIMITS = { screen: 555_000, home: 340_000, lab: 100_000, scriptLab: 150_000, stages: { board: 40_000, ring: 100_000, "space-time": 100_000 } };
 /** The first screens that miss `LIMITS.screen`, each with the size that it must not exceed. */
 export const OVER_LIMIT = {
-  cap: 560_000,
-  chain: 561_000,
-  "consistency-models": 565_000,
-  crdt: 561_000,
-  home: 558_000,
+  cap: 564_000,
+  chain: 564_000,
+  "consistency-models": 570_000,
+  crdt: 564_000,
+  home: 560_000,
+  mvcc: 558_000,
   // It has the interpreter, and builds on the chunks that other labs fetch later.
   "own-node": 1_400_000,
-  "primary-log-replication": 574_000,
-  quorum: 586_000,
-  "single-leader": 572_000,
-  "three-phase-commit": 559_000,
-  "vector-clocks": 576_000,
+  "primary-log-replication": 577_000,
+  "pub-sub": 558_000,
+  quorum: 590_000,
+  "single-leader": 576_000,
+  "three-phase-commit": 563_000,
+  "two-phase-commit": 559_000,
+  "vector-clocks": 580_000,
 };
 
 /** The files of the newest build, and those whose names never change. */

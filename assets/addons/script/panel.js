@@ -36,26 +36,28 @@ export class ScriptPanel {
   #editor = new Editor({ onEdit: () => this.#onEdit(), onRun: () => this.#run() });
   #workload = make("select", { onchange: () => this.#onEdit() }, ...Object.keys(WORKLOADS).map((id) => option(id, id)));
   #menu = make("select", { "aria-label": "Open or save a script", onfocus: () => this.#fillMenu(), onchange: () => this.#onMenu() });
-  #status = make("p", { class: "script-status", role: "status" });
+  #status = make("p", { class: "script-status", role: "status", tabindex: "-1" });
   #requests = make("p");
+  #runButton = make("button", { class: "primary", title: RUN_KEY, onclick: () => this.#run() }, "Run");
+  #summary = make("summary");
 
   element = make(
     "div",
     { class: "script-panel" },
-    make(
-      "div",
-      { class: "script-bar" },
-      make("button", { class: "primary", title: RUN_KEY, onclick: () => this.#run() }, "Run"),
-      make("label", {}, make("span", {}, "Workload"), this.#workload),
-      this.#menu,
-    ),
+    make("div", { class: "script-bar" }, make("span", {}, "node.js"), this.#runButton, this.#menu),
     this.#editor.element,
     this.#status,
     make(
       "details",
       { class: "script-help" },
-      make("summary", {}, "Requests and API"),
-      make("div", { tabindex: "0" }, this.#requests, make("dl", {}, ...API.flatMap(([code, text]) => [make("dt", {}, code), make("dd", {}, text)]))),
+      this.#summary,
+      make(
+        "div",
+        { tabindex: "0" },
+        make("label", {}, make("span", {}, "Workload"), this.#workload),
+        this.#requests,
+        make("dl", {}, ...API.flatMap(([code, text]) => [make("dt", {}, code), make("dd", {}, text)])),
+      ),
     ),
   );
 
@@ -100,6 +102,9 @@ export class ScriptPanel {
   #showStatus() {
     const { error, line } = this.#running;
     this.#requests.textContent = `Clients send: ${WORKLOADS[this.#workload.value]}`;
+    this.#summary.textContent = `Workload (${this.#workload.value}) and API`;
+    if (!this.#isEdited() && this.#runButton === document.activeElement) this.#status.focus();
+    this.#runButton.hidden = !this.#isEdited();
     if (this.#isEdited()) {
       const warning = this.#isStored ? "" : " This browser does not store drafts.";
       this.#say("edited", `Edited. Press Run or ${RUN_KEY}.${warning} `, link("Revert", () => this.#revert()));
@@ -108,7 +113,7 @@ export class ScriptPanel {
     } else if (this.#replayed > 0) {
       this.#say("replay", "This run repeats the faults of the previous one. ", link("Run without them", () => this.#run(false)));
     } else {
-      this.#say("running", "Every node runs this script.");
+      this.#say("running", "Every node runs this script. Edit it to run your own.");
     }
   }
 
