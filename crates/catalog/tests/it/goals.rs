@@ -25,7 +25,7 @@ fn way(lab: &str) -> Vec<Try> {
     match lab {
         "raft-election" => vec![Do(cut_off), Watch, Press(1)],
         "raft-log" => vec![Press(0), Press(0), Watch],
-        "amdahl" | "assembly" | "work-stealing" => vec![Press(0), Press(0)],
+        "amdahl" | "assembly" | "own-node" | "work-stealing" => vec![Press(0), Press(0)],
         "race" => vec![Press(0), Press(0)],
         "dining-philosophers" => vec![Press(0)],
         "pipeline" => vec![Press(0), Press(0), Press(0)],

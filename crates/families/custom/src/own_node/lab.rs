@@ -53,6 +53,20 @@ static INFO: LabInfo = LabInfo {
         "Cut one off and watch it catch up, or change the script and run it.",
     ),
     actions: &[action("Cut off n1", || vec![cmd::cut("n1", "n2"), cmd::cut("n1", "n3")])],
+    hints: &[
+        hint(
+            Trigger::Given("cut"),
+            "Messages on a cut link are lost.",
+            "The checks that need a healthy network are suspended until it heals.",
+        )
+        .with_actions(&[action("Heal the links", || vec![cmd::heal_all()])]),
+        hint(
+            Trigger::Given("heal-all"),
+            "Now the script has to recover.",
+            "Find a bug tries many more faults. Open… has four templates with a bug each.",
+        )
+        .leads_to("own-node"),
+    ],
     variants: &[
         correct("The nodes run your script, or else the workload's starter script."),
         template!(
