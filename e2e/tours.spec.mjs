@@ -352,6 +352,35 @@ test("a tour is fine for everybody, in both themes", async ({ page }) => {
   await expectAccessible(page, { exclude: [[".tabs"]] });
 });
 
+test("a step that names no lens shows the lab's own, whichever step came before", async ({ page }) => {
+  const steps = ['words = "One."', 'words = "Two."\nlens = ["wire"]', 'words = "Three."'].map((step) => `[[step]]\n${step}\n`);
+  await open(page, fragment(`format = 3\nid = "lenses"\ntitle = "Lenses"\nsummary = "Lenses."\nlab = "raft-election"\n${steps.join("")}`));
+  const selected = page.getByRole("tab", { selected: true });
+  await expect(selected).toContainText("Story");
+  await button(page, "Next").click();
+  await expect(selected).toContainText("Inspect");
+  await button(page, "Next").click();
+  await expect(selected).toContainText("Story");
+});
+
+test("a step does not end on a callout about an earlier moment", async ({ page }) => {
+  await open(page, "?tour=own-node");
+  await button(page, "Next").click();
+  await expect(page.locator(".scene-callout")).toContainText("The clients pause.");
+  await ready(page);
+  await expect(page.locator(".scene-callout")).toHaveText("");
+});
+
+test("the header does not name the bug until the question is answered", async ({ page }) => {
+  await open(page, "?tour=own-node");
+  const variant = page.getByRole("combobox", { name: "Variant" }).locator("option:checked");
+  await expect(variant).toHaveText("Bug: broadcast template");
+  await page.evaluate(() => window.netsplit.goToStep(2));
+  await expect(variant).toHaveText("Bug: shown after you answer");
+  await button(page, "No").click();
+  await expect(variant).toHaveText("Bug: broadcast template");
+});
+
 test("with reduced motion a step plays only when one asks for it", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await open(page, "?tour=cut-the-leader-off");

@@ -5,7 +5,9 @@ use lab::definition::RunConfig;
 use lab::info::VariantInfo;
 use leptos::prelude::*;
 use session::Session;
+use tours::StepStatus;
 
+use crate::app::tour::Tours;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
@@ -13,6 +15,9 @@ use super::icons::{Glyph, Icon};
 
 /// The label of the correct variant while its settings give up a guarantee.
 const WEAKENED: &str = "Weakened by settings";
+
+/// The label of a bug while a tour asks a question, which the bug's title would often answer.
+const HIDDEN_BUG: &str = "Bug: shown after you answer";
 
 /// A variant's name in menus, with its kind first.
 pub fn variant_label(variant: &VariantInfo) -> String {
@@ -45,6 +50,8 @@ pub fn VariantMenu() -> impl IntoView {
         playground.revision.track();
         playground.read(|session| session.run_as_opened().settings.script.is_some())
     });
+    let tours = expect_context::<Tours>();
+    let is_asking = Memo::new(move |_| tours.is_running() && tours.standing.get() == StepStatus::Asking);
     let options = move || {
         let chosen = playground.variant.get().id;
         let option = move |variant: &'static VariantInfo| {
@@ -52,6 +59,7 @@ pub fn VariantMenu() -> impl IntoView {
             let label = move || match is_chosen {
                 true if has_script.get() => "Edited script".to_owned(),
                 true if weakened.get() => WEAKENED.to_owned(),
+                true if variant.kind == VariantKind::Bug && is_asking.get() => HIDDEN_BUG.to_owned(),
                 _ => variant_label(variant),
             };
             view! { <option value=variant.id selected=is_chosen>{label}</option> }

@@ -339,6 +339,12 @@ impl Playground {
         self.requested_lenses.set(lenses);
     }
 
+    /// Opens the lab's default lenses in place of the others.
+    pub fn open_default_lenses(self) {
+        self.lenses.set(self.lab.get_untracked().opening_lenses.to_vec());
+        self.requested_lenses.set(Vec::new());
+    }
+
     /// Whether a tour highlights the control with this id.
     pub fn is_highlighted(self, control: &str) -> bool {
         self.highlight.with(|names| names.iter().any(|name| name == control))

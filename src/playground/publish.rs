@@ -84,6 +84,12 @@ impl Playground {
         }
     }
 
+    /// Removes a callout that is only lingering. Viewing time stands still during a pause, so it would never expire.
+    pub fn release_callout(self) {
+        self.player.update_value(|player| player.scene.emphasis.release_callout());
+        self.publish_with_emphasis();
+    }
+
     /// Publishes what has changed since the last time, and draws. Everything is read first and the
     /// session let go before any signal is set: whoever listens may call back.
     pub(super) fn show(self, now_ms: f64, all: bool) {

@@ -60,6 +60,11 @@ impl Emphasis {
         }
     }
 
+    /// Stops holding the latest callout. It stays only while the scene has it.
+    pub fn release_callout(&mut self) {
+        self.callout = None;
+    }
+
     /// Marks the changed values of the scene that was observed last, and restores a callout that ended too soon.
     pub fn apply(&self, scene: &mut Scene) {
         for card in &mut scene.cards {
@@ -124,6 +129,16 @@ mod tests {
         title(0.0, Some("third"));
         assert_eq!(title(9_000.0, Some("third")).as_deref(), Some("third"));
         assert_eq!(title(10.0, None), None, "it has had its time");
+    }
+
+    #[test]
+    fn a_released_callout_stays_only_while_the_scene_has_it() {
+        let mut emphasis = Emphasis::default();
+        for title in [Some("first"), None] {
+            show(&mut emphasis, 10.0, "n1", Row::default(), Some("first"));
+            emphasis.release_callout();
+            assert_eq!(show(&mut emphasis, 0.0, "n1", Row::default(), title).1.as_deref(), title);
+        }
     }
 
     #[test]

@@ -120,7 +120,9 @@ impl Tours {
         playground.highlight.set(highlight);
         // The stage is always there.
         let lenses: Vec<String> = lenses.into_iter().filter(|lens| lens != "stage").collect();
-        if !lenses.is_empty() {
+        if lenses.is_empty() {
+            playground.open_default_lenses();
+        } else {
             playground.open_lenses(&lenses);
         }
         if self.home.get_untracked() {
@@ -155,8 +157,12 @@ impl Tours {
             return;
         }
         self.standing.set(standing);
-        if standing == StepStatus::Reached && !goes_on && playground.playing.get_untracked() {
-            playground.pause();
+        if standing == StepStatus::Reached && !goes_on {
+            if playground.playing.get_untracked() {
+                playground.pause();
+            }
+            // The step's text describes this moment, so the stage must not describe an earlier one.
+            playground.release_callout();
         }
     }
 
