@@ -171,12 +171,12 @@ impl Run {
         if !self.entry.info.takes_script() {
             return Err(InputError::new("script", format!("{} runs no script; own-node does", self.entry.info.id)));
         }
-        let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+        let source = lab::text::normalize(source);
         if source.len() > SCRIPT_BYTES_MAX {
             let (size, limit) = (source.len().div_ceil(1024), SCRIPT_BYTES_MAX / 1024);
             return Err(InputError::new("script", format!("has {size} KiB; the limit is {limit} KiB")));
         }
-        self.settings.script = Some(source.into());
+        self.settings.script = Some(source.into_owned().into());
         Ok(())
     }
 
