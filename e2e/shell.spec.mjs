@@ -92,7 +92,7 @@ test("an embed and presenter mode have the More menu at the foot of the stage", 
 test("variants are named by their kind", async ({ page }) => {
   await open(page, "?lab=hash-ring&paused=1");
   const variants = await page.evaluate(() => window.netsplit.labs().find(({ id }) => id === "hash-ring").variants);
-  const label = ({ kind, title }) => ({ correct: "Correct", bug: `Bug: ${title}`, cost: `Inefficient: ${title}` })[kind];
+  const label = ({ kind, title }) => ({ correct: "Correct", bug: `Bug: ${title}`, cost: `Trade-off: ${title}` })[kind];
   await expect(page.getByRole("combobox", { name: "Variant" }).getByRole("option")).toHaveText(variants.map(label));
   expect(new Set(variants.map(({ kind }) => kind)).size).toBe(3);
 });

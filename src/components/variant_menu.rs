@@ -1,4 +1,4 @@
-//! The header's menu of variants: the correct algorithm, its bugs, and its less efficient versions.
+//! The header's menu of variants: the correct algorithm, its bugs, and its trade-offs.
 
 use lab::VariantKind;
 use lab::definition::RunConfig;
@@ -24,7 +24,7 @@ pub fn variant_label(variant: &VariantInfo) -> String {
     match variant.kind {
         VariantKind::Correct => variant.title.to_owned(),
         VariantKind::Bug => format!("Bug: {}", variant.title),
-        VariantKind::Cost => format!("Inefficient: {}", variant.title),
+        VariantKind::Cost => format!("Trade-off: {}", variant.title),
     }
 }
 
