@@ -8,9 +8,6 @@ use leptos::prelude::*;
 use leptos::tachys::reactive_graph::OwnedView;
 use leptos::tachys::view::keyed::keyed;
 
-/// An owner remembers every child it ever had. So rows belong to batches of so many, and a batch goes with its last row.
-const BATCH_ROWS: u32 = 256;
-
 /// A row that may have to be made.
 struct Row {
     /// Stands for the row's key; that two keys of a list come to the same 64 bits will not be seen.
@@ -45,19 +42,17 @@ where
 
 fn rows(each: Box<dyn Fn() -> Vec<Row> + Send>) -> AnyView {
     let list = Owner::current().expect("a list is a part of a view");
-    let newest = Arc::new(Mutex::new((list.child(), 0)));
+    // An owner keeps a little of every child that it ever had, until it is cleaned up. So each row hangs from a slot, which is
+    // cleaned up and used again once its row is gone.
+    let free_slots = Arc::new(Mutex::new(Vec::new()));
     let make = move |_, row: Row| {
-        let batch = {
-            let mut newest = newest.lock().expect("the page has one thread");
-            if newest.1 == BATCH_ROWS {
-                *newest = (list.child(), 0);
-            }
-            newest.1 += 1;
-            newest.0.clone()
-        };
-        let owner = batch.child();
+        let free_slot = free_slots.lock().expect("the page has one thread").pop();
+        let slot = free_slot.unwrap_or_else(|| list.child());
+        slot.cleanup();
+        let owner = slot.child();
         let view = owner.with(row.make);
-        owner.with(|| on_cleanup(move || drop(batch)));
+        let free_slots = Arc::clone(&free_slots);
+        owner.with(|| on_cleanup(move || free_slots.lock().expect("the page has one thread").push(slot)));
         (|_| {}, OwnedView::new_with_owner(view, owner))
     };
     (move || keyed(each(), |row| row.key, make.clone())).into_any()
