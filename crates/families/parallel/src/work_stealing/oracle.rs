@@ -13,7 +13,7 @@ pub(super) const EXACTLY_ONCE: Property =
 pub(super) const GREEDY_BOUND: Property = Property::always(
     "greedy-bound",
     "Greedy Bound",
-    "On m workers, the job takes at most work/m + (1 − 1/m) × the longest task",
+    "Without a static split or lock time, m workers need at most work/m + (1 − 1/m) × the longest task",
 );
 const STEAL: Property = Property::sometimes("steal", "Steal", "An idle worker steals a task");
 
