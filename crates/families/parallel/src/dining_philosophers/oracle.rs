@@ -7,6 +7,7 @@ use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Metrics, Observer, Record, World};
 
 use super::SEATS;
+use super::words::NAMES;
 use crate::threads::oracle::{Replay, blocked_thread, expect_progress, held_locks};
 use crate::threads::{PROCESS, Process, Step};
 
@@ -77,7 +78,7 @@ impl DinnerOracle {
             });
         }
         if let Some(waiter) = blocked_thread(machine, &program).or(step.failed.then_some(me)) {
-            self.board.see(&CONTENTION, at, |_| format!("philosopher {} has to wait", waiter + 1));
+            self.board.see(&CONTENTION, at, |_| format!("{} has to wait", NAMES[waiter]));
         }
         if machine.is_deadlocked(&program) {
             metrics.deadlocked = 1;
