@@ -75,7 +75,7 @@ fn explain_share(Plan { release, share, .. }: Plan, config: &Config, oracle: &Ca
     } else if config.bugs.unsalted_hash && oracle.firsts.len() > 1 {
         (
             "The same users are the canary again.".into(),
-            "The hash leaves out the release, so every user stays in the same bucket.".into(),
+            "The hash leaves out the release, so every user stays in the same cell.".into(),
         )
     } else {
         (
