@@ -132,7 +132,7 @@ impl Elections {
         {
             board.see(&SPLIT_VOTE, at, |names| {
                 let candidates: Vec<_> = election.candidates.keys().map(|&node| names.of(node)).collect();
-                format!("term {before} ends without a leader: {} divided its votes", candidates.join(" and "))
+                format!("term {before} ends without a leader: its votes were split among {}", candidates.join(", "))
             });
         }
         let new = self.election(term).candidates.insert(node, members).is_none();

@@ -157,8 +157,8 @@ impl Logs {
                 let term = server.map_or(entry.term, |server| server.term);
                 self.on_apply(board, at, node, entry, term);
             }
-            Note::Truncated { from, to } => board.see(&CONFLICT, at, |names| {
-                format!("{} drops entries {from} to {to}, which its leader does not have", names.of(node))
+            Note::Truncated { from, .. } => board.see(&CONFLICT, at, |names| {
+                format!("{} drops its entries from index {from} on, which its leader does not have", names.of(node))
             }),
             _ => {}
         }

@@ -27,7 +27,7 @@ const VIOLATIONS: [(&Property, Template); 7] = [
     (&LOG_MATCHING, ("@'s log has diverged.", "It shares an index and term with another log, but not the contents.")),
     (&LEADER_APPEND_ONLY, ("@ deleted entries while leading.", "A leader must only append to its log.")),
     (&LEADER_COMPLETENESS, ("A leader lacks a committed entry.", "It can overwrite that entry on its followers.")),
-    (&STATE_MACHINE_SAFETY, ("@ applied a conflicting entry.", "The replicas no longer agree on what was committed.")),
+    (&STATE_MACHINE_SAFETY, ("@ applied a conflicting entry.", "A different entry was applied at that index before.")),
     (&LINEARIZABILITY, ("A request got a wrong answer.", "No single up-to-date copy of the data could have given it.")),
 ];
 
