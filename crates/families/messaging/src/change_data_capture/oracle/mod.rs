@@ -16,7 +16,7 @@ use syncs::Syncs;
 pub(super) const NO_MISSED_CHANGE: Property = Property::always(
     "no-missed-change",
     "No Missed Change",
-    "The connector never moves past a change that the copy lacks",
+    "The connector skips no change, or if it polls, no row's last change",
 );
 pub(super) const ROW_ORDER: Property =
     Property::always("row-order", "Row Order", "The copy applies a row's changes in commit order");
