@@ -124,7 +124,7 @@ impl MajorityScene {
             ("A majority is enough.", text)
         } else {
             let text = format!(
-                "Once {needed} of {servers} servers have it, the commit line moves and its author hears “saved”."
+                "Once {needed} of {servers} servers confirm it, the commit line moves and its author hears “saved”."
             );
             ("A post commits at a majority.", text)
         };
