@@ -43,7 +43,7 @@ pub const EXACT_VERDICTS: Property = Property::always(
 
 /// Two events that were compared were concurrent.
 pub const CONCURRENT_SEEN: Property =
-    Property::sometimes("concurrent-events", "Concurrent events", "Two events are concurrent");
+    Property::sometimes("concurrent-events", "Concurrent events", "A process compares two concurrent events");
 
 /// An effect has an earlier wall clock than its cause.
 pub const WALL_REVERSED: Property =
