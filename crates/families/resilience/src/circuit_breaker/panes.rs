@@ -37,7 +37,7 @@ pub(super) fn calls(stats: &Stats, names: &Names) -> Pane {
         outcome,
         waited_us,
     });
-    let histogram = Block::Histogram(latencies("How long clients waited", &stats.waits_us));
+    let histogram = Block::Histogram(latencies("How long calls took at the gateway", &stats.waits_us));
     Pane::of([histogram, common::calls_table(rows, names)])
 }
 

@@ -19,7 +19,7 @@ pub(super) fn client(client: NodeId, requests: &Requests, world: &World<Node>) -
     let mut card = Card { outcomes: Some(requests.outcomes(client)), ..caller(client, 0, world) };
     if world.config().clients == 1 {
         let is_peak = requests.peak().is_some_and(|peak| peak.client == client);
-        card.rows.insert(0, running("Sent", if is_peak { "1 request" } else { "" }));
+        card.rows.insert(0, running("Tracing", if is_peak { "1 request" } else { "" }));
     }
     card
 }

@@ -17,6 +17,9 @@ const SERVICE_TIER: usize = 2;
 /// A shorter queue comes and goes in normal operation.
 const BACKLOG_MIN: usize = 3;
 
+/// A service with at least this much extra delay is shown as hanging.
+const HANG_MIN_MS: u64 = 60_000;
+
 /// The most threads that are drawn. A phone has room for no more.
 const THREADS_MAX: usize = 10;
 
@@ -82,6 +85,7 @@ pub(super) fn service(service: NodeId, world: &World<Node>) -> Card {
     let queued = backend.map_or(0, |it| it.pool.queue().len());
     let trouble = match backend.map(|it| it.mode) {
         Some(Service::Fails) => Some("Failing"),
+        Some(Service::Slow(ms)) if ms >= HANG_MIN_MS => Some("Hanging"),
         Some(Service::Slow(_)) => Some("Slow"),
         _ => (queued >= BACKLOG_MIN).then_some("Backlogged"),
     };
