@@ -23,10 +23,11 @@ pub(super) fn sidecars(LabContext { world, oracle, names }: LabContext<'_, MeshL
         Row::new(Item::node(names.of(node)).pattern(pattern), cells.map(|text| vec![Item::new(text)]).into())
     };
     let metrics = oracle.metrics;
+    let mean_response_ms = metrics.mean_response_us / 1000;
     Pane::of([Block::Table(Table {
         caption: format!(
-            "Requests: {}. Failed: {}. Calls to instances: {}. Mean response time: {} µs.",
-            metrics.requests, metrics.failed, metrics.calls, metrics.mean_response_us
+            "Requests: {}. Failed: {}. Calls to instances: {}. Mean response time: {} ms.",
+            metrics.requests, metrics.failed, metrics.calls, mean_response_ms
         ),
         corner: "Sidecar".into(),
         columns: ["Endpoints", "Route", "Control plane"].map(Column::of_numbers).into(),
