@@ -310,7 +310,7 @@ impl PagesOracle {
             self.board.violate_with(&TIMEOUT, at, |names| {
                 let (who, whom, late_ms) = (names.of(SERVER), names.of(service), late_ms(due_us));
                 Reason::new(format!(
-                    "a thread of {who} still waits for {whom}, {late_ms} ms after the timeout of its call"
+                    "a thread of {who} still waits for {whom}, {late_ms} ms after the call should have timed out"
                 ))
                 .blames([SERVER])
                 .involves([service])

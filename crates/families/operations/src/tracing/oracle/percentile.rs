@@ -56,8 +56,8 @@ impl Percentiles {
         self.is_wrong = reported_us.abs_diff(true_us) > bucket_width(true_us);
         if self.is_wrong {
             board.violate_with(&TRUE_PERCENTILE, at, |names| {
-                let collector = names.of(COLLECTOR);
-                Reason::new(format!("{collector} reports a p99 of {reported_us} µs, but the calls have {true_us} µs"))
+                let (collector, reported_ms, true_ms) = (names.of(COLLECTOR), reported_us / 1000, true_us / 1000);
+                Reason::new(format!("{collector} reports a p99 of {reported_ms} ms, but the calls have {true_ms} ms"))
                     .blames([COLLECTOR])
                     .cites(cause)
             });
