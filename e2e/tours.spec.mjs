@@ -356,11 +356,11 @@ test("a step that names no lens shows the lab's own, whichever step came before"
   const steps = ['words = "One."', 'words = "Two."\nlens = ["wire"]', 'words = "Three."'].map((step) => `[[step]]\n${step}\n`);
   await open(page, fragment(`format = 3\nid = "lenses"\ntitle = "Lenses"\nsummary = "Lenses."\nlab = "raft-election"\n${steps.join("")}`));
   const selected = page.getByRole("tab", { selected: true });
-  await expect(selected).toContainText("Story");
+  await expect(selected).toContainText("Checks");
   await button(page, "Next").click();
   await expect(selected).toContainText("Inspect");
   await button(page, "Next").click();
-  await expect(selected).toContainText("Story");
+  await expect(selected).toContainText("Checks");
 });
 
 test("a step does not end on a callout about an earlier moment", async ({ page }) => {
