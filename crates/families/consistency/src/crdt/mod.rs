@@ -59,7 +59,7 @@ enum Type {
     #[default]
     #[choice("Text (RGA)")]
     Text,
-    #[choice("Counter (PN)")]
+    #[choice("Counter")]
     Counter,
     #[choice("Set (OR)")]
     Set,

@@ -90,7 +90,7 @@ enum Guarantee {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum CrashPoint {
     #[default]
-    #[choice("Never")]
+    #[choice("Only by hand")]
     None,
     #[choice("Before the effect")]
     BeforeEffect,

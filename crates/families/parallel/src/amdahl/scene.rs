@@ -103,9 +103,11 @@ impl AmdahlScene {
             ));
         }
         let exchange = self.chart.taken.iter().find(|(it, _)| Part::of(it.task, workers) == Part::Exchange)?.0;
+        let mut target = at_serial;
         let text = if self.job.bugs.uneven_split {
             "Everyone waits at the barrier for the worker with the largest piece.".to_owned()
         } else if exchange.end_us > exchange.start_us {
+            target = Target::Board(Place::new(0, 1, exchange.start_us.midpoint(exchange.end_us)));
             format!(
                 "Each spends {} on exchanges, and that grows with every worker.",
                 duration(exchange.end_us - exchange.start_us)
@@ -121,7 +123,7 @@ impl AmdahlScene {
                 times(1_000_000 * JOB_US / self.job.serial_us())
             )
         };
-        Some(Callout::new(at_serial, format!("{workers} workers give a speedup of {}.", times(speedup_ppm)), text))
+        Some(Callout::new(target, format!("{workers} workers give a speedup of {}.", times(speedup_ppm)), text))
     }
 }
 
@@ -149,6 +151,8 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
         let is_early =
             serial.is_some_and(|serial| tasks().any(|it| it.task != serial.task && it.end_us > serial.start_us));
         let value = if speedup_ppm == 0 { "–".to_owned() } else { times(speedup_ppm) };
+        // The sparkline ends at the current number of workers, so that its last point is the headline's value.
+        let up_to_current = self.measured.iter().filter(|(workers, _)| **workers <= self.job.workers.into());
         Scene {
             cards: vec![Card::new(0, 0)],
             board: vec![self.gantt(is_early), self.curve(speedup_ppm)],
@@ -157,7 +161,7 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
                 Headline {
                     label: "Speedup",
                     value,
-                    history: self.measured.values().copied().collect(),
+                    history: up_to_current.map(|(_, ppm)| *ppm).collect(),
                     warning: false,
                 },
                 self.chart.busy_headline(self.job.workers, world.time_us()),

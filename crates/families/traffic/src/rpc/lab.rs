@@ -178,7 +178,7 @@ impl Lab for RpcLab {
                     node.label = match (client.call, client.last) {
                         (Some(call), _) => equation(call.numbers, "?"),
                         (None, Some((numbers, _, Some(sum)))) => equation(numbers, &sum.to_string()),
-                        (None, Some((_, outcome, None))) => outcome.name().replace('-', " "),
+                        (None, Some((_, outcome, None))) => words::failure(outcome),
                         (None, None) => String::new(),
                     };
                     if let Some(stream) = client.stream {

@@ -33,7 +33,7 @@ fn row(seen: &Seen, names: &Names) -> Row {
         Some((_, Some(sum))) => Item::new(sum.to_string()).pattern(Pattern::Fault),
         // A timeout leaves the outcome unknown; a refused first attempt does not.
         Some((Outcome::TimedOut, None)) => Item::new("timed out").mark(Some(Mark::Doubt)),
-        Some((outcome, None)) => Item::new(outcome.name()).mark(Some(Mark::No)),
+        Some((outcome, None)) => Item::new(super::words::failure(outcome)).mark(Some(Mark::No)),
     };
     let cells =
         [Item::node(names.of(client)).hue(hue(client.0.into())), Item::new(tries.to_string()), executed, returned];

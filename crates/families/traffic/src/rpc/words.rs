@@ -6,6 +6,11 @@ use lab::prelude::*;
 use super::{Msg, Node, Note, Timer};
 use crate::serving::lab as serving;
 
+/// Names the outcome of a call that returned no value.
+pub(super) fn failure(outcome: Outcome) -> String {
+    if outcome == Outcome::Rejected { "refused".into() } else { outcome.name().replace('-', " ") }
+}
+
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))

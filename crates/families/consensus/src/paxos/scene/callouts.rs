@@ -109,9 +109,9 @@ impl Callouts {
         if let Some(slot) = oracle.first_gap()
             && !incident.is_some_and(|it| matches!(it.kind, Kind::FilledGap(_)))
         {
-            // The callout points at the end of the log, so its text has to name the gap.
-            let text = format!("A later slot is chosen, but nobody can apply it until slot {slot} is filled.");
-            return Some(Callout::new(Target::Shelf(acceptor), format!("Slot {slot} is a gap."), text));
+            // The callout points at the end of the log, so its title is about the slots there.
+            let text = format!("Slot {slot} is a gap. Nobody can apply a later slot until it is filled.");
+            return Some(Callout::new(Target::Shelf(acceptor), format!("Later slots wait for slot {slot}."), text));
         }
         let rivals = world.node_ids().filter(|&id| !world.is_paused(id) && world.node(id).is_some_and(Node::is_busy));
         let has_rivals = rivals.count() > 1;

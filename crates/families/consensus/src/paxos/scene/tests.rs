@@ -49,8 +49,8 @@ fn a_gap_is_shown_then_filled_then_fetched() {
     let [gap, filled, caught_up] = [118, 185, 225].map(|ms| scenario.session_at_ms(ms));
     save(&gap, "gap");
     save(&filled, "no-op");
-    assert_eq!(callout_title(&gap), "Slot 2 is a gap.");
-    assert!(scene(&gap).callout.unwrap().text.ends_with("until slot 2 is filled."));
+    assert_eq!(callout_title(&gap), "Later slots wait for slot 2.");
+    assert!(scene(&gap).callout.unwrap().text.starts_with("Slot 2 is a gap."));
     assert_eq!(log(&scene(&gap), 0), ["31", "", "33"]);
     assert_eq!(callout_title(&filled), "Proposer 2 fills slot 2 with a no-op.");
     assert_eq!(callout_title(&caught_up), "Proposer 1 caught up.");
@@ -64,8 +64,8 @@ fn each_bug_ends_with_its_callout() {
         let (mut session, end_us) = bug_run(&ENTRY, variant.id);
         check(&mut session, end_us);
         save(&session, variant.id);
-        let expected = if variant.id == "leaves-gaps" { "is a gap." } else { "has two values." };
-        assert!(callout_title(&session).ends_with(expected), "{}", variant.id);
+        let expected = if variant.id == "leaves-gaps" { "Later slots wait for slot" } else { "has two values." };
+        assert!(callout_title(&session).contains(expected), "{}", variant.id);
     }
 }
 

@@ -2,6 +2,7 @@
 
 use lab::prelude::*;
 use lab::scene::*;
+use sim::DiskMode;
 
 use crate::delivery_guarantees::oracle::DeliveryOracle;
 use crate::delivery_guarantees::{Node, PROCESSOR, QUEUE, RECEIVER, RESULTS, SENDER, TARGET, Timer};
@@ -21,12 +22,20 @@ pub(super) fn all(oracle: &DeliveryOracle, world: &World<Node>) -> Vec<Card> {
         card(QUEUE, 0, Row::new("Events", queued.unwrap_or_default())),
         processor(world),
         card(TARGET, 2, charges),
-        card(RESULTS, 2, count("Stored", world.disk(RESULTS).end())),
+        results(world),
     ]
 }
 
 fn card(node: NodeId, tier: usize, row: Row) -> Card {
     Card { rows: vec![row], chars: 21, ..Card::new(node.index(), tier) }
+}
+
+fn results(world: &World<Node>) -> Card {
+    let is_full = world.is_up(RESULTS) && world.disk_mode(RESULTS).0 == DiskMode::Full;
+    Card {
+        status: is_full.then(|| Status::new(StatusKind::Trouble, "Cannot write")),
+        ..card(RESULTS, 2, Row::new("Stored", world.disk(RESULTS).end().to_string()))
+    }
 }
 
 fn processor(world: &World<Node>) -> Card {

@@ -109,3 +109,11 @@ fn a_pause_is_not_blamed_on_the_serial_part() {
     let paused = job("workers=16").at_ms(100, cmd::pause("n1")).at_ms(2_000, cmd::resume("n1"));
     assert_eq!(callout_title(&paused.session_at_ms(4_000)), "This run does not count.");
 }
+
+#[test]
+fn the_sparkline_ends_at_the_current_speedup_and_the_callout_points_at_the_exchange() {
+    let fewer = job("workers=64 exchange-ppm=1000").at_ms(2_000, cmd::set_text("workers", "30"));
+    let shown = scene(&fewer.session_at_ms(4_000));
+    assert_eq!(shown.headlines[0].history.last(), Some(&speedup(&fewer)));
+    assert!(matches!(shown.callout.unwrap().target, lab::scene::Target::Board(place) if place.row == 1));
+}

@@ -24,6 +24,9 @@ const GLIDE_US: u64 = 6_000;
 /// Playback slows for this long when backpressure first reaches stage 1.
 const KEY_MOMENT_US: u64 = 10_000;
 
+const BUFFER: Control = Control::slider("buffer", "Buffer", (0, 6), 1);
+const STAGE_3: Control = Control::slider("stage-3-ms", "Stage 3", (10, 100), 10);
+
 /// A moment at which items left stage 3, and the number of results after it.
 #[derive(Clone, Copy)]
 struct Completion {
@@ -165,10 +168,7 @@ impl SceneModel<PipelineLab> for PipelineScene {
                     warning: is_overfull,
                 },
             ],
-            controls: vec![
-                Control::slider("buffer", "Buffer", (0, 6), 1),
-                Control::slider("stage-3-ms", "Stage 3", (10, 100), 10),
-            ],
+            controls: if context.world.config().bugs.unbounded { vec![STAGE_3] } else { vec![BUFFER, STAGE_3] },
             key_moment: self.first_backpressure_us.is_some_and(|at_us| now_us < at_us + KEY_MOMENT_US),
             ..Scene::default()
         }

@@ -113,3 +113,9 @@ fn each_bug_has_its_callout() {
         assert_eq!(callout_title(&session), title);
     }
 }
+
+#[test]
+fn unbounded_channels_have_no_buffer_slider() {
+    assert_eq!(scene(&opening().session_at_ms(100)).controls, [BUFFER, STAGE_3]);
+    assert_eq!(scene(&opening().variant("unbounded").session_at_ms(100)).controls, [STAGE_3]);
+}

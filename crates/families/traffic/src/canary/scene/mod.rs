@@ -22,10 +22,13 @@ const KEY_MOMENT_US: u64 = 100_000;
 /// Above this share, calls to the new version are too many to label.
 const LABELED_SHARE_MAX: u32 = 10;
 
-const CONTROLS: [Control; 2] = [
-    Control::slider("percent", "Canary share", (0, 100), 1),
-    Control::slider("new-fails-percent", "Its error rate", (0, 100), 1),
-];
+/// An automatic rollout changes the share without moving its slider, so the slider gets another label then.
+fn controls(is_automatic: bool) -> Vec<Control> {
+    vec![
+        Control::slider("percent", if is_automatic { "Manual share" } else { "Canary share" }, (0, 100), 1),
+        Control::slider("new-fails-percent", "Its error rate", (0, 100), 1),
+    ]
+}
 
 /// The new version is canary yellow, and the old one blue.
 pub(super) fn version_hue(new: bool) -> Option<u32> {
@@ -103,7 +106,7 @@ impl SceneModel<CanaryLab> for CanaryScene {
             board: vec![self.buckets.grid(self.plan, world.config(), oracle)],
             callout: callout::explain(self, world, oracle),
             headlines: vec![self.hurt_headline(now_us), self.error_headline(now_us, oracle)],
-            controls: CONTROLS.into(),
+            controls: controls(world.config().rollout),
             key_moment: self.rolled_back_us.is_some_and(|time_us| now_us < time_us + KEY_MOMENT_US),
             ..Scene::default()
         };

@@ -44,8 +44,8 @@ impl SceneModel<RpcLab> for RpcScene {
             shelves: vec![self.execution_log(world)],
             callout: callout::explain(&self.calls, world),
             headlines: vec![
-                self.headline("Calls with no result", &self.calls.failed, |_| true, world),
-                self.headline("No result, but executed", &self.calls.failed_but_executed, Call::has_run, world),
+                self.headline("Failed calls", &self.calls.failed, |_| true, world),
+                self.headline("Failed, but executed", &self.calls.failed_but_executed, Call::has_run, world),
             ],
             controls: vec![LOSS, MODE],
             key_moment: callout::is_key_moment(&self.calls, world),

@@ -107,3 +107,10 @@ fn dragging_the_crash_into_a_gap_sends_an_event_that_crashes_there() {
         assert_eq!([&metrics["effects"], &metrics["deliveries"]], [effects, deliveries], "at {position}");
     }
 }
+
+#[test]
+fn the_results_card_says_when_its_disk_is_full() {
+    let full = burst(1, "").at_ms(1_100, cmd::disk("n5", sim::DiskMode::Full));
+    let status = |time_ms| scene(&full.session_at_ms(time_ms)).cards.pop().unwrap().status.map(|it| it.text);
+    assert_eq!([status(1_050), status(1_150)], [None, Some("Cannot write".into())]);
+}
