@@ -306,12 +306,12 @@ impl Playground {
         self.select(None);
         self.pointed.set(None);
         self.asks.set(Map::new());
-        if run.entry.info.id != self.lab.get_untracked().id {
-            self.lenses.set(run.entry.info.opening_lenses.to_vec());
-            self.requested_lenses.set(Vec::new());
+        let is_other_lab = run.entry.info.id != self.lab.get_untracked().id;
+        self.lab.set(run.entry.info);
+        if is_other_lab {
+            self.open_default_lenses();
             self.picture.set(run.entry.info.picture);
         }
-        self.lab.set(run.entry.info);
         self.variant.set(run.variant);
         self.seed.set(run.seed);
     }
