@@ -99,19 +99,19 @@ export async function open(page, query) {
 }
 
 /** Fails upon an accessibility violation, and says which element and why. `within` is a
- * selector or a context of axe's, by default the page. */
-export async function expectAccessible(page, within) {
+ * selector or a context of axe's, by default the page. `rules` limits the check to axe's rules with these ids. */
+export async function expectAccessible(page, within, rules) {
   // The source is evaluated by the debugger, which a content security policy does not stop.
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axeSource);
   await settled(page);
-  const violations = await page.evaluate(async (selector) => {
+  const violations = await page.evaluate(async ([selector, rules]) => {
     const result = await window.axe.run(selector ?? document, {
-      runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
+      runOnly: rules ?? ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
       // All rules still run, but axe does not describe each element that passes.
       resultTypes: ["violations"],
     });
     return result.violations.map(({ id, help, nodes }) => ({ id, help, where: nodes.map((node) => node.html) }));
-  }, within);
+  }, [within, rules]);
   expect(violations, "axe").toEqual([]);
 }
 

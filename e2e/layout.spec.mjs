@@ -13,6 +13,8 @@ const EMBEDS = ["640x420", "800x500"];
 const STAGE_HEIGHT_MIN = 240;
 const TOUR_STAGE_HEIGHT_MIN = 200;
 
+const CONTROLS_MAX = 16;
+
 /** What is wrong with the page as it stands. */
 function faults(stageMin) {
   const wrong = [];
@@ -77,6 +79,13 @@ function faults(stageMin) {
   return wrong;
 }
 
+/** Runs in the page. Names the visible controls. The picture and the story's lines are content, and the tabs are one control. */
+function visibleControls() {
+  const controls = document.querySelectorAll('a[href], button:not([role="tab"]), input, select, textarea, summary, [role="tablist"]');
+  const counts = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest('.layers, .unseen, [role="log"]');
+  return [...controls].filter(counts).map((element) => element.ariaLabel ?? element.textContent.trim().slice(0, 30));
+}
+
 async function measure(page, sizes, stageMin = STAGE_HEIGHT_MIN) {
   const wrong = {};
   for (const size of sizes) {
@@ -90,9 +99,13 @@ async function measure(page, sizes, stageMin = STAGE_HEIGHT_MIN) {
 }
 
 for (const { id } of systems) {
-  test(`${id} fits into every window`, async ({ page }) => {
+  test(`${id} opens with at most ${CONTROLS_MAX} controls, and fits into every window`, async ({ page }) => {
     await open(page, `?lab=${id}&paused=1`);
     await expect(page.getByRole("button", { name: /^Speed: / })).toBeVisible();
+    await expect(page.getByRole("tablist")).toBeVisible();
+    const names = await page.evaluate(visibleControls);
+    expect(names).toEqual(expect.arrayContaining(["Play", "Time", "More", "Panel"]));
+    expect.soft(names.length, names.join(", ")).toBeLessThanOrEqual(CONTROLS_MAX);
     // With the lab's own panes, whose columns are measured too.
     await openTab(page, "Inspect");
     expect(await measure(page, WINDOWS)).toEqual({});

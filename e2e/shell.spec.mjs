@@ -1,33 +1,13 @@
-// The lab page around the stage: few controls at first, all others within two clicks, and a panel that follows addresses and tours.
+// The lab page around the stage: all controls within two clicks, and a panel that follows addresses and tours.
 import { control, lensButton, openTab, use } from "./controls.mjs";
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
-import { systems } from "./systems.mjs";
 
-const CONTROLS_MAX = 16;
 const DESK = { width: 1280, height: 800 };
 const PHONE = { width: 390, height: 844 };
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const tab = (page, name) => page.getByRole("tab", { name });
 const region = (page, name) => page.getByRole("region", { name, exact: true });
-
-/** Runs in the page. Names the visible controls. The picture and the story's lines are content, and the tabs are one control. */
-function visibleControls() {
-  const controls = document.querySelectorAll('a[href], button:not([role="tab"]), input, select, textarea, summary, [role="tablist"]');
-  const counts = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest('.layers, .unseen, [role="log"]');
-  return [...controls].filter(counts).map((element) => element.ariaLabel ?? element.textContent.trim().slice(0, 30));
-}
-
-test(`every lab opens with at most ${CONTROLS_MAX} controls`, async ({ page }) => {
-  test.slow();
-  for (const { id } of systems) {
-    await open(page, `?lab=${id}&paused=1`);
-    await expect(page.getByRole("tablist")).toBeVisible();
-    const names = await page.evaluate(visibleControls);
-    expect(names, id).toEqual(expect.arrayContaining(["Play", "Time", "More", "Panel"]));
-    expect.soft(names.length, `${id}: ${names.join(", ")}`).toBeLessThanOrEqual(CONTROLS_MAX);
-  }
-});
 
 const BUTTONS = [
   ...["Find a bug", "Share", "Embed", "Present", "Help", "Dark theme"],
