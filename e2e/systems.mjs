@@ -8,7 +8,9 @@ export const systems = readdirSync(FAMILIES)
   .sort()
   .flatMap((family) => {
     const source = new URL(`${family}/src/`, FAMILIES);
-    const names = readdirSync(source).filter((name) => existsSync(new URL(`${name}/expect.json`, source)));
+    // `cargo xtask test full` generates this lab for a moment, while other suites run on the built page.
+    const lasting = readdirSync(source).filter((name) => !name.endsWith("template_check"));
+    const names = lasting.filter((name) => existsSync(new URL(`${name}/expect.json`, source)));
     return names.sort().map((name) => ({ id: name.replaceAll("_", "-"), folder: new URL(`${name}/`, source) }));
   });
 

@@ -30,3 +30,14 @@ jobs:
           path: test-results
           if-no-files-found: ignore
           retention-days: 7
+
+  # `.ci/run` builds only the published page. This job runs the README's command as written, which builds the draft.
+  draft:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test

@@ -93,6 +93,11 @@ fn is_made_of(inputs: &str) -> bool {
     fs::read_to_string(stamp()).is_ok_and(|old| Some(old) == dist_stamp(inputs))
 }
 
+/// Identifies the build in dist/.
+pub fn dist_id() -> Option<String> {
+    fs::read_to_string(stamp()).ok()
+}
+
 /// What dist/ was made of.
 fn stamp() -> PathBuf {
     paths::page_work().join("stamp")

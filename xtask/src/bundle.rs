@@ -5,6 +5,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use crate::build::BuildProfile;
@@ -27,6 +28,13 @@ const NOTICES: &str = "THIRD-PARTY-NOTICES.txt";
 
 /// How many builds' files are kept: a page that is still open somewhere asks for chunks of the build that it is of.
 const BUILDS_KEPT: usize = 3;
+
+static SHARES_NATIVE_BUILD: AtomicBool = AtomicBool::new(false);
+
+/// Says that the native tests are being built too. The labs' pictures then wait for that build instead of compiling the labs again.
+pub fn share_native_build() {
+    SHARES_NATIVE_BUILD.store(true, Ordering::Relaxed);
+}
 
 /// Makes the page's files in a fresh folder, and says where that is.
 pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
@@ -287,7 +295,8 @@ impl Page {
         let drawn = paths::page_work().join("pictures");
         files::remove_dir(&drawn)?;
         // Where the native tests have been built, the labs are compiled already. Otherwise unoptimized code is ready much sooner.
-        let cargo_profile = if paths::cli("debug").is_file() { "dev" } else { "draft" };
+        let has_native_build = SHARES_NATIVE_BUILD.load(Ordering::Relaxed) || paths::cli("debug").is_file();
+        let cargo_profile = if has_native_build { "dev" } else { "draft" };
         let mut cargo = proc::cargo(&["run", "--locked", "--package", "netsplit-catalog", "--example", "pictures"]);
         cargo.args(["--profile", cargo_profile, "--"]).arg(&drawn);
         if !proc::compile(cargo, "drawing the labs' pictures", |line| println!("{line}"))?.ok {

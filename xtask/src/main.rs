@@ -37,6 +37,7 @@ cargo xtask COMMAND
   run [--port N] [--watch]   set up, build, and serve the page; --watch rebuilds when a source changes
   test [SUITE] [--install-system-packages]
                              lints, native tests and the core browser journeys; the flag allows apt-get
+       --published           the same on the published page instead of a draft, which saves a build if `full` follows
        full                  everything that plain `test` leaves out: long sweeps, the published page, all journeys, other browsers, recipes
        fast                  formatting, lints and native tests, in under two minutes once warm
        sim                   the tests of the simulator and the labs, with their seed sweeps

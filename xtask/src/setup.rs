@@ -229,6 +229,7 @@ impl Tool {
         let mut build = proc::cargo(&["build", "--offline"]);
         // Outside of the repository, so that its Cargo settings do not apply.
         build.current_dir(work).env("CARGO_TARGET_DIR", work.join("target")).env_remove("RUSTFLAGS");
+        build.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
         let finished = proc::compile(build, "compiling the page's binder", |_| {})?;
         if finished.ok {
             return Ok(());
@@ -345,7 +346,7 @@ fn mdbook_installers() -> Vec<Command> {
         ways.push(proc::cargo(&["binstall", &package, "--no-confirm", "--disable-strategies", "compile", "--root"]));
     }
     let mut compile = proc::cargo(&["install", &package, "--locked", "--debug", "--no-default-features", "--root"]);
-    compile.env("CARGO_PROFILE_DEV_DEBUG", "false").env_remove("RUSTFLAGS");
+    compile.env("CARGO_PROFILE_DEV_DEBUG", "false").env("CARGO_PROFILE_DEV_OPT_LEVEL", "0").env_remove("RUSTFLAGS");
     ways.push(compile);
     ways
 }

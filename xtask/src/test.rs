@@ -7,8 +7,10 @@ mod report;
 mod timing;
 
 use std::thread;
+use std::time::Instant;
 
 use crate::build::{self, BuildProfile};
+use crate::bundle;
 use crate::setup::{self, Needs, Tools, system};
 use native::Expectations;
 use report::Report;
@@ -25,9 +27,10 @@ pub fn command(args: &[String]) -> Result<bool, String> {
     if matches!(args[..], ["fast" | "sim" | "recipes" | "template"] | ["lab", _, ..]) {
         crate::sandbox::build()?;
     }
-    let mut report = Report::default();
+    let (mut report, started) = (Report::default(), Instant::now());
     match args[..] {
-        [] => core(&mut report)?,
+        [] if !build::is_current(BuildProfile::Publish)? => core(&mut report, BuildProfile::Draft)?,
+        [] | ["--published"] => core(&mut report, BuildProfile::Publish)?,
         ["full"] => full(&mut report)?,
         ["fast"] => {
             native::lints(&mut report);
@@ -49,7 +52,8 @@ pub fn command(args: &[String]) -> Result<bool, String> {
             let built = report.act("page build", || build::page(BuildProfile::Publish));
             page::wasm_lints(&mut report);
             if built && native::cli(&mut report) {
-                page::published(&mut report);
+                page::chromium(&mut report);
+                page::parity_and_other_browsers(&mut report);
             }
         }
         ["unsplit"] => {
@@ -63,15 +67,14 @@ pub fn command(args: &[String]) -> Result<bool, String> {
         [other] => return Err(format!("there is no test suite `{other}`; there are {SUITES}")),
         [_, other, ..] => return Err(format!("`test` takes one suite, and got `{other}` as well")),
     }
-    report.print();
+    report.print(started.elapsed());
     Ok(report.failed() == 0)
 }
 
 /// Lints, the short native tests and the core journeys. The page builds meanwhile, which keeps all cores busy.
-fn core(report: &mut Report) -> Result<(), String> {
-    let profile = if build::is_current(BuildProfile::Publish)? { BuildProfile::Publish } else { BuildProfile::Draft };
-    let tools = Tools::start(Needs::draft().with_browser())?;
-    let page_build = in_background(tools, profile);
+fn core(report: &mut Report, profile: BuildProfile) -> Result<(), String> {
+    let needs = if profile == BuildProfile::Draft { Needs::draft().with_browser() } else { Needs::PAGE };
+    let page_build = in_background(Tools::start(needs)?, profile);
     page::script_checks(report);
     native::lints(report);
     if native::build(report) {
@@ -83,33 +86,44 @@ fn core(report: &mut Report) -> Result<(), String> {
     Ok(())
 }
 
-/// Everything that `core` leaves out. Long stretches of the page's build use one core, so it starts first, and the downloads
-/// and native suites take the CPU time that it leaves.
+/// Everything that `core` leaves out. The page's build, downloads and some suites leave a core idle, so they run beside others.
 fn full(report: &mut Report) -> Result<(), String> {
     let page_build = in_background(Tools::start(Needs::PAGE)?, BuildProfile::Publish);
-    report.act("setup", page::install_test_tools);
     let has_cli = native::build(report);
-    // The recipes are for a POSIX shell.
-    if has_cli && cfg!(unix) {
-        native::sweep_recipes(report);
-    }
-    if has_cli {
-        native::long_tests(report);
-    }
-    native::api_docs(report);
-    page::wasm_lints(report);
-    if report.act("page build", page_build) && has_cli {
-        page::published(report);
+    report.in_parallel(
+        |report| {
+            if has_cli {
+                native::long_tests(report);
+            }
+            native::api_docs(report);
+        },
+        |report| {
+            report.act("setup", page::install_test_tools);
+            // The recipes are for a POSIX shell.
+            if has_cli && cfg!(unix) {
+                native::sweep_recipes(report);
+            }
+            page::wasm_lints(report);
+        },
+    );
+    let has_page = report.act("page build", page_build) && has_cli;
+    if has_page {
+        page::chromium(report);
     }
     if setup::on_path(&["trunk"]).is_some() {
         page::trunk(report);
     }
-    // Last, because it changes the catalog for a moment.
-    native::template(report)
+    // The template comes last, because it changes the sources for a moment. The other browsers only read dist/.
+    report.in_parallel(native::template, |report| {
+        if has_page {
+            page::parity_and_other_browsers(report);
+        }
+    })
 }
 
 /// Starts to build the page, and returns a function that waits for the result.
 fn in_background(tools: Tools, profile: BuildProfile) -> impl FnOnce() -> Result<(), String> {
+    bundle::share_native_build();
     let builder = thread::spawn(move || {
         // Compiling needs no tools, so they are built at the same time.
         build::prepare(profile)?;

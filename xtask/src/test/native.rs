@@ -121,6 +121,7 @@ pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<
 
 /// Generates a lab and tests it, as the first commands of docs/WRITING-A-LAB.md do.
 pub fn template(report: &mut Report) -> Result<(), String> {
+    // e2e/systems.mjs knows this id. The family is a small one, because it is compiled again.
     const ID: &str = "template-check";
-    crate::lab::with_generated("messaging", ID, || lab(report, ID, Expectations::Update))
+    crate::lab::with_generated("storage", ID, || lab(report, ID, Expectations::Update))
 }

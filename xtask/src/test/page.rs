@@ -1,6 +1,7 @@
 //! The suites for the page: JavaScript checks, journeys in Chromium, and smoke tests in Firefox and WebKit.
 
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::native;
@@ -23,29 +24,56 @@ pub fn script_checks(report: &mut Report) {
     }
 }
 
-/// Installs the tools that [`published`] needs besides Chromium. A missing browser is reported with its suite.
+/// Installs the tools that the suites on the published page need besides Chromium. A missing browser is reported with its suite.
 pub fn install_test_tools() -> Result<(), String> {
     browsers::firefox();
     browsers::has_webkit();
     setup::example_tools()
 }
 
-/// Uses the published page's profile, so that the two share their macros and build scripts.
+/// Lints the crates that have code for wasm alone; the native lints cover the others. Uses the published page's profile, so that
+/// the two share their macros and build scripts.
 pub fn wasm_lints(report: &mut Report) {
     let target = ["--profile", "page", "--target", "wasm32-unknown-unknown"];
-    let clippy = [&["clippy", "--locked", "-p", "netsplit-app"], &target[..], &["--", "-D", "warnings"]].concat();
+    let packages = ["clippy", "--locked", "--no-deps", "-p", "netsplit-app", "-p", "netsplit-sandbox"];
+    let clippy = [&packages[..], &target[..], &["--", "-D", "warnings"]].concat();
     report.step("lints, wasm", proc::at_low_priority(proc::cargo(&clippy)));
 }
 
 /// Runs the core journeys on the page in dist/, which may be a draft.
 pub fn core_journeys(report: &mut Report) {
+    let failed = report.failed();
     report.suite("core journeys", playwright(&paths::dist(), UNSPLIT, &CORE), count_playwright);
+    let passed_on = build::dist_id().filter(|_| report.failed() == failed);
+    // Without this file the journeys only run once more.
+    let _ = fs::write(core_pass(), passed_on.unwrap_or_default());
 }
 
-/// Everything that runs on the published page in dist/.
-pub fn published(report: &mut Report) {
+/// The file that names the build on which the core journeys have just passed.
+fn core_pass() -> PathBuf {
+    paths::page_work().join("core-pass")
+}
+
+/// Whether the core journeys have passed on the build in dist/ since this was last asked.
+fn take_core_pass() -> bool {
+    let passed_on = fs::read_to_string(core_pass()).ok();
+    fs::remove_file(core_pass()).is_ok() && passed_on == build::dist_id()
+}
+
+/// The size budgets and the journeys in Chromium, on the published page in dist/.
+pub fn chromium(report: &mut Report) {
     report.act("page budgets", build::weigh);
-    report.suite("page tests", all_journeys("e2e/playwright.config.mjs"), count_playwright);
+    let journeys = all_journeys("e2e/playwright.config.mjs").map(|mut node| {
+        if take_core_pass() {
+            node.args(["--grep-invert", &format!("(^|[ /])({})", CORE.join("|"))]);
+        }
+        node
+    });
+    report.suite("page tests", journeys, count_playwright);
+}
+
+/// The remaining suites for the published page. None of them builds anything.
+pub fn parity_and_other_browsers(report: &mut Report) {
     report.suite("parity", parity::compare(), count_plain);
     firefox(report);
     webkit(report);

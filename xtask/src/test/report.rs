@@ -1,7 +1,8 @@
 //! Runs test programs, shows their output as it comes, counts their results, and prints a table.
 
 use std::process::Command;
-use std::time::Instant;
+use std::time::{Duration, Instant};
+use std::{panic, thread};
 
 use super::timing::{self, CpuTicks, Timings};
 use crate::{proc, stopwatch};
@@ -81,6 +82,21 @@ impl Report {
         self.push(name, started, count, note);
     }
 
+    /// Runs two sequences of suites at the same time, and returns the result of the first.
+    pub fn in_parallel<T>(&mut self, first: impl FnOnce(&mut Self) -> T, second: impl FnOnce(&mut Self) + Send) -> T {
+        let mut other = Self::default();
+        let result = thread::scope(|scope| {
+            let running = scope.spawn(|| second(&mut other));
+            let result = first(self);
+            running.join().unwrap_or_else(|cause| panic::resume_unwind(cause));
+            result
+        });
+        self.rows.extend(other.rows);
+        self.breakdowns.extend(other.breakdowns);
+        self.failures.extend(other.failures);
+        result
+    }
+
     /// Records that a suite did not run, and why. That is neither a pass nor a failure.
     pub fn not_run(&mut self, name: &'static str, reason: &str) {
         self.push(name, Start::now(), Count::default(), format!("not run: {reason}"));
@@ -98,7 +114,8 @@ impl Report {
         self.rows.iter().map(|row| row.count.failed).sum()
     }
 
-    pub fn print(&self) {
+    /// `elapsed` is less than the sum of the rows where suites ran in parallel.
+    pub fn print(&self, elapsed: Duration) {
         let page_build = ("page build, steps".to_owned(), timing::totals(stopwatch::steps()));
         for (heading, timings) in self.breakdowns.iter().chain([&page_build]).filter(|(_, all)| !all.is_empty()) {
             println!("\n{heading}, in seconds");
@@ -111,7 +128,7 @@ impl Report {
             let idle = idle_percent.map(|percent| format!("{percent} %")).unwrap_or_default();
             println!("{name:<14}{:>8}{:>8}{seconds:>9.1}{idle:>10}  {note}", count.passed, count.failed);
         }
-        println!("{:<30}{:>9.1}", "total", self.rows.iter().map(|row| row.seconds).sum::<f64>());
+        println!("{:<30}{:>9.1}", "total", elapsed.as_secs_f64());
         // Failures are repeated here, because CI often keeps only the end of a log.
         if !self.failures.is_empty() {
             println!("\nwhat failed\n{}", self.failures.join("\n"));
@@ -185,6 +202,15 @@ fn number_before(line: &str, word: &str) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_failure_beside_other_suites_is_counted() {
+        let mut report = Report::default();
+        let passes = |report: &mut Report| report.act("first", || Ok(()));
+        assert!(report.in_parallel(passes, |report| assert!(!report.act("second", || Err("broken".into())))));
+        assert_eq!(report.rows.iter().map(|row| row.name).collect::<Vec<_>>(), ["first", "second"]);
+        assert_eq!(report.failed(), 1);
+    }
 
     #[test]
     fn cargos_counts_add_up() {
