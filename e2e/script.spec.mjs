@@ -182,7 +182,7 @@ test("netsplit open shows a program's messages and stderr", async ({ page, compl
     await page.goto(address);
     const search = page.getByRole("searchbox", { name: /event/i });
     await search.fill("stderr: <i>got init");
-    await expect(page.locator(".st-search")).toContainText("2");
+    await expect(page.locator(".st-count")).toHaveText("2 found");
     await search.fill("violation (wrong-echo)");
     await expect(page.locator(".st-search")).toContainText("1");
   } finally {

@@ -228,6 +228,29 @@ test("a log is pasted and explored, bad lines are named, and the run is still th
   await expect(page.locator(".stage .st-badge")).toHaveCount(3);
 });
 
+test("a search that is typed while a log loads applies to that log", async ({ page }) => {
+  const requested = new Promise((resolve) => page.route("**/slow.log", resolve));
+  await page.goto("?lab=vector-clocks&stage=space-time&paused=1&log=slow.log");
+  await page.getByRole("searchbox", { name: "Search events" }).fill("ping");
+  await expect(page.locator(".st-count")).toHaveText("0 found");
+  await (await requested).fulfill({ body: 'sends ping\na {"a":1}\ngets ping\nb {"a":1, "b":1}\n' });
+  await expect(page.locator(".st-open")).toContainText("2 events");
+  await expect(page.locator(".st-count")).toHaveText("2 found");
+});
+
+test("the search goes on when a branch has removed matches", async ({ page }) => {
+  await open(page, "?lab=raft-election&stage=space-time&paused=1&t=3s");
+  const [search, matches] = [page.getByRole("searchbox", { name: "Search events" }), page.locator(".st-count")];
+  await search.fill("e");
+  await search.press("Shift+Enter");
+  await expect(matches).toHaveText(/^(\d+) of \1$/);
+  await seek(page, 500_000);
+  await apply(page, { do: "crash", node: "n1" });
+  await expect(matches).toHaveText(/^[1-9]\d* found$/);
+  await search.press("Shift+Enter");
+  await expect(matches).toHaveText(/^(\d+) of \1$/);
+});
+
 test("the run goes out as a log that can be opened again, by paste and as a file", async ({ page, context, baseURL }) => {
   await context.grantPermissions(["clipboard-read", "clipboard-write"], { origin: new URL(baseURL).origin });
   await small(page);

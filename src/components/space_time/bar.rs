@@ -121,7 +121,8 @@ fn Search(state: SpaceTimeState) -> impl IntoView {
             return;
         }
         let last = found.len() - 1;
-        let next = match place.get_untracked() {
+        // Another diagram may have fewer matches.
+        let next = match place.get_untracked().filter(|&place| place <= last) {
             None => {
                 if forth {
                     0

@@ -349,7 +349,7 @@ impl SpaceTimeState {
         self.show_execution(first);
     }
 
-    /// Shows another execution of the log that is open.
+    /// Shows another execution of the log that is open. The search stays, as it may have been typed while the log loaded.
     pub fn show_execution(self, which: usize) {
         self.forget_picks();
         self.log.update(|log| {
@@ -372,6 +372,7 @@ impl SpaceTimeState {
         }
         self.log.set(None);
         self.forget_picks();
+        self.wanted.set(String::new());
         self.work_out(|kept| kept.recorded = Vec::new());
         self.follow();
         self.show(None);
@@ -389,7 +390,6 @@ impl SpaceTimeState {
     fn forget_picks(self) {
         self.picked.set([None; 2]);
         self.hovered.set(None);
-        self.wanted.set(String::new());
         self.aside.set(Vec::new());
     }
 
