@@ -20,7 +20,7 @@ pub fn compare(diagram: &SpaceTime, first: u32, second: u32) -> Option<Compariso
     let name = |event: &Event| diagram.processes.get(event.process as usize).cloned().unwrap_or_default();
     let picked =
         |number: u32, event: &Event| Picked { event: number, process: name(event), label: event.label.clone() };
-    let components = components(&stamp_a, &stamp_b);
+    let components = components(&diagram.processes, &stamp_a, &stamp_b);
     let mut clocks = Vec::new();
     if let (Some(wall_a), Some(wall_b)) = (stamp_a.wall_us, stamp_b.wall_us) {
         clocks.push(compare_wall((a, wall_a, &name(a)), (b, wall_b, &name(b)), relation));
@@ -30,7 +30,7 @@ pub fn compare(diagram: &SpaceTime, first: u32, second: u32) -> Option<Compariso
         clocks.push(compare_scalar(Clock::Lamport, Order::total(&x, &y), readings, relation));
     }
     if !stamp_a.vector.is_empty() && !stamp_b.vector.is_empty() {
-        clocks.push(compare_vector(&components, relation));
+        clocks.push(compare_vector(&components, diagram.processes.len(), relation));
     }
     if let (Some(x), Some(y)) = (stamp_a.hybrid, stamp_b.hybrid) {
         let readings = format!("{} {} {}", hybrid_text(x), sign(Order::total(&x, &y)), hybrid_text(y));
@@ -108,7 +108,7 @@ fn hybrid_readings(diagram: &SpaceTime) -> Vec<Hybrid> {
     readings
 }
 
-fn components(a: &Stamp, b: &Stamp) -> Vec<Component> {
+fn components(processes: &[String], a: &Stamp, b: &Stamp) -> Vec<Component> {
     let mut all: Vec<Component> = Vec::new();
     for (process, count) in &a.vector {
         all.push(Component { process: process.clone(), first: *count, second: 0 });
@@ -117,6 +117,14 @@ fn components(a: &Stamp, b: &Stamp) -> Vec<Component> {
         match all.iter_mut().find(|component| component.process == *process) {
             Some(component) => component.second = *count,
             None => all.push(Component { process: process.clone(), first: 0, second: *count }),
+        }
+    }
+    // A short vector is written without names, so it needs an entry for every process, as in the diagram.
+    if !all.is_empty() && processes.len() <= INLINE_ENTRIES_MAX {
+        for process in processes {
+            if all.iter().all(|component| component.process != *process) {
+                all.push(Component { process: process.clone(), first: 0, second: 0 });
+            }
         }
     }
     view::order::by(&mut all, |a, b| a.process.len().cmp(&b.process.len()).then_with(|| a.process.cmp(&b.process)));
@@ -197,7 +205,7 @@ fn compare_scalar(clock: Clock, order: Order, readings: String, relation: Relati
 /// The longest vector that fits on one line.
 const INLINE_ENTRIES_MAX: usize = 4;
 
-fn compare_vector(components: &[Component], relation: Relation) -> Says {
+fn compare_vector(components: &[Component], process_count: usize, relation: Relation) -> Says {
     let less = components.iter().any(|component| component.first < component.second);
     let more = components.iter().any(|component| component.first > component.second);
     let reported = match (less, more) {
@@ -218,7 +226,7 @@ fn compare_vector(components: &[Component], relation: Relation) -> Says {
         format!("[{}]", counts.join(" "))
     };
     // Long vectors appear only in the table.
-    let readings = if components.len() > INLINE_ENTRIES_MAX {
+    let readings = if components.len().max(process_count) > INLINE_ENTRIES_MAX {
         format!("{sign}, see the table")
     } else {
         format!("{} {sign} {}", counts(|component| component.first), counts(|component| component.second))

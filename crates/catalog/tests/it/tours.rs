@@ -507,7 +507,7 @@ fn three_nodes_says_what_is_so() {
     let said = |clock: Clock| second.clocks.iter().find(|says| says.clock == clock).expect("the clock is kept");
     assert_eq!(said(Clock::Wall).readings, "180.0 > 155.0");
     assert_eq!(said(Clock::Lamport).readings, "2 > 1");
-    assert_eq!(said(Clock::Vector).readings, "[2 0] ∥ [0 1]");
+    assert_eq!(said(Clock::Vector).readings, "[2 0 0] ∥ [0 0 1]");
     assert_eq!(
         (said(Clock::Lamport).verdict.as_str(), said(Clock::Lamport).worth),
         ("not before", Worth::Inconclusive)
