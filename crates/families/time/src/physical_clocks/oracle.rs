@@ -311,7 +311,7 @@ impl PhysicalOracle {
                 if measured.delay_us > usual_us {
                     self.of(me).apart.take_if(|(apart, _)| since_us < Some(apart.time_us));
                 }
-                let error_us = error_of(world, me, mine, *peer, theirs);
+                let error_us = error_after_slewing(world, me, mine, *peer, theirs);
                 if behind_us.unsigned_abs() <= NOTHING_US && error_us.is_some_and(|us| us.unsigned_abs() >= LARGE_US) {
                     self.board.see(&CONFIDENTLY_WRONG, at, |names| {
                         let (name, error_us) = (names.of(me), error_us.unwrap_or(0));
@@ -442,9 +442,19 @@ fn narrow(us: i64) -> i32 {
     i32::try_from(us).unwrap_or(if us > 0 { i32::MAX } else { i32::MIN })
 }
 
-/// How far a node's software clock is ahead of another one's, in µs.
-fn error_of(world: &World<Node>, me: NodeId, mine: HardwareClock, peer: NodeId, theirs: HardwareClock) -> Option<i64> {
-    Some(apart(world.node(me)?.shown_us(mine), world.node(peer)?.shown_us(theirs)))
+/// How far a node's software clock is ahead of its peer's, in µs, counting the slews that its measurement counts: the
+/// peer's, and in a Berkeley round also the server's own.
+fn error_after_slewing(
+    world: &World<Node>,
+    me: NodeId,
+    mine: HardwareClock,
+    peer: NodeId,
+    theirs: HardwareClock,
+) -> Option<i64> {
+    let (node, other) = (world.node(me)?, world.node(peer)?);
+    let own_slew_us = if me == SERVER { node.added(mine).left_us } else { 0 };
+    let shown_us = apart(node.shown_us(mine), other.shown_us(theirs));
+    Some(shown_us.saturating_add(own_slew_us).saturating_sub(other.added(theirs).left_us))
 }
 
 /// The largest difference to the server's software clock, and what clocks are still to be slewed by, in µs.

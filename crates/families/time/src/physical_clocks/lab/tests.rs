@@ -165,6 +165,13 @@ fn berkeley_comes_to_the_average_of_all() {
 }
 
 #[test]
+fn a_clock_that_is_still_slewing_is_no_undetected_error() {
+    let skewed = || cluster(Scheme::Berkeley).commands(offsets(&[60_000, -60_000, 30_000]));
+    assert_eq!(skewed().run_until_ms(10_000).status(&CONFIDENTLY_WRONG), Status::Unseen);
+    assert_eq!(skewed().set("towards-ms=50").run_until_ms(10_000).status(&CONFIDENTLY_WRONG), Status::Met);
+}
+
+#[test]
 fn berkeley_follows_the_largest_set_that_agrees() {
     // Which clocks are ahead, how far any two of a set may differ, and where the coordinator goes.
     for (offsets_us, gamma_us, wanted_us) in [
