@@ -2,6 +2,8 @@
 
 mod stores;
 
+use std::cmp::Ordering;
+
 use check::Property;
 use check::memory::Access;
 use check::transcript::{Call, Datum};
@@ -152,15 +154,19 @@ pub(super) fn threads(look: LabContext<'_, TalkLab>) -> Pane {
                 Row::new(head, shown.iter().map(|thread| cell(*thread, &server.thread(*thread))).collect())
             }
             Some(Node::Client(client)) => {
-                let seen =
-                    |thread: &u64| if *thread == client.thread { cell(*thread, &client.seen) } else { Vec::new() };
+                // A client keeps only its current thread, while the stage still shows the one before it.
+                let seen = |thread: &u64| match thread.cmp(&client.thread) {
+                    Ordering::Less => vec![Item::new("done reading").pattern(Pattern::Faint)],
+                    Ordering::Equal => cell(*thread, &client.seen),
+                    Ordering::Greater => vec![Item::new("not reading yet").pattern(Pattern::Faint)],
+                };
                 Row::new(head, shown.iter().map(seen).collect())
             }
             None => Row::new(head.pattern(Pattern::Down), Vec::new()),
         }
     };
     Pane::of([Block::Table(Table {
-        caption: "Messages at each replica, and what each client sees of its thread".into(),
+        caption: "Messages at each replica, and in each client’s latest read".into(),
         corner: "Node".into(),
         columns: shown.iter().map(|thread| Column::of_words(&format!("Thread {thread}"))).collect(),
         rows: (0..2 * PEOPLE).map(NodeId).map(row).collect(),

@@ -112,8 +112,9 @@ fn root(table: &Table, newest: &Table) -> Item {
 /// How many reads are fresh, and how many would be if nothing spread.
 fn quorums(config: &Config, metrics: &QuorumMetrics) -> Facts {
     let (n, r, w) = (config.n.into(), config.read_quorum() as u64, config.write_quorum() as u64);
-    let overlap = if config.sloppy { "a sloppy quorum may not overlap" } else { "each read meets the newest write" };
-    let (sum, always) = if r + w > n { (">", overlap) } else { ("≤", "a read may miss it") };
+    let overlap =
+        if config.sloppy { "a sloppy quorum may not overlap" } else { "read and write quorums always overlap" };
+    let (sum, always) = if r + w > n { (">", overlap) } else { ("≤", "a read may miss a write") };
     let percent = |ppm: u64| format!("{}.{} %", ppm / 10_000, ppm / 1_000 % 10);
     let (reads, fresh) = (metrics.reads, metrics.fresh_reads);
     let measured = (fresh * 1_000_000).checked_div(reads).map_or_else(|| "none yet".to_owned(), percent);
