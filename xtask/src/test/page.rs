@@ -62,14 +62,17 @@ fn take_core_pass() -> bool {
 
 /// The size budgets and the journeys in Chromium, on the published page in dist/.
 pub fn chromium(report: &mut Report) {
-    report.act("page budgets", build::weigh);
     let journeys = all_journeys("e2e/playwright.config.mjs").map(|mut node| {
         if take_core_pass() {
             node.args(["--grep-invert", &format!("(^|[ /])({})", CORE.join("|"))]);
         }
         node
     });
-    report.suite("page tests", journeys, count_playwright);
+    // Compressing the page for the budgets uses one core.
+    report.in_parallel(
+        |report| report.act("page budgets", build::weigh),
+        |report| report.suite("page tests", journeys, count_playwright),
+    );
 }
 
 /// The remaining suites for the published page. None of them builds anything.
