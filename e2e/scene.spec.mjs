@@ -190,6 +190,11 @@ test("playback skips dead time until a speed is set, and the run stays the same"
   expect((await state(page)).digest).toBe(paced.digest);
 });
 
+test("a slider shows a share as a percentage", async ({ page }) => {
+  await open(page, "?lab=rpc&paused=1&set.loss-ppm=150000");
+  await expect(page.getByRole("slider", { name: "Message loss" })).toHaveAttribute("aria-valuetext", "15 %");
+});
+
 test("two runs side by side get the same room", async ({ page }) => {
   await open(page, "?lab=distributed-lock&variant=no-fencing&compare=correct&paused=1");
   await expect(page.locator(".layers")).toHaveCount(2);

@@ -240,7 +240,7 @@ impl Words {
 fn format_setting(param: &ParamInfo, (low, high): (u64, u64)) -> String {
     let value = match (param.shape, param.to_json(Setting { low, high })) {
         (Shape::Choice(words), _) => words[low as usize].1.to_owned(),
-        (Shape::Number, _) if param.unit == "ppm" && param.max == 1_000_000 => return format!("{} %", percent(low)),
+        _ if param.is_share() => return format!("{} %", percent(low)),
         (_, Value::String(text)) => text,
         (_, other) => other.to_string(),
     };

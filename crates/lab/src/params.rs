@@ -96,6 +96,12 @@ impl ParamInfo {
         self.title.split_once(" (").map_or(self.title, |(name, _)| name)
     }
 
+    /// Whether the value is a share of a whole in parts per million, which is shown as a percentage.
+    #[must_use]
+    pub fn is_share(&self) -> bool {
+        self.shape == Shape::Number && self.unit == "ppm" && self.max == 1_000_000
+    }
+
     /// Sets the default value.
     #[must_use]
     pub const fn by_default(self, value: u64) -> Self {

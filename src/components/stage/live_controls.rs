@@ -1,5 +1,6 @@
 //! The sliders, switches and menus for a scene's key settings.
 
+use lab::command_text::percent;
 use lab::params::{ParamInfo, Setting, Shape};
 use leptos::prelude::*;
 use view::scene::Control;
@@ -85,7 +86,7 @@ fn slider(control: Control, param: &'static ParamInfo, setting: Memo<Setting>) -
             }
         });
     };
-    let text = move || with_unit(shown(), param.unit);
+    let text = move || with_unit(shown(), param);
     view! {
         <input
             type="range"
@@ -99,13 +100,17 @@ fn slider(control: Control, param: &'static ParamInfo, setting: Memo<Setting>) -
             on:pointerup=move |_| apply()
             on:keyup=move |_| apply()
         />
-        <b aria-hidden="true" data-widest=with_unit(Setting::number(control.max), param.unit)>{text}</b>
+        <b aria-hidden="true" data-widest=with_unit(Setting::number(control.max), param)>{text}</b>
     }
     .into_any()
 }
 
-/// Formats a setting as `3`, `150 ms` or `150–300 ms`.
-fn with_unit(Setting { low, high }: Setting, unit: &str) -> String {
+/// Formats a setting as `3`, `5 %`, `150 ms` or `150–300 ms`.
+fn with_unit(Setting { low, high }: Setting, param: &ParamInfo) -> String {
+    if param.is_share() {
+        return format!("{} %", percent(low));
+    }
+    let unit = param.unit;
     let number = if low == high { low.to_string() } else { format!("{low}–{high}") };
     if unit.is_empty() { number } else { format!("{number} {unit}") }
 }
