@@ -323,7 +323,7 @@ impl Page {
 
     /// Writes `index.html` and what it names.
     fn html(&mut self, code: &Code, first: Option<&str>) -> Result<(), String> {
-        let source = files::read_text(&paths::root().join("index.html"))?;
+        let source = strip_comments(&files::read_text(&paths::root().join("index.html"))?);
         let (mut lines, mut styles, mut styles_at) = (Vec::new(), String::new(), None);
         let mut fonts = Vec::new();
         for line in source.lines() {
@@ -454,6 +454,18 @@ fn start(Code { js, wasm, chunks, addons }: &Code) -> Vec<String> {
     lines
 }
 
+/// Removes the comments from HTML, with the whitespace before each.
+fn strip_comments(mut html: &str) -> String {
+    let mut stripped = String::new();
+    while let Some((before, comment)) = html.split_once("<!--")
+        && let Some((_, after)) = comment.split_once("-->")
+    {
+        stripped.push_str(before.trim_end());
+        html = after;
+    }
+    stripped + html
+}
+
 /// What an attribute of an element is, in a line of HTML that has it on it.
 fn attribute<'a>(line: &'a str, name: &str) -> Result<&'a str, String> {
     let begin = format!(" {name}=\"");
@@ -537,6 +549,12 @@ fn forget_others(used: &[PathBuf]) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn comments_are_stripped_with_their_lines() {
+        let html = "<head>\n  <!-- one\n  two -->\n  <link>\n  <!-- three -->\n</head>\n";
+        assert_eq!(strip_comments(html), "<head>\n  <link>\n</head>\n");
+    }
 
     #[test]
     fn the_list_of_builds_is_read_as_it_was_written() {

@@ -33,7 +33,7 @@ const packed = {
 
 // The tags that load the page wait in a template until their files are unpacked. Other links are for a hosted page.
 const TAGS = / *(<link [^>]*>|<script [^>]*><\/script>)\n/g;
-const index = page.text("index.html").replace(/ *(<!--.*?-->|<meta property=[^>]*>)\n| data-worker="[^"]*"/gs, "");
+const index = page.text("index.html").replace(/ *<meta property=[^>]*>\n| data-worker="[^"]*"/g, "");
 const tags = index.match(TAGS).filter((tag) => /<script |rel="(icon|stylesheet)"/.test(tag));
 // A browser hashes an inline script with its line ends normalized.
 const script = source("assets/single.js").replaceAll("\r", "");
