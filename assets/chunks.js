@@ -32,16 +32,17 @@ const failed = new Set();
 
 /** The hash in the names of files: FNV-1a over 64 bits, of the length and the content. */
 const hashOf = (bytes) => {
-  let [high, low] = [0xcbf29ce4, 0x84222325];
-  const add = (byte) => {
-    low = (low ^ byte) >>> 0;
-    const product = low * 0x1b3;
-    high = (high * 0x1b3 + Math.floor(product / 2 ** 32) + low * 256) >>> 0;
-    low = product >>> 0;
-  };
-  for (let at = 0; at < 8; at += 1) add(Math.floor(bytes.length / 256 ** at) % 256);
-  bytes.forEach(add);
-  return [high, low].map((half) => half.toString(16).padStart(8, "0")).join("");
+  // This runs on every byte of every chunk. Signed 32-bit locals stay in registers; a closure or a larger number would allocate.
+  let high = 0xcbf29ce4 | 0;
+  let low = 0x84222325 | 0;
+  // The length comes first, as eight bytes.
+  for (let at = -8; at < bytes.length; at += 1) {
+    low ^= at < 0 ? (bytes.length / 256 ** (at + 8)) & 255 : bytes[at];
+    const carry = ((low >>> 16) * 0x1b3 + (((low & 0xffff) * 0x1b3) >>> 16)) >>> 16;
+    high = (Math.imul(high, 0x1b3) + carry + (low << 8)) | 0;
+    low = Math.imul(low, 0x1b3);
+  }
+  return [high, low].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
 };
 
 /** The bytes of a file; what begins otherwise than it should is something else. */
