@@ -17,10 +17,22 @@ export const launchOptions = {
   ],
 };
 
+/** For tests, whose pages are short-lived and are read through the DOM. Pictures and benchmarks need `launchOptions`. */
+export const testLaunchOptions = {
+  ...launchOptions,
+  args: [
+    ...launchOptions.args,
+    // Optimize only wasm that is very hot, and collect garbage less often and on one thread.
+    "--js-flags=--wasm-tiering-budget=300000000 --single-threaded-gc --min-semi-space-size=16",
+    // Without memory for tiles, Chromium still lays out and paints, but rasterizes little. Screenshots are incomplete.
+    "--force-gpu-mem-available-mb=1",
+  ],
+};
+
 /** Starts a browser for a script that is no test. */
-export function launch() {
+export function launch(options = launchOptions) {
   if (!url) throw new Error("NETSPLIT_URL is not set: start this script through `cargo xtask`");
-  return chromium.launch(launchOptions);
+  return chromium.launch(options);
 }
 
 /** Opens the page and waits until the app answers calls. `query` is like `?lab=raft-election&seed=7`. */

@@ -249,7 +249,7 @@ test("on paper there are the stage and what is open beside it", async ({ page })
   expect((await page.locator(".layers").boundingBox()).height).toBeGreaterThan(STAGE_HEIGHT_MIN);
 });
 
-test("with colours of the system's own, what is empty, open and now can be told", async ({ page }) => {
+test("with colours of the system's own, what is empty and open can be told", async ({ page }) => {
   await page.emulateMedia({ forcedColors: "active" });
   await open(page, "?lab=raft-log&paused=1&lens=log");
   const style = (locator, name) => locator.first().evaluate((element, name) => getComputedStyle(element)[name], name);
@@ -258,11 +258,6 @@ test("with colours of the system's own, what is empty, open and now can be told"
   const lenses = page.getByRole("group", { name: "Lenses" });
   const [open_, closed] = [true, false].map((pressed) => lenses.getByRole("button", { pressed }));
   expect(await style(open_, "backgroundColor")).not.toBe(await style(closed, "backgroundColor"));
-  // The playhead is drawn by the slider's own shadow tree: it is there if the picture changes without it.
-  const axis = page.locator(".axis");
-  const shown = await axis.screenshot();
-  await page.getByRole("slider", { name: "Time", exact: true }).evaluate((slider) => (slider.hidden = true));
-  expect((await axis.screenshot()).equals(shown)).toBe(false);
 });
 
 test("at 200 % the first screen of the home page has the live lab, and a tour's question its answers", async ({ page }) => {

@@ -7,7 +7,7 @@ import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { launch, open, url } from "./browser.mjs";
+import { launch, open, testLaunchOptions, url } from "./browser.mjs";
 import { filesOf, systems } from "./systems.mjs";
 
 const HORIZON_US = 3_000_000;
@@ -138,15 +138,14 @@ async function compare(page, file) {
   return [];
 }
 
-const browser = await launch();
+const browser = await launch(testLaunchOptions);
 let passed = 0;
 let failed = 0;
 /** V8 before 5177b10 forgets the promise of an answer now and then; a run that was never answered fails again at once. */
 const FORGOTTEN = "Resulting promise was garbage collected";
 
-/** Compares a lab's runs on a page of its own, so that no lab depends on what came before. */
-async function judge(system) {
-  const page = await browser.newPage({ baseURL: url, serviceWorkers: "block" });
+/** Compares a lab's runs on a newly loaded page, so that no lab depends on what came before. */
+async function judge(page, system) {
   const start = () => open(page, `?lab=${system.id}&paused=1&embed=1`);
   const started = start();
   for (const file of filesOf(system, "parity", ".json").map((file) => fileURLToPath(file))) {
@@ -159,14 +158,14 @@ async function judge(system) {
     if (problems.length > 0) failed += 1;
     else passed += 1;
   }
-  await page.close();
 }
 
 // Two at a time, from one list.
 const wanted = process.argv.slice(2);
 const waiting = systems.filter(({ id }) => wanted.length === 0 || wanted.includes(id)).values();
 const work = async () => {
-  for (const system of waiting) await judge(system);
+  const page = await browser.newPage({ baseURL: url, serviceWorkers: "block" });
+  for (const system of waiting) await judge(page, system);
 };
 await Promise.all([work(), work()]);
 await browser.close();
