@@ -15,14 +15,19 @@ pub const NATIVE: [&str; 3] = ["--workspace", "--exclude", "netsplit-app"];
 /// makes its tests several times faster, so a family belongs here once its unoptimized tests take half a minute.
 const OPTIMIZED_FAMILIES: [&str; 4] = ["consensus", "replication", "traffic", "transactions"];
 
-/// The packages of the families whose unit tests are not optimized.
+/// The families whose unit tests are not optimized.
 fn unoptimized_families() -> Result<Vec<String>, String> {
     let families = systems::families(&systems::home())?.into_iter();
-    Ok(families.filter(|family| !OPTIMIZED_FAMILIES.contains(&family.as_str())).map(package).collect())
+    Ok(families.filter(|family| !OPTIMIZED_FAMILIES.contains(&family.as_str())).collect())
 }
 
 fn package(name: impl AsRef<str>) -> String {
     format!("netsplit-{}", name.as_ref())
+}
+
+/// The cargo option that compiles this crate without optimization.
+pub fn unoptimized(name: &str) -> String {
+    format!("--config=profile.dev.package.{}.opt-level=0", package(name))
 }
 
 fn test() -> Command {
@@ -34,7 +39,7 @@ pub fn workspace(args: &[&str]) -> Result<Command, String> {
     let mut cargo = test();
     cargo.args(NATIVE);
     for family in unoptimized_families()? {
-        cargo.args(["--exclude", &family]);
+        cargo.args(["--exclude", &package(family)]);
     }
     cargo.args(args);
     Ok(cargo)
@@ -57,18 +62,18 @@ pub fn families(args: &[&str]) -> Result<Command, String> {
 /// The unit tests of one family, compiled as for the whole suite.
 pub fn family(name: &str, args: &[&str]) -> Command {
     if !OPTIMIZED_FAMILIES.contains(&name) {
-        return unit_tests(&[package(name)], args);
+        return unit_tests(&[name.to_owned()], args);
     }
     let mut cargo = test();
     cargo.args(["--lib", "--package", &package(name)]).args(args);
     cargo
 }
 
-fn unit_tests(packages: &[String], args: &[&str]) -> Command {
+fn unit_tests(families: &[String], args: &[&str]) -> Command {
     let mut cargo = test();
     cargo.arg("--lib");
-    for package in packages {
-        cargo.args(["--package", package, "--config", &format!("profile.dev.package.{package}.opt-level=0")]);
+    for family in families {
+        cargo.args(["--package", &package(family), &unoptimized(family)]);
     }
     cargo.args(args);
     cargo
@@ -79,17 +84,18 @@ pub fn family_docs() -> Result<Command, String> {
     let mut cargo = test();
     cargo.arg("--doc");
     for family in unoptimized_families()? {
-        cargo.args(["--package", &family]);
+        cargo.args(["--package", &package(family)]);
     }
     Ok(cargo)
 }
 
 /// The commands that build the tests of [`family`] and [`catalog`]. With the same profile, one command compiles both side by side.
-pub fn family_and_catalog_builds(name: &str) -> Vec<Command> {
+/// `options` are for the catalog's.
+pub fn family_and_catalog_builds(name: &str, options: &[&str]) -> Vec<Command> {
     if OPTIMIZED_FAMILIES.contains(&name) {
-        vec![catalog(&["--no-run", "--lib", "--package", &package(name)])]
+        vec![catalog(&[options, &["--no-run", "--lib", "--package", &package(name)]].concat())]
     } else {
-        vec![family(name, &["--no-run"]), catalog(&["--no-run"])]
+        vec![family(name, &["--no-run"]), catalog(&[options, &["--no-run"]].concat())]
     }
 }
 

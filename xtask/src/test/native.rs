@@ -91,13 +91,19 @@ pub enum Expectations {
 
 /// One lab's own tests, those of its family's shared code, and its part of the tests of all labs, with fewer seeds.
 pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<(), String> {
+    lab_with(report, id, expectations, &[])
+}
+
+/// [`lab`], with more cargo options for the catalog's tests.
+fn lab_with(report: &mut Report, id: &str, expectations: Expectations, options: &[&str]) -> Result<(), String> {
+    let catalog = |args: &[&str]| cargo::catalog(&[options, args].concat());
     let all = systems::all()?;
     let system = all.iter().find(|system| system.id == id).ok_or_else(|| {
         let known = all.iter().map(|system| system.id.as_str()).collect::<Vec<_>>().join(", ");
         format!("there is no lab `{id}`; there are {known}")
     })?;
     let family = system.family().file_name().unwrap_or_default().to_string_lossy();
-    let mut builds = cargo::family_and_catalog_builds(&family).into_iter();
+    let mut builds = cargo::family_and_catalog_builds(&family, options).into_iter();
     if !report.act("build", || builds.try_for_each(|build| proc::show(build, "compiling the tests"))) {
         return Ok(());
     }
@@ -107,13 +113,13 @@ pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<
         own.arg("--skip").arg(other.id.replace('-', "_") + "::");
     }
     if expectations == Expectations::Update {
-        let mut record = cargo::catalog(&["--", "fixtures::"]);
+        let mut record = catalog(&["--", "fixtures::"]);
         record.env("NETSPLIT_LAB", id).env("UPDATE_EXPECT", "1");
         report.suite("record", Ok(record), count_cargo);
         own.env("UPDATE_EXPECT", "1");
     }
     report.suite("family", Ok(own), count_cargo);
-    let mut tests = cargo::catalog(&["--"]);
+    let mut tests = catalog(&["--"]);
     tests.args(OF_ONE_LAB).env("NETSPLIT_LAB", id);
     report.suite("lab", Ok(tests), count_cargo);
     Ok(())
@@ -123,5 +129,8 @@ pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<
 pub fn template(report: &mut Report) -> Result<(), String> {
     // e2e/systems.mjs knows this id. The family is a small one, because it is compiled again.
     const ID: &str = "template-check";
-    crate::lab::with_generated("storage", ID, || lab(report, ID, Expectations::Update))
+    // The catalog and its tests are compiled twice, to run one small lab.
+    let unoptimized = ["storage", "catalog"].map(cargo::unoptimized);
+    let options: Vec<&str> = unoptimized.iter().map(String::as_str).collect();
+    crate::lab::with_generated("storage", ID, || lab_with(report, ID, Expectations::Update, &options))
 }
