@@ -320,6 +320,8 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
   await open(page, QUERY);
   const ofLabs = ["raft", ...systems.map((system) => system.id)].filter((name) => asked.includes(chunk(name)));
   expect(ofLabs).toEqual(["raft", "raft-election"]);
+  // The last chunk that is fetched ahead.
+  await expect.poll(() => asked).toContain(chunk("lenses"));
   // Another lab of the same family needs what is its own.
   asked.length = 0;
   await choose(page, "raft-log");
