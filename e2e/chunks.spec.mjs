@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { use } from "./controls.mjs";
 import { expect, open, settled, test } from "./fixtures.mjs";
+import { letThrough } from "./routes.mjs";
 import { builtFile } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
@@ -50,7 +51,7 @@ for (const [what, [mishap, said]] of Object.entries(MISHAPS)) {
     await page.evaluate(() => window.netsplit.step(1));
     expect((await state(page)).step).toBe(before.step + 1);
     // The browser may keep what was wrong; trying again asks the server.
-    await page.unroute(HASH_RING);
+    await letThrough(page, HASH_RING);
     await alert.getByRole("button", { name: "Try again" }).click();
     await expect.poll(async () => (await state(page)).lab).toBe("hash-ring");
     await expect(page.getByRole("combobox", { name: "Lab" })).toHaveValue("hash-ring");
@@ -90,7 +91,7 @@ for (const [what, [mishap, said]] of Object.entries(TOUR_MISHAPS)) {
     await expect(alert).toContainText(said);
     await expect(page.getByRole("region", { name: "Tour" })).toHaveCount(0);
     expect(await state(page)).toEqual(before);
-    await page.unroute(new RegExp(tourFile));
+    await letThrough(page, new RegExp(tourFile));
     await alert.getByRole("button", { name: "Try again" }).click();
     await expect(page.getByRole("region", { name: "Tour" })).toContainText("Step 1 of");
     await expect(alert).toHaveCount(0);
@@ -172,7 +173,7 @@ test("the inspector waits for its lab's panes, also through Try again", async ({
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
   await expect(page.getByRole("button", { name: /^n\d, leader/ })).toBeVisible();
-  await page.unroute(panes);
+  await letThrough(page, panes);
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(page.getByRole("region", { name: "Inspector" })).toContainText(/voted for/i);
   await expect(alert).toHaveCount(0);
@@ -205,7 +206,7 @@ test("a part of the page that does not come is said", async ({ page, complaints 
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
   expect((await state(page)).digest).toBe(before.digest);
-  await page.unroute(new RegExp(chunk("space-time")));
+  await letThrough(page, new RegExp(chunk("space-time")));
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(alert).toHaveCount(0);
   await expect(stage.getByRole("group", { name: "Axis" })).toBeVisible();
@@ -221,7 +222,7 @@ test("what leads through a tour comes with the first one, or that is said", asyn
   const alert = page.getByRole("alert");
   await expect(alert).toContainText(/^When is an entry committed\?.* could not be loaded: the server answers 503/);
   expect(await state(page)).toEqual(before);
-  await page.unroute(new RegExp(chunk("asides")));
+  await letThrough(page, new RegExp(chunk("asides")));
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(page.getByRole("region", { name: "Tour" })).toContainText("Step 1 of");
   await expect(alert).toHaveCount(0);
@@ -242,7 +243,7 @@ test("what can be done to a node comes ahead, and takes the focus also when it c
   await node.focus();
   await node.press("Enter");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
-  await page.unroute(actions);
+  await letThrough(page, actions);
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(alert).toHaveCount(0);
   const tools = page.getByRole("toolbar", { name: "Actions" });
@@ -270,7 +271,14 @@ test("who asks whether the page is ready waits for what answers, also through Tr
   const early = () => page.evaluate(() => Promise.resolve().then(() => window.netsplit.getState()).catch((error) => error.message));
   // The lab may come after the failure; until then no run is open.
   await expect.poll(early).toBe("not ready: await netsplit.ready");
-  await page.unroute(actions);
+  // Try again would share a prefetch that is still failing. This call starts after the page's own, so it ends after it.
+  const prefetched = await page.evaluate(async () => {
+    await new Promise((idle) => requestIdleCallback(idle));
+    const loader = await import(document.querySelector("script[data-chunks]").dataset.chunks);
+    return loader.prepare();
+  });
+  expect(prefetched).toBe(false);
+  await letThrough(page, actions);
   await alert.getByRole("button", { name: "Try again" }).click();
   expect(await page.evaluate(() => window.asked)).toBe("raft-election");
 });
@@ -345,7 +353,7 @@ test("without the engine's chunk the home page says so, can be searched, and pla
   await expect(alert).toContainText("could not be loaded: the server answers 503");
   await page.getByRole("searchbox", { name: "Search labs" }).fill("no such thing");
   await expect(page.getByText("No matching labs.")).toBeVisible();
-  await page.unroute(engine);
+  await letThrough(page, engine);
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(page.getByRole("button", { name: /^n1,/ })).toBeVisible();
   await expect(alert).toHaveCount(0);

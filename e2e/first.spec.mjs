@@ -1,6 +1,7 @@
 // What there is to see before the page's code has come: a frame with the lab's picture, at home with cards that are links.
 // What comes later takes the same places.
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
+import { letThrough } from "./routes.mjs";
 import { builtFile } from "./sizes.mjs";
 
 test.use({ freshContext: true });
@@ -106,7 +107,7 @@ test("the frame stays until there is a run in its place", async ({ page, complai
   await expect(page.getByRole("searchbox", { name: "Search labs" })).toBeEnabled();
   await expect(page.locator(".opening img")).toBeVisible();
   await expect(page.getByText("Loading netsplit…")).toBeHidden();
-  await page.unroute(RAFT_ELECTION);
+  await letThrough(page, RAFT_ELECTION);
   await alert.getByRole("button", { name: "Try again" }).click();
   await ready(page);
   await expect(page.locator(".opening")).toHaveCount(0);

@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { use } from "./controls.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { letThrough } from "./routes.mjs";
 
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 const select = (dialog, name) => dialog.getByRole("combobox", { name });
@@ -98,7 +99,7 @@ test("a check runs in a worker, which Stop ends; the result fits a phone", async
   await expect.poll(() => page.workers().length).toBe(1);
   await button(dialog, "Stop").click();
   await expect.poll(() => page.workers().length).toBe(0);
-  await context.unrouteAll();
+  await letThrough(context, /history-worker/);
   await button(dialog, "Check").click();
   await expect(dialog.locator("svg")).toBeVisible(CHECKED);
   await expectAccessible(page, "dialog");

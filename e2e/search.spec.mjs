@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { letThrough } from "./routes.mjs";
 import { filesOf, systems } from "./systems.mjs";
 
 const cli = (...args) => JSON.parse(spawnSync(process.env.NETSPLIT_CLI, [...args, "--json"], { encoding: "utf8" }).stdout.split("\n")[0]);
@@ -122,7 +123,7 @@ test("a worker that does not come is said, and can be tried again", async ({ pag
   await context.route(/search-worker/, (route) => route.fulfill({ status: 404, body: "gone" }));
   const dialog = await search(page, "lab=paxos&variant=reuses-ballot");
   await expect(dialog.getByRole("status")).toContainText("The search failed");
-  await context.unrouteAll();
+  await letThrough(context, /search-worker/);
   await button(dialog, "Try again").click();
   await expect(button(dialog, "Open this run")).toBeVisible();
 });

@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { describe } from "../assets/addons/statistics/metric.js";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { letThrough } from "./routes.mjs";
 
 const MEASURED = { timeout: 150_000 };
 test.describe.configure({ timeout: 240_000 });
@@ -53,7 +54,7 @@ test("another lab: results come in live, Stop and Escape end the worker, and a m
   const dialog = await statistics(page);
   await expect(dialog.getByRole("status")).toContainText("The measurement failed");
   await expect(dialog.getByRole("button", { name: /Figure/ })).toHaveCount(0);
-  await context.unrouteAll();
+  await letThrough(context, /statistics-worker/);
   await expectFiguresOfCli(dialog, "entries-committed");
   await choose(dialog, "Seeds", "10000");
   await choose(dialog, "Read after", "60");
