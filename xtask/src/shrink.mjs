@@ -14,6 +14,9 @@ binaryen.setShrinkLevel(0);
 // Low memory is the end of the stack, where nothing ever is: so offsets can be a part of what loads and stores.
 binaryen.setLowMemoryUnused(true);
 binaryen.setDebugInfo(false);
+// These passes take two fifths of the time, and make the compressed page no smaller.
+const SKIPPED = ["dae-optimizing", "simplify-globals-optimizing", "merge-locals", "local-cse", "ssa-nomerge", "code-pushing", "precompute-propagate"];
+for (const pass of SKIPPED) binaryen.addPassToSkip(pass);
 
 const read = (wasm) => {
   const module = binaryen.readBinary(wasm);
