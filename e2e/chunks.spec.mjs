@@ -271,7 +271,7 @@ test("who asks whether the page is ready waits for what answers, also through Tr
   const early = () => page.evaluate(() => Promise.resolve().then(() => window.netsplit.getState()).catch((error) => error.message));
   // The lab may come after the failure; until then no run is open.
   await expect.poll(early).toBe("not ready: await netsplit.ready");
-  // Try again would share a prefetch that is still failing. This call starts after the page's own, so it ends after it.
+  // Wait for the page's prefetch to fail, or the retry could share its request. This `prepare` starts later, so it ends later.
   const prefetched = await page.evaluate(async () => {
     await new Promise((idle) => requestIdleCallback(idle));
     const loader = await import(document.querySelector("script[data-chunks]").dataset.chunks);
