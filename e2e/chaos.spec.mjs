@@ -60,30 +60,25 @@ for (const { id } of systems) {
   });
 }
 
-test.describe(() => {
-  // The counters are those of the whole renderer process.
-  test.use({ freshContext: true });
-
-  test("the same random actions, again and again, give the same run and keep memory flat", async ({ page }) => {
-    const { act } = await openLab(page, "two-phase-commit");
-    const session = await page.context().newCDPSession(page);
-    const { digest } = await act(SEED);
-    const memoryAfter = async (repeats) => {
-      for (let repeat = 0; repeat < repeats; repeat += 1) expect((await act(SEED)).digest).toBe(digest);
-      await settled(page);
-      await session.send("HeapProfiler.collectGarbage");
-      await session.send("HeapProfiler.collectGarbage");
-      const { usedSize } = await session.send("Runtime.getHeapUsage");
-      return { wasm: await page.evaluate(wasmMegabytes), heap: usedSize / 1e6, ...(await session.send("Memory.getDOMCounters")) };
-    };
-    // The page keeps the last four runs, to go back to, and wasm memory reaches its peak after about thirty repeats.
-    test.setTimeout(720_000 * ROUNDS);
-    const repeats = 20 * ROUNDS;
-    const [before, after] = [await memoryAfter(40), await memoryAfter(repeats)];
-    // Readers that stayed subscribed once left 0.1 MB with each repeat.
-    expect(after.wasm - before.wasm, "MB of wasm memory").toBeLessThan(1);
-    expect(after.heap - before.heap, "MB of JavaScript's heap").toBeLessThan(1.5);
-    expect(after.nodes, "nodes of the document").toBeLessThan(before.nodes * 1.5);
-    expect(after.jsEventListeners, "listeners").toBeLessThan(before.jsEventListeners * 1.5);
-  });
+test("the same random actions, again and again, give the same run and keep memory flat", async ({ page }) => {
+  const { act } = await openLab(page, "two-phase-commit");
+  const session = await page.context().newCDPSession(page);
+  const { digest } = await act(SEED);
+  const memoryAfter = async (repeats) => {
+    for (let repeat = 0; repeat < repeats; repeat += 1) expect((await act(SEED)).digest).toBe(digest);
+    await settled(page);
+    await session.send("HeapProfiler.collectGarbage");
+    await session.send("HeapProfiler.collectGarbage");
+    const { usedSize } = await session.send("Runtime.getHeapUsage");
+    return { wasm: await page.evaluate(wasmMegabytes), heap: usedSize / 1e6, ...(await session.send("Memory.getDOMCounters")) };
+  };
+  // The page keeps the last four runs, to go back to, and wasm memory reaches its peak after about thirty repeats.
+  test.setTimeout(720_000 * ROUNDS);
+  const repeats = 20 * ROUNDS;
+  const [before, after] = [await memoryAfter(40), await memoryAfter(repeats)];
+  // Readers that stayed subscribed once left 0.1 MB with each repeat.
+  expect(after.wasm - before.wasm, "MB of wasm memory").toBeLessThan(1);
+  expect(after.heap - before.heap, "MB of JavaScript's heap").toBeLessThan(1.5);
+  expect(after.nodes, "nodes of the document").toBeLessThan(before.nodes * 1.5);
+  expect(after.jsEventListeners, "listeners").toBeLessThan(before.jsEventListeners * 1.5);
 });

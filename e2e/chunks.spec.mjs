@@ -7,8 +7,6 @@ import { letThrough } from "./routes.mjs";
 import { builtFile } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
-test.use({ freshContext: true });
-
 const QUERY = "?lab=raft-election&seed=5&paused=1";
 const dist = (name) => new URL(`../dist/${name}`, import.meta.url);
 const chunk = (name) => builtFile(name, "wasm");

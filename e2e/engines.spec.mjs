@@ -5,8 +5,6 @@ import { fileURLToPath } from "node:url";
 import { sha256 } from "../xtask/src/site/built.mjs";
 import { expect, open, settled, test } from "./fixtures.mjs";
 
-test.use({ freshContext: true });
-
 const inRepository = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const [OLD] = readFileSync(inRepository("fixtures/links/v1/log-with-everything.txt"), "utf8").match(/#\S+/);
 const offer = (page) => page.getByRole("link", { name: "Open this link in engine 1" });

@@ -4,8 +4,6 @@ import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { letThrough } from "./routes.mjs";
 import { builtFile } from "./sizes.mjs";
 
-test.use({ freshContext: true });
-
 const MAIN = new RegExp(builtFile("netsplit", "wasm"));
 const RAFT_ELECTION = new RegExp(builtFile("raft-election", "wasm"));
 const INTRODUCTION = "Real algorithms run here against a simulated cluster.";

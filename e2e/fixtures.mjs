@@ -2,9 +2,8 @@
 // violation of the content security policy, or a request to another origin, whatever the test itself looks at.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { expect } from "@playwright/test";
+import { test as base, expect } from "@playwright/test";
 import { open as openUntilReady } from "./browser.mjs";
-import { testWithTabReuse } from "./tab-reuse.mjs";
 
 export { expect };
 
@@ -31,7 +30,6 @@ function countUnderWay() {
 const withInitScripts = new WeakSet();
 
 async function addInitScripts(context) {
-  if (withInitScripts.has(context)) return;
   withInitScripts.add(context);
   await context.addInitScript(countUnderWay);
   await context.addInitScript(() => {
@@ -42,7 +40,7 @@ async function addInitScripts(context) {
   });
 }
 
-export const test = testWithTabReuse(addInitScripts).extend({
+export const test = base.extend({
   /** Patterns of complaints that a test causes on purpose: `complaints.allow(/Failed to load/)`. */
   complaints: [
     async ({ context, baseURL }, use) => {

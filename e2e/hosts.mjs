@@ -17,7 +17,6 @@ const APP_HEADERS = {
 };
 
 export const test = base.extend({
-  freshContext: true,
   /** Whether the browser has a profile on disk. Without one it caches in memory, where a wasm of many megabytes does not fit. */
   diskCache: [false, { option: true }],
   context: async ({ context, diskCache, playwright, launchOptions }, use, info) => {

@@ -1,8 +1,6 @@
 // A lab's code may be long in coming, or not come: what was open stays as it is, and the page says what it waits for.
 import { expect, open, test } from "./fixtures.mjs";
 
-test.use({ freshContext: true });
-
 const QUERY = "?lab=raft-election&seed=5&paused=1&debug=1";
 
 /** With `debug=1` the page asks `netsplitBeforeLoad` before it takes a lab's code: each lab waits for what the test

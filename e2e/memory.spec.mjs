@@ -1,8 +1,6 @@
 // What is made anew for each place of the page is released again: two hundred of them, labs and home in turn, leave memory flat.
 import { expect, open, settled, test } from "./fixtures.mjs";
 
-test.use({ freshContext: true });
-
 const ROUNDS = 100;
 
 test("two hundred mounts and unmounts leave memory flat", async ({ page }) => {

@@ -14,7 +14,6 @@ const TYPES = { html: "text/html", js: "text/javascript", css: "text/css", wasm:
 const LAB = "?lab=raft-election&paused=1";
 
 const test = base.extend({
-  freshContext: true,
   serviceWorkers: "allow",
   /** dist/ below a sub-path, with what a test writes over it. Like many hosts it answers unknown paths with a page. */
   site: async ({ complaints }, use) => {

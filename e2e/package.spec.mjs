@@ -10,8 +10,6 @@ import serveStatic from "serve-static";
 import { built } from "../xtask/src/site/built.mjs";
 import { expect, test } from "./fixtures.mjs";
 
-test.use({ freshContext: true });
-
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const STALE = "stale-0123456789abcdef.wasm";
 const LEADER = { name: /^n\d, leader, term \d+, holds a crown/ };

@@ -7,7 +7,6 @@ import { filesOf, runOf, systems } from "./systems.mjs";
 import { expectPlace, openNotes } from "./talk.mjs";
 
 const test = base.extend({
-  freshContext: true,
   /** Packs dist/ with these labs and files, and gives the file's address. Any other request fails the test. */
   pack: async ({ complaints }, use, info) => {
     complaints.allow(/another origin: file:.*\/my%20talk\.html/);

@@ -1,8 +1,6 @@
 // The stores of other labs in `consistency-models`: from a row of verdicts to a witness, and on into the store's own lab.
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 
-test.use({ freshContext: true });
-
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const lab = (page) => page.evaluate(() => window.netsplit.run().lab);
 

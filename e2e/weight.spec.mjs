@@ -3,8 +3,6 @@ import { expect, open, settled, test } from "./fixtures.mjs";
 import { LIMITS, OVER_LIMIT, builtFile, builtFiles, held as budgeted, weight } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
-test.use({ freshContext: true });
-
 /** The screens whose figures are committed; the others only have their limit. */
 const COMMITTED = ["home, without its hero", "home", "raft-election", "hash-ring", "vector-clocks"];
 const stemOf = (file) => file.replace(/-[0-9a-f]{16}\.wasm$/, "");
