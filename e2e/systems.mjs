@@ -1,21 +1,8 @@
 // The systems' folders, `crates/families/FAMILY/src/SYSTEM/`, for whatever is tested of all of them.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { indexed, labs as systems } from "../xtask/src/labs.mjs";
 
-const FAMILIES = new URL("../crates/families/", import.meta.url);
-
-/** All systems by family and name: their labs' identifiers and their folders. */
-export const systems = readdirSync(FAMILIES)
-  .sort()
-  .flatMap((family) => {
-    const source = new URL(`${family}/src/`, FAMILIES);
-    // `cargo xtask test full` generates this lab for a moment, while other suites run on the built page.
-    const lasting = readdirSync(source).filter((name) => !name.endsWith("template_check"));
-    const names = lasting.filter((name) => existsSync(new URL(`${name}/expect.json`, source)));
-    return names.sort().map((name) => ({ id: name.replaceAll("_", "-"), folder: new URL(`${name}/`, source) }));
-  });
-
-/** The systems that have a Code lens. The others show the script that they run. */
-export const indexed = systems.filter(({ id }) => id !== "own-node");
+export { indexed, systems };
 
 /** A file in the folder of a lab's system. */
 export function fileOf(lab, path) {
