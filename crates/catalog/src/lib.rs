@@ -3,6 +3,8 @@
 pub mod address;
 mod discovery;
 mod lab_search;
+#[cfg(not(feature = "all-families"))]
+mod placeholder;
 
 use lab::Card;
 #[cfg(split)]
@@ -42,7 +44,7 @@ pub fn families() -> impl Iterator<Item = &'static [LabListing]> {
     CATALOG.labs.chunk_by(|a, b| a.family.id == b.family.id)
 }
 
-/// Returns whether a lab's scene may have a board, which is so if its source names `BoardPart`. A published page loads the
+/// Returns whether a lab's scene may have a board, as its family's `catalog.json` declares. A published page loads the
 /// board's code only for these labs.
 #[must_use]
 pub fn has_board(lab: &LabListing) -> bool {

@@ -7,11 +7,15 @@
 //! With `--cfg split`, each lab's entry is reachable only through a generated function, which is
 //! where the splitter (`tools/split/`) cuts. No other function may refer to the entry.
 
+mod manifest;
+
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use serde_json::Value;
+
+use manifest::{Chunks, Manifest};
 
 /// The families in display order, each with the question that its labs answer.
 const FAMILIES: [(&str, &str); 13] = [
@@ -30,31 +34,32 @@ const FAMILIES: [(&str, &str); 13] = [
     ("custom", "Does your algorithm work?"),
 ];
 
+/// The families that are compiled without the feature `all-families`.
+const STARTER_FAMILIES: [&str; 3] = ["consensus", "time", "partitioning"];
+
 fn main() {
     let families = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo sets it")).join("../families");
-    println!("cargo:rerun-if-changed={}", families.display());
     let (mut code, mut labs, mut tours, mut count) = (String::new(), String::new(), String::new(), 0);
     let (mut headlines, mut experiments) = (Vec::new(), String::new());
     let (mut board_labs, mut limits) = (Vec::new(), String::new());
     for (family, question) in FAMILIES {
         let source = families.join(family).join("src");
         let modules = lab_modules(&source);
+        let manifest = Manifest::read(&families.join(family).join("catalog.json"), family, &modules);
         let static_name = family.to_uppercase();
         if !modules.is_empty() {
             let _ =
                 writeln!(code, "static {static_name}: Family = Family {{ id: {family:?}, question: {question:?} }};");
         }
         for module in modules {
-            code.push_str(&code_of(&chunks_of(family, &module, &source), family, &module));
-            let entry = format!("{family}::{module}::ENTRY");
-            // List only the card: parameter and operation descriptions load with the lab's code.
-            let _ = writeln!(
-                labs,
-                "        LabListing {{ card: Card {{ mistakes: &{entry}.info.mistakes::<{{ {entry}.info.variants.len() - 1 }}>(), \
-                 ..{entry}.info.card() }}, family: &{static_name}, code: &{} }},",
-                module.to_uppercase()
-            );
-            if mentions_board(&source.join(&module)) {
+            if env::var_os("CARGO_FEATURE_ALL_FAMILIES").is_some() || STARTER_FAMILIES.contains(&family) {
+                code.push_str(&code_of(&manifest.chunks(&module), family, &module));
+                labs.push_str(&listing_of(family, &module));
+            } else {
+                labs.push_str(&placeholder_of(family, &module));
+            }
+            let options = manifest.options(&module);
+            if options.board {
                 board_labs.push(module.replace('_', "-"));
             }
             if let Some((tolerates, left_out)) = limits_of(&source.join(&module)) {
@@ -63,7 +68,9 @@ fn main() {
                     writeln!(limits, "({lab:?}, ModelLimits {{ tolerates: {tolerates:?}, left_out: {left_out:?} }}),");
             }
             headlines.extend(headlines_of(&source.join(&module), &module.replace('_', "-")));
-            experiments.extend(experiments_of(&source.join(&module), &module.replace('_', "-")));
+            if options.experiments {
+                experiments.extend(experiments_of(&source.join(&module), &module.replace('_', "-")));
+            }
             for (id, path) in tours_of(&source.join(&module)) {
                 let text = read(&path);
                 let title = text.lines().find_map(|line| line.strip_prefix("title = "));
@@ -93,44 +100,23 @@ fn main() {
     fs::write(&out, text).unwrap_or_else(|error| panic!("{}: {error}", out.display()));
 }
 
-/// Returns the chunk names of a lab and of its panes. Each name includes the chunks it depends on.
-///
-/// Code shared within a family goes into the family's chunk. Code imported from another directory's
-/// `lab` or `common` module goes into that directory's chunk, so that Paxos loads without Raft.
-fn chunks_of(family: &str, module: &str, source: &Path) -> (String, String) {
-    let family = match family {
-        // This family is on the home page, and runs without the code that the others share.
-        "consensus" => format!("{family}_on_engine"),
-        // This lab shares its placement code with the ring's stage, which the rest of its family does not need.
-        "partitioning" if module == "hash_ring" => "ring_on_partitioning_on_kit_on_engine".to_owned(),
-        // This family shares the checkers with the history viewer, and no other lab should load them.
-        "custom" => {
-            "custom_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine".to_owned()
-        }
-        // The code that only labs with a board share stays out of the kit.
-        _ if lab_modules(source).iter().all(|lab| mentions_board(&source.join(lab))) => {
-            format!("{family}_on_board_on_kit_on_engine")
-        }
-        _ => format!("{family}_on_kit_on_engine"),
-    };
-    let file = source.join(module).join("lab.rs");
-    let lab = read(&if file.exists() { file } else { source.join(module).join("lab/mod.rs") });
-    let mut used = lab.lines().filter_map(|line| line.strip_prefix("use crate::")?.split_once("::"));
-    let shared =
-        used.find(|(other, part)| *other != module && (part.starts_with("lab::") || part.starts_with("common::")));
-    let base_chunk = shared.map_or(family.clone(), |(other, _)| format!("{other}_on_{family}"));
-    let panes = match shared {
-        // Labs with the same panes share one chunk for them.
-        Some((other, _)) if source.join(other).join("common/panes").is_dir() => {
-            format!("{other}_panes_on_{base_chunk}")
-        }
-        _ => format!("{module}_panes_on_{module}_on_{base_chunk}"),
-    };
-    (format!("{module}_on_{base_chunk}"), panes)
+/// Generates a lab's `LabListing`. It has only the card: parameter and operation descriptions load with the lab's code.
+fn listing_of(family: &str, module: &str) -> String {
+    let info = format!("{family}::{module}::ENTRY.info");
+    let card = format!("Card {{ mistakes: &{info}.mistakes::<{{ {info}.variants.len() - 1 }}>(), ..{info}.card() }}");
+    let (family, code) = (family.to_uppercase(), module.to_uppercase());
+    format!("        LabListing {{ card: {card}, family: &{family}, code: &{code} }},\n")
+}
+
+/// Generates the `LabListing` of a lab whose family is not compiled.
+fn placeholder_of(family: &str, module: &str) -> String {
+    let title = |name: &str| name[..1].to_uppercase() + &name[1..].replace('_', " ");
+    let (id, static_name) = (module.replace('_', "-"), family.to_uppercase());
+    format!("        placeholder::listing({id:?}, {:?}, &{static_name}, {:?}),\n", title(module), title(family))
 }
 
 /// Generates the `Code` static of a lab, and its split points.
-fn code_of((chunk, panes): &(String, String), family: &str, module: &str) -> String {
+fn code_of(Chunks { lab: chunk, panes }: &Chunks, family: &str, module: &str) -> String {
     let (static_name, path) = (module.to_uppercase(), format!("{family}::{module}"));
     format!(
         "#[cfg(not(split))]
@@ -161,15 +147,6 @@ fn lab_modules(source: &Path) -> Vec<String> {
     modules.filter(|module| source.join(module).join("expect.json").is_file()).map(str::to_owned).collect()
 }
 
-/// Returns whether any Rust file in a folder names the type of a board's parts.
-fn mentions_board(dir: &Path) -> bool {
-    let mut paths = fs::read_dir(dir).into_iter().flatten().map(|file| file.expect("a readable folder").path());
-    paths.any(|path| match path.extension() {
-        Some(extension) => extension == "rs" && read(&path).contains("BoardPart"),
-        None => mentions_board(&path),
-    })
-}
-
 /// Returns the faults that a lab tolerates and the features that it leaves out, as plain text.
 fn limits_of(dir: &Path) -> Option<(String, String)> {
     let source = read(&dir.join("mod.rs"));
@@ -196,9 +173,7 @@ fn headlines_of(dir: &Path, lab: &str) -> Vec<String> {
 
 /// Generates an `ExperimentFile` array element for each experiment of a lab.
 fn experiments_of(dir: &Path, lab: &str) -> Vec<String> {
-    let files = fs::read_dir(dir.join("experiments")).into_iter().flatten();
-    let mut files: Vec<PathBuf> = files.map(|file| file.expect("a readable folder").path()).collect();
-    files.sort();
+    let files = list(&dir.join("experiments"));
     let element = |path: &PathBuf| {
         let (id, path) = (path.file_name()?.to_str()?.strip_suffix(".json")?, path.to_str()?);
         Some(format!("experiment::ExperimentFile {{ lab: {lab:?}, id: {id:?}, text: include_str!({path:?}) }},"))
@@ -208,9 +183,7 @@ fn experiments_of(dir: &Path, lab: &str) -> Vec<String> {
 
 /// Returns the id and path of each tour of a lab.
 fn tours_of(dir: &Path) -> Vec<(String, PathBuf)> {
-    let Ok(folder) = fs::read_dir(dir.join("tours")) else { return Vec::new() };
-    let mut files: Vec<PathBuf> = folder.map(|file| file.expect("a readable folder").path()).collect();
-    files.sort();
+    let files = list(&dir.join("tours"));
     let tour = |path: PathBuf| {
         let stem = path.file_stem().and_then(|stem| stem.to_str()).and_then(|stem| stem.split_once('-'));
         let numbered = stem.filter(|(number, _)| number.bytes().all(|byte| byte.is_ascii_digit()));
@@ -220,6 +193,21 @@ fn tours_of(dir: &Path) -> Vec<(String, PathBuf)> {
     files.into_iter().map(tour).collect()
 }
 
+/// Makes cargo rerun this script when a path changes. A rerun recompiles the page, so only real inputs are tracked.
+fn track(path: &Path) {
+    println!("cargo:rerun-if-changed={}", path.display());
+}
+
+/// Returns a folder's files in sorted order, or none if it is missing.
+fn list(dir: &Path) -> Vec<PathBuf> {
+    track(dir);
+    let files = fs::read_dir(dir).into_iter().flatten();
+    let mut files: Vec<PathBuf> = files.map(|file| file.expect("a readable folder").path()).collect();
+    files.sort();
+    files
+}
+
 fn read(path: &Path) -> String {
+    track(path);
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
