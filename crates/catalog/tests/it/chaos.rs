@@ -11,10 +11,10 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use serde_json::{Map, Value, json};
-use session::{Run, Session, link, picture};
-use view::{PaneAsk, Theme};
+use session::{Run, Session, link};
 
 use crate::decoders::{effort, one_line};
+use crate::views::compute_views;
 
 struct Chaos {
     runner: TestRunner,
@@ -123,29 +123,13 @@ impl Chaos {
             self.run["commands"] = session.run().to_json().get("commands").cloned().unwrap_or_else(|| json!([]));
             session.advance(session.time_us() + 5_000_000, self.pick(&[1, 10, 60]));
             if turn % 15 == 0 {
-                look(&session);
+                compute_views(&session);
             }
         }
         let shared = link::decode(catalog::catalog(), &link::encode(&session.run()).unwrap()).unwrap();
         assert!(shared.open().unwrap().check_end().is_ok(), "the replay differs");
         assert!(session.advance(session.time_us() + 1, 20_000), "time stands still");
         true
-    }
-}
-
-/// Computes what the page would show.
-fn look(session: &Session) {
-    let (step, time_us) = (session.step_count(), session.time_us() as f64);
-    drop((session.figures(), session.strip(), session.goal(), session.violation()));
-    drop(picture::stage(session, time_us, Theme::Light));
-    for step in step.saturating_sub(100)..=step {
-        drop(session.sentence(step));
-    }
-    for info in session.run_as_opened().entry.info.panes() {
-        if let Some(pane) = session.pane(info.id, &PaneAsk::default()) {
-            let svg = picture::pane(session, info, &pane, Theme::Light);
-            assert!(!svg.contains("NaN"), "the pane {} draws NaN", info.id);
-        }
     }
 }
 
@@ -176,7 +160,7 @@ fn every_lab_can_be_drawn_while_all_its_nodes_are_replaced_and_removed() {
                 for command in [json!({"do": "add-node", "node": "n2"}), json!({"do": "remove-node", "node": "n1"})] {
                     assert!(session.apply(&command).unwrap_err().to_string().contains("runs on one machine"));
                 }
-                return look(&session);
+                return compute_views(&session);
             }
             let servers = session.processes().iter().filter(|name| name.starts_with('n')).count();
             for number in servers + 1..=servers + 2 {
@@ -186,7 +170,7 @@ fn every_lab_can_be_drawn_while_all_its_nodes_are_replaced_and_removed() {
             for node in session.state().nodes {
                 session.apply(&json!({"do": "remove-node", "node": node.id})).unwrap();
                 session.advance(session.time_us() + 1_000_000, 20);
-                look(&session);
+                compute_views(&session);
             }
         };
         catch_unwind(AssertUnwindSafe(remove_all)).is_err()

@@ -63,7 +63,11 @@ fn the_catalog_knows_every_lab_with_a_board() {
         for run in [Run::of_opening(entry), Run::of_showcase(entry)] {
             let scene = run.unwrap().open().unwrap().stage().scene;
             let shows_board = scene.is_some_and(|scene| !scene.board.is_empty());
-            assert!(!shows_board || catalog::has_board(lab), "{}: name `BoardPart` in the lab's folder", lab.card.id);
+            assert!(
+                !shows_board || catalog::has_board(lab),
+                "{}: set `board` in its family's catalog.json",
+                lab.card.id
+            );
         }
     }
 }

@@ -10,10 +10,10 @@ use search::sweep::{SeedResult, Sweep, sweep_seed};
 use serde_json::Value;
 use session::{Run, link};
 
-use crate::systems::{bugs, entries, expectations, of_one_lab, scaled};
+use crate::systems::{bugs, entries, expectations, scaled};
 
-/// So many seeds while somebody works on one lab: enough to see a blunder within seconds.
-const SEEDS_OF_ONE_LAB: u64 = 200;
+/// The cap under `NETSPLIT_FEWER_SEEDS`, which `cargo xtask test lab` sets.
+const FEWER_SEEDS: u64 = 200;
 
 pub fn base(lab: &str, variant: &str) -> Run {
     let mut run = Run::of_lab(catalog::catalog(), lab).unwrap();
@@ -41,7 +41,7 @@ pub fn status(run: &Run, until_us: u64, property: &str) -> &'static str {
 }
 
 fn survives_and_is_not_vacuous(lab: &str, all: u64, steps_min: u64) {
-    let seeds = if of_one_lab() { all.min(SEEDS_OF_ONE_LAB) } else { all };
+    let seeds = if std::env::var_os("NETSPLIT_FEWER_SEEDS").is_some() { all.min(FEWER_SEEDS) } else { all };
     let base = base(lab, "correct");
     let (mut seen, mut steps) = (BTreeSet::new(), 0);
     for seed in 0..seeds {

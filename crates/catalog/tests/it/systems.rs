@@ -8,28 +8,7 @@ use serde_json::Value;
 use session::Run;
 use view::lens::LensKind;
 
-/// The lab that is looked at alone, where somebody works on one: `cargo xtask test lab ID`.
-fn one_lab() -> Option<String> {
-    std::env::var("NETSPLIT_LAB").ok().filter(|lab| !lab.is_empty())
-}
-
-/// Whether only one lab is looked at.
-pub fn of_one_lab() -> bool {
-    one_lab().is_some()
-}
-
-/// Whether this lab is looked at.
-pub fn is_meant(entry: &Entry) -> bool {
-    one_lab().is_none_or(|lab| lab == entry.info.id)
-}
-
-/// The labs that are looked at: all of them, or one.
-pub fn entries() -> Vec<&'static Entry> {
-    let all = catalog::catalog().iter().map(|lab| lab.entry().unwrap());
-    let meant: Vec<_> = all.filter(|entry| is_meant(entry)).collect();
-    assert!(!meant.is_empty(), "NETSPLIT_LAB: there is no such lab");
-    meant
-}
+pub use crate::selection::entries;
 
 /// The entry of a lab.
 pub fn entry(id: &str) -> &'static Entry {
@@ -158,6 +137,8 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
     need(parity, &format!("parity/ needs at least four runs: `{record}` records them if it is empty"));
     let tours = !files(&folder.join("tours"), ".toml").is_empty();
     need(tours, "tours/ needs a tour, 1-ID.toml: docs/TOURS.md says how to write one");
+    let listed = catalog::EXPERIMENTS.iter().filter(|experiment| experiment.lab == info.id).count();
+    need(files(&folder.join("experiments"), ".json").len() == listed, "set `experiments` in its family's catalog.json");
     let tested = sources_with_shared(folder).iter().any(|text| text.contains("#[test]"));
     need(tested, "the lab has no tests: add a `#[test]` to tests.rs or lab/tests.rs");
     for kind in [

@@ -16,14 +16,14 @@ use view::lens::space_time::{Relation, SpaceTime, Window};
 /// The whole run.
 const ALL: Window = Window { from_us: 0, until_us: u64::MAX };
 
-fn player(id: &str) -> Player {
+pub fn player(id: &str) -> Player {
     let shelved = catalog::catalog().find_tour(id).expect("a tour on the shelf");
     Player::new(Tour::read(catalog::catalog(), text(shelved)).unwrap_or_else(|error| panic!("{id}: {error}")))
         .unwrap_or_else(|error| panic!("{id}: {error}"))
 }
 
 /// What the page does with a scene.
-fn show(scene: Scene<'_>) -> Session {
+pub fn show(scene: Scene<'_>) -> Session {
     let mut session = open(scene.run);
     session.seek(scene.time_us);
     session
@@ -34,7 +34,7 @@ fn open(run: &Run) -> Session {
 }
 
 /// Plays a step to its end, as a reader does who follows the tour. Answers with the run there.
-fn follow(player: &mut Player, index: usize) -> Session {
+pub fn follow(player: &mut Player, index: usize) -> Session {
     let id = player.tour().id.clone();
     let mut session = show(player.enter(index));
     let mut standing = player.look(&session);
