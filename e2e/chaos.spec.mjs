@@ -4,7 +4,7 @@ import { chaos, manualFrames, wasmMegabytes } from "./chaos.mjs";
 import { expect, open, settled, test } from "./fixtures.mjs";
 import { native } from "./native.mjs";
 import { ROUNDS, SEED, generator } from "./random.mjs";
-import { systems } from "./systems.mjs";
+import { PER_LAB, STAGE_EXAMPLES, selectedLabs } from "./selection.mjs";
 
 const SOAK_STEPS = 60_000;
 const ACTIONS = 48;
@@ -40,16 +40,22 @@ async function openLab(page, id) {
   };
 }
 
-for (const { id } of systems) {
-  test(`${id} survives a soak and random actions`, async ({ page }) => {
-    const { soak, act } = await openLab(page, id);
+// crates/catalog/tests/soak.rs soaks every lab. These add the page's own memory.
+for (const id of STAGE_EXAMPLES) {
+  test(`the page's memory levels off in a long run of ${id}`, async ({ page }) => {
+    const { soak } = await openLab(page, id);
     // Keyframes fill up first, later in some labs than in others. So the run doubles in length until that adds little memory.
     const sizes = [await soak(ROUNDS)];
     for (let rounds = ROUNDS; sizes.length < 2 || sizes.at(-1) > sizes.at(-2) * 1.35 + 1; rounds *= 2) {
       expect(sizes.length, `wasm memory keeps growing: ${sizes.join(", ")} MB`).toBeLessThan(4);
       sizes.push(await soak(rounds));
     }
+  });
+}
 
+for (const { id } of selectedLabs) {
+  test(`${id} survives random actions, and replays natively`, PER_LAB, async ({ page }) => {
+    const { act } = await openLab(page, id);
     for (let seed = SEED; seed < SEED + ROUNDS; seed += 1) {
       await test.step(`NETSPLIT_SEED=${seed}`, async () => {
         const { applied, link, digest } = await act(seed);

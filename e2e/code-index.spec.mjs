@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "@playwright/test";
 import { locate } from "../assets/addons/code/locate.js";
 import { indexOf } from "../xtask/src/sources/index.mjs";
+import { PER_LAB, selectedLabs } from "./selection.mjs";
 import { fileOf, filesOf, indexed, systems } from "./systems.mjs";
 
 const cli = (...args) => spawnSync(process.env.NETSPLIT_CLI, args, { encoding: "utf8", maxBuffer: 256 << 20 }).stdout;
@@ -30,11 +31,11 @@ function stepsOf(...run) {
   return Object.entries(nodes);
 }
 
-test("every event of every lab resolves to lines that lead to its notes", () => {
+test("every event of every lab resolves to lines that lead to its notes", PER_LAB, () => {
   test.slow();
   const labs = JSON.parse(cli("list", "--json"));
   const wrong = new Set();
-  for (const system of indexed) {
+  for (const system of indexed.filter((lab) => selectedLabs.includes(lab))) {
     const index = indexOf(system);
     const actors = Object.keys(index.handlers);
     const recorded = ["bugs", "parity"].flatMap((folder) => filesOf(system, folder, ".json")).map((file) => [fileURLToPath(file)]);

@@ -1,6 +1,6 @@
 // The guide has one place and a fixed height in each mode. It never covers or moves the scene, and its text and buttons can be seen.
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
-import { systems } from "./systems.mjs";
+import { PER_LAB, selectedLabs } from "./selection.mjs";
 
 const WINDOWS = { desk: { width: 1280, height: 800 }, phone: { width: 390, height: 844 }, low: { width: 844, height: 390 } };
 
@@ -65,11 +65,11 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
   });
 }
 
-test("every lab's opening hint fits its card", async ({ page }) => {
+test("every lab's opening hint fits its card", PER_LAB, async ({ page }) => {
   test.slow();
   await open(page, "?lab=paxos&paused=1");
   const clipped = [];
-  for (const { id } of systems) {
+  for (const { id } of selectedLabs) {
     await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.pause()), id);
     for (const [name, viewport] of Object.entries(WINDOWS)) {
       await page.setViewportSize(viewport);

@@ -2,7 +2,7 @@
 // each pane. Whatever the hand, it is the same run.
 import { openTab, use } from "./controls.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
-import { systems } from "./systems.mjs";
+import { PER_LAB, selectedLabs } from "./selection.mjs";
 
 test.use({ hasTouch: true, reducedMotion: "reduce" });
 
@@ -55,8 +55,8 @@ async function readPanes(page, press) {
   await expect(page.locator(".pane").filter({ hasText: /\w/ })).toHaveCount(await panes.count());
 }
 
-for (const { id } of systems) {
-  test(`${id} by mouse, by keyboard and by touch`, async ({ page }) => {
+for (const { id } of selectedLabs) {
+  test(`${id} by mouse, by keyboard and by touch`, PER_LAB, async ({ page }) => {
     const take = async (press, viewport, theme) => {
       await page.setViewportSize(viewport);
       await open(page, `?lab=${id}&paused=1&stage=network&theme=${theme}`);

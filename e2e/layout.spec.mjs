@@ -1,9 +1,11 @@
 // The page at every size that somebody has, measured in real boxes: nothing runs over, nothing lies on anything else, the stage
 // can be seen and read, and nothing moves by itself. Each lab is opened once and resized.
+import { readFileSync } from "node:fs";
 import { control, openTab, use } from "./controls.mjs";
 import { expect, open, settled, test } from "./fixtures.mjs";
 import { overlaps, overlapsInTour, stageTextFaults } from "./overlaps.mjs";
-import { filesOf, systems } from "./systems.mjs";
+import { PER_LAB, STAGE_EXAMPLES, selectedLabs } from "./selection.mjs";
+import { filesOf } from "./systems.mjs";
 
 /** Phones upright and held sideways, a laptop at 200 %, tablets, desks, a hall. */
 const WINDOWS = ["320x480", "390x844", "640x400", "844x390", "820x1180", "1024x768", "1280x800", "1920x1080", "2560x1440"];
@@ -98,8 +100,8 @@ async function measure(page, sizes, stageMin = STAGE_HEIGHT_MIN) {
   return wrong;
 }
 
-for (const { id } of systems) {
-  test(`${id} opens with at most ${CONTROLS_MAX} controls, and fits into every window`, async ({ page }) => {
+for (const { id } of selectedLabs) {
+  test(`${id} opens with at most ${CONTROLS_MAX} controls, and fits into every window`, PER_LAB, async ({ page }) => {
     await open(page, `?lab=${id}&paused=1`);
     await expect(page.getByRole("button", { name: /^Speed: / })).toBeVisible();
     await expect(page.getByRole("tablist")).toBeVisible();
@@ -115,15 +117,25 @@ for (const { id } of systems) {
   });
 }
 
-for (const system of systems) {
-  test(`tours of ${system.id} leave the cluster free, and no text overlaps at any step`, async ({ page }) => {
-    const tours = filesOf(system, "tours", ".toml").map((file) => file.pathname.match(/\d+-([^/]+)\.toml$/)[1]);
+/** crates/catalog/tests/it/layout.rs audits the scene at every step of every tour. It cannot see panes, the ring or the diagram. */
+function showsMoreThanScene(tourFile) {
+  const lenses = [...readFileSync(tourFile, "utf8").matchAll(/^lens = (.*)$/gm)].flatMap(([, list]) => JSON.parse(list));
+  return lenses.some((lens) => !["stage", "story", "checks"].includes(lens));
+}
+
+for (const system of selectedLabs) {
+  test(`tours of ${system.id} leave the cluster free, and no text overlaps`, PER_LAB, async ({ page }) => {
+    const files = filesOf(system, "tours", ".toml");
+    const tours = files.map((file) => file.pathname.match(/\d+-([^/]+)\.toml$/)[1]);
     await open(page, `?tour=${tours[0]}`);
     await expect(page.locator(".tour")).toBeVisible();
     expect(await measure(page, WINDOWS, TOUR_STAGE_HEIGHT_MIN)).toEqual({});
     await page.setViewportSize({ width: 1280, height: 800 });
     const found = [];
-    for (const tour of tours) found.push(...(await overlapsInTour(page, tour)));
+    const walkAll = STAGE_EXAMPLES.includes(system.id) || !(await page.locator(".has-scene").first().isVisible());
+    for (const [index, tour] of tours.entries()) {
+      if (walkAll || showsMoreThanScene(files[index])) found.push(...(await overlapsInTour(page, tour)));
+    }
     expect(found).toEqual([]);
   });
 }

@@ -3,7 +3,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 import { letThrough } from "./routes.mjs";
-import { filesOf, systems } from "./systems.mjs";
+import { PER_LAB, selectedLabs } from "./selection.mjs";
+import { filesOf } from "./systems.mjs";
 
 const cli = (...args) => JSON.parse(spawnSync(process.env.NETSPLIT_CLI, [...args, "--json"], { encoding: "utf8" }).stdout.split("\n")[0]);
 const button = (within, name) => within.getByRole("button", { name, exact: true });
@@ -73,7 +74,7 @@ for (const [lab, variant] of [
   });
 }
 
-test("no search inherits the settings of a recording or a tour, and the next run's settings count again", async ({ page, context }) => {
+test("no search inherits the settings of a recording or a tour, and the next run's settings count again", PER_LAB, async ({ page, context }) => {
   test.slow();
   // Workers that stay silent leave the dialog at its first status, which names the settings.
   await context.route(/search-worker/, (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
@@ -87,7 +88,7 @@ test("no search inherits the settings of a recording or a tour, and the next run
     await expect(dialog).toHaveCount(0);
     return settings.join("");
   };
-  for (const system of systems) {
+  for (const system of selectedLabs) {
     const recordings = filesOf(system, "bugs", ".json").map((file) => JSON.parse(readFileSync(file, "utf8")));
     const recording = recordings.find(({ set = {} }) => Object.keys(set).length > 0);
     if (!recording) continue;

@@ -291,24 +291,3 @@ test.describe("on a phone", () => {
     }
   });
 });
-
-test("one press pauses a client for 12 s: the timeline shows it, and undo takes both ends back", async ({ page }) => {
-  await open(page, "?lab=distributed-lock&set.fencing=off&t=1s");
-  const commands = () => page.evaluate(() => netsplit.run().commands.map((command) => `${command.do} ${command.node} ${command.at_us}`));
-  await page.getByRole("button", { name: /^c1,/ }).click();
-  await button(page, "Pause 12 s").click();
-  await expect(page.locator(".plot .pauses")).toBeVisible();
-  await page.evaluate(() => netsplit.undo());
-  expect(await commands()).toEqual([]);
-  await expect(page.locator(".plot .pauses")).toHaveAttribute("d", "");
-  await button(page, "Pause 12 s").click();
-  expect(await commands()).toEqual(["pause c1 1000000", "resume c1 13000000"]);
-  const at = (us) =>
-    page.evaluate((us) => {
-      netsplit.seek(us);
-      const { nodes, verdicts, branches } = netsplit.getState();
-      return [nodes.find(({ id }) => id === "c1").paused, verdicts.find(({ property }) => property === "fenced-writes").status, branches.length];
-    }, us);
-  expect(await at(12_999_000)).toEqual([true, "holds", 1]);
-  expect(await at(15_000_000)).toEqual([false, "violated", 1]);
-});

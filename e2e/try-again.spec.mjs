@@ -1,6 +1,6 @@
 // A hint card never ends on a disabled button: when its moment is missed, it offers Try again.
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
-import { systems } from "./systems.mjs";
+import { PER_LAB, selectedLabs } from "./selection.mjs";
 
 const actions = (page) => page.locator(".invitation .acts");
 const button = (page, name) => actions(page).getByRole("button", { name, exact: true });
@@ -75,7 +75,7 @@ test("when the address has already set what the button would", async ({ page }) 
   await expectRestart(page);
 });
 
-test("no lab's card ends on a disabled button, whether its buttons are pressed in haste or its nodes crash", async ({ page }) => {
+test("no lab's card ends on a disabled button, whether its buttons are pressed in haste or its nodes crash", PER_LAB, async ({ page }) => {
   test.slow();
   await open(page, "?lab=raft-election&paused=1");
   const labs = page.getByRole("combobox", { name: "Lab" });
@@ -88,7 +88,7 @@ test("no lab's card ends on a disabled button, whether its buttons are pressed i
     page.evaluate(() => {
       for (const { id } of window.netsplit.getState().nodes.filter(({ up }) => up)) window.netsplit.apply({ do: "crash", node: id });
     });
-  for (const { id } of systems.toReversed()) {
+  for (const { id } of selectedLabs.toReversed()) {
     await labs.selectOption(id);
     await page.waitForFunction((id) => window.netsplit.getState().lab === id, id);
     for (const disturb of [pressAll, crashAll]) {

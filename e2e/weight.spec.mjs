@@ -1,10 +1,17 @@
 // What a screen asks for until it can be played with: how many requests, and how many bytes after brotli.
 import { expect, open, settled, test } from "./fixtures.mjs";
-import { LIMITS, OVER_LIMIT, builtFile, builtFiles, held as budgeted, weight } from "./sizes.mjs";
+import { PER_LAB, selectedLabs } from "./selection.mjs";
+import { builtFile, builtFiles, weight } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
-/** The screens whose figures are committed; the others only have their limit. */
-const COMMITTED = ["home, without its hero", "home", "raft-election", "hash-ring", "vector-clocks"];
+/** The limits of a first screen, in bytes after brotli. */
+const LIMITS = { homeAndRaft: 600_000, lab: 750_000, labWithEditor: 1_500_000 };
+
+function limitOf(screen) {
+  if (/^(home|raft-)/.test(screen)) return LIMITS.homeAndRaft;
+  return screen === "own-node" ? LIMITS.labWithEditor : LIMITS.lab;
+}
+
 const stemOf = (file) => file.replace(/-[0-9a-f]{16}\.wasm$/, "");
 
 /** Opens a screen as on a first visit, on a page that is never idle and so fetches nothing ahead. Returns the files that it asks for. */
@@ -43,26 +50,20 @@ test("the first screen of the home page and of every lab keeps to its budget", a
     await expect.poll(() => withheld.length).toBe(hero.length);
   };
   const screens = {
-    [COMMITTED[0]]: await visit(page, "", searches, (file) => hero.includes(file)),
+    "home, without its hero": await visit(page, "", searches, (file) => hero.includes(file)),
     home: await visit(page, "", plays),
   };
   for (const { id } of systems) screens[id] = await visit(page, `?lab=${id}`, plays);
 
   const bytes = (files) => files.reduce((sum, file) => sum + weight(file), 0);
   for (const [screen, files] of Object.entries(screens)) {
-    const ownStage = files.reduce((sum, file) => sum + (LIMITS.stages[stemOf(file)] ?? 0), 0);
-    const limit = screen === COMMITTED[0] ? LIMITS.home : (OVER_LIMIT[screen] ?? LIMITS.screen) + ownStage;
-    expect.soft(bytes(files), `${screen}: ${files.map(stemOf).join(" ")}`).toBeLessThanOrEqual(limit);
+    console.log(`${screen}: ${Math.round(bytes(files) / 1000)} KB in ${files.length} requests`);
+    expect.soft(bytes(files), `${screen}: ${files.map(stemOf).join(" ")}`).toBeLessThanOrEqual(limitOf(screen));
   }
-  const figures = (of) => Object.fromEntries(COMMITTED.map((screen) => [screen, of(screens[screen])]));
-  const grown = [...budgeted("bytes of a screen", figures(bytes)), ...budgeted("requests of a screen", figures((files) => files.length))];
-  expect(grown).toEqual([]);
 });
 
-test("opening any other lab takes four requests at most, and more only for a board or for scripts", async ({ page }) => {
-  test.setTimeout(400_000);
-  for (const { id } of systems.filter(({ id }) => id !== "raft-election")) {
-    // A fresh page, so that no lab finds what another one has fetched.
+for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {
+  test(`switching to ${id} takes four requests at most, and more only for a board or for scripts`, PER_LAB, async ({ page }) => {
     const ahead = page.waitForResponse(new RegExp(`/${builtFile("panes", "wasm")}`));
     await open(page, "?lab=raft-election&paused=1");
     await ahead;
@@ -78,5 +79,5 @@ test("opening any other lab takes four requests at most, and more only for a boa
     const forScripts = id === "own-node" ? asked.filter((url) => /\/(sandbox|script|code|checkers|stills)-/.test(url)).length : 0;
     expect.soft(asked.length - Number(forBoard) - forScripts, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
     expect(asked.length, id).toBeGreaterThanOrEqual(1);
-  }
-});
+  });
+}

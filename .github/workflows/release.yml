@@ -18,6 +18,7 @@ defaults:
 
 env:
   CARGO_INCREMENTAL: "0"
+  PROPTEST_RNG_SEED: "3"
 
 jobs:
   build:
@@ -39,7 +40,8 @@ jobs:
           grep -Fx "version: $version" CITATION.cff
           grep -E "^## $version( |$)" CHANGELOG.md
       - uses: ./.github/actions/setup
-      - run: .ci/run
+      - run: cargo xtask test --published --install-system-packages
+      - run: cargo xtask test full --install-system-packages
       # Before the site's addresses are added, because users host this page elsewhere.
       - name: Pack the npm packages
         run: |

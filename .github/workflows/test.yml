@@ -1,4 +1,4 @@
-# Runs all tests on pull requests and on the main branch.
+# Runs CI's tier of tests on pull requests and on the main branch.
 name: Test
 
 on:
@@ -21,8 +21,13 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          # The selection of tests reads the history.
+          fetch-depth: 0
       - uses: ./.github/actions/setup
-      - run: .ci/run
+      - run: .ci/run --in-place
+        env:
+          NETSPLIT_BASE: ${{ github.event.pull_request.base.sha }}
+          CARGO_INCREMENTAL: "0"
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -31,7 +36,7 @@ jobs:
           if-no-files-found: ignore
           retention-days: 7
 
-  # `.ci/run` builds only the published page. This job runs the README's command as written, which builds the draft.
+  # `.ci/run` builds only the published page. This job runs the README's command as written, which builds the starter page.
   draft:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -7,6 +7,7 @@ import { DIST, isHashed } from "./contents.mjs";
 
 /** @import { AddressInfo } from "node:net" */
 /** @import { RequestListener, ServerResponse } from "node:http" */
+/** @typedef {{ root: string, compressed: boolean }} Site */
 
 const HOST = "127.0.0.1";
 export const DEFAULT_PORT = 8080;
@@ -40,11 +41,14 @@ function sendError(response, status) {
   response.end(`${STATUS_CODES[status]}\n`);
 }
 
-/** @returns {RequestListener} */
-function createHandler() {
-  const compress = compression();
+/**
+ * @param {Site} site
+ * @returns {RequestListener}
+ */
+function createHandler({ root, compressed }) {
+  const compress = compression({ filter: compressed ? compression.filter : () => false });
   // No ranges: they would refer to the uncompressed bytes.
-  const sendFile = serveStatic(DIST, { fallthrough: false, acceptRanges: false, setHeaders: setCacheControl });
+  const sendFile = serveStatic(root, { fallthrough: false, acceptRanges: false, setHeaders: setCacheControl });
   return (request, response) => {
     for (const [name, value] of Object.entries(HEADERS)) response.setHeader(name, value);
     if (!request.url?.startsWith("/")) return sendError(response, 400);
@@ -55,9 +59,11 @@ function createHandler() {
 /**
  * Starts a server and returns its URL, or undefined if the port is in use.
  * @param {number} port
+ * @param {Site} site
  */
-async function listen(port) {
-  const server = createServer(createHandler()).listen(port, HOST);
+async function listen(port, site) {
+  // Closing an idle connection could race with the client's next request on it.
+  const server = createServer({ keepAliveTimeout: 0 }, createHandler(site)).listen(port, HOST);
   try {
     await once(server, "listening");
   } catch (error) {
@@ -71,10 +77,11 @@ async function listen(port) {
 /**
  * Serves the page until the process ends, and returns its URL. Without a port, it takes the first free one from the default on.
  * @param {number | undefined} port
+ * @param {Site} site
  */
-export async function servePage(port) {
+export async function servePage(port, site = { root: DIST, compressed: true }) {
   for (let candidate = port ?? DEFAULT_PORT; candidate <= (port ?? LAST_DEFAULT_PORT); candidate++) {
-    const url = await listen(candidate);
+    const url = await listen(candidate, site);
     if (url) return url;
   }
   const taken = port === undefined ? `ports ${DEFAULT_PORT} to ${LAST_DEFAULT_PORT} are` : `port ${port} is`;

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::serve::Server;
+use crate::serve::{ANY_PORT, Server};
 use crate::setup::browsers;
 use crate::{paths, proc};
 
@@ -21,13 +21,12 @@ pub fn node_serving(page: &Path, args: &[&str]) -> Result<Command, String> {
 
 /// Serves a page, and tells the command where it, Chromium and the command line are.
 pub fn serving(page: &Path, mut command: Command) -> Result<Command, String> {
-    let server = Server::bind_anywhere(page)?;
+    let server = Server::start(page, ANY_PORT)?;
     command
-        .env("NETSPLIT_URL", server.url())
+        .env("NETSPLIT_URL", server.url)
         .env("NETSPLIT_CHROMIUM", browsers::chromium()?)
         .env("NETSPLIT_CLI", paths::cli("debug"))
         // Colors would get in the way of parsing the output.
         .env_remove("FORCE_COLOR");
-    server.in_background();
     Ok(command)
 }

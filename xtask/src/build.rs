@@ -1,14 +1,15 @@
-//! Builds the page unless it is up to date, moves it to dist/ in one go, and says what it weighs. What the files are made
-//! of is in `bundle.rs`.
+//! Builds the page unless it is up to date, and installs it in dist/. The steps of a build are in `bundle.rs`.
+//!
+//! Each profile has its own folder, so tests can use a draft while another process builds the published page.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use crate::hash::Fnv;
-use crate::{bundle, files, paths, proc};
+use crate::{bundle, files, paths};
 
-/// What the page is made of. A change elsewhere needs no new build.
+/// The page's sources, apart from any Markdown in them.
 const INPUTS: &[&str] = &[
     ".cargo",
     "Cargo.lock",
@@ -50,96 +51,127 @@ pub enum BuildProfile {
     Publish,
     /// For development: one file, quick to build, large and slow.
     Draft,
+    /// A draft with only the consensus, time and partitioning labs, for a first start.
+    Starter,
     /// A draft that is fast enough for all journeys.
     Unsplit,
 }
 
-/// Builds dist/ unless it is up to date. The tools have to be there already.
+impl BuildProfile {
+    pub fn cargo_profile(self) -> &'static str {
+        match self {
+            Self::Publish => "page",
+            Self::Draft | Self::Starter => "draft",
+            Self::Unsplit => "unsplit",
+        }
+    }
+
+    /// The folder for this profile's intermediate files and its output.
+    pub fn work(self) -> PathBuf {
+        paths::page_work().join(if self == Self::Starter { "starter" } else { self.cargo_profile() })
+    }
+
+    fn output(self) -> PathBuf {
+        self.work().join("output")
+    }
+
+    fn stamp_file(self) -> PathBuf {
+        self.work().join("stamp")
+    }
+}
+
+/// Builds the page unless it is up to date, and installs it in dist/.
 pub fn page(profile: BuildProfile) -> Result<(), String> {
-    let started = Instant::now();
-    let inputs = inputs_of(profile)?;
-    if is_made_of(&inputs) {
-        println!("build: dist/ is up to date");
+    let output = page_in_target(profile)?;
+    let _lock = files::lock(&paths::page_work().join("dist.lock"))?;
+    if content_hash(&output)? == content_hash(&paths::dist())? {
+        eprintln!("build: dist/ is up to date");
         return Ok(());
     }
-    swap(&bundle::make(profile)?, &paths::dist())?;
-    let new = dist_stamp(&inputs).ok_or("dist/ was built but cannot be read")?;
-    files::write(&stamp(), new.as_bytes())?;
-    println!("build: done after {:.1} s", started.elapsed().as_secs_f64());
-    Ok(())
+    let copy = paths::page_work().join("dist");
+    files::remove_dir(&copy)?;
+    files::copy_tree(&output, &copy)?;
+    swap(&copy, &paths::dist())
 }
 
-/// Whether dist/ is what a build would make.
+/// Builds the page unless it is up to date, and returns its folder. It leaves dist/ alone.
+pub fn page_in_target(profile: BuildProfile) -> Result<PathBuf, String> {
+    // Builds with the same cargo profile write the same wasm file.
+    let _lock = files::lock(&paths::page_work().join(profile.cargo_profile()).with_extension("lock"))?;
+    if !is_current(profile)? {
+        let (started, inputs) = (Instant::now(), inputs_hash()?);
+        swap(&bundle::make(profile)?, &profile.output())?;
+        files::write(&profile.stamp_file(), stamp(profile, &inputs)?.as_bytes())?;
+        println!("build: done after {:.1} s", started.elapsed().as_secs_f64());
+    }
+    Ok(profile.output())
+}
+
+/// Whether this profile has been built from the current sources.
 pub fn is_current(profile: BuildProfile) -> Result<bool, String> {
-    Ok(is_made_of(&inputs_of(profile)?))
+    let Ok(recorded) = fs::read_to_string(profile.stamp_file()) else { return Ok(false) };
+    Ok(recorded == stamp(profile, &inputs_hash()?)?)
 }
 
-/// Does what a build does first and needs no tools for.
-pub fn prepare(profile: BuildProfile) -> Result<(), String> {
-    if is_current(profile)? { Ok(()) } else { bundle::compile(profile).map(drop) }
-}
-
-/// What a build is made of, as text.
-fn inputs_of(profile: BuildProfile) -> Result<String, String> {
-    let inputs = inputs_hash()?;
-    Ok(match profile {
-        BuildProfile::Publish => inputs,
-        BuildProfile::Draft => format!("draft-{inputs}"),
-        BuildProfile::Unsplit => format!("unsplit-{inputs}"),
-    })
-}
-
-fn is_made_of(inputs: &str) -> bool {
-    fs::read_to_string(stamp()).is_ok_and(|old| Some(old) == dist_stamp(inputs))
-}
-
-/// Identifies the build in dist/.
-pub fn dist_id() -> Option<String> {
-    fs::read_to_string(stamp()).ok()
-}
-
-/// What dist/ was made of.
-fn stamp() -> PathBuf {
-    paths::page_work().join("stamp")
+/// The published page if it is up to date, a draft if an earlier one makes that quick, and otherwise the starter page.
+pub fn quickest_profile() -> Result<BuildProfile, String> {
+    if is_current(BuildProfile::Publish)? {
+        return Ok(BuildProfile::Publish);
+    }
+    Ok(if BuildProfile::Draft.stamp_file().is_file() { BuildProfile::Draft } else { BuildProfile::Starter })
 }
 
 pub fn inputs_hash() -> Result<String, String> {
+    inputs_hash_in(&paths::root())
+}
+
+fn inputs_hash_in(root: &Path) -> Result<String, String> {
+    let is_markdown = |path: &Path| path.extension().is_some_and(|extension| extension == "md");
     let mut hash = Fnv::new();
     for input in INPUTS {
-        hash = hash.field(input.as_bytes()).tree(&paths::root().join(input))?;
+        hash = hash.field(input.as_bytes()).tree_except(&root.join(input), is_markdown)?;
     }
-    for setting in SETTINGS {
+    for setting in SETTINGS.into_iter().chain(["CARGO_PROFILE_DRAFT_STRIP"]) {
         hash = hash.field(std::env::var(setting).unwrap_or_default().as_bytes());
     }
     Ok(hash.hex())
 }
 
-/// Ties the inputs to what lies in dist/, so that a dist/ that somebody changed or removed is built again.
-fn dist_stamp(inputs: &str) -> Option<String> {
-    if !paths::dist().join("index.html").is_file() {
-        return None;
-    }
-    let dist = Fnv::new().tree(&paths::dist()).ok()?;
-    Some(format!("{inputs} {}", dist.hex()))
+fn content_hash(folder: &Path) -> Result<String, String> {
+    Ok(Fnv::new().tree(folder)?.hex())
 }
 
-/// Puts a finished directory where dist/ is. Two renames, so that a half-written dist/ is never seen; where dist/ is a
-/// link or on another disk, a copy.
-fn swap(fresh: &Path, dist: &Path) -> Result<(), String> {
-    let old = paths::page_work().join("old");
+/// A stamp covers the output too, so that a damaged one is built again.
+fn stamp(profile: BuildProfile, inputs: &str) -> Result<String, String> {
+    Ok(format!("{inputs} {}", content_hash(&profile.output())?))
+}
+
+/// Replaces a folder by renaming, so that nobody sees it half-written. Across file systems, it copies.
+fn swap(fresh: &Path, destination: &Path) -> Result<(), String> {
+    let old = fresh.with_extension("old");
     files::remove_dir(&old)?;
-    let gone = !dist.exists() || fs::rename(dist, &old).is_ok();
-    if gone && fs::rename(fresh, dist).is_ok() {
+    let gone = !destination.exists() || fs::rename(destination, &old).is_ok();
+    if gone && fs::rename(fresh, destination).is_ok() {
         return files::remove_dir(&old);
     }
-    files::remove_dir(dist)?;
-    files::copy_tree(fresh, dist)
+    files::remove_dir(destination)?;
+    files::copy_tree(fresh, destination)
 }
 
-/// Prints what the files of a published page weigh, and fails when one is heavier than it may be; node has the
-/// compressor, so that no dependency is needed.
-pub fn weigh() -> Result<(), String> {
-    let mut node = proc::command("node");
-    node.arg("e2e/sizes.mjs");
-    proc::show(node, "keeping to the budgets")
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_source_is_an_input_and_a_readme_is_not() {
+        let root = paths::target().join("tmp/inputs");
+        files::remove_dir(&root).unwrap();
+        let hash_after = |file: &str, text: &str| {
+            files::write(&root.join("crates/lab").join(file), text.as_bytes()).unwrap();
+            inputs_hash_in(&root).unwrap()
+        };
+        let first = hash_after("lib.rs", "one");
+        assert_eq!(hash_after("README.md", "new"), first);
+        assert_ne!(hash_after("lib.rs", "two"), first);
+    }
 }

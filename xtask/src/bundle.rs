@@ -10,7 +10,8 @@ use std::thread;
 
 use crate::build::BuildProfile;
 use crate::hash::Fnv;
-use crate::{files, paths, proc, sandbox, setup, stopwatch, symbols, systems, trim};
+use crate::setup::{self, binder};
+use crate::{files, paths, proc, sandbox, stopwatch, symbols, systems};
 
 /// What shrinks wasm.
 const SHRINKER: &str = "xtask/src/shrink.mjs";
@@ -38,29 +39,30 @@ pub fn share_native_build() {
 
 /// Makes the page's files in a fresh folder, and says where that is.
 pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
+    // Fail at once on a tool that we cannot install. The others are installed while cargo compiles.
+    setup::check_node()?;
+    let binder = proc::in_background(move || Binder::install(profile));
+    let interpreter = proc::in_background(sandbox::build);
+    setup::wasm_target()?;
     let wasm = compile(profile)?;
-    let bound = paths::page_work().join("bound");
-    stopwatch::time("splitting and binding", || bind(&wasm, &bound, profile))?;
+    let (binder, bound) = (binder()?, profile.work().join("bound"));
+    stopwatch::time("splitting and binding", || binder.bind(&wasm, &bound, profile))?;
     if profile == BuildProfile::Publish {
         check(&bound)?;
-        let (glue, main) = (bound.join("netsplit.js"), bound.join("netsplit_bg.wasm"));
-        let (smaller_glue, smaller_main) = trim::trim(&files::read_text(&glue)?, &files::read(&main)?)?;
-        files::write(&glue, smaller_glue.as_bytes())?;
-        files::write(&main, &smaller_main)?;
     }
-    let fresh = paths::page_work().join("dist");
+    let interpreter = files::read(&interpreter()?)?;
+    let fresh = profile.work().join("fresh");
     files::remove_dir(&fresh)?;
     let mut page = Page { fresh, named: Vec::new(), profile };
     let code = page.code(&bound, profile)?;
-    let interpreter = files::read(&sandbox::build()?)?;
     page.named("sandbox", "wasm", &interpreter)?;
-    // The command line looks for it under its plain name.
+    // The command line and drafts look for it under its plain name.
     files::write(&page.fresh.join(sandbox::FILE_NAME), &interpreter)?;
     let first = match profile {
         BuildProfile::Publish => Some(stopwatch::time("pictures", || page.first())?),
         // The pictures alone, as posters of embeds.
         BuildProfile::Unsplit => page.first().map(|_| None)?,
-        BuildProfile::Draft => None,
+        BuildProfile::Draft | BuildProfile::Starter => None,
     };
     page.html(&code, first.as_deref())?;
     let mut embed = proc::command("node");
@@ -74,21 +76,20 @@ pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
         proc::show(notices, "collecting the crates' license notices")?;
         // Last, because the service worker knows the page's files by their content.
         let mut node = proc::command("node");
-        node.arg("xtask/src/site.mjs").arg(&page.fresh).arg(paths::page_work().join("pictures/labs.json"));
+        node.arg("xtask/src/site.mjs").arg(&page.fresh).arg(profile.work().join("pictures/labs.json"));
         stopwatch::time("static pages", || proc::show(node, "writing the labs' pages and the service worker"))?;
     }
     Ok(page.fresh)
 }
 
-/// Compiles the page, and says where the result is. Needs no tools.
-pub fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
-    let cargo_profile = match profile {
-        BuildProfile::Publish => "page",
-        BuildProfile::Draft => "draft",
-        BuildProfile::Unsplit => "unsplit",
-    };
+/// Compiles the page, and returns the path of its wasm.
+fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
+    let cargo_profile = profile.cargo_profile();
     let mut cargo = proc::cargo(&["build", "--locked", "--package", "netsplit-app", "--target", TARGET]);
     cargo.args(["--profile", cargo_profile]);
+    if profile == BuildProfile::Starter {
+        cargo.arg("--no-default-features");
+    }
     // Leptos then builds views from boxed parts instead of one type for each: a tenth less of wasm, and it compiles faster.
     let mut flags = vec!["--cfg".to_owned(), "erase_components".to_owned()];
     if profile == BuildProfile::Publish {
@@ -104,8 +105,8 @@ pub fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
         for (place, name) in [(paths::root(), "netsplit"), (cargo_home()?, "cargo")] {
             flags.push(format!("--remap-path-prefix={}={name}", place.display()));
         }
+        cargo.env("NETSPLIT_SANDBOX_FILE", hashed_name("sandbox", "wasm", &files::read(&sandbox::build()?)?));
     }
-    cargo.env("NETSPLIT_SANDBOX_FILE", hashed_name("sandbox", "wasm", &files::read(&sandbox::build()?)?));
     cargo.env_remove("RUSTFLAGS").env("CARGO_ENCODED_RUSTFLAGS", flags.join("\u{1f}"));
     if !stopwatch::time("compiling", || proc::compile(cargo, "compiling the page", |line| println!("{line}")))?.ok {
         return Err("compiling the page failed".into());
@@ -123,33 +124,46 @@ fn cargo_home() -> Result<PathBuf, String> {
     set.or_else(usual).ok_or("there is no home directory, and CARGO_HOME is not set".into())
 }
 
-fn bind(wasm: &Path, out: &Path, profile: BuildProfile) -> Result<(), String> {
-    files::remove_dir(out)?;
-    fs::create_dir_all(out).map_err(|error| format!("{} cannot be written: {error}", out.display()))?;
-    // Only a draft asks for wasm-bindgen, because asking may fetch it.
-    let plain = if profile == BuildProfile::Draft { setup::wasm_bindgen() } else { None };
-    let binder = match plain {
-        Some(program) => {
-            let mut binder = proc::command(program);
-            binder
-                .arg(wasm)
-                .args(["--target", "web", "--no-typescript", "--out-name", "netsplit", "--out-dir"])
-                .arg(out);
-            binder
+/// The program that generates the page's JavaScript bindings.
+enum Binder {
+    WasmBindgen(&'static Path),
+    Splitter(PathBuf),
+}
+
+impl Binder {
+    fn install(profile: BuildProfile) -> Result<Self, String> {
+        if matches!(profile, BuildProfile::Draft | BuildProfile::Starter)
+            && let Some(program) = binder::wasm_bindgen()
+        {
+            return Ok(Self::WasmBindgen(program));
         }
-        None => {
-            let mut binder = proc::command(setup::splitter()?);
-            binder.arg(wasm).arg(out).arg("netsplit").args((profile == BuildProfile::Publish).then_some(LOADER));
-            binder
-        }
-    };
-    proc::show(binder, "binding the page")
+        binder::splitter().map(Self::Splitter)
+    }
+
+    fn bind(&self, wasm: &Path, out: &Path, profile: BuildProfile) -> Result<(), String> {
+        files::remove_dir(out)?;
+        fs::create_dir_all(out).map_err(|error| format!("{} cannot be written: {error}", out.display()))?;
+        let command = match self {
+            Self::WasmBindgen(program) => {
+                let mut command = proc::command(program);
+                command.args(["--target", "web", "--no-typescript", "--out-name", "netsplit", "--out-dir"]);
+                command.arg(out).arg(wasm);
+                command
+            }
+            Self::Splitter(program) => {
+                let mut command = proc::command(program);
+                command.arg(wasm).arg(out).arg("netsplit").args((profile == BuildProfile::Publish).then_some(LOADER));
+                command
+            }
+        };
+        proc::show(command, "binding the page")
+    }
 }
 
 /// Refuses a page whose files hold what they should not: a lab's code anywhere but in its family's chunks, or a place on
 /// this machine.
 fn check(bound: &Path) -> Result<(), String> {
-    let mut families: Vec<String> = systems::all()?.iter().map(|system| files::name(system.family())).collect();
+    let mut families: Vec<String> = systems::all()?.iter().map(systems::System::family_name).collect();
     families.dedup();
     let mut wrong = Vec::new();
     for file in files::below(bound)? {
@@ -234,7 +248,7 @@ impl Page {
                 }
                 Some(name)
             }
-            BuildProfile::Draft | BuildProfile::Unsplit => None,
+            BuildProfile::Draft | BuildProfile::Starter | BuildProfile::Unsplit => None,
         };
         let addons = stopwatch::time("add-ons and sources", || self.addons())?;
         Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons })
@@ -242,7 +256,7 @@ impl Page {
 
     /// Bundles the add-ons, and says what their files are called.
     fn addons(&mut self) -> Result<String, String> {
-        let bundled = paths::page_work().join("addons");
+        let bundled = self.profile.work().join("addons");
         files::remove_dir(&bundled)?;
         let mut node = proc::command("node");
         node.arg("xtask/src/addons.mjs").arg(&bundled);
@@ -259,7 +273,7 @@ impl Page {
 
     /// Writes each lab's indexed source, and lists those files in the add-on that shows them.
     fn sources(&mut self, addon: &Path) -> Result<(), String> {
-        let indexed = paths::page_work().join("sources");
+        let indexed = self.profile.work().join("sources");
         files::remove_dir(&indexed)?;
         let mut node = proc::command("node");
         node.arg("xtask/src/sources.mjs").arg(&indexed);
@@ -292,11 +306,11 @@ impl Page {
     /// Makes what is shown before the code is there: the labs' pictures, and the script that knows them. All labs are
     /// compiled for this machine to draw them, so a draft does without.
     fn first(&mut self) -> Result<String, String> {
-        let drawn = paths::page_work().join("pictures");
+        let drawn = self.profile.work().join("pictures");
         files::remove_dir(&drawn)?;
         // Where the native tests have been built, the labs are compiled already. Otherwise unoptimized code is ready much sooner.
         let has_native_build = SHARES_NATIVE_BUILD.load(Ordering::Relaxed) || paths::cli("debug").is_file();
-        let cargo_profile = if has_native_build { "dev" } else { "draft" };
+        let cargo_profile = if has_native_build { "dev" } else { "pictures" };
         let mut cargo = proc::cargo(&["run", "--locked", "--package", "netsplit-catalog", "--example", "pictures"]);
         cargo.args(["--profile", cargo_profile, "--"]).arg(&drawn);
         if !proc::compile(cargo, "drawing the labs' pictures", |line| println!("{line}"))?.ok {
@@ -354,7 +368,14 @@ impl Page {
                 }
                 // The add-ons as they are written, for Trunk.
                 Some("copy-dir") => {}
-                Some("rust") => lines.extend(start(code)),
+                Some("rust") => {
+                    lines.extend(start(code));
+                    if self.profile == BuildProfile::Starter {
+                        let name =
+                            self.named("starter", "js", &files::read(&paths::root().join("assets/starter.js"))?)?;
+                        lines.push(format!("    <script type=\"module\" src=\"./{name}\"></script>"));
+                    }
+                }
                 Some(other) => return Err(format!("index.html: nobody knows what rel=\"{other}\" is")),
             }
         }
@@ -506,7 +527,7 @@ fn shrink(folder: &Path) -> Result<(), String> {
         if file.extension().is_some_and(|ending| ending == "wasm") {
             let content = files::read(&file)?;
             let key = Fnv::new().field(&content).field(&recipe).hex();
-            all.push((content.len(), file, paths::page_work().join(format!("opt-{key}.wasm"))));
+            all.push((content.len(), file, BuildProfile::Publish.work().join(format!("opt-{key}.wasm"))));
         }
     }
     let mut missing: Vec<_> = all.iter().filter(|(_, _, kept)| !kept.is_file()).collect();
@@ -538,7 +559,7 @@ fn shrink(folder: &Path) -> Result<(), String> {
 
 /// Results for earlier contents are of no use any more.
 fn forget_others(used: &[PathBuf]) -> Result<(), String> {
-    for old in files::below(&paths::page_work())? {
+    for old in files::below(&BuildProfile::Publish.work())? {
         if files::name(&old).starts_with("opt-") && !used.contains(&old) {
             fs::remove_file(&old).map_err(|error| format!("{} cannot be removed: {error}", old.display()))?;
         }

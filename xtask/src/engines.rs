@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::{build, files, paths, proc, setup};
+use crate::{build, files, paths, proc};
 
 const LIST: &str = "xtask/engines.txt";
 
@@ -15,7 +15,6 @@ pub fn command() -> Result<(), String> {
         let page = page_of(&paths::root(), commit, &paths::cache()?.join("engines"));
         node.arg(engine.to_string()).arg(page.map_err(|problem| format!("engine {engine}: {problem}"))?);
     }
-    setup::Tools::start(setup::Needs::BUILD)?.wait()?;
     build::page(build::BuildProfile::Publish)?;
     proc::show(node, "publishing the earlier engines")
 }

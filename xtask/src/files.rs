@@ -38,6 +38,16 @@ pub fn write(path: &Path, content: &[u8]) -> Result<(), String> {
     fs::write(path, content).map_err(cannot)
 }
 
+/// Waits for an exclusive lock among all processes, and holds it until the result is dropped.
+pub fn lock(path: &Path) -> Result<fs::File, String> {
+    let acquire = || {
+        fs::create_dir_all(path.parent().unwrap_or(path))?;
+        let file = fs::File::options().create(true).truncate(false).write(true).open(path)?;
+        file.lock().map(|()| file)
+    };
+    acquire().map_err(|error| format!("{} cannot be locked: {error}", path.display()))
+}
+
 pub fn remove_dir(path: &Path) -> Result<(), String> {
     match fs::remove_dir_all(path) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => {

@@ -18,16 +18,22 @@ impl Fnv {
     }
 
     /// Adds a file's or a directory's content with its names, in sorted order; what does not exist counts as empty.
-    pub fn tree(mut self, path: &Path) -> Result<Self, String> {
+    pub fn tree(self, path: &Path) -> Result<Self, String> {
+        self.tree_except(path, |_| false)
+    }
+
+    /// Like [`Self::tree`], without the entries that `skip` matches.
+    pub fn tree_except(mut self, path: &Path, skip: fn(&Path) -> bool) -> Result<Self, String> {
         let cannot = |error| format!("{} cannot be read: {error}", path.display());
         if path.is_dir() {
             let mut names = Vec::new();
             for entry in fs::read_dir(path).map_err(cannot)? {
                 names.push(entry.map_err(cannot)?.path());
             }
+            names.retain(|name| !skip(name));
             names.sort();
             for name in names {
-                self = self.field(name.file_name().unwrap_or_default().as_encoded_bytes()).tree(&name)?;
+                self = self.field(name.file_name().unwrap_or_default().as_encoded_bytes()).tree_except(&name, skip)?;
             }
             return Ok(self);
         }

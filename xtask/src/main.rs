@@ -9,14 +9,15 @@ mod build;
 mod bundle;
 mod engines;
 mod files;
+mod git;
 mod hash;
 mod lab;
 mod pack;
 mod parity;
-mod patch;
 mod paths;
 mod proc;
 mod recipes;
+mod run;
 mod sandbox;
 mod serve;
 mod setup;
@@ -27,7 +28,6 @@ mod sweep;
 mod symbols;
 mod systems;
 mod test;
-mod trim;
 
 use std::process::ExitCode;
 
@@ -36,18 +36,18 @@ cargo xtask COMMAND
 
   run [--port N] [--watch]   set up, build, and serve the page; --watch rebuilds when a source changes
   test [SUITE] [--install-system-packages]
-                             lints, native tests and the core browser journeys; the flag allows apt-get
-       --published           the same on the published page instead of a draft, which saves a build if `full` follows
-       full                  everything that plain `test` leaves out: long sweeps, the published page, all journeys, other browsers, recipes
-       fast                  formatting, lints and native tests, in under two minutes once warm
-       sim                   the tests of the simulator and the labs, with their seed sweeps
-       page                  the page in a real browser
-       unsplit               the same journeys, and parity, on a page without chunks; only when asked for
-       trunk                 the smoke journeys on a page that Trunk builds; a part of `full` where Trunk is on the PATH
-       recipes               the GNU parallel and Dask commands of docs/SWEEPS.md
-       template              a lab generated from the template
-       lab ID                what one lab needs after a change: its own tests, and its part of the common ones
-  build [--draft]            build the page into dist/ and hold its sizes to the budgets; --draft is for looking at it while at work
+                             the shared crates' tests, every lab's recorded runs and tours, and the core browser journeys;
+                             the flag allows apt-get
+       --published           the same on the published page instead of a draft, which saves a build if `ci` or `full` follows
+       ci [--list]           lints, the published page, and the slow suites of the labs and features that changed or are due
+       full [--list]         all parts that plain `test` leaves out; resumes after the parts that passed on these sources
+       full PART…            only these parts: lints, published, or any feature, family or lab; `full` may be omitted
+       lab ID [--update]     one lab's own tests, and its share of the common ones with fewer seeds
+       fast                  rustfmt, clippy and the short native tests; needs no browser
+       sim                   all native tests of the simulator and the labs
+       page                  all journeys in Chromium, and parity
+       unsplit               the same on a page without chunks
+  build [--draft]            build the page into dist/; a draft builds quickly and runs slowly
   bundle [LAB…] [-o FILE]    write netsplit.html, one file that opens from disk: all labs or these, and any .toml files named
   pack [-o FILE]             build the page if needed, and write the npm package netsplit-VERSION.tgz
   sandbox                    build target/sandbox.wasm, the interpreter that the command line needs for scripts
@@ -64,6 +64,7 @@ cargo xtask COMMAND
   help                       this text
 
 Environment:
+  NETSPLIT_BASE       the revision that `test ci` compares with (default: the last commit that passed on this machine)
   NETSPLIT_CACHE      where tools are kept (default: the user's cache directory, in netsplit/)
   NETSPLIT_CHROMIUM   the Chromium to use (default: searched for, then installed where possible)
   NETSPLIT_PORCUPINE  a checkout of porcupine, for `bench` (default: Go downloads it)
@@ -97,29 +98,17 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
     let done = match command {
         "test" => return test::command(rest),
         "sweep" => return sweep::command(rest),
-        "run" => run(rest),
-        "build" => {
-            let profile = match rest {
-                [one] if one == "--draft" => build::BuildProfile::Draft,
-                _ => {
-                    takes_nothing(command, rest)?;
-                    build::BuildProfile::Publish
-                }
-            };
-            let needs = if profile == build::BuildProfile::Draft { setup::Needs::draft() } else { setup::Needs::BUILD };
-            setup::Tools::start(needs)?.wait()?;
-            build::page(profile)
-                .and_then(|()| if profile == build::BuildProfile::Publish { build::weigh() } else { Ok(()) })
-        }
+        "run" => run::run(rest),
+        "build" => match rest {
+            [flag] if flag == "--draft" => build::page(build::BuildProfile::Draft),
+            _ => takes_nothing(command, rest).and_then(|()| build::page(build::BuildProfile::Publish)),
+        },
         "bench" => bench::command(rest),
         "bundle" => single::command(rest),
         "pack" => pack::command(rest),
         "sandbox" => takes_nothing(command, rest).and_then(|()| sandbox::build().map(drop)),
         "engines" => takes_nothing(command, rest).and_then(|()| engines::command()),
-        "serve" => {
-            let options = ServeOptions::parse(command, rest, false)?;
-            serve::Server::bind(&paths::dist(), options.port)?.announce().forever()
-        }
+        "serve" => run::serve(rest),
         "parity" => {
             takes_nothing(command, rest)?;
             parity::command()
@@ -143,78 +132,6 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
         other => Err(format!("there is no command `{other}`; `cargo xtask help` lists them")),
     };
     done.map(|()| true)
-}
-
-/// Sets up, builds, serves; with `--watch`, builds again whenever a source changed. Where the page as it is published is not
-/// there yet, a draft is served first, because it is there minutes sooner.
-fn run(args: &[String]) -> Result<(), String> {
-    let options = ServeOptions::parse("run", args, true)?;
-    let published = build::is_current(build::BuildProfile::Publish)?;
-    let tools = setup::Tools::start(if published { setup::Needs::BUILD } else { setup::Needs::draft() })?;
-    let profile = if published { build::BuildProfile::Publish } else { build::BuildProfile::Draft };
-    if !published {
-        // The tools compile at the same time, and are not needed before this is done.
-        build::prepare(profile)?;
-    }
-    tools.wait()?;
-    build::page(profile)?;
-    let serving = serve::Server::bind(&paths::dist(), options.port)?.announce().in_background();
-    if !options.watch {
-        if !published {
-            publish_behind();
-        }
-        return serving.join().unwrap_or_else(|_| Err("the server ended unexpectedly".into()));
-    }
-    println!("watching the sources; reload the page after a build");
-    let mut seen = build::inputs_hash()?;
-    loop {
-        std::thread::sleep(std::time::Duration::from_secs(1));
-        let now = build::inputs_hash()?;
-        if now == seen {
-            continue;
-        }
-        seen = now;
-        // A mistake in a half-written source must not end the watch.
-        if let Err(message) = build::page(build::BuildProfile::Draft) {
-            eprintln!("xtask: {message}");
-        }
-    }
-}
-
-/// Puts the page as it is published in the place of a draft that is being served. The draft stays where that fails.
-fn publish_behind() {
-    println!("this is a draft, large and slow; the page as it is published takes some minutes more");
-    let tools = setup::Tools::start(setup::Needs::BUILD).and_then(setup::Tools::wait);
-    match tools.and_then(|()| build::page(build::BuildProfile::Publish)) {
-        Ok(()) => println!("the page as it is published is there now: reload to see it"),
-        Err(message) => eprintln!("xtask: {message}; the draft stays"),
-    }
-}
-
-struct ServeOptions {
-    port: Option<u16>,
-    watch: bool,
-}
-
-impl ServeOptions {
-    fn parse(command: &str, args: &[String], watchable: bool) -> Result<Self, String> {
-        let mut options = Self { port: None, watch: false };
-        let mut args = args.iter();
-        while let Some(arg) = args.next() {
-            match arg.as_str() {
-                "--port" => {
-                    let value = args.next().ok_or("--port needs a number")?;
-                    let port = value.parse().ok().filter(|port| *port > 0);
-                    options.port = Some(port.ok_or(format!("--port: `{value}` is not a port (1 to 65535)"))?);
-                }
-                "--watch" if watchable => options.watch = true,
-                other => {
-                    return Err(format!("`{command}` does not know `{other}`; `cargo xtask help` lists what it knows"));
-                }
-            }
-        }
-        Ok(options)
-    }
 }
 
 fn takes_nothing(command: &str, args: &[String]) -> Result<(), String> {

@@ -2,13 +2,12 @@
 
 use std::path::{self, PathBuf};
 
-use crate::{build, paths, proc, setup};
+use crate::{build, paths, proc};
 
 const DEFAULT_FILE: &str = concat!("netsplit-", env!("CARGO_PKG_VERSION"), ".tgz");
 
 pub fn command(args: &[String]) -> Result<(), String> {
     let out = output_file(args)?;
-    setup::Tools::start(setup::Needs::BUILD)?.wait()?;
     build::page(build::BuildProfile::Publish)?;
     let mut node = proc::command("node");
     node.arg("xtask/src/pack.mjs").arg(paths::dist()).arg(out);

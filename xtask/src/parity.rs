@@ -3,10 +3,9 @@
 
 use std::process::Command;
 
-use crate::{browser, build, proc, setup};
+use crate::{browser, build, proc};
 
 pub fn command() -> Result<(), String> {
-    setup::Tools::start(setup::Needs::PAGE)?.wait()?;
     build::page(build::BuildProfile::Publish)?;
     proc::show(native(), "building the command line tool")?;
     proc::show(compare()?, "parity")

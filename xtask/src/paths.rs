@@ -33,7 +33,7 @@ pub fn splitter() -> PathBuf {
 
 /// Intermediate results of the page's build.
 pub fn page_work() -> PathBuf {
-    target().join("page")
+    target().join("bundle")
 }
 
 /// The native command line tool, as a profile builds it.

@@ -38,11 +38,11 @@ pub fn cargo(args: &[&str]) -> Command {
     cargo
 }
 
-/// Wraps a command in `nice`, so that our other children get the CPU first. Without `nice` it is unchanged.
-pub fn at_low_priority(command: Command) -> Command {
+/// Lowers a command's CPU priority by 1 to 19 steps. Where there is no `nice`, it is unchanged.
+pub fn with_niceness(command: Command, steps: u8) -> Command {
     let Some(nice) = crate::setup::on_path(&["nice"]).filter(|_| cfg!(unix)) else { return command };
     let mut wrapped = self::command(nice);
-    wrapped.args(["-n", "10"]).arg(command.get_program()).args(command.get_args());
+    wrapped.args(["-n", &steps.to_string()]).arg(command.get_program()).args(command.get_args());
     if let Some(folder) = command.get_current_dir() {
         wrapped.current_dir(folder);
     }
@@ -170,6 +170,36 @@ pub fn stream_with_silence(
     Ok(Finished { ok: status.success(), text })
 }
 
+/// A child that runs in the background until its standard input closes, which happens when xtask exits.
+pub struct Service {
+    child: Arc<Mutex<Child>>,
+    name: &'static str,
+}
+
+impl Service {
+    /// Starts the child, and returns it with its first line of output.
+    pub fn start(mut command: Command, name: &'static str) -> Result<(Self, String), String> {
+        command.stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut child = command.spawn().map_err(|error| cannot_start(&command, name, &error))?;
+        let (sender, lines) = mpsc::channel();
+        forward(child.stdout.take(), sender);
+        let service = Self { child: register(child), name };
+        let line = lines.recv().map_err(|_| format!("{name} did not start"))?;
+        Ok((service, line))
+    }
+
+    /// Blocks until the child exits, which is always an error.
+    pub fn wait(self) -> Result<(), String> {
+        Err(format!("{} stopped ({})", self.name, wait(&self.child, self.name)?))
+    }
+}
+
+/// Starts a task on another thread, and returns a function that waits for its result.
+pub fn in_background<T: Send + 'static>(task: impl FnOnce() -> T + Send + 'static) -> impl FnOnce() -> T {
+    let running = thread::spawn(task);
+    || running.join().unwrap_or_else(|cause| std::panic::resume_unwind(cause))
+}
+
 /// Ends the children that still run; called once, before we exit.
 pub fn end_all() {
     for child in lock(&RUNNING).drain(..) {
@@ -238,7 +268,7 @@ mod tests {
         let mut shell = command("sh");
         shell.args(["-c", "echo $(($(nice) >= 10)) $1 $ADDED ${HOME-removed} ${PWD##*/}", "sh", "argument"]);
         shell.env("ADDED", "added").env_remove("HOME").current_dir(crate::paths::root().join("xtask"));
-        assert_eq!(quiet(at_low_priority(shell)).as_deref(), Some("1 argument added removed xtask"));
+        assert_eq!(quiet(with_niceness(shell, 10)).as_deref(), Some("1 argument added removed xtask"));
     }
 
     #[test]

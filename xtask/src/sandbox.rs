@@ -17,14 +17,14 @@ pub fn build() -> Result<PathBuf, String> {
 }
 
 fn build_if_stale() -> Result<PathBuf, String> {
+    setup::node_packages()?;
+    let _lock = files::lock(&paths::target().join("sandbox.lock"))?;
     let (module, stamp) = (paths::target().join(FILE_NAME), paths::target().join("sandbox.stamp"));
     let inputs = Fnv::new()
         .tree(&paths::root().join("xtask/src/sandbox"))?
         .tree(&paths::root().join("package-lock.json"))?
         .hex();
     if !module.is_file() || files::read_text(&stamp).ok() != Some(inputs.clone()) {
-        setup::node_packages()?;
-        // This also creates the folder.
         files::write(&stamp, b"")?;
         let mut node = proc::command("node");
         node.arg("xtask/src/sandbox/build.mjs").arg(&module);

@@ -3,11 +3,10 @@
 
 use std::path::{self, Path, PathBuf};
 
-use crate::{build, paths, proc, setup, systems};
+use crate::{build, paths, proc, systems};
 
 pub fn command(args: &[String]) -> Result<(), String> {
     let (out, contents) = parse(args)?;
-    setup::Tools::start(setup::Needs::BUILD)?.wait()?;
     build::page(build::BuildProfile::Publish)?;
     let mut node = proc::command("node");
     node.arg("xtask/src/single.mjs").arg(paths::dist()).arg(out).args(contents);

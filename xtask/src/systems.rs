@@ -18,6 +18,10 @@ impl System {
         self.folder.ancestors().nth(2).expect("a system lies in the source of a family")
     }
 
+    pub fn family_name(&self) -> String {
+        files::name(self.family())
+    }
+
     /// The identifiers of its tours, and their files.
     pub fn tours(&self) -> Result<Vec<(String, PathBuf)>, String> {
         let folder = self.folder.join("tours");
@@ -27,6 +31,11 @@ impl System {
         tours.sort();
         Ok(tours)
     }
+}
+
+/// The labs' ids with commas between them, as tests read them from `NETSPLIT_LAB`.
+pub fn id_list(labs: &[System]) -> String {
+    labs.iter().map(|lab| lab.id.as_str()).collect::<Vec<_>>().join(",")
 }
 
 /// The folders of a repository's families.

@@ -22,6 +22,10 @@ pub fn command(args: &[String]) -> Result<(), String> {
     let wanted =
         |part: &&str| named.is_empty() || named.contains(part) || (*part == "engine" && named.contains(&"peers"));
     crate::sandbox::build()?;
+    if build::is_current(build::BuildProfile::Publish)? {
+        // dist/ may hold a draft.
+        build::page(build::BuildProfile::Publish)?;
+    }
     let mut table = Table::default();
     table.note(&machine());
     let mut result = Ok(());

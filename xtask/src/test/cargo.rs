@@ -1,8 +1,4 @@
 //! The `cargo test` commands of the native suites.
-//!
-//! A family's unit tests compile the whole family a second time, and in most families optimizing takes longer than the tests run.
-//! Cargo sets `opt-level` by package, not by target, so those tests get an invocation of their own that overrides it. Families
-//! do not depend on each other, so both invocations share all dependencies.
 
 use std::process::Command;
 
@@ -11,91 +7,55 @@ use crate::{proc, systems};
 /// All crates but the page's own, which needs its framework and is tested in a browser.
 pub const NATIVE: [&str; 3] = ["--workspace", "--exclude", "netsplit-app"];
 
-/// The families whose unit tests run exhaustive searches or long simulations. Optimizing a family takes about 25 s more, and
-/// makes its tests several times faster, so a family belongs here once its unoptimized tests take half a minute.
-const OPTIMIZED_FAMILIES: [&str; 4] = ["consensus", "replication", "traffic", "transactions"];
-
-/// The families whose unit tests are not optimized.
-fn unoptimized_families() -> Result<Vec<String>, String> {
-    let families = systems::families(&systems::home())?.into_iter();
-    Ok(families.filter(|family| !OPTIMIZED_FAMILIES.contains(&family.as_str())).collect())
-}
+/// Families that `Cargo.toml` leaves unoptimized, but whose unit tests run exhaustive searches or long simulations. Optimizing a
+/// family takes about 25 s more, so it belongs here once its unoptimized tests take half a minute.
+const OPTIMIZED_FOR_UNIT_TESTS: [&str; 3] = ["replication", "traffic", "transactions"];
 
 fn package(name: impl AsRef<str>) -> String {
     format!("netsplit-{}", name.as_ref())
-}
-
-/// The cargo option that compiles this crate without optimization.
-pub fn unoptimized(name: &str) -> String {
-    format!("--config=profile.dev.package.{}.opt-level=0", package(name))
 }
 
 fn test() -> Command {
     proc::cargo(&["test", "--locked", "--no-fail-fast"])
 }
 
-/// All native tests except those of [`families`] and [`family_docs`].
-pub fn workspace(args: &[&str]) -> Result<Command, String> {
+/// The tests of all native crates but the families.
+pub fn shared(args: &[&str]) -> Result<Command, String> {
     let mut cargo = test();
     cargo.args(NATIVE);
-    for family in unoptimized_families()? {
+    for family in systems::families(&systems::home())? {
         cargo.args(["--exclude", &package(family)]);
     }
     cargo.args(args);
     Ok(cargo)
 }
 
-/// The tests of these crates and of the families that [`families`] leaves out.
-pub fn crates(names: &[&str]) -> Command {
+/// The tests of these crates.
+pub fn crates(names: &[impl AsRef<str>], args: &[&str]) -> Command {
     let mut cargo = test();
-    for name in names.iter().chain(&OPTIMIZED_FAMILIES) {
+    for name in names {
         cargo.args(["--package", &package(name)]);
-    }
-    cargo
-}
-
-/// The unit tests of the families that are not optimized.
-pub fn families(args: &[&str]) -> Result<Command, String> {
-    Ok(unit_tests(&unoptimized_families()?, args))
-}
-
-/// The unit tests of one family, compiled as for the whole suite.
-pub fn family(name: &str, args: &[&str]) -> Command {
-    if !OPTIMIZED_FAMILIES.contains(&name) {
-        return unit_tests(&[name.to_owned()], args);
-    }
-    let mut cargo = test();
-    cargo.args(["--lib", "--package", &package(name)]).args(args);
-    cargo
-}
-
-fn unit_tests(families: &[String], args: &[&str]) -> Command {
-    let mut cargo = test();
-    cargo.arg("--lib");
-    for family in families {
-        cargo.args(["--package", &package(family), &unoptimized(family)]);
     }
     cargo.args(args);
     cargo
 }
 
-/// The doc tests of the families that [`workspace`] leaves out. They link the optimized library.
-pub fn family_docs() -> Result<Command, String> {
-    let mut cargo = test();
-    cargo.arg("--doc");
-    for family in unoptimized_families()? {
-        cargo.args(["--package", &package(family)]);
+/// The unit tests of these families.
+pub fn families(names: &[impl AsRef<str>], args: &[&str]) -> Command {
+    let mut cargo = crates(names, &["--lib"]);
+    for name in OPTIMIZED_FOR_UNIT_TESTS {
+        cargo.arg(format!("--config=profile.dev.package.{}.opt-level=1", package(name)));
     }
-    Ok(cargo)
+    cargo.args(args);
+    cargo
 }
 
-/// The commands that build the tests of [`family`] and [`catalog`]. With the same profile, one command compiles both side by side.
-/// `options` are for the catalog's.
-pub fn family_and_catalog_builds(name: &str, options: &[&str]) -> Vec<Command> {
-    if OPTIMIZED_FAMILIES.contains(&name) {
-        vec![catalog(&[options, &["--no-run", "--lib", "--package", &package(name)]].concat())]
+/// The commands that build the tests of [`families`] and [`catalog`]. With the same profile, one command compiles both side by side.
+pub fn family_and_catalog_builds(name: &str) -> Vec<Command> {
+    if OPTIMIZED_FOR_UNIT_TESTS.contains(&name) {
+        vec![families(&[name], &["--no-run"]), catalog(&["--no-run"])]
     } else {
-        vec![family(name, &["--no-run"]), catalog(&[options, &["--no-run"]].concat())]
+        vec![catalog(&["--no-run", "--lib", "--package", &package(name)])]
     }
 }
 

@@ -2,16 +2,18 @@
 
 use super::cargo::{self, NATIVE};
 use super::report::{Report, count_cargo};
-use crate::{parity, proc, recipes, systems};
+use crate::systems::{self, System};
+use crate::{parity, proc, recipes, sandbox};
 
 /// The crates whose tests run many steps, besides the families.
 const ENGINE: [&str; 5] = ["sim", "check", "testkit", "algorithms", "catalog"];
 
 /// The tests of the crate `catalog` that look at one lab, when they are told which.
-const OF_ONE_LAB: [&str; 10] = [
+const OF_ONE_LAB: [&str; 11] = [
     "systems::no_system_lacks_anything",
     "cases::every_",
     "fixtures::",
+    "layout::",
     "sweeps::correct_survives",
     "sweeps::each_bug",
     "search::every_",
@@ -21,17 +23,17 @@ const OF_ONE_LAB: [&str; 10] = [
     "parameters::each_live",
 ];
 
-/// Name filters for the tests that take longest. Plain `test` skips them, and `test full` runs exactly these.
-const LONG: &[&str] = &[
-    "sweeps::correct_survives_and",
-    "sweeps::correct_survives_with",
+/// Name filters for the catalog's slow per-lab tests. They run with each selected lab.
+const SLOW_PER_LAB: &[&str] =
+    &["sweeps::correct_survives", "sweeps::each_bug", "search::every_", "memory_levels_off_in_a_long_run"];
+
+/// Name filters for the other slow tests. They are the feature `engine`.
+const SLOW_ENGINE: &[&str] = &[
     "sweeps::a_hit_is_a_run",
-    "search::every_",
     "ten_clients_",
     "the_incremental_checker_agrees",
     "shards_add_up_to_one_run",
     "strip::the_strip_is_what_a_replay_shows",
-    "gossip::paper::",
 ];
 
 pub fn lints(report: &mut Report) {
@@ -40,28 +42,35 @@ pub fn lints(report: &mut Report) {
     report.step("lints", proc::cargo(&clippy));
 }
 
-pub fn build(report: &mut Report) -> bool {
-    report.act("native build", || proc::show(cargo::workspace(&["--no-run"])?, "compiling the tests"))
-        && report.act("family build", || proc::show(cargo::families(&["--no-run"])?, "compiling the families' tests"))
-}
-
-pub fn short_tests(report: &mut Report) {
-    let args: Vec<&str> = ["--"].into_iter().chain(LONG.iter().flat_map(|filter| ["--skip", filter])).collect();
-    report.suite("native tests", cargo::workspace(&args), count_cargo);
-    report.suite("family tests", cargo::families(&[]), count_cargo);
-}
-
-/// Runs at low priority, as does [`api_docs`], because the page builds at the same time.
-pub fn long_tests(report: &mut Report) {
-    let long = cargo::workspace(&[&["--tests", "--"], LONG].concat());
-    report.suite("long tests", long.map(proc::at_low_priority), count_cargo);
-}
-
 pub fn api_docs(report: &mut Report) {
     let mut doc = proc::cargo(&["doc", "--locked", "--no-deps", "-p", "netsplit-sim", "-p", "netsplit-check"]);
     doc.env("RUSTDOCFLAGS", "-D warnings");
-    report.step("docs", proc::at_low_priority(doc));
-    report.act("family docs", || proc::show(proc::at_low_priority(cargo::family_docs()?), "the families' doc tests"));
+    report.step("docs", doc);
+}
+
+pub fn build(report: &mut Report) -> bool {
+    report.act("native build", || proc::show(cargo::shared(&["--no-run"])?, "compiling the tests"))
+}
+
+pub fn short_tests(report: &mut Report) {
+    let skips = SLOW_PER_LAB.iter().chain(SLOW_ENGINE).flat_map(|filter| ["--skip", filter]);
+    let args: Vec<&str> = ["--"].into_iter().chain(skips).collect();
+    report.suite("native tests", cargo::shared(&args), count_cargo);
+}
+
+pub fn slow_engine_tests(report: &mut Report) {
+    report.suite("engine", cargo::shared(&[&["--tests", "--"], SLOW_ENGINE].concat()), count_cargo);
+}
+
+/// The sweeps, the guided search and the soak of these labs, and all tests of their families.
+pub fn slow_lab_tests(report: &mut Report, labs: &[System]) {
+    let mut families: Vec<String> = labs.iter().map(System::family_name).collect();
+    families.dedup();
+    report.suite("family tests", Ok(cargo::families(&families, &[])), count_cargo);
+    report.step("family docs", cargo::crates(&families, &["--doc"]));
+    let mut sweeps = cargo::catalog(&["--test", "soak", "--"]);
+    sweeps.args(SLOW_PER_LAB).env("NETSPLIT_LAB", systems::id_list(labs));
+    report.suite("lab sweeps", Ok(sweeps), count_cargo);
 }
 
 /// Builds the command line alone, for the suites that compare against it.
@@ -70,15 +79,23 @@ pub fn cli(report: &mut Report) -> bool {
 }
 
 pub fn sweep_recipes(report: &mut Report) {
+    if !cfg!(unix) {
+        return report.not_run("recipes", "they need a POSIX shell");
+    }
+    if !cli(report) {
+        return;
+    }
     for tool in &recipes::TOOLS {
         report.act(tool.name, || tool.test());
     }
 }
 
 /// The simulator, the families and what all labs have in common, without the commands.
-pub fn sim(report: &mut Report) {
-    report.suite("sim", Ok(cargo::crates(&ENGINE)), count_cargo);
-    report.suite("family tests", cargo::families(&[]), count_cargo);
+pub fn sim(report: &mut Report) -> Result<(), String> {
+    sandbox::build()?;
+    report.suite("sim", Ok(cargo::crates(&ENGINE, &[])), count_cargo);
+    report.suite("family tests", Ok(cargo::families(&systems::families(&systems::home())?, &[])), count_cargo);
+    Ok(())
 }
 
 /// What to do with a lab's recorded runs, scripts and README.
@@ -91,46 +108,39 @@ pub enum Expectations {
 
 /// One lab's own tests, those of its family's shared code, and its part of the tests of all labs, with fewer seeds.
 pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<(), String> {
-    lab_with(report, id, expectations, &[])
-}
-
-/// [`lab`], with more cargo options for the catalog's tests.
-fn lab_with(report: &mut Report, id: &str, expectations: Expectations, options: &[&str]) -> Result<(), String> {
-    let catalog = |args: &[&str]| cargo::catalog(&[options, args].concat());
     let all = systems::all()?;
     let system = all.iter().find(|system| system.id == id).ok_or_else(|| {
         let known = all.iter().map(|system| system.id.as_str()).collect::<Vec<_>>().join(", ");
         format!("there is no lab `{id}`; there are {known}")
     })?;
-    let family = system.family().file_name().unwrap_or_default().to_string_lossy();
-    let mut builds = cargo::family_and_catalog_builds(&family, options).into_iter();
+    let family = system.family_name();
+    sandbox::build()?;
+    let mut builds = cargo::family_and_catalog_builds(&family).into_iter();
     if !report.act("build", || builds.try_for_each(|build| proc::show(build, "compiling the tests"))) {
         return Ok(());
     }
-    let mut own = cargo::family(&family, &["--"]);
+    let mut own = cargo::families(&[&family], &["--"]);
     let others = all.iter().filter(|other| other.family() == system.family() && !id.ends_with(&other.id));
     for other in others {
         own.arg("--skip").arg(other.id.replace('-', "_") + "::");
     }
     if expectations == Expectations::Update {
-        let mut record = catalog(&["--", "fixtures::"]);
+        let mut record = cargo::catalog(&["--", "fixtures::"]);
         record.env("NETSPLIT_LAB", id).env("UPDATE_EXPECT", "1");
         report.suite("record", Ok(record), count_cargo);
         own.env("UPDATE_EXPECT", "1");
     }
     report.suite("family", Ok(own), count_cargo);
-    let mut tests = catalog(&["--"]);
-    tests.args(OF_ONE_LAB).env("NETSPLIT_LAB", id);
+    let mut tests = cargo::catalog(&["--"]);
+    tests.args(OF_ONE_LAB).env("NETSPLIT_LAB", id).env("NETSPLIT_FEWER_SEEDS", "1");
     report.suite("lab", Ok(tests), count_cargo);
     Ok(())
 }
 
 /// Generates a lab and tests it, as the first commands of docs/WRITING-A-LAB.md do.
-pub fn template(report: &mut Report) -> Result<(), String> {
-    // e2e/systems.mjs knows this id. The family is a small one, because it is compiled again.
+pub fn template(report: &mut Report) {
+    // The family is a small one, because it is compiled again.
     const ID: &str = "template-check";
-    // The catalog and its tests are compiled twice, to run one small lab.
-    let unoptimized = ["storage", "catalog"].map(cargo::unoptimized);
-    let options: Vec<&str> = unoptimized.iter().map(String::as_str).collect();
-    crate::lab::with_generated("storage", ID, || lab_with(report, ID, Expectations::Update, &options))
+    let result = crate::lab::with_generated("storage", ID, || lab(report, ID, Expectations::Update));
+    report.act("template", || result);
 }

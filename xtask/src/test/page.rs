@@ -1,17 +1,27 @@
 //! The suites for the page: JavaScript checks, journeys in Chromium, and smoke tests in Firefox and WebKit.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 use super::native;
 use super::report::{Report, count_plain, count_playwright};
 use crate::build::{self, BuildProfile};
 use crate::setup::{self, browsers, system};
+use crate::systems::{self, System};
 use crate::{browser, parity, paths, proc};
 
-/// The core journeys: the page starts, Raft elects a leader, and the timeline, links and checks work.
-const CORE: [&str; 3] = ["smoke.spec", "election.spec", "timeline.spec"];
+/// The core journeys: the page starts, Raft elects a leader, and the timeline, links and checks work. They use only the labs of
+/// the starter page.
+pub const CORE: [&str; 3] = ["smoke", "election", "timeline"];
+
+/// The specs of the part `published`: the released interface, and every lab's first screen with its size limit.
+pub const PUBLISHED: [&str; 2] = ["released", "weight"];
+
+/// The Playwright tag of per-lab tests; see `e2e/selection.mjs`.
+const PER_LAB: &str = "@lab";
+
+/// The Playwright configuration for the published page.
+const SPLIT: &str = "e2e/playwright.config.mjs";
 
 /// The Playwright configuration for a page that is one wasm file.
 const UNSPLIT: &str = "e2e/unsplit.config.mjs";
@@ -24,93 +34,92 @@ pub fn script_checks(report: &mut Report) {
     }
 }
 
-/// Installs the tools that the suites on the published page need besides Chromium. A missing browser is reported with its suite.
-pub fn install_test_tools() -> Result<(), String> {
-    browsers::firefox();
-    browsers::has_webkit();
-    setup::example_tools()
-}
-
 /// Lints the crates that have code for wasm alone; the native lints cover the others. Uses the published page's profile, so that
 /// the two share their macros and build scripts.
 pub fn wasm_lints(report: &mut Report) {
     let target = ["--profile", "page", "--target", "wasm32-unknown-unknown"];
     let packages = ["clippy", "--locked", "--no-deps", "-p", "netsplit-app", "-p", "netsplit-sandbox"];
     let clippy = [&packages[..], &target[..], &["--", "-D", "warnings"]].concat();
-    report.step("lints, wasm", proc::at_low_priority(proc::cargo(&clippy)));
+    report.step("lints, wasm", proc::cargo(&clippy));
 }
 
-/// Runs the core journeys on the page in dist/, which may be a draft.
-pub fn core_journeys(report: &mut Report) {
-    let failed = report.failed();
-    report.suite("core journeys", playwright(&paths::dist(), UNSPLIT, &CORE), count_playwright);
-    let passed_on = build::dist_id().filter(|_| report.failed() == failed);
-    // Without this file the journeys only run once more.
-    let _ = fs::write(core_pass(), passed_on.unwrap_or_default());
+pub fn spec_file(name: &str) -> String {
+    format!("e2e/{name}.spec.mjs")
 }
 
-/// The file that names the build on which the core journeys have just passed.
-fn core_pass() -> PathBuf {
-    paths::page_work().join("core-pass")
+/// Runs the core journeys on any build of the page.
+pub fn core_journeys(report: &mut Report, page: &Path) {
+    report.suite("core journeys", playwright(page, UNSPLIT, &CORE), count_playwright);
 }
 
-/// Whether the core journeys have passed on the build in dist/ since this was last asked.
-fn take_core_pass() -> bool {
-    let passed_on = fs::read_to_string(core_pass()).ok();
-    fs::remove_file(core_pass()).is_ok() && passed_on == build::dist_id()
-}
-
-/// The size budgets and the journeys in Chromium, on the published page in dist/.
-pub fn chromium(report: &mut Report) {
-    let journeys = all_journeys("e2e/playwright.config.mjs").map(|mut node| {
-        if take_core_pass() {
-            node.args(["--grep-invert", &format!("(^|[ /])({})", CORE.join("|"))]);
+/// Runs these specs on the published page in dist/, without their per-lab tests.
+pub fn feature_journeys(report: &mut Report, specs: &[&str]) {
+    let journeys = playwright(&paths::dist(), SPLIT, specs).and_then(|mut node| {
+        if specs.contains(&"embed-hosts") {
+            node.env("NETSPLIT_MDBOOK", setup::example_tools()?);
         }
+        node.args(["--grep-invert", PER_LAB]);
+        Ok(node)
+    });
+    report.suite("page tests", journeys, count_playwright);
+}
+
+/// Runs the per-lab tests of all specs for these labs, on the published page in dist/.
+pub fn lab_journeys(report: &mut Report, labs: &[System]) {
+    let journeys = playwright(&paths::dist(), SPLIT, &[]).map(|mut node| {
+        // Playwright empties its output folder, which would remove the traces of the suite before.
+        node.args(["--grep", PER_LAB, "--output", "test-results/labs"]).env("NETSPLIT_LAB", systems::id_list(labs));
         node
     });
-    // Compressing the page for the budgets uses one core.
-    report.in_parallel(
-        |report| report.act("page budgets", build::weigh),
-        |report| report.suite("page tests", journeys, count_playwright),
-    );
+    report.suite("lab journeys", journeys, count_playwright);
 }
 
-/// The remaining suites for the published page. None of them builds anything.
-pub fn parity_and_other_browsers(report: &mut Report) {
+/// Opens every lab on the page in dist/, and compares its digests with the command line's.
+pub fn parity(report: &mut Report) {
     report.suite("parity", parity::compare(), count_plain);
-    firefox(report);
-    webkit(report);
 }
 
-/// The journeys and parity once more, on a page that is one wasm file.
-pub fn unsplit(report: &mut Report) {
-    if report.act("unsplit build", || build::page(BuildProfile::Unsplit)) && native::cli(report) {
-        report.suite("page tests", all_journeys(UNSPLIT), count_playwright);
-        report.suite("parity", parity::compare(), count_plain);
+/// All journeys in Chromium, and parity.
+pub fn all_journeys(report: &mut Report, profile: BuildProfile) -> Result<(), String> {
+    if report.act("page build", || build::page(profile)) && native::cli(report) {
+        let mut node = playwright(&paths::dist(), if profile == BuildProfile::Publish { SPLIT } else { UNSPLIT }, &[])?;
+        node.env("NETSPLIT_MDBOOK", setup::example_tools()?);
+        report.suite("page tests", Ok(node), count_playwright);
+        parity(report);
+    }
+    Ok(())
+}
+
+/// Tests the starter page, and the published page in dist/ replacing it.
+pub fn first_start(report: &mut Report) {
+    if let Some(page) = report.produce("starter build", || build::page_in_target(BuildProfile::Starter)) {
+        report.suite("starter", playwright(&page, "e2e/starter.config.mjs", &[]), count_playwright);
+        core_journeys(report, &page);
     }
 }
 
-/// Has Trunk build the page by `Trunk.toml`, with the profile of drafts, and takes the smoke journeys on it.
+/// Builds a draft with Trunk, and runs the smoke journeys on it.
 pub fn trunk(report: &mut Report) {
+    let Some(trunk) = setup::on_path(&["trunk"]) else { return report.not_run("trunk", "it is not on the PATH") };
     let page = paths::page_work().join("trunk");
-    let mut build = proc::command("trunk");
+    let mut build = proc::command(trunk);
     build.args(["build", "--locked", "--cargo-profile", "draft", "--dist"]).arg(&page);
     if report.step("trunk build", build) {
-        report.suite("trunk", playwright(&page, UNSPLIT, &["smoke.spec"]), count_playwright);
+        report.suite("trunk", playwright(&page, UNSPLIT, &["smoke"]), count_playwright);
     }
 }
 
-fn all_journeys(config: &str) -> Result<Command, String> {
-    let mut node = playwright(&paths::dist(), config, &[])?;
-    node.env("NETSPLIT_MDBOOK", setup::mdbook()?);
+/// Without specs, Playwright runs all that the configuration matches.
+fn playwright(page: &Path, config: &str, specs: &[&str]) -> Result<Command, String> {
+    let mut node = browser::node_serving(page, &["node_modules/@playwright/test/cli.js", "test", "--config", config])?;
+    node.args(specs.iter().map(|spec| spec_file(spec)));
     Ok(node)
 }
 
-fn playwright(page: &Path, config: &str, specs: &[&str]) -> Result<Command, String> {
-    browser::node_serving(
-        page,
-        &[&["node_modules/@playwright/test/cli.js", "test", "--config", config], specs].concat(),
-    )
+/// The smoke tests in Firefox and WebKit.
+pub fn other_browsers(report: &mut Report) {
+    firefox(report);
+    webkit(report);
 }
 
 fn firefox(report: &mut Report) {

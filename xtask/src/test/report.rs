@@ -55,13 +55,17 @@ impl Report {
     }
 
     pub fn act(&mut self, name: &'static str, action: impl FnOnce() -> Result<(), String>) -> bool {
+        self.produce(name, action).is_some()
+    }
+
+    /// Like [`Self::act`], and returns the action's value.
+    pub fn produce<T>(&mut self, name: &'static str, action: impl FnOnce() -> Result<T, String>) -> Option<T> {
         println!("\n== {name}");
         let started = Start::now();
         let result = action();
         let count = Count { passed: u32::from(result.is_ok()), failed: u32::from(result.is_err()) };
-        let ok = result.is_ok();
-        self.push(name, started, count, result.err().unwrap_or_default());
-        ok
+        self.push(name, started, count, result.as_ref().err().cloned().unwrap_or_default());
+        result.ok()
     }
 
     /// A program that runs many tests and prints how many. One that runs none has failed.

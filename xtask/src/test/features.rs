@@ -1,0 +1,333 @@
+//! The slow suites that belong to no single lab, each with the sources that it covers.
+
+use super::report::Report;
+use super::{native, page};
+
+/// A group of slow tests. CI's cap counts features, so keep each to about two minutes.
+pub struct Feature {
+    pub name: &'static str,
+    pub suite: Suite,
+    /// Prefixes of the paths that it covers, besides its specs.
+    sources: &'static [&'static str],
+}
+
+#[derive(Clone, Copy)]
+pub enum Suite {
+    /// The files `e2e/NAME.spec.mjs`, without their per-lab tests.
+    Specs(&'static [&'static str]),
+    /// Other tests that need the published page.
+    Page(fn(&mut Report)),
+    /// Tests that need no page.
+    Native(fn(&mut Report)),
+    /// Tests that run alone, because they edit the sources or build with another tool.
+    Exclusive(fn(&mut Report)),
+}
+
+pub const FEATURES: &[Feature] = &[
+    Feature {
+        name: "shell",
+        suite: Suite::Specs(&["shell", "home", "sent", "sound", "restyle", "pixels"]),
+        sources: &[
+            "src/",
+            "assets/",
+            "index.html",
+            "crates/catalog/src/",
+            "style/header",
+            "style/home",
+            "style/catalog",
+            "style/lab-picker",
+        ],
+    },
+    Feature {
+        name: "api",
+        suite: Suite::Specs(&["api", "manual", "memory"]),
+        sources: &["src/platform/api/", "src/app/scripting", "src/reactive", "crates/session/src/", "docs/PAGE-API"],
+    },
+    Feature {
+        name: "stage",
+        suite: Suite::Specs(&["hands", "scene", "board"]),
+        sources: &[
+            "src/components/stage/",
+            "src/playground/",
+            "src/platform/canvas",
+            "crates/render/",
+            "crates/view/",
+            "style/stage",
+            "style/scene",
+            "style/board",
+            "style/tools",
+        ],
+    },
+    Feature {
+        name: "layout",
+        suite: Suite::Specs(&["layout", "guide"]),
+        sources: &["style/", "crates/render/", "e2e/overlaps"],
+    },
+    Feature {
+        name: "guide",
+        suite: Suite::Specs(&["goal", "try-again", "suspended"]),
+        sources: &[
+            "src/components/guide/",
+            "src/components/first_visit",
+            "src/components/panel/summary",
+            "style/guide",
+            "crates/lab/",
+        ],
+    },
+    Feature {
+        name: "ring",
+        suite: Suite::Specs(&["ring"]),
+        sources: &[
+            "src/components/ring/",
+            "style/ring",
+            "crates/view/src/lens/ring",
+            "crates/families/partitioning/src/hash_ring/",
+        ],
+    },
+    Feature {
+        name: "diagrams",
+        suite: Suite::Specs(&["space-time", "physical-clocks"]),
+        sources: &[
+            "src/components/space_time/",
+            "style/space-time",
+            "crates/view/src/lens/space_time",
+            "crates/session/src/space_time",
+            "crates/formats/src/shiviz/",
+            "crates/families/time/src/",
+        ],
+    },
+    Feature {
+        name: "lenses",
+        suite: Suite::Specs(&["lenses", "panes", "log", "stores", "labs"]),
+        sources: &[
+            "src/components/lenses/",
+            "src/components/pane",
+            "style/lenses",
+            "style/pane",
+            "crates/view/src/pane/",
+            "crates/view/src/lens/",
+            "crates/families/consensus/src/raft",
+        ],
+    },
+    Feature {
+        name: "story",
+        suite: Suite::Specs(&["story", "explain", "pair"]),
+        sources: &[
+            "src/components/lenses/story",
+            "src/components/lenses/commands",
+            "src/components/lenses/differences",
+            "src/components/lenses/explanation",
+            "src/components/timeline/",
+            "src/components/second_stage",
+            "src/components/story_mode",
+            "src/playground/pair",
+            "src/playground/ghost",
+            "src/playground/explain",
+            "style/explain",
+        ],
+    },
+    Feature {
+        name: "code",
+        suite: Suite::Specs(&["code", "code-bugs", "code-fold", "code-index"]),
+        sources: &["assets/addons/code", "src/components/lenses/code", "xtask/src/sources"],
+    },
+    Feature {
+        name: "tours",
+        suite: Suite::Specs(&["tours", "tour-schema"]),
+        sources: &[
+            "src/app/tour/",
+            "src/components/tour/",
+            "src/components/guide/tour",
+            "style/tour",
+            "crates/tours/",
+            "docs/tour.schema",
+        ],
+    },
+    Feature {
+        name: "authoring",
+        suite: Suite::Specs(&["editor", "present", "export"]),
+        sources: &[
+            "assets/addons/editor",
+            "assets/addons/present",
+            "assets/addons/export",
+            "assets/addons/report",
+            "assets/addons/kit/",
+            "src/app/export",
+            "crates/formats/src/export",
+            "style/print",
+        ],
+    },
+    Feature {
+        name: "analysis",
+        suite: Suite::Specs(&["search", "statistics", "history"]),
+        sources: &[
+            "assets/addons/search",
+            "assets/addons/statistics",
+            "assets/addons/history",
+            "assets/addons/kit/",
+            "src/jobs/",
+            "crates/search/",
+            "crates/checkers/",
+            "crates/formats/src/jepsen/",
+        ],
+    },
+    Feature {
+        name: "scripts",
+        suite: Suite::Specs(&["script"]),
+        sources: &[
+            "assets/addons/script",
+            "src/components/lenses/script",
+            "src/platform/sandbox",
+            "crates/sandbox/",
+            "crates/workloads/",
+            "crates/maelstrom/",
+            "crates/families/custom/src/",
+            "xtask/src/sandbox",
+        ],
+    },
+    Feature {
+        name: "embed",
+        suite: Suite::Specs(&["embed", "embed-dialog", "embed-fuzz", "embed-types"]),
+        sources: &[
+            "packages/embed/",
+            "assets/addons/bridge",
+            "assets/addons/snippet",
+            "xtask/src/embed",
+            "e2e/hosts",
+            "e2e/embed-helpers",
+        ],
+    },
+    Feature {
+        name: "embed-hosts",
+        suite: Suite::Specs(&["embed-hosts"]),
+        sources: &["packages/embed/", "assets/addons/snippet", "docs/examples/"],
+    },
+    Feature {
+        name: "loading",
+        suite: Suite::Specs(&["chunks", "first", "loading"]),
+        sources: &[
+            "src/loader/",
+            "src/components/chunks/",
+            "src/platform/chunks",
+            "assets/boot",
+            "assets/chunks",
+            "assets/first",
+            "style/first",
+            "crates/catalog/build/",
+            "tools/split/",
+            "xtask/src/bundle",
+        ],
+    },
+    Feature {
+        name: "hosting",
+        suite: Suite::Specs(&["package", "offline", "single", "site", "engines"]),
+        sources: &[
+            "package",
+            "assets/sw",
+            "assets/single",
+            "assets/site/",
+            "assets/addons/engines",
+            "xtask/src/pack",
+            "xtask/src/single",
+            "xtask/src/site",
+            "xtask/src/engines",
+            "xtask/src/notices",
+        ],
+    },
+    Feature { name: "chaos", suite: Suite::Specs(&["chaos"]), sources: &["src/reactive", "e2e/chaos", "e2e/random"] },
+    Feature {
+        name: "browsers",
+        suite: Suite::Page(page::other_browsers),
+        sources: &["e2e/firefox", "e2e/webkit", "xtask/src/shrink", "xtask/src/setup/browsers"],
+    },
+    Feature {
+        name: "first-start",
+        suite: Suite::Page(page::first_start),
+        sources: &[
+            "assets/starter",
+            "crates/catalog/src/placeholder",
+            "e2e/starter",
+            "xtask/src/build",
+            "xtask/src/run",
+        ],
+    },
+    Feature { name: "trunk", suite: Suite::Exclusive(page::trunk), sources: &["Trunk.toml"] },
+    Feature {
+        name: "engine",
+        suite: Suite::Native(native::slow_engine_tests),
+        sources: &["crates/sim/", "crates/check/", "crates/algorithms/", "crates/search/", "crates/session/src/"],
+    },
+    Feature {
+        name: "recipes",
+        suite: Suite::Native(native::sweep_recipes),
+        sources: &[
+            "xtask/src/recipes",
+            "docs/SWEEPS",
+            "crates/cli/src/commands/sweep",
+            "crates/cli/src/commands/explore",
+        ],
+    },
+    Feature {
+        name: "template",
+        suite: Suite::Exclusive(native::template),
+        sources: &["xtask/templates/", "xtask/src/lab.rs", "crates/testkit/", "crates/lab/"],
+    },
+];
+
+impl Feature {
+    pub fn specs(&self) -> &'static [&'static str] {
+        match self.suite {
+            Suite::Specs(specs) => specs,
+            _ => &[],
+        }
+    }
+
+    pub fn needs_page(&self) -> bool {
+        matches!(self.suite, Suite::Specs(_) | Suite::Page(_))
+    }
+
+    /// The length of its longest prefix of a path.
+    fn match_length(&self, path: &str) -> Option<usize> {
+        if self.specs().iter().any(|spec| path == page::spec_file(spec)) {
+            return Some(path.len());
+        }
+        self.sources.iter().filter(|prefix| path.starts_with(**prefix)).map(|prefix| prefix.len()).max()
+    }
+}
+
+/// The names of the features that cover a file: those with the longest matching prefix.
+pub fn covering(path: &str) -> Vec<&'static str> {
+    let Some(longest) = FEATURES.iter().filter_map(|feature| feature.match_length(path)).max() else {
+        return Vec::new();
+    };
+    FEATURES.iter().filter(|feature| feature.match_length(path) == Some(longest)).map(|feature| feature.name).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{files, paths};
+
+    #[test]
+    fn every_spec_runs_in_exactly_one_place() {
+        let listed = FEATURES.iter().flat_map(Feature::specs).copied().chain(page::CORE).chain(page::PUBLISHED);
+        let mut listed: Vec<_> = listed.map(|spec| paths::root().join(page::spec_file(spec))).collect();
+        for file in files::below(&paths::root().join("e2e")).unwrap() {
+            if files::name(&file).ends_with(".spec.mjs") {
+                let index = listed.iter().position(|spec| *spec == file);
+                listed
+                    .remove(index.unwrap_or_else(|| panic!("add {} to a feature in {}", files::name(&file), file!())));
+            }
+        }
+        assert!(listed.is_empty(), "missing or listed twice: {listed:?}");
+    }
+
+    #[test]
+    fn every_prefix_matches_a_file() {
+        for prefix in FEATURES.iter().flat_map(|feature| feature.sources) {
+            let (folder, start) = prefix.rsplit_once('/').unwrap_or((".", prefix));
+            let mut entries = std::fs::read_dir(paths::root().join(folder)).expect(prefix);
+            assert!(entries.any(|entry| files::name(&entry.unwrap().path()).starts_with(start)), "{prefix}");
+        }
+    }
+}
