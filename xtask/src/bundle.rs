@@ -45,12 +45,15 @@ pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
     let interpreter = proc::in_background(sandbox::build);
     setup::wasm_target()?;
     let wasm = compile(profile)?;
+    let interpreter = files::read(&interpreter()?)?;
+    // Binding uses one core.
+    let indexing = proc::in_background(move || index_sources(&profile.work().join("sources")));
     let (binder, bound) = (binder()?, profile.work().join("bound"));
     stopwatch::time("splitting and binding", || binder.bind(&wasm, &bound, profile))?;
     if profile == BuildProfile::Publish {
         check(&bound)?;
     }
-    let interpreter = files::read(&interpreter()?)?;
+    indexing()?;
     let fresh = profile.work().join("fresh");
     files::remove_dir(&fresh)?;
     let mut page = Page { fresh, named: Vec::new(), profile };
@@ -112,6 +115,14 @@ fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
         return Err("compiling the page failed".into());
     }
     Ok(paths::target().join(TARGET).join(cargo_profile).join("netsplit-app.wasm"))
+}
+
+/// Writes each lab's source and its index for the Code lens into a folder.
+fn index_sources(folder: &Path) -> Result<(), String> {
+    files::remove_dir(folder)?;
+    let mut node = proc::command("node");
+    node.arg("xtask/src/sources.mjs").arg(folder);
+    proc::show(node, "indexing the labs' sources")
 }
 
 fn hashed_name(stem: &str, ending: &str, content: &[u8]) -> String {
@@ -250,7 +261,7 @@ impl Page {
             }
             BuildProfile::Draft | BuildProfile::Starter | BuildProfile::Unsplit => None,
         };
-        let addons = stopwatch::time("add-ons and sources", || self.addons())?;
+        let addons = stopwatch::time("add-ons", || self.addons())?;
         Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons })
     }
 
@@ -274,10 +285,6 @@ impl Page {
     /// Writes each lab's indexed source, and lists those files in the add-on that shows them.
     fn sources(&mut self, addon: &Path) -> Result<(), String> {
         let indexed = self.profile.work().join("sources");
-        files::remove_dir(&indexed)?;
-        let mut node = proc::command("node");
-        node.arg("xtask/src/sources.mjs").arg(&indexed);
-        proc::show(node, "indexing the labs' sources")?;
         let mut names = Vec::new();
         for file in files::below(&indexed)? {
             if let Some(lab) = files::name(&file).strip_suffix(".json") {
