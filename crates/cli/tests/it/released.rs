@@ -1,10 +1,12 @@
-//! The released interface keeps working: ids, trace names, exit codes, JSON shapes, links and tours. Additions pass.
+//! The released interface keeps working: ids, trace names, flags, exit codes, JSON shapes, runs and tours. Additions pass.
 //!
-//! To record `names.json` and `cli.json` of `fixtures/released`, set `NETSPLIT_RECORD` to the path of the released binary.
+//! To add a release to `fixtures/released`, run these tests in a checkout of it, with `NETSPLIT_RECORD` set to the path of
+//! its binary. Recording adds to `names.json`, `flags.json`, `cli.json` and `links.txt`, and removes nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::Once;
 
 use serde_json::Value;
 
@@ -40,6 +42,16 @@ const CALLS: &[&str] = &[
     "run no-such-lab",
     "--help",
     "--version",
+    "list tracing --json",
+    "run own-node --script inputs/script.js --set workload=echo --for 500ms --json",
+    "replay inputs/run-format-2.json --json",
+    "trace tracing --for 2s --format otlp",
+    "explore raft-election --seeds 0..2 --random-settings --jobs 2 --json",
+    "check-history inputs/transactions.log --model list-append --json",
+    "check-history inputs/transactions.log --consistency-models serializable --json",
+    "open paxos --seed 7 --at 200ms --page https://example.org/netsplit/ --no-browser",
+    "completions bash",
+    "test -w echo --node-count 1 --rate 100 --time-limit 0.5 --store {tmp}/released --json --bin sh -- inputs/echo.sh",
 ];
 
 /// The fields of a trace whose values are names.
@@ -49,13 +61,28 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fixtures/released")
 }
 
+fn is_recording() -> bool {
+    std::env::var_os("NETSPLIT_RECORD").is_some()
+}
+
+/// Whether a call works on this platform. The node of `netsplit test` is a shell script.
+fn is_supported(line: &str) -> bool {
+    cfg!(unix) || !line.contains("--bin sh")
+}
+
+/// The exit code and stdout of a call. `{tmp}` stands for a folder for temporary files.
+fn output(line: &str) -> (i32, String) {
+    let args = line.split(' ').map(|arg| arg.replace("{tmp}", env!("CARGO_TARGET_TMPDIR")));
+    let binary = std::env::var_os("NETSPLIT_RECORD").unwrap_or_else(|| env!("CARGO_BIN_EXE_netsplit").into());
+    let output = Command::new(binary).args(args).current_dir(folder()).output().unwrap();
+    (output.status.code().unwrap(), String::from_utf8(output.stdout).unwrap())
+}
+
 /// The exit code, and each line of the output that is a JSON object or list.
 fn call(line: &str) -> (i32, Vec<Value>) {
-    let binary = std::env::var_os("NETSPLIT_RECORD").unwrap_or_else(|| env!("CARGO_BIN_EXE_netsplit").into());
-    let output = Command::new(binary).args(line.split(' ')).current_dir(folder()).output().unwrap();
-    let text = String::from_utf8(output.stdout).unwrap();
+    let (code, text) = output(line);
     let lines = text.lines().filter(|line| line.starts_with(['{', '[']));
-    (output.status.code().unwrap(), lines.filter_map(|line| serde_json::from_str(line).ok()).collect())
+    (code, lines.filter_map(|line| serde_json::from_str(line).ok()).collect())
 }
 
 /// Calls `visit` with the path and value of every leaf. Items of a list share a path.
@@ -67,23 +94,70 @@ fn leaves(path: &str, value: &Value, visit: &mut impl FnMut(&str, &Value)) {
     }
 }
 
-fn assert_kept(file: &str, now: &Facts) {
+fn assert_kept(file: &str, groups_min: usize, now: &Facts) {
     let path = folder().join(file);
-    if std::env::var_os("NETSPLIT_RECORD").is_some() {
-        std::fs::write(&path, serde_json::to_string_pretty(now).unwrap() + "\n").unwrap();
+    let mut released: Facts = serde_json::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
+    if is_recording() {
+        for (group, facts) in now {
+            released.entry(group.clone()).or_default().extend(facts.iter().cloned());
+        }
+        std::fs::write(&path, serde_json::to_string_pretty(&released).unwrap() + "\n").unwrap();
     }
-    let released: Facts = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
-    assert!(released.len() >= CALLS.len(), "{file} is incomplete");
+    assert!(released.len() >= groups_min, "{file} is incomplete");
     let mut missing = Vec::new();
-    for (group, facts) in &released {
+    for (group, facts) in released.iter().filter(|(group, _)| is_supported(group)) {
         let lost = facts.iter().filter(|fact| !now.get(group).is_some_and(|kept| kept.contains(*fact)));
         missing.extend(lost.map(|fact| format!("{group}: {fact}")));
     }
     assert!(missing.is_empty(), "released, and missing now:\n{}\n", missing.join("\n"));
 }
 
+/// The saved run that exposes a variant's bug, relative to `folder()`.
+fn bug_run(lab: &str, variant: &str) -> Option<String> {
+    const FAMILIES: &str = "../../crates/families";
+    let module = lab.replace('-', "_");
+    std::fs::read_dir(folder().join(FAMILIES))
+        .unwrap()
+        .map(|family| {
+            format!("{FAMILIES}/{}/src/{module}/bugs/{variant}.json", family.unwrap().file_name().to_string_lossy())
+        })
+        .find(|path| folder().join(path).is_file())
+}
+
+/// Appends a link for each variant that has none at its lab's current revision.
+fn record_links() {
+    let mut links = read_links();
+    let is_current = |link: &str| session::link::decode(catalog::catalog(), link).unwrap().is_current();
+    for entry in items(&call("list --json").1[0]) {
+        let lab = id(entry);
+        for variant in items(&entry["variants"]).map(id) {
+            if links
+                .iter()
+                .any(|[its_lab, its_variant, link]| its_lab == lab && its_variant == variant && is_current(link))
+            {
+                continue;
+            }
+            let line = match bug_run(lab, variant) {
+                Some(path) => format!("replay {path} --json"),
+                None => format!("run {lab} --variant {variant} --for 2s --json"),
+            };
+            links.push([lab, variant, id(&call(&line).1[0]["run"])].map(str::to_owned));
+        }
+    }
+    let text: String = links.iter().map(|fields| fields.join(" ") + "\n").collect();
+    std::fs::write(folder().join("links.txt"), text).unwrap();
+}
+
 /// The released links, each with its lab and variant.
 fn links() -> Vec<[String; 3]> {
+    static RECORD: Once = Once::new();
+    if is_recording() {
+        RECORD.call_once(record_links);
+    }
+    read_links()
+}
+
+fn read_links() -> Vec<[String; 3]> {
     let text = std::fs::read_to_string(folder().join("links.txt")).unwrap();
     text.lines().map(|line| line.split(' ').map(str::to_owned).collect::<Vec<_>>().try_into().unwrap()).collect()
 }
@@ -105,6 +179,7 @@ fn names_of(lab: &Value) -> BTreeSet<String> {
         let text = |field: &str| param[field].to_string().replace('"', "");
         let key = text("key");
         names.insert(format!("setting {key}: {} by default, {} to {}", text("default"), text("min"), text("max")));
+        names.extend(items(&param["choices"]).map(|choice| format!("setting {key}: choice {}", id(choice))));
         if param["live"] == true {
             names.insert(format!("setting {key}: live"));
         }
@@ -132,7 +207,37 @@ fn names_of(lab: &Value) -> BTreeSet<String> {
 #[test]
 fn ids_defaults_and_trace_names_are_kept() {
     let labs = call("list --json").1.remove(0);
-    assert_kept("names.json", &items(&labs).map(|lab| (id(lab).to_owned(), names_of(lab))).collect());
+    assert_kept("names.json", 62, &items(&labs).map(|lab| (id(lab).to_owned(), names_of(lab))).collect());
+}
+
+/// A command's flags with their short forms, defaults and possible values, from its help.
+fn flags_of(command: &str) -> BTreeSet<String> {
+    let mut flags = BTreeSet::new();
+    for line in output(&format!("help {command}")).1.lines().filter(|line| line.starts_with("  ")) {
+        let Some((usage, description)) = line.trim().split_once("  ") else { continue };
+        let words: Vec<_> = usage.split([',', ' ']).filter(|word| word.starts_with('-')).collect();
+        let name = words.last().unwrap_or(&"argument");
+        if !words.is_empty() {
+            flags.extend([name.to_string(), words.join(" is ")]);
+        }
+        let bracket = |label: &str| Some(description.split_once(label)?.1.split_once(']')?.0);
+        // A default of several words is prose, which may change.
+        if let Some(default) = bracket("[default: ").filter(|default| !default.contains(' ')) {
+            flags.insert(format!("{name}: {default} by default"));
+        }
+        if let Some(values) = bracket("[possible values: ") {
+            flags.extend(values.split(", ").map(|value| format!("{name}: choice {value}")));
+        }
+    }
+    flags
+}
+
+#[test]
+fn commands_and_flags_are_kept() {
+    let (_, help) = output("help");
+    let rows = help.lines().skip_while(|&line| line != "Commands:").skip(1);
+    let commands = rows.map_while(|row| row.split_whitespace().next()).filter(|&command| command != "help");
+    assert_kept("flags.json", 16, &commands.map(|command| (command.to_owned(), flags_of(command))).collect());
 }
 
 #[test]
@@ -156,14 +261,18 @@ fn exit_codes_and_json_shapes_are_kept() {
         }
         shape
     };
-    assert_kept("cli.json", &CALLS.iter().map(|&line| (line.to_owned(), shape(line))).collect());
+    assert_kept(
+        "cli.json",
+        CALLS.len(),
+        &CALLS.iter().filter(|line| is_supported(line)).map(|&line| (line.to_owned(), shape(line))).collect(),
+    );
 }
 
 /// A link of an earlier revision of its lab opens with a remark; any other ends with its recorded digest.
 #[test]
 fn the_link_of_each_variant_opens_and_replays() {
     let links = links();
-    assert!(links.len() >= 175);
+    assert!(links.len() >= 315);
     for [lab, variant, link] in links {
         let run =
             session::link::decode(catalog::catalog(), &link).unwrap_or_else(|error| panic!("{lab} {variant}: {error}"));
@@ -181,5 +290,15 @@ fn the_link_of_each_variant_opens_and_replays() {
 fn a_tour_of_each_format_plays_to_its_end() {
     for tour in ["format-1", "format-2", "format-2-weak-store"] {
         assert_eq!(call(&format!("tour tours/{tour}.toml --check")).0, 0, "{tour}");
+    }
+}
+
+#[test]
+fn the_released_raft_ring_and_clock_tours_play_to_their_ends() {
+    let tours: Vec<_> = std::fs::read_dir(folder().join("tours/format-3")).unwrap().collect();
+    assert!(tours.len() >= 18);
+    for tour in tours {
+        let name = tour.unwrap().file_name().into_string().unwrap();
+        assert_eq!(call(&format!("tour tours/format-3/{name} --check")).0, 0, "{name}");
     }
 }
