@@ -1,29 +1,32 @@
-// Holds the page to what version 0.1.0 (commit 2f3385a) released: `window.netsplit`, address parameters, the embed package and its
-// protocol, and browser storage. Additions pass. Removals and changed types fail.
+// Holds the page to the released commits: `window.netsplit`, address parameters, both npm packages, the embed protocol, talks,
+// recordings and browser storage. Additions pass. Removals and changed types fail.
 //
-// fixtures/released/page-*.json are recorded from the released page, never from this one. To record them, copy this file and
-// e2e/released/ into a checkout of that commit, run these commands there, and copy the fixtures back:
+// fixtures/released/page-*.json are recorded from a released page, never from a later one. Recording adds to them, and keeps
+// what they have. To add a release, run these commands in a checkout of it:
 //
-//   cargo xtask build --draft
-//   NETSPLIT_RECORD_RELEASE=1 npx playwright test --config e2e/unsplit.config.mjs --workers 1 released.spec
+//   cargo xtask build
+//   NETSPLIT_CLI=path/to/netsplit NETSPLIT_RECORD_RELEASE=1 npx playwright test --config e2e/playwright.config.mjs --workers 1 released.spec
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, open } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
 import { ADDRESSES, visit } from "./released/address.mjs";
 import { sampleCalls } from "./released/calls.mjs";
 import { observeAttributes, sampleElement, sampleExports } from "./released/embed.mjs";
-import { breaks, shapeOf } from "./released/shapes.mjs";
+import { observeRecording, observeTalk } from "./released/files.mjs";
+import { observePackage } from "./released/package.mjs";
+import { breaks, merge, shapeOf } from "./released/shapes.mjs";
 import { SCENARIOS, dumpStorage, restoreStorage } from "./released/storage.mjs";
 
 const RECORDING = process.env.NETSPLIT_RECORD_RELEASE === "1";
 const FOLDER = new URL("../fixtures/released/", import.meta.url);
 
-/** An entry of a fixture. While recording, `observe` supplies it first. */
+/** An entry of a fixture. While recording, the result of `observe` is merged into it first. */
 async function released(topic, name, observe) {
   const file = new URL(`page-${topic}.json`, FOLDER);
   const entries = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
-  if (RECORDING) {
-    entries[name] = await observe();
+  // A storage dump is one release's data, so two do not merge. A new storage format needs a new scenario.
+  if (RECORDING && !(topic === "storage" && name in entries)) {
+    entries[name] = merge(entries[name], await observe());
     mkdirSync(FOLDER, { recursive: true });
     writeFileSync(file, `${JSON.stringify(entries, null, 2)}\n`);
   }
@@ -47,27 +50,34 @@ test("a shape may grow, but may not lose a field or change a type", () => {
   expect(breaks(shape({ step: 1 }), shape({ step: 1 }, { step: null }))).toEqual(["state.step was number, and is null | number"]);
 });
 
+test("recording adds pins and replaces none", () => {
+  expect(merge({ gone: 1, both: { list: [1] } }, { both: { list: [2], added: 3 } })).toEqual({ gone: 1, both: { list: [1], added: 3 } });
+});
+
 test("window.netsplit keeps its members, results and events", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
   const netsplit = await page.evaluateHandle(() => window.netsplit);
   const members = await netsplit.evaluate((api) => Object.fromEntries(Object.entries(api).map(([name, value]) => [name, { $type: value.constructor.name }])));
   // Whether a method is declared `async` does not show in its result.
   for (const member of Object.values(members)) member.$type = member.$type.replace("Async", "");
-  await expectShapeKept("api", "window.netsplit", { netsplit: [members], ...(await sampleCalls(netsplit)) });
+  const captions = await netsplit.evaluate((api) => api.export({ format: "caption", at_us: [0, 100_000] }));
+  await expectShapeKept("api", "window.netsplit", { netsplit: [members], "export(times)": [captions], ...(await sampleCalls(netsplit)) });
 });
 
-test("getState() keeps the shape of panes", async ({ page }) => {
+test("getState() keeps the shape of panes, scenes and work", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
   const states = await page.evaluate(async () => {
     const states = [];
     for (const { id } of window.netsplit.labs()) {
       await window.netsplit.load({ lab: id });
       window.netsplit.seek(1_000_000);
-      states.push({ panes: window.netsplit.getState().panes });
+      const { panes, scene, nodes } = window.netsplit.getState();
+      states.push({ panes, scene, work: nodes.flatMap((node) => node.work ?? []) });
     }
     return states;
   });
-  await expectShapeKept("api", "panes", { "getState()": states });
+  await expectShapeKept("api", "panes", { "getState()": states.map(({ panes }) => ({ panes })) });
+  await expectShapeKept("api", "scenes", { scene: states.flatMap(({ scene }) => scene ?? []), work: states.flatMap(({ work }) => work) });
 });
 
 for (const address of Object.keys(ADDRESSES)) {
@@ -88,6 +98,21 @@ test("the embed element keeps its attributes", async ({ page, host }) => {
 
 test("the embed element keeps its methods, events and messages", async ({ page, host, baseURL }) => {
   await expectShapeKept("embed", "element", await sampleElement(page, host, baseURL));
+});
+
+test("the package netsplit keeps its commands and script types", async ({ request }, { outputDir }) => {
+  const observed = await observePackage(request, outputDir);
+  expect(observed).toMatchObject(await released("package", "netsplit", () => observed));
+});
+
+test("a talk of format 1 opens each of its parts", async ({ page }) => {
+  const observed = await observeTalk(page);
+  expect(observed).toMatchObject(await released("files", "talk-format-1.toml", () => observed));
+});
+
+test("netsplit open reads a recording of netsplit test", async ({ request }) => {
+  const observed = await observeRecording(request);
+  expect(observed).toMatchObject(await released("files", "recordings/echo-1", () => observed));
 });
 
 for (const [name, { write, read }] of Object.entries(SCENARIOS)) {

@@ -4,6 +4,7 @@ import { expect, open } from "../fixtures.mjs";
 
 const TOUR = 'format = 2\nid = "hosted"\ntitle = "Hosted"\nsummary = "A tour."\nlab = "paxos"\n[[step]]\nwords = "First."\n';
 const TALK = readFileSync(new URL("../../docs/examples/talk.toml", import.meta.url));
+const LOG = readFileSync(new URL("../../fixtures/released/inputs/shiviz.log", import.meta.url));
 
 /** Addresses, and the effects that each one has. `host` is pinned with the embed protocol. */
 export const ADDRESSES = {
@@ -22,10 +23,13 @@ export const ADDRESSES = {
   "?present=1&paused=1&talk=talks/example.toml": ["present", "talk"],
   "?lab=raft-election&paused=1&experiment=figure-16": ["dialog"],
   "?history=1&paused=1": ["dialog"],
+  "?history=write-skew&paused=1": ["dialog", "example"],
+  "?lab=vector-clocks&stage=space-time&paused=1&log=logs/hosted.log": ["log", "problem"],
+  "?lab=maelstrom&set.workload=echo&paused=1": ["lab", "set", "problem"],
 };
 
 /** Effects that come from an add-on or a file, later than `netsplit.ready`, and what shows that they have come. */
-const LATE = { tour: ".tour", editor: ".editor", dialog: "dialog[open]" };
+const LATE = { tour: ".tour", editor: ".editor", dialog: "dialog[open]", log: ".st-search" };
 
 /** Runs in the page. Returns all effects that an address can have. */
 function effects() {
@@ -47,6 +51,8 @@ function effects() {
     problem: shows(".problem"),
     editor: shows('[aria-label="Tour editor"]'),
     dialog: document.querySelector("dialog[open]")?.classList.value,
+    example: Boolean(document.querySelector("dialog[open] textarea")?.value),
+    log: shows(".st-search") && document.body.innerText.includes("hosted.log"),
     tour: window.netsplit.getTour()?.id,
     talk: history.state?.talk?.name,
   };
@@ -56,6 +62,7 @@ function effects() {
 export async function visit(page, address) {
   await page.route("**/lessons/hosted.toml", (route) => route.fulfill({ body: TOUR }));
   await page.route("**/talks/example.toml", (route) => route.fulfill({ body: TALK }));
+  await page.route("**/logs/hosted.log", (route) => route.fulfill({ body: LOG }));
   await open(page, address);
   const names = ADDRESSES[address];
   for (const name of names.filter((name) => name in LATE)) await expect(page.locator(LATE[name])).toBeVisible();

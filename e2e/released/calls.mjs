@@ -36,6 +36,7 @@ async function callAll(api, { tour, bug }) {
   }
 
   await call("load", { lab: "raft-election", seed: 7, set: { nodes: 3 } });
+  await call("setSpeed", "auto");
   await call("setSpeed", 0.1);
   await call("play");
   await call("pause");
@@ -51,7 +52,7 @@ async function callAll(api, { tour, bug }) {
   await call("undo");
   await call("setBranch", "a");
   await call("setTheme", "dark");
-  for (const format of ["svg", "jsonl", "shiviz", "mermaid"]) await call("export", { format });
+  for (const format of ["svg", "caption", "jsonl", "shiviz", "mermaid"]) await call("export", { format });
   await call("export", { lens: "space-time", theme: "light", at_us: 100_000 });
   await call("load", await call("shareUrl"));
 
@@ -59,6 +60,8 @@ async function callAll(api, { tour, bug }) {
   await call("getState");
   if (isElement) {
     for (const format of ["svg", "png"]) await call("exportImage", { format });
+    await call("exportImage", { format: "png", caption: true });
+    for (const method of ["explain", "exportable"]) await call(method);
   } else {
     for (const method of ["explain", "exportSvg", "exportable"]) await call(method);
     keep("labs()", api.labs().filter(({ id }) => id === "raft-election"));

@@ -28,6 +28,7 @@ const ELEMENTS = {
   link: 'run="https://example.org/#v1.abc" loading="lazy"',
   tour: 'tour="cut-the-leader-off" loading="eager"',
   tourLink: 'tour="https://example.org/#tour1.abc" loading="eager"',
+  slide: 'lab="paxos" present loading="eager"',
   ownPoster: 'lab="paxos" poster="own.svg" loading="click"',
   labPoster: 'lab="paxos" theme="dark" loading="click"',
 };

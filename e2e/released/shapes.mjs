@@ -2,8 +2,8 @@
 
 const typeOf = (value) => (value === null ? "null" : Array.isArray(value) ? "array" : (value?.$type ?? typeof value));
 
-/** Objects whose keys belong to a lab, and are pinned with it. */
-const LAB_OWNED = /\.(detail|set|layout)$/;
+/** Objects whose keys belong to a lab, and are pinned with it. The shape of a scene is pinned once, over all labs. */
+const LAB_OWNED = /\.(detail|set|layout|scene|board\[\]\.content)$/;
 
 /**
  * The types found at each path of some samples, such as `{ "state.nodes[].id": "string" }`. `samples` maps a name to a list of
@@ -30,4 +30,11 @@ export function breaks(released, current) {
     const isKept = now === was || was === "null" || now === was.split(" | ").filter((type) => type !== "null").join(" | ");
     return isKept ? [] : [`${path} was ${was}, and is ${now}`];
   });
+}
+
+/** Adds the fields that only `current` has to `released`, at any depth. Released values stay. */
+export function merge(released, current) {
+  if (released === undefined) return current;
+  if (typeOf(released) !== "object" || typeOf(current) !== "object") return released;
+  return Object.fromEntries(Object.keys({ ...released, ...current }).map((key) => [key, merge(released[key], current[key])]));
 }

@@ -8,6 +8,7 @@ const TALK = `format = 1\ntitle = "A talk"\n[[part]]\nlab = "paxos"\n[[part]]\nt
 
 const button = (page, name) => page.getByRole("button", { name });
 const editorField = (page) => page.getByRole("textbox", { name: "Tour text" });
+const scriptField = (page) => page.getByRole("textbox", { name: /^Script/ });
 const soundSwitch = (page) => page.getByRole("switch", { name: /^Sound/ });
 const stored = (page, key) => page.evaluate((key) => localStorage.getItem(key), key);
 
@@ -110,6 +111,30 @@ export const SCENARIOS = {
       await button(page, /^Older draft/).click();
       await expect(editorField(page)).not.toHaveValue(current);
       return { current, other: await editorField(page).inputValue() };
+    },
+  },
+
+  "drafts of scripts": {
+    async write(page) {
+      for (const [workload, title] of [["unique-ids", "Older draft"], ["echo", "Newer draft"]]) {
+        await open(page, `?lab=own-node&paused=1&set.workload=${workload}`);
+        await scriptField(page).press("ControlOrMeta+a");
+        await page.keyboard.insertText(`// ${title}: Über ✓`);
+        await expect.poll(() => stored(page, "netsplit-script-drafts")).toContain(title);
+      }
+    },
+    async read(page, address) {
+      await open(page, address);
+      const menu = page.getByRole("combobox", { name: "Open or save a script" });
+      const drafts = {};
+      for (const title of ["Older draft", "Newer draft"]) {
+        await menu.focus();
+        await menu.selectOption({ label: await menu.getByRole("option", { name: title }).textContent() });
+        await expect.poll(() => page.evaluate(() => window.netsplit.run().script)).toContain(title);
+        const { script, set } = await page.evaluate(() => window.netsplit.run());
+        drafts[title] = { script, workload: set.workload };
+      }
+      return drafts;
     },
   },
 
