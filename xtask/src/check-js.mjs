@@ -38,7 +38,7 @@ function checkTypes(files, environment) {
 const files = checkedFiles();
 const sources = files.filter((file) => !file.startsWith("e2e/"));
 const forNode = sources.filter((file) => /\.[cm]js$/.test(file));
-const forSandbox = sources.filter((file) => file.startsWith("crates/"));
+const forSandbox = sources.filter((file) => file.startsWith("crates/") || file.startsWith("fixtures/released/inputs/"));
 const forBrowser = sources.filter((file) => !forNode.includes(file) && !forSandbox.includes(file));
 const passed = [lint(files), checkTypes(forBrowser, BROWSER), checkTypes(forNode, NODE), checkTypes(forSandbox, SANDBOX)];
 console.log(`linted ${files.length} files, type-checked ${sources.length}`);
