@@ -1,6 +1,7 @@
 // The code lens in the page. What its index says of each event is in code-index.spec.mjs.
 import { openLens } from "./controls.mjs";
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
+import { PER_LAB, selectedLabs } from "./selection.mjs";
 
 const RAFT = "?lab=raft-log&paused=1&t=300ms";
 const lens = (page) => page.getByRole("region", { name: "Code", exact: true });
@@ -89,10 +90,10 @@ test("the circuit breaker lab shows the breaker, passes over its workload, and h
   expect(wrapped.filter((text) => text.length <= 116), "120 columns, less the margin of a method").toEqual([]);
 });
 
-test("every lab shows its last handler", async ({ page }) => {
+test("every lab shows its last handler", PER_LAB, async ({ page }) => {
   test.slow();
   await open(page, RAFT);
-  for (const lab of await page.evaluate(() => window.netsplit.labs().map(({ id }) => id))) {
+  for (const { id: lab } of selectedLabs) {
     // It shows its script instead.
     if (lab === "own-node") continue;
     await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => (window.netsplit.pause(), window.netsplit.seek(300_000))), lab);
