@@ -29,6 +29,12 @@ for (const query of ["?lab=two-phase-commit", "?tour=nobody-may-move"]) {
   });
 }
 
+test("a click on a card far down the home page shows why the lab does not open", async ({ page }) => {
+  await open(page, "?paused=1");
+  await page.locator('a.card[href*="lab=saga"]').click();
+  await expect(page.getByRole("alert").filter({ hasText: "still building" })).toBeInViewport();
+});
+
 test("a visitor is not interrupted, and can then open any lab", async ({ page }) => {
   await open(page, "?paused=1");
   const card = page.locator('a.card[href*="lab=saga"]');

@@ -59,6 +59,13 @@ impl Router {
             }
             loads
         });
+        // The notice of a failed load is at the top of the home page, and the lab's card may be far below.
+        Effect::new(move |_| {
+            let failed = app.loader.status.get().is_some_and(|status| status.problem.is_some());
+            if failed && this.home.get_untracked() {
+                dom::scroll_to_top();
+            }
+        });
         // Style sheets match these attributes.
         Effect::new(move |_| dom::set_root_attribute("data-home", this.home.get().then_some("")));
         Effect::new(move |_| dom::set_root_attribute("data-present", this.present.get().then_some("")));
