@@ -48,6 +48,7 @@ cargo xtask COMMAND
        page                  all journeys in Chromium, and parity
        unsplit               the same on a page without chunks
   build [--draft]            build the page into dist/; a draft builds quickly and runs slowly
+        --starter            a draft with only the consensus, time and partitioning labs
   bundle [LAB…] [-o FILE]    write netsplit.html, one file that opens from disk: all labs or these, and any .toml files named
   pack [-o FILE]             build the page if needed, and write the npm package netsplit-VERSION.tgz
   sandbox                    build target/sandbox.wasm, the interpreter that the command line needs for scripts
@@ -101,6 +102,7 @@ fn dispatch(args: &[String]) -> Result<bool, String> {
         "run" => run::run(rest),
         "build" => match rest {
             [flag] if flag == "--draft" => build::page(build::BuildProfile::Draft),
+            [flag] if flag == "--starter" => build::page(build::BuildProfile::Starter),
             _ => takes_nothing(command, rest).and_then(|()| build::page(build::BuildProfile::Publish)),
         },
         "bench" => bench::command(rest),
