@@ -138,6 +138,8 @@ export interface State {
   speed: number;
   nodes: { id: string; name: string; kind: NodeKind; role: string; up: boolean; paused: boolean; x: number; y: number; label: string; detail: Record<string, unknown> | null; work?: Work }[];
   links: { from: string; to: string; up: boolean; held: boolean }[];
+  /** The node ids on each side of a partition. Empty if there is none. */
+  sides: string[][];
   in_flight: { id: string; from: string; to: string; kind: string; sent_us: number; due_us: number; held: boolean }[];
   verdicts: Verdict[];
   panes: Record<string, unknown>;

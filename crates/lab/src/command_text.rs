@@ -58,10 +58,7 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
         Command::Cut { from, to, both } => link(from, to, both, &format!("is cut{losses}")),
         Command::Heal { from, to, both } => link(from, to, both, "is healed"),
         Command::Partition(groups) => {
-            let groups: Vec<String> = groups
-                .iter()
-                .map(|group| group.iter().map(|&node| names.of(node)).collect::<Vec<_>>().join(", "))
-                .collect();
+            let groups: Vec<String> = groups.iter().map(|group| list_side(group, names, ", ")).collect();
             milestone("The network splits").no_subject().because(groups.join(" | ") + &losses)
         }
         Command::HealAll => milestone("All links are healed").no_subject(),
@@ -176,7 +173,7 @@ impl Words {
                     (name(&alone[0]), ["cut", "cut"], Fault)
                 }
                 _ => {
-                    let group = |group: &Vec<NodeId>| group.iter().map(name).collect::<Vec<_>>().join(" ");
+                    let group = |group: &Vec<NodeId>| list_side(group, names, " ");
                     (groups.iter().map(group).collect::<Vec<_>>().join(" | "), ["split", "split"], Fault)
                 }
             },
@@ -267,6 +264,15 @@ pub fn first_fault(commands: &[Stamped<Value>], words: impl Fn(&Command<Value>) 
 fn op_name(op: &Value) -> &str {
     let fields = || op.as_object()?.keys().next().map(String::as_str);
     op.as_str().or_else(fields).unwrap_or("a request")
+}
+
+/// Names the nodes on one side of a partition, or counts them if there are many.
+fn list_side(nodes: &[NodeId], names: &Names, separator: &str) -> String {
+    const NAMED_MAX: usize = 12;
+    if nodes.len() > NAMED_MAX {
+        return format!("{} and {} others", names.of(nodes[0]), nodes.len() - 1);
+    }
+    nodes.iter().map(|&node| names.of(node)).collect::<Vec<_>>().join(separator)
 }
 
 /// Describes a link's new conditions.

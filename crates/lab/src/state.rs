@@ -26,6 +26,8 @@ pub struct State {
     pub nodes: Vec<NodeState>,
     /// One entry per direction of a link.
     pub links: Vec<LinkState>,
+    /// The node ids on each side of the partition, or nothing if there is none. See [`view::sides::Sides`].
+    pub sides: Vec<Vec<String>>,
     /// The messages in flight, ordered by id.
     pub in_flight: Vec<MessageState>,
     /// The status of each property.

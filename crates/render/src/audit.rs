@@ -30,7 +30,7 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     for index in 0..seats.len() {
         texts.extend(draw::node(stage, layout, index).into_iter().map(|figure| (Some(index), figure)));
     }
-    let others = [draw::backdrop(stage, layout), draw::gates(stage, layout), draw::callout(stage, layout)];
+    let others = [draw::sides, draw::backdrop, draw::gates, draw::callout].map(|layer| layer(stage, layout));
     texts.extend(others.into_iter().flatten().map(|figure| (None, figure)));
     let mut boxes: Vec<(String, Rect)> = Vec::new();
     for (owner, figure) in &texts {
@@ -70,6 +70,22 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     problems
 }
 
+/// Returns one sentence for each link that passes behind a node, whether or not the link is in use now.
+#[must_use]
+pub fn hidden_links(stage: &Stage, layout: &Layout) -> Vec<String> {
+    let mut problems = Vec::new();
+    for &view::Link { a, b, .. } in &stage.links {
+        let points = view::geometry::evenly_spaced(&view::shapes::route(stage, a, b), 100);
+        for (node, seat) in layout.plan.seats.iter().enumerate().filter(|(node, _)| ![a, b].contains(node)) {
+            if points.iter().any(|&point| seat.distance(point) <= 0.0) {
+                let [a, b, node] = [a, b, node].map(|index| &stage.nodes[index].id);
+                problems.push(format!("the link {a}–{b} passes behind {node}"));
+            }
+        }
+    }
+    problems
+}
+
 fn node_problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     let mut problems = Vec::new();
     let seats = &layout.plan.seats;
@@ -77,10 +93,14 @@ fn node_problems(stage: &Stage, layout: &Layout) -> Vec<String> {
         if !layout.plan.bounds.encloses(&seat.body) {
             problems.push(format!("{} is clipped", node.id));
         }
-        // The corners of two circles' boxes may overlap.
-        let inner = |rect: &Rect| if seat.detail.has_corners() { *rect } else { rect.grown(-0.15 * rect.width) };
+        if seat.shelf.is_some_and(|shelf| !layout.plan.bounds.grown(1.0).encloses(&shelf.cells)) {
+            problems.push(format!("the shelf of {} is clipped", node.id));
+        }
+        if layout.side_at(seat.body.center()) != stage.sides.of(index) {
+            problems.push(format!("{} is drawn on the wrong side of the partition", node.id));
+        }
         for (other, other_seat) in stage.nodes.iter().zip(seats).take(index) {
-            if inner(&seat.body).intersects(&inner(&other_seat.body)) {
+            if seat.core().intersects(&other_seat.core()) {
                 problems.push(format!("{} overlaps {}", node.id, other.id));
             }
         }

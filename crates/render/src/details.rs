@@ -25,8 +25,10 @@ pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
         part.is_empty() || drawn.iter().any(|figure| matches!(figure, Figure::Text { text, .. } if text.contains(part)))
     };
     let rows = card.rows.iter().filter(|row| !(row.value.is_empty() || is_drawn(row.label) && is_drawn(&row.value)));
-    let mut lines: Vec<String> = rows.map(|row| format!("{}: {}", row.label, row.value)).collect();
+    let mut lines: Vec<String> =
+        rows.map(|row| format!("{}{}{}", row.label, if row.label.is_empty() { "" } else { ": " }, row.value)).collect();
     let phrases = card.token.iter().map(|token| &token.label).chain(card.status.iter().map(|status| &status.text));
+    let phrases = phrases.chain(card.tally.iter().map(|tally| &tally.text));
     lines.extend(phrases.filter(|phrase| !is_drawn(phrase)).cloned());
     if lines.is_empty() && is_drawn(&node.identity.name) && is_drawn(&node.id) {
         return Vec::new();

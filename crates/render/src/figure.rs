@@ -95,6 +95,18 @@ impl Drawing {
         self.push(d, style);
     }
 
+    /// Adds closed outlines as one path. An outline that winds the other way is a hole.
+    pub fn polygons(&mut self, outlines: &[Vec<Spot>], style: Style) {
+        let mut d = String::new();
+        for outline in outlines {
+            for (index, (x, y)) in outline.iter().enumerate() {
+                push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
+            }
+            d.push('z');
+        }
+        self.push(d, style);
+    }
+
     /// Adds a rectangle with round corners.
     pub fn rect(&mut self, rect: Rect, radius: f64, style: Style) {
         let radius = radius.min(rect.width / 2.0).min(rect.height / 2.0);

@@ -75,12 +75,12 @@ impl<'a> Messages<'a> {
     }
 }
 
-/// The ends of the nearest link within `reach` of a spot, among those that a scene draws: in use, cut or held.
+/// The ends of the nearest link within `reach` of a spot, among those that a scene draws.
 #[must_use]
 pub fn nearest_wire(stage: &Stage, spot: Spot, reach: f64) -> Option<(usize, usize)> {
-    let scene = stage.scene.as_ref()?;
+    stage.scene.as_ref()?;
     let (mut nearest, mut least) = (None, reach);
-    for link in stage.links.iter().filter(|link| !link.up() || link.held || scene.wire(link.a, link.b).is_some()) {
+    for link in stage.links.iter().filter(|link| stage.shows_link(link)) {
         for piece in shapes::route(stage, link.a, link.b).windows(2) {
             let distance = distance_to_segment(spot, [piece[0], piece[1]]);
             if distance <= least {

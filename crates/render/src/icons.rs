@@ -17,6 +17,7 @@ pub const BOLT: &str = "M14 2L5 14h6l-1 8 9-12h-6z";
 /// The icon of a status.
 pub const fn of_status(kind: StatusKind) -> &'static str {
     match kind {
+        StatusKind::Done => CHECK,
         StatusKind::Crashed => BOLT,
         StatusKind::Trouble => WARNING,
         StatusKind::Paused => "M8.5 5v14M15.5 5v14",

@@ -146,6 +146,7 @@ pub const fn status_colors(kind: StatusKind) -> (Color, Color) {
         StatusKind::Trouble => (Color::FaultGround, Color::Fault),
         StatusKind::Paused => (Color::Line, Color::Ink),
         StatusKind::Blocked => (Color::WaitGround, Color::Ink),
+        StatusKind::Done => (Color::OkGround, Color::Ok),
         StatusKind::Idle => (Color::Chip, Color::Mute),
     }
 }

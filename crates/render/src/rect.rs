@@ -89,6 +89,24 @@ impl Rect {
         (x.min(self.right()).max(self.x), y.min(self.bottom()).max(self.y))
     }
 
+    /// The distance to a point, which is 0 inside.
+    #[must_use]
+    pub fn distance(&self, point: Spot) -> f64 {
+        let (x, y) = self.nearest(point);
+        ((x - point.0).powi(2) + (y - point.1).powi(2)).sqrt()
+    }
+
+    /// The positions of a rectangle of this size on a grid within `bounds`, in reading order.
+    pub fn positions_in(self, bounds: Self, grid: f64) -> impl Iterator<Item = Self> {
+        let count = |room: f64| if room < 0.0 { 0 } else { (room / grid) as u32 + 1 };
+        let (columns, rows) = (count(bounds.width - self.width), count(bounds.height - self.height));
+        (0..columns * rows).map(move |index| Self {
+            x: bounds.x + f64::from(index % columns) * grid,
+            y: bounds.y + f64::from(index / columns) * grid,
+            ..self
+        })
+    }
+
     /// The horizontal and vertical gap to another rectangle. A gap is negative where their extents overlap.
     #[must_use]
     pub fn gaps(&self, other: &Self) -> Spot {

@@ -1,21 +1,25 @@
 //! Works out which links and nodes a gesture on the stage cuts off.
 
 use crate::geometry::{self, Spot};
+use crate::scene::NodeKind;
 use crate::shapes::route;
 use crate::stage::{Condition, Link, Node, Stage};
+
+/// A stroke that is shorter than this and crosses at most one link never partitions, in stage units.
+const DIVIDING_LENGTH_MIN: f64 = 160.0;
 
 /// The effect that a stroke would have if it ended now.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CutPreview {
     /// The links that would be cut, as pairs of indices into [`Stage::nodes`].
     pub links: Vec<(usize, usize)>,
-    /// The nodes that would be partitioned from the rest. Empty unless the stroke is a lasso.
+    /// The nodes that would be partitioned from the rest. Empty if the stroke only cuts links.
     pub nodes: Vec<usize>,
 }
 
 impl CutPreview {
-    /// A lasso around some of the nodes partitions them. Any other stroke cuts the working links that it crosses, provided
-    /// that the stage draws links.
+    /// A lasso around some of the nodes partitions them. If the stage draws links, so does a line right through the cluster, and
+    /// any other stroke cuts the working links that it visibly crosses.
     #[must_use]
     pub fn of_stroke(stage: &Stage, stroke: &[Spot], links_drawn: bool) -> Self {
         if geometry::is_slip(stroke) {
@@ -25,9 +29,7 @@ impl CutPreview {
             let inside = |node: &Node| geometry::encloses(lasso, (node.position.x.into(), node.position.y.into()));
             let nodes: Vec<usize> = (0..stage.nodes.len()).filter(|&index| inside(&stage.nodes[index])).collect();
             if !nodes.is_empty() && nodes.len() < stage.nodes.len() {
-                let parted = |link: &&Link| nodes.contains(&link.a) != nodes.contains(&link.b);
-                let links = stage.links.iter().filter(parted).map(|link| (link.a, link.b)).collect();
-                return Self { links, nodes };
+                return Self::partition(stage, nodes);
             }
         }
         if !links_drawn {
@@ -36,9 +38,41 @@ impl CutPreview {
         let crossed = |link: &&Link| {
             route(stage, link.a, link.b).windows(2).any(|piece| geometry::stroke_crosses(stroke, [piece[0], piece[1]]))
         };
-        let links = stage.links.iter().filter(crossed).filter(|link| link.up()).map(|link| (link.a, link.b)).collect();
-        Self { links, nodes: Vec::new() }
+        let links: Vec<_> = cuttable(stage).filter(crossed).map(|link| (link.a, link.b)).collect();
+        let is_aimed = links.len() <= 1 && geometry::stroke_length(stroke) < DIVIDING_LENGTH_MIN;
+        match divided(stage, stroke) {
+            Some(nodes) if !is_aimed => Self::partition(stage, nodes),
+            _ => Self { links, nodes: Vec::new() },
+        }
     }
+
+    fn partition(stage: &Stage, nodes: Vec<usize>) -> Self {
+        let parted = |link: &&Link| nodes.contains(&link.a) != nodes.contains(&link.b);
+        Self { links: cuttable(stage).filter(parted).map(|link| (link.a, link.b)).collect(), nodes }
+    }
+}
+
+/// The working links that can be seen: those that are drawn, and those under a labeled message.
+fn cuttable(stage: &Stage) -> impl Iterator<Item = &Link> {
+    let carries_label = |link: &Link| {
+        let mut labeled = stage.messages.iter().filter(|message| message.label.is_some());
+        labeled.any(|it| (it.from.min(it.to), it.from.max(it.to)) == (link.a, link.b))
+    };
+    stage.links.iter().filter(move |link| link.up() && (stage.shows_link(link) || carries_label(link)))
+}
+
+/// The smaller of two groups of nodes, if a stroke passes between every node of one and every node of the other. It need not
+/// reach between two clients.
+fn divided(stage: &Stage, stroke: &[Spot]) -> Option<Vec<usize>> {
+    let center = |node: usize| (stage.nodes[node].position.x.into(), stage.nodes[node].position.y.into());
+    let is_client = |node: usize| stage.nodes[node].identity.kind == NodeKind::Client;
+    let parts = |a: usize, b: usize| geometry::crossings(stroke, [center(a), center(b)]) % 2 == 1;
+    let server = (0..stage.nodes.len()).find(|&node| !is_client(node));
+    let (far, near): (Vec<usize>, Vec<usize>) =
+        (0..stage.nodes.len()).partition(|&node| parts(server.unwrap_or(0), node));
+    let is_exempt = |a, b| server.is_some() && is_client(a) && is_client(b);
+    let is_complete = far.iter().all(|&a| near.iter().all(|&b| is_exempt(a, b) || parts(a, b)));
+    (is_complete && !far.is_empty()).then_some(if far.len() < near.len() { far } else { near })
 }
 
 /// The target of "Cut off the leader": the running leader with the most working links. A leader that is already isolated
@@ -55,6 +89,7 @@ pub fn connected_leader(stage: &Stage) -> Option<&Node> {
 mod tests {
     use super::*;
     use crate::hand::tests::{link, node};
+    use crate::scene::{Scene, Wire};
 
     /// n1, n2 and n3 in a row at x = 100, 300 and 500, with a link between neighbors.
     fn row() -> Stage {
@@ -75,6 +110,22 @@ mod tests {
         assert_eq!(CutPreview::of_stroke(&stage, &slip, true), CutPreview::default());
         stage.links[0].forward = false;
         assert_eq!(CutPreview::of_stroke(&stage, &stroke, true), CutPreview::default(), "already cut");
+    }
+
+    #[test]
+    fn a_stroke_leaves_hidden_links_alone() {
+        let mut stage = Stage { links: vec![link(0, 1), link(0, 2)], ..row() };
+        stage.scene = Some(Scene { wires: vec![Wire::new(0, 1)], ..Scene::default() });
+        assert_eq!(CutPreview::of_stroke(&stage, &[(200.0, 50.0), (200.0, 150.0)], true).links, [(0, 1)]);
+    }
+
+    #[test]
+    fn a_line_partitions_the_nodes_once_it_runs_right_through_them() {
+        let mut stage = row();
+        stage.nodes[0].position.y = 500;
+        let down_to = |y| CutPreview::of_stroke(&stage, &[(400.0, -100.0), (400.0, 100.0), (400.0, y)], true);
+        assert_eq!(down_to(150.0), CutPreview { links: vec![(1, 2)], nodes: vec![] });
+        assert_eq!(down_to(400.0), CutPreview { links: vec![(1, 2)], nodes: vec![2] });
     }
 
     #[test]

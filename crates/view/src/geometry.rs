@@ -39,10 +39,36 @@ pub fn stroke_crosses(stroke: &[Spot], segment: [Spot; 2]) -> bool {
     stroke.windows(2).any(|piece| segments_cross([piece[0], piece[1]], segment))
 }
 
+/// The number of times that a stroke passes from one side of a segment to the other.
+#[must_use]
+pub fn crossings(stroke: &[Spot], segment @ [a, b]: [Spot; 2]) -> usize {
+    let is_left = |point: Spot| (b.0 - a.0) * (point.1 - a.1) > (b.1 - a.1) * (point.0 - a.0);
+    stroke.windows(2).filter(|it| is_left(it[0]) != is_left(it[1]) && segments_cross([it[0], it[1]], segment)).count()
+}
+
 /// How long a stroke is.
 #[must_use]
 pub fn stroke_length(stroke: &[Spot]) -> f64 {
     stroke.windows(2).map(|piece| (piece[1].0 - piece[0].0).hypot(piece[1].1 - piece[0].1)).sum()
+}
+
+/// Resamples a line into segments of equal length.
+#[must_use]
+pub fn evenly_spaced(points: &[Spot], segments: usize) -> Vec<Spot> {
+    let length = |index: usize| stroke_length(&points[index..index + 2]);
+    let total = stroke_length(points);
+    let (mut index, mut passed) = (0, 0.0);
+    let at = |step: usize| {
+        let distance = total * step as f64 / segments as f64;
+        while index + 2 < points.len() && passed + length(index) < distance {
+            passed += length(index);
+            index += 1;
+        }
+        let (from, to) = (points[index], points[index + 1]);
+        let share = ((distance - passed) / length(index).max(1e-6)).min(1.0);
+        (from.0 + (to.0 - from.0) * share, from.1 + (to.1 - from.1) * share)
+    };
+    (0..=segments).map(at).collect()
 }
 
 /// Whether a stroke is too short to have been meant.

@@ -18,6 +18,8 @@ pub mod pane;
 pub mod placement;
 pub mod scene;
 pub mod shapes;
+pub mod side_summary;
+pub mod sides;
 pub mod stage;
 pub mod svg;
 pub mod theme;

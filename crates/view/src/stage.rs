@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::layout::{HEIGHT, Point, WIDTH};
 use crate::placement::{Outline, Placement};
 use crate::scene::{Identity, MessageLabel, Scene};
+use crate::sides::Sides;
 
 /// What a stage can be a picture of.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -58,6 +59,8 @@ pub struct Stage {
     pub nodes: Vec<Node>,
     /// The links, one entry per pair of nodes.
     pub links: Vec<Link>,
+    /// The sides of the partition, if there is one.
+    pub sides: Sides,
     /// The messages on their way.
     pub messages: Vec<Message>,
     /// Messages that never arrive, for as long as that can be seen.
@@ -75,6 +78,20 @@ impl Stage {
         self.placement.as_ref().map_or((WIDTH.into(), HEIGHT.into()), |placement| placement.size)
     }
 
+    /// The ids of the nodes on each side of the partition.
+    #[must_use]
+    pub fn side_ids(&self) -> Vec<Vec<String>> {
+        let ids = |side| self.sides.members(side).map(|node| self.nodes[node].id.clone()).collect();
+        (0..self.sides.count()).map(ids).collect()
+    }
+
+    /// Whether a link is drawn: it is in use, it is held, or it has a cut that no partition's border shows.
+    #[must_use]
+    pub fn shows_link(&self, link: &Link) -> bool {
+        let is_used = self.scene.as_ref().is_none_or(|scene| scene.wire(link.a, link.b).is_some());
+        is_used || (link.held || !link.up()) && !self.sides.separate(link.a, link.b)
+    }
+
     /// Describes a node for a screen reader, with everything that the scene shows about it.
     #[must_use]
     pub fn spoken_node(&self, index: usize) -> String {
@@ -87,7 +104,11 @@ impl Stage {
     /// they change all the time, and are drawn with every frame.
     #[must_use]
     pub fn change(&self, later: &Self) -> Change {
-        if self.nodes.len() != later.nodes.len() || self.links != later.links || self.placement != later.placement {
+        if self.nodes.len() != later.nodes.len()
+            || self.links != later.links
+            || self.sides != later.sides
+            || self.placement != later.placement
+        {
             return Change::Looks;
         }
         let changes = self.nodes.iter().zip(&later.nodes).map(|(before, now)| before.change(now));

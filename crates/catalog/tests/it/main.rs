@@ -14,6 +14,7 @@ mod edits;
 mod evidence;
 mod explain;
 mod fixtures;
+mod gestures;
 mod goals;
 mod hash_ring;
 mod lab_search;

@@ -51,6 +51,7 @@ fn the_state_has_the_fields_of_the_contract() {
         "digest",
         "nodes",
         "links",
+        "sides",
         "in_flight",
         "verdicts",
         "branch",

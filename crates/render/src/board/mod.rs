@@ -47,6 +47,8 @@ pub(crate) struct Surroundings {
     pub frames: Vec<Rect>,
     /// The cards, by node.
     pub cards: Vec<Rect>,
+    /// The ends of the links that are cut, the lower node first.
+    pub cut_links: Vec<(usize, usize)>,
 }
 
 /// A part's content in its rectangle.
@@ -116,7 +118,8 @@ pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> V
         out.text((rect.x, y), &heading, Font::BODY_BOLD, Anchor::Start, Color::Ink);
         let picture = picture(part, rect);
         for (tie, start, downward) in picture.ties() {
-            draw_tie(out, tie, start, downward, around.cards[tie.node]);
+            let is_cut = part.owner.is_some_and(|it| around.cut_links.contains(&(it.min(tie.node), it.max(tie.node))));
+            draw_tie(out, tie, is_cut, start, downward, around.cards[tie.node]);
         }
         picture.draw(out, &mut hotspots);
     }
@@ -128,8 +131,9 @@ pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> V
 }
 
 /// Draws a line to a node, if that is on the side where the line starts.
-fn draw_tie(out: &mut Drawing, tie: Tie, (x, y): Spot, downward: bool, card: Rect) {
+fn draw_tie(out: &mut Drawing, tie: Tie, is_cut: bool, (x, y): Spot, downward: bool, card: Rect) {
     let style = stroke(tie.hue.map_or(Color::Cut, Color::Hue), 2.0);
+    let style = if is_cut { style.dotted() } else { style };
     let (center_x, center_y) = card.center();
     if downward && card.y > y + 8.0 {
         let middle = (y + card.y) / 2.0;

@@ -92,6 +92,10 @@ pub fn draw(out: &mut Drawing, callout: &PlacedCallout, scene: &Scene, layout: &
 }
 
 fn crosses_other_card(way: &[Spot; 2], target: Rect, layout: &Layout) -> bool {
-    let is_crossed = |room: &Rect| (1..=8).any(|step| room.contains(shapes::along(way, f64::from(step) / 8.0)));
-    layout.taken().iter().any(|room| !room.intersects(&target) && is_crossed(room))
+    let is_crossed = |room: &Rect| (1..=16).any(|step| room.contains(shapes::along(way, f64::from(step) / 16.0)));
+    layout
+        .taken()
+        .iter()
+        .chain(layout.headings.iter().map(|heading| &heading.rect))
+        .any(|room| !room.intersects(&target) && is_crossed(room))
 }

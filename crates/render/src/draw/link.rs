@@ -13,15 +13,19 @@ use crate::text::Font;
 
 pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, link: &Link) {
     let wire = scene.wire(link.a, link.b);
-    if wire.is_none() && link.up() && !link.held {
+    if !stage.shows_link(link) {
         return;
     }
     let route = shapes::route(stage, link.a, link.b);
+    if stage.sides.separate(link.a, link.b) && !link.forward && !link.backward {
+        // The border marks the cut.
+        return out.line(&route, stroke(Color::Cut, 1.0).dotted());
+    }
     let dead = [link.a, link.b].iter().any(|&end| stage.nodes[end].condition == Condition::Crashed);
     let hue = wire.and_then(|wire| wire.hue);
-    // A partition cuts many links that nobody uses, and they must not hide the ones that matter.
+    // A partial partition cuts many links that nobody uses, and they must not hide the ones that matter.
     let weight = if wire.is_some() { 1.0 } else { 0.6 };
-    if dead || !link.up() {
+    if dead || !link.forward && !link.backward {
         out.line(&route, stroke(Color::Cut, 1.6 * weight).dotted());
     } else if let Some([before, behind]) = wire.and_then(|wire| split_at_open_gate(stage, layout, wire)) {
         out.line(&before, stroke(Color::Cut, 1.3));
@@ -33,22 +37,29 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
         let style = hue.map_or(stroke(Color::Cut, 1.3), |hue| stroke(Color::Hue(hue), 2.0));
         out.line(&route, style.dashed_if(link.held));
     }
-    // A cut in one direction is marked near the end that hears nothing.
-    let share = match (link.forward, link.backward) {
+    // A one-way cut has an arrow in the direction that works, and its mark near the end that hears nothing.
+    let (share, arrow) = match (link.forward, link.backward) {
         (true, true) => return,
-        (false, false) => 0.5,
-        (false, true) => 0.75,
-        (true, false) => 0.25,
+        (false, false) => (0.5, None),
+        (false, true) => (0.75, Some((0.25, -1.0))),
+        (true, false) => (0.25, Some((0.75, 1.0))),
     };
-    let ((x, y), ahead) = (shapes::along(&route, share), shapes::along(&route, share + 0.02));
-    let length = (ahead.0 - x).hypot(ahead.1 - y).max(0.01);
-    let (dx, dy) = ((ahead.0 - x) / length, (ahead.1 - y) / length);
     for offset in [-3.5, 3.5] {
-        let end = |side: f64| {
-            (x + dx * (offset + 3.0 * side) + dy * 8.0 * side, y + dy * (offset + 3.0 * side) - dx * 8.0 * side)
-        };
-        out.line(&[end(-1.0), end(1.0)], stroke(Color::Fault, 2.4 * weight));
+        let ends = [-1.0, 1.0].map(|side| beside(&route, share, (offset + 3.0 * side, 8.0 * side)));
+        out.line(&ends, stroke(Color::Fault, 2.4 * weight));
     }
+    if let Some((share, ahead)) = arrow {
+        let corners = [(-6.0, 6.0), (7.0, 0.0), (-6.0, -6.0)].map(|(x, y)| beside(&route, share, (x * ahead, y)));
+        out.line(&corners, fill(Color::Ink));
+    }
+}
+
+/// The point that lies `ahead` of a share of a route, and `left` of it.
+fn beside(route: &[Spot], share: f64, (ahead, left): Spot) -> Spot {
+    let ((x, y), next) = (shapes::along(route, share), shapes::along(route, share + 0.02));
+    let length = (next.0 - x).hypot(next.1 - y).max(0.01);
+    let (dx, dy) = ((next.0 - x) / length, (next.1 - y) / length);
+    (x + dx * ahead + dy * left, y + dy * ahead - dx * left)
 }
 
 /// The parts of a wire before and behind its gate, if that is open.

@@ -7,8 +7,10 @@ mod headline;
 mod legend;
 mod link;
 mod motion;
+mod peer;
 mod round;
 mod shelf;
+mod sides;
 
 use view::{Link, Stage};
 
@@ -16,10 +18,17 @@ pub use headline::{HEADLINE_HEIGHT, headline};
 pub use legend::{message_legend, outcome_legend};
 pub(crate) use motion::{label_boxes, message_places};
 
+use crate::board::Surroundings;
 use crate::figure::{Drawing, Figure};
 use crate::layout::Layout;
 use crate::layout::board_renderer::renderer;
 use crate::layout::detail::Detail;
+
+/// The regions and border of a partition.
+#[must_use]
+pub fn sides(stage: &Stage, layout: &Layout) -> Vec<Figure> {
+    layer(stage, layout, &|out, _| sides::draw(out, stage, layout))
+}
 
 /// Groups, shelves and the board.
 #[must_use]
@@ -28,7 +37,8 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
         group::draw(out, scene, layout);
         shelf::draw_all(out, stage, scene, layout);
         if !scene.board.is_empty() {
-            (renderer().draw)(out, scene, &layout.plan.surroundings());
+            let cut_links = stage.links.iter().filter(|link| !link.up()).map(|link| (link.a, link.b)).collect();
+            (renderer().draw)(out, scene, &Surroundings { cut_links, ..layout.plan.surroundings() });
             callout::draw_board_leader(out, scene, layout);
         }
     })
@@ -49,8 +59,9 @@ pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
         else {
             return;
         };
-        match seat.detail {
-            Detail::Round | Detail::Dot => round::draw(out, node, card, seat),
+        match (seat.detail, card.role) {
+            (Detail::Round, Some(role)) => peer::draw(out, node, card, role, seat),
+            (Detail::Round | Detail::Dot, _) => round::draw(out, node, card, seat),
             _ => card::draw(out, node, card, seat),
         }
     })
@@ -92,7 +103,8 @@ pub fn callout(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// All layers.
 #[must_use]
 pub fn all(stage: &Stage, layout: &Layout, time_us: f64) -> Vec<Figure> {
-    let mut figures = backdrop(stage, layout);
+    let mut figures = sides(stage, layout);
+    figures.extend(backdrop(stage, layout));
     figures.extend(stage.links.iter().flat_map(|it| link(stage, layout, it)));
     figures.extend((0..stage.nodes.len()).flat_map(|index| node(stage, layout, index)));
     figures.extend(gates(stage, layout));

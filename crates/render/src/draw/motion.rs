@@ -49,6 +49,8 @@ struct Flight<'a> {
     cells: [Option<Spot>; 2],
     /// The share of the way at which a refusal turned back.
     bar: f64,
+    /// The share of the way beyond which it never gets.
+    end: f64,
     /// Its label's box, if it has found room.
     pill: Option<Rect>,
 }
@@ -115,17 +117,21 @@ fn flights<'a>(stage: &'a Stage, scene: &'a Scene, layout: &Layout, time_us: f64
     let mut flights: Vec<Flight<'a>> =
         stage.messages.iter().map(|message| Flight::of(message, scene, layout, time_us, still)).collect();
     for loss in &stage.losses {
-        let end = f64::from(loss.at_ppm) / 1e6;
+        let recorded_end = f64::from(loss.at_ppm) / 1e6;
+        // A message that was sent into a partition dies at the border. One that the cut overtook dies where it was.
+        let regions = if loss.flies_us > 0 { layout.regions.as_ref() } else { None };
+        let end = regions.and_then(|it| it.crossing(stage, (loss.from, loss.to))).unwrap_or(recorded_end);
         let (kind, share) = match loss.seen(time_us) {
-            Some(Dying::Flies(share)) if !still => (Kind::of(loss.shape), share),
+            Some(Dying::Flies(share)) if !still => (Kind::of(loss.shape), share * end / recorded_end.max(1e-6)),
             Some(_) => (Kind::Lost, end.min(open_span(stage, layout, (loss.from, loss.to)).1)),
             None => continue,
         };
-        flights.push(Flight::new((loss.from, loss.to), share, kind, loss.hue, loss.label.as_deref()));
+        flights.push(Flight { end, ..Flight::new((loss.from, loss.to), share, kind, loss.hue, loss.label.as_deref()) });
     }
     flights.extend(bounces(stage, scene, layout, time_us, still));
     let mut taken = layout.taken();
     taken.extend(groups::place(&layout.plan, scene).iter().map(|group| group.label));
+    taken.extend(layout.headings.iter().map(|heading| heading.rect));
     taken.extend(layout.callout.as_ref().map(|callout| callout.rect));
     let subject = match scene.callout.as_ref().map(|callout| callout.target) {
         Some(Target::Link(a, b)) => Some((a, b)),
@@ -185,7 +191,7 @@ impl Kind {
 
 impl<'a> Flight<'a> {
     const fn new(ends: (usize, usize), share: f64, kind: Kind, hue: Option<u32>, label: Option<&'a str>) -> Self {
-        Self { ends, share, kind, hue, label, cells: [None; 2], bar: 0.0, pill: None }
+        Self { ends, share, kind, hue, label, cells: [None; 2], bar: 0.0, end: 1.0, pill: None }
     }
 
     fn of(message: &'a Message, scene: &Scene, layout: &Layout, time_us: f64, still: bool) -> Self {
@@ -226,7 +232,9 @@ impl<'a> Flight<'a> {
         let icon_width = if self.kind.is_failure() { 14.0 } else { 0.0 };
         let width = Font::SMALL_BOLD.width(self.label?) + icon_width + 16.0;
         let at = |share: f64| Rect::around(shapes::on_way(stage, self.ends, share), width, PILL_HEIGHT).within(&bounds);
-        let is_free = |share: &f64| *share >= self.bar && !taken.iter().any(|room| room.intersects(&at(*share)));
+        let is_free = |share: &f64| {
+            (self.bar..=self.end).contains(share) && !taken.iter().any(|room| room.intersects(&at(*share)))
+        };
         let share = if is_free(&self.share) {
             self.share
         } else {
@@ -276,7 +284,7 @@ fn dot_center(stage: &Stage, scene: &Scene, layout: &Layout, flight: &Flight<'_>
 
 /// The link under a labeled message if that is not drawn anyway, and the bar at which a refusal turned back.
 fn trail(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, flight: &Flight<'_>) {
-    if flight.label.is_none() {
+    if flight.label.is_none() || stage.sides.separate(flight.ends.0, flight.ends.1) {
         return;
     }
     let (open_from, end) = open_span(stage, layout, flight.ends);

@@ -29,19 +29,27 @@ pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
     } else {
         let ink = disc(out, node, center, radius, kind == Some(StatusKind::Crashed));
         inside(out, node, seat, ink);
-        if let Some(kind) = kind.filter(|_| !has_badges) {
-            let (ground, ink) = marks::status_colors(kind);
-            let corner = (center.0 + 0.8 * radius, center.1 + 0.8 * radius);
-            out.circle(corner, 8.0, fill(ground).stroke(Color::Frame, 1.0));
-            marks::status_icon(out, kind, corner, 11.0, ink);
+        if !has_badges {
+            draw_status_badge(out, card, seat);
         }
     }
     if let Some(token) = &card.token {
         marks::token(out, token, token_center(token, seat), is_labeled(token, seat));
     }
     if has_badges {
-        below(out, card, (center.0, center.1 + radius + BADGE_GAP), seat.badge_width);
+        draw_state(out, card, Rect::around((center.0, center.1 + radius + BADGE_GAP), seat.badge_width, 20.0));
+    } else if let Some(note) = seat.note {
+        draw_row(out, card, seat.note_line(note));
     }
+}
+
+/// Draws the icon of a node's status on its rim.
+pub fn draw_status_badge(out: &mut Drawing, card: &Card, seat: &Seat) {
+    let Some(status) = &card.status else { return };
+    let ((x, y), offset) = (seat.body.center(), 0.4 * seat.body.width);
+    let (ground, ink) = marks::status_colors(status.kind);
+    out.circle((x + offset, y + offset), 8.0, fill(ground).stroke(Color::Frame, 1.0));
+    marks::status_icon(out, status.kind, (x + offset, y + offset), 11.0, ink);
 }
 
 /// A dot shows its icon, unless only its id can tell whose part of the board hangs below it.
@@ -111,14 +119,22 @@ fn inside(out: &mut Drawing, node: &Node, seat: &Seat, ink: Color) {
     }
 }
 
-/// The status, or else the first row.
-fn below(out: &mut Drawing, card: &Card, center: Spot, room: f64) {
+/// Draws the status, or else the first row.
+pub fn draw_state(out: &mut Drawing, card: &Card, line: Rect) {
+    let (center, room) = (line.center(), line.width);
     if let Some(status) = &card.status {
         let width = marks::fit_status(status, room - 14.0).2 + 14.0;
         let pill = Rect::around(center, width, 20.0);
         out.rect(pill, 10.0, fill(marks::status_colors(status.kind).0));
         marks::status_text(out, status, pill.grown(-3.5));
-    } else if let Some(row) = card.rows.first().filter(|row| !row.value.is_empty()) {
+    } else {
+        draw_row(out, card, line);
+    }
+}
+
+fn draw_row(out: &mut Drawing, card: &Card, line: Rect) {
+    let (center, room) = (line.center(), line.width);
+    if let Some(row) = card.rows.first().filter(|row| !row.value.is_empty()) {
         let labeled = format!("{} {}", row.label, row.value);
         let fitting = [labeled.trim(), &row.value].into_iter().find(|text| Font::SMALL_BOLD.width(text) + 8.0 <= room);
         if let Some(text) = fitting {

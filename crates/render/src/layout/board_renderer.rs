@@ -66,6 +66,7 @@ impl Plan {
             parts: self.board.clone(),
             frames: self.seats.iter().filter_map(|seat| seat.frame()).collect(),
             cards: self.seats.iter().map(|seat| seat.body).collect(),
+            cut_links: Vec::new(),
         }
     }
 }

@@ -56,7 +56,7 @@ pub fn shared_band_height(width: f64) -> f64 {
 /// Whether any callout fits outside the nodes and the links between them.
 pub fn has_room(plan: &Plan) -> bool {
     let mut taken: Vec<Rect> = plan.board.iter().flatten().copied().collect();
-    if plan.flow == Flow::Mesh {
+    if plan.flow == Flow::Mesh && !plan.has_roles {
         taken.push(plan.map);
         taken.extend(plan.seats.iter().filter_map(|seat| Some(seat.shelf?.room)));
     } else {
@@ -65,10 +65,10 @@ pub fn has_room(plan: &Plan) -> bool {
             taken.extend(seat.rooms().chain([Rect { height: slot.height + seat.group_height, ..slot }.grown(6.0)]));
         }
     }
-    // Links run from each tier's nodes to those of the next.
+    // Links run from each tier's nodes to those of the next, or between all peers.
     let mut links = Vec::new();
     for from in plan.seats.iter().filter(|_| plan.seats.len() <= 24) {
-        for to in plan.seats.iter().filter(|to| to.tier == from.tier + 1) {
+        for to in plan.seats.iter().filter(|to| to.tier == from.tier + 1 || plan.has_roles) {
             let ends = [from.body.center(), to.body.center()];
             links.extend((1..8).map(|step| view::shapes::along(&ends, f64::from(step) / 8.0)));
         }
@@ -105,7 +105,7 @@ pub fn place(text: (&str, &str), target: Rect, bounds: Rect, taken: &[Rect], lin
             // A tail that points across another card would seem to point at that one.
             let way = [rect.nearest(aim), target.nearest(center)];
             let blocks =
-                |room: &Rect| (1..6).any(|step| room.contains(view::shapes::along(&way, f64::from(step) / 6.0)));
+                |room: &Rect| (1..16).any(|step| room.contains(view::shapes::along(&way, f64::from(step) / 16.0)));
             if taken.iter().any(|room| !room.intersects(&target) && blocks(room)) {
                 cost += 120.0;
             }
@@ -119,8 +119,5 @@ pub fn place(text: (&str, &str), target: Rect, bounds: Rect, taken: &[Rect], lin
 
 /// The positions of a rectangle on a grid within `bounds`.
 fn positions(size: Rect, bounds: Rect, grid: f64) -> impl Iterator<Item = Rect> {
-    let count = |room: f64| if room < 0.0 { 0 } else { (room / grid) as u32 + 1 };
-    let (columns, rows) = (count(bounds.width - size.width - 7.0), count(bounds.height - size.height - 4.0));
-    let at = move |index: u32| (4.0 + f64::from(index % columns) * grid, 2.0 + f64::from(index / columns) * grid);
-    (0..columns * rows).map(move |index| Rect::new(at(index).0, at(index).1, size.width, size.height))
+    size.positions_in(Rect::new(4.0, 2.0, bounds.width - 7.0, bounds.height - 4.0), grid)
 }

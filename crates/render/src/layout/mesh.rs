@@ -10,7 +10,7 @@ use super::spec::Spec;
 use crate::rect::Rect;
 
 /// The radius of the circle on which labs put their peers, in run positions.
-const RING_RADIUS: f64 = 215.0;
+pub const RING_RADIUS: f64 = 215.0;
 /// The width of a token or status with its full text.
 const BADGE_WIDTH_MAX: f64 = 150.0;
 
@@ -49,6 +49,9 @@ pub fn size_badges(seats: &mut [Seat], bounds: Rect) {
             if seat.body.gaps(other).1 < 68.0 {
                 width = width.min((other.center().0 - x).abs() - 4.0);
             }
+            if seat.body.gaps(other).1 < 34.0 {
+                width = width.min(2.0 * (other.center().0 - x).abs() - other.width);
+            }
         }
         let tall = |width: f64| Rect::around((x, y), width, seat.body.height + 68.0);
         for table in tables.iter().filter(|table| table.gaps(&tall(0.0)).1 < 0.0) {
@@ -68,7 +71,7 @@ mod tests {
     fn a_crowd_gets_the_radius_that_its_lab_asks_for() {
         let diameter = |crowd| {
             let nodes = (0..100).map(|node| NodeSpec { node, crowd, ..NodeSpec::default() }).collect();
-            let spec = Spec { flow: Flow::Mesh, nodes, group_tiers: Vec::new(), gates: Vec::new(), board: Vec::new() };
+            let spec = Spec { flow: Flow::Mesh, nodes, ..Spec::default() };
             let half_size = Rect::new(0.0, 0.0, f64::from(WIDTH) / 2.0, f64::from(HEIGHT) / 2.0);
             plan(&spec, half_size).unwrap().seats[0].body.width as u32
         };

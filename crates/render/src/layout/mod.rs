@@ -1,8 +1,9 @@
 //! Computes where everything in a scene goes.
 //!
-//! There are three steps, and each is repeated only when its input changes: a [`Plan`] from the scene's [`Spec`] and the
-//! viewport; the seats and routes, once dragged nodes are taken into account; and the callout's place.
+//! There are four steps: a [`Plan`] from the scene's [`Spec`] and the viewport; the seats and routes, once dragged nodes are taken
+//! into account; the regions of a partition; and the callout's place. An [`Arranger`] caches each.
 
+mod arranger;
 pub(crate) mod board;
 pub(crate) mod board_renderer;
 pub(crate) mod callout;
@@ -11,7 +12,11 @@ pub(crate) mod groups;
 pub(crate) mod log_table;
 pub(crate) mod machine;
 mod mesh;
+mod mesh_routes;
+mod nudge;
+mod peers;
 pub(crate) mod plan;
+pub(crate) mod regions;
 pub(crate) mod routes;
 mod search;
 pub(crate) mod shelf_window;
@@ -22,15 +27,18 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use view::geometry::Spot;
-use view::layout::{HEIGHT, Point, WIDTH};
-use view::placement::{Outline, Placement};
+use view::placement::Placement;
 use view::scene::{Callout, Flow, Scene, Target};
 use view::{Stage, shapes};
 
 use crate::rect::Rect;
+pub use arranger::Arranger;
 use callout::PlacedCallout;
 use detail::Detail;
+use nudge::Wish;
 use plan::{Plan, Seat, ShelfStyle};
+use regions::Regions;
+use regions::headings::Heading;
 use routes::GateSeat;
 use shelf_window::ShelfWindow;
 use spec::Spec;
@@ -62,6 +70,8 @@ pub struct Layout {
     pub(crate) plan: Plan,
     pub(crate) gates: Vec<GateSeat>,
     pub(crate) callout: Option<PlacedCallout>,
+    pub(crate) regions: Option<Rc<Regions>>,
+    pub(crate) headings: Vec<Heading>,
     placement: Arc<Placement>,
 }
 
@@ -84,6 +94,38 @@ impl Layout {
         matches!(self.plan.board.get(part), Some(Some(_)))
     }
 
+    /// The side of the partition that a point is on, if any.
+    #[must_use]
+    pub fn side_at(&self, point: Spot) -> Option<usize> {
+        self.regions.as_ref()?.side_at(point)
+    }
+
+    /// The free place that is nearest to a node, within a side's region if that has room.
+    #[must_use]
+    pub fn free_spot(&self, node: usize, side: Option<usize>) -> Option<Spot> {
+        let others = self.plan.seats.iter().enumerate().filter(|(other, _)| *other != node);
+        let taken: Vec<Rect> = others.map(|(_, seat)| nudge::footprint(seat)).collect();
+        let nearest = |accepts: &dyn Fn(Rect) -> bool| {
+            nudge::nearest_free(&self.plan.seats[node], self.plan.seat_area(), &taken, accepts)
+        };
+        let on_side =
+            self.regions.as_ref().zip(side).and_then(|(regions, side)| nearest(&|it| regions.holds(side, it)));
+        on_side.or_else(|| nearest(&|_| true))
+    }
+
+    /// The rectangles that the headings of a partition must not cover.
+    fn heading_obstacles(&self, stage: &Stage, scene: &Scene) -> Vec<Rect> {
+        let mut taken = self.taken();
+        taken.extend(groups::place(&self.plan, scene).iter().map(|group| group.label));
+        // A client that reaches several sides has its label in the room for its token, unless it holds one.
+        for node in stage.sides.bridges().filter(|&node| scene.card(node).is_some_and(|card| card.token.is_none())) {
+            let (slot, body) = (self.slot(node), self.plan.seats[node].body);
+            taken.retain(|room| *room != slot);
+            taken.push(Rect { y: body.y, height: slot.bottom() - body.y, ..slot });
+        }
+        taken
+    }
+
     /// The rectangles of everything that a label or callout must not cover, except groups.
     pub(crate) fn taken(&self) -> Vec<Rect> {
         let mut taken: Vec<Rect> = self.plan.seats.iter().flat_map(Seat::rooms).collect();
@@ -93,17 +135,9 @@ impl Layout {
     }
 
     /// Seats the nodes that have a position of their own, and routes the links.
-    fn new(mut plan: Plan, scale: f64, spec: &Spec, positions: &[Option<Point>]) -> Self {
-        let stretch = (plan.map.width / f64::from(WIDTH), plan.map.height / f64::from(HEIGHT));
-        let size = (plan.bounds.width, plan.bounds.height);
-        let mut placement = Placement { size, origin: (plan.map.x, plan.map.y), stretch, routes: Vec::new() };
-        for (seat, position) in plan.seats.iter_mut().zip(positions) {
-            if let Some(position) = position {
-                let (to, from) = (placement.to_stage(*position), seat.body.center());
-                let old = seat.frame().map_or(seat.slot(), |frame| frame.union(&seat.slot()));
-                let new = old.moved((to.0 - from.0, to.1 - from.1)).within(&plan.bounds);
-                seat.shift((new.x - old.x, new.y - old.y));
-            }
+    fn new(mut plan: Plan, scale: f64, spec: &Spec, wishes: &[Wish]) -> Self {
+        nudge::seat_all(&mut plan, wishes);
+        for seat in &mut plan.seats {
             // A node's position is a whole number.
             let (x, y) = seat.body.center();
             seat.shift((x.round() - x, y.round() - y));
@@ -113,13 +147,15 @@ impl Layout {
                 *rect = plan.seats[owner].annex;
             }
         }
-        if plan.flow == Flow::Mesh {
-            let below_band = Rect { y: plan.band_height, height: size.1 - plan.band_height, ..plan.bounds };
+        if plan.has_roles {
+            peers::place_notes(&mut plan.seats, plan.nodes_area.grown(-2.0));
+        } else if plan.flow == Flow::Mesh {
+            let below_band = Rect { y: plan.band_height, height: plan.bounds.height - plan.band_height, ..plan.bounds };
             mesh::size_badges(&mut plan.seats, below_band);
         }
         let gates = routes::gates(&plan, &spec.gates);
-        placement.routes = routes::all(&plan, &gates);
-        Self { scale, plan, gates, callout: None, placement: Arc::new(placement) }
+        let placement = Arc::new(Placement { routes: routes::all(&plan, &gates), ..plan.placement() });
+        Self { scale, plan, gates, callout: None, regions: None, headings: Vec::new(), placement }
     }
 
     /// The rectangle that a callout points at.
@@ -165,70 +201,21 @@ impl Layout {
             taken.extend(group.outlines.into_iter().chain([group.label]));
         }
         let mut links: Vec<Spot> = Vec::new();
-        for wire in &scene.wires {
+        for wire in scene.wires.iter().filter(|wire| !stage.sides.separate(wire.from, wire.to)) {
             links.extend((0..=12).map(|step| shapes::on_way(stage, (wire.from, wire.to), f64::from(step) / 12.0)));
         }
+        // Messages die at the border, so it should stay in sight too.
+        links.extend(self.regions.iter().flat_map(|regions| regions.borders.iter().flatten().step_by(4)));
         let target = self.target_box(stage, scene, callout);
         taken.push(target);
         // The tail ends at the edge of a part of the board, so it needs room outside it.
         if let Target::Board(place) = callout.target {
             taken.extend(self.plan.board.get(place.part).copied().flatten().map(|part| part.grown(6.0)));
         }
-        callout::place((&callout.title, &callout.text), target, self.plan.bounds, &taken, &links)
-    }
-}
-
-/// Lays out stages, reusing its last result as far as it can.
-#[derive(Default)]
-pub struct Arranger {
-    planned: Option<(Spec, Viewport, Plan, f64)>,
-    positions: Vec<Option<Point>>,
-    /// The callout and the groups' members for which the callout was placed.
-    callout: Option<(Callout, Vec<Vec<usize>>)>,
-    layout: Option<Rc<Layout>>,
-}
-
-impl Arranger {
-    /// Lays out a stage that has the run's positions, or returns `None` if it has no scene.
-    ///
-    /// It moves the nodes to their stage points, and sets their outlines and the stage's placement.
-    pub fn arrange(&mut self, stage: &mut Stage, viewport: Viewport) -> Option<Rc<Layout>> {
-        let spec = Spec::of(stage, stage.scene.as_ref()?);
-        if self.planned.as_ref().is_none_or(|(old, size, ..)| *old != spec || *size != viewport) {
-            let (plan, scale) = search::best_plan(&spec, viewport);
-            (self.planned, self.layout) = (Some((spec, viewport, plan, scale)), None);
-        }
-        let (spec, _, plan, scale) = self.planned.as_ref()?;
-        let own_position = |node: &view::Node| (node.moved || plan.flow == Flow::Mesh).then_some(node.position);
-        let positions: Vec<_> = stage.nodes.iter().map(own_position).collect();
-        if self.layout.is_none() || positions != self.positions {
-            self.layout = Some(Rc::new(Layout::new(plan.clone(), *scale, spec, &positions)));
-            (self.positions, self.callout) = (positions, None);
-        }
-        let layout = self.layout.as_mut()?;
-        for (node, seat) in stage.nodes.iter_mut().zip(&layout.plan.seats) {
-            let (x, y) = seat.body.center();
-            node.position = Point { x: x.round() as i32, y: y.round() as i32 };
-            node.outline = Some(match seat.detail {
-                Detail::Round | Detail::Dot => Outline::Round(seat.body.width / 2.0),
-                _ => Outline::Card(seat.body.width / 2.0, seat.body.height / 2.0),
-            });
-        }
-        stage.placement = Some(Arc::clone(&layout.placement));
-        let scene = stage.scene.as_ref()?;
-        let members = || scene.groups.iter().map(|group| group.members.clone()).collect();
-        let callout = scene.callout.clone().map(|callout| (callout, members()));
-        if callout != self.callout {
-            let placed = scene.callout.as_ref().and_then(|callout| layout.place_callout(stage, scene, callout));
-            (Rc::make_mut(layout).callout, self.callout) = (placed, callout);
-        }
-        // The end of a log moves. The callout stays, and its tail follows.
-        let target = scene.callout.as_ref().map(|callout| layout.target_box(stage, scene, callout));
-        if let Some(target) = target.filter(|&target| layout.callout.as_ref().is_some_and(|it| it.target != target))
-            && let Some(placed) = &mut Rc::make_mut(layout).callout
-        {
-            placed.target = target;
-        }
-        Some(Rc::clone(layout))
+        let place =
+            |taken: &[Rect]| callout::place((&callout.title, &callout.text), target, self.plan.bounds, taken, &links);
+        let essential = taken.len();
+        taken.extend(self.headings.iter().map(|heading| heading.rect));
+        place(&taken).or_else(|| place(&taken[..essential]))
     }
 }

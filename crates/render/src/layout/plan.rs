@@ -1,6 +1,8 @@
 //! The default places of a scene's parts, before any node is dragged.
 
 use view::geometry::Spot;
+use view::layout::{HEIGHT, WIDTH};
+use view::placement::Placement;
 use view::scene::Flow;
 
 use super::detail::Detail;
@@ -12,6 +14,9 @@ pub const GROUP_LABEL_HEIGHT: f64 = 19.0;
 /// The space between a part of the board and the frame around it.
 pub const FRAME_PADDING: f64 = 8.0;
 
+/// The width of a single line in a node's note.
+pub const NOTE_LINE_WIDTH: f64 = 116.0;
+
 /// An arrangement of a scene in a window.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
@@ -21,6 +26,10 @@ pub struct Plan {
     pub band_height: f64,
     /// The actual direction, which may differ from the lab's.
     pub flow: Flow,
+    /// Whether it is a mesh of peers with roles.
+    pub has_roles: bool,
+    /// The part of the stage that nodes may be moved in, and that a partition divides.
+    pub nodes_area: Rect,
     /// The nodes, by their index in the stage.
     pub seats: Vec<Seat>,
     /// The part of the stage that the run's positions are mapped to.
@@ -31,6 +40,27 @@ pub struct Plan {
     pub group_padding: f64,
     /// A rating of how much it shows.
     pub score: f64,
+}
+
+impl Plan {
+    /// The area that nodes stay within. Clients in the corners of a mesh keep their distance from the edge of a side's tint.
+    pub fn seat_area(&self) -> Rect {
+        self.nodes_area.grown(if self.has_roles {
+            -0.02 * self.nodes_area.height.min(self.nodes_area.width)
+        } else {
+            0.0
+        })
+    }
+
+    /// The size of the stage and the mapping from run positions, without routes.
+    pub fn placement(&self) -> Placement {
+        Placement {
+            size: (self.bounds.width, self.bounds.height),
+            origin: (self.map.x, self.map.y),
+            stretch: (self.map.width / f64::from(WIDTH), self.map.height / f64::from(HEIGHT)),
+            routes: Vec::new(),
+        }
+    }
 }
 
 /// The place of a node and its shelf.
@@ -47,6 +77,8 @@ pub struct Seat {
     pub shelf: Option<ShelfSeat>,
     /// The part of the board that hangs below it.
     pub annex: Option<Rect>,
+    /// The room for its tally or state, in a mesh of peers with roles.
+    pub note: Option<Rect>,
 }
 
 /// The place of a shelf.
@@ -75,7 +107,25 @@ pub enum ShelfStyle {
 impl Seat {
     /// A seat with nothing but a body.
     pub const fn new(tier: usize, detail: Detail, body: Rect) -> Self {
-        Self { tier, detail, body, badge_width: 0.0, group_height: 0.0, shelf: None, annex: None }
+        Self { tier, detail, body, badge_width: 0.0, group_height: 0.0, shelf: None, annex: None, note: None }
+    }
+
+    /// The distance from its outline to a point, which is not positive inside.
+    pub fn distance(&self, point: Spot) -> f64 {
+        if self.detail.has_corners() {
+            return self.body.distance(point);
+        }
+        Rect::around(self.body.center(), 0.0, 0.0).distance(point) - self.body.width / 2.0
+    }
+
+    /// The largest rectangle within its outline.
+    pub fn core(&self) -> Rect {
+        if self.detail.has_corners() { self.body } else { self.body.grown(-0.15 * self.body.width) }
+    }
+
+    /// The room for a single line in its note, as near to the node as possible.
+    pub fn note_line(&self, note: Rect) -> Rect {
+        Rect::around(self.body.center(), note.width.min(NOTE_LINE_WIDTH), 20.0).within(&note)
     }
 
     /// The body with the room for its token and status.
@@ -115,7 +165,7 @@ impl Seat {
 
     /// The rectangles that nothing else may cover.
     pub fn rooms(&self) -> impl Iterator<Item = Rect> {
-        std::iter::once(self.slot()).chain(self.shelf.map(|shelf| shelf.room)).chain(self.frame())
+        std::iter::once(self.slot()).chain(self.shelf.map(|shelf| shelf.room)).chain(self.frame()).chain(self.note)
     }
 
     /// Moves the node, with its shelf unless that is in a table.

@@ -1,8 +1,9 @@
 //! Routes links between cards, around other cards and through gates.
 
-use view::geometry::Spot;
+use view::geometry::{Spot, evenly_spaced};
 use view::scene::Flow;
 
+use super::mesh_routes;
 use super::plan::{Plan, Seat};
 use crate::rect::Rect;
 
@@ -10,6 +11,8 @@ use crate::rect::Rect;
 const SEGMENTS: usize = 24;
 /// With more nodes than this, links are straight lines.
 const ROUTED_MAX: usize = 32;
+/// The same limit for a mesh.
+const MESH_ROUTED_MAX: usize = 14;
 /// An edge that is longer than this belongs to a frame, not to a card.
 const FRAME_LENGTH_MIN: f64 = 300.0;
 /// The size of a gate's switch.
@@ -61,11 +64,18 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
 pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Spot>)> {
     let count = plan.seats.len();
     let mut routes = Vec::new();
-    if plan.flow == Flow::Mesh || count > ROUTED_MAX {
+    if count > if plan.flow == Flow::Mesh { MESH_ROUTED_MAX } else { ROUTED_MAX } {
         return routes;
     }
     for a in 0..count {
         for b in a + 1..count {
+            if plan.flow == Flow::Mesh {
+                let is_gated = gates.iter().any(|gate| gate.ends == (a, b) || gate.ends == (b, a));
+                if !is_gated && let Some(points) = mesh_routes::between(plan, a, b) {
+                    routes.push(((a, b), evenly_spaced(&points, SEGMENTS)));
+                }
+                continue;
+            }
             let mut points = match gates.iter().find(|gate| gate.ends == (a, b) || gate.ends == (b, a)) {
                 Some(gate) => through_gate(plan, gate),
                 None => between(plan, a, b),
@@ -73,7 +83,7 @@ pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Spot>)> 
             if gates.iter().any(|gate| gate.ends == (b, a)) {
                 points.reverse();
             }
-            routes.push(((a, b), evenly_spaced(&points)));
+            routes.push(((a, b), evenly_spaced(&points, SEGMENTS)));
         }
     }
     routes
@@ -177,20 +187,4 @@ fn mix(a: Spot, b: Spot, share: f64) -> Spot {
 fn sample([a, b, c, d]: [Spot; 4]) -> Vec<Spot> {
     let at = |t: f64| mix(mix(mix(a, b, t), mix(b, c, t), t), mix(mix(b, c, t), mix(c, d, t), t), t);
     (0..=SEGMENTS).map(|step| at(step as f64 / SEGMENTS as f64)).collect()
-}
-
-/// Resamples a line so that a message moves along it at a constant speed.
-fn evenly_spaced(points: &[Spot]) -> Vec<Spot> {
-    let length = |index: usize| (points[index + 1].0 - points[index].0).hypot(points[index + 1].1 - points[index].1);
-    let total: f64 = (0..points.len() - 1).map(length).sum();
-    let (mut index, mut passed) = (0, 0.0);
-    let at = |step: usize| {
-        let distance = total * step as f64 / SEGMENTS as f64;
-        while index + 2 < points.len() && passed + length(index) < distance {
-            passed += length(index);
-            index += 1;
-        }
-        mix(points[index], points[index + 1], ((distance - passed) / length(index).max(1e-6)).min(1.0))
-    };
-    (0..=SEGMENTS).map(at).collect()
 }

@@ -8,13 +8,15 @@ use super::log_table::LogTable;
 use super::plan::Plan;
 use super::spec::Spec;
 use super::tiers::Tiers;
-use super::{Viewport, callout, mesh};
+use super::{Viewport, callout, mesh, peers};
 use crate::rect::Rect;
 
 /// Below this width, in stage units, margins are slim.
 const NARROW_WIDTH: f64 = 560.0;
 /// A stage that is narrower than this is scaled down.
 const AREA_WIDTH_MIN: f64 = 220.0;
+/// On a lower stage, a band for callouts would leave peers too small to name their roles.
+const PEERS_BAND_HEIGHT_MIN: f64 = 310.0;
 /// The score that keeping the lab's own direction is worth.
 const DIRECTION_SCORE: f64 = 45.0;
 /// The score that room for a callout is worth.
@@ -52,7 +54,8 @@ pub fn best_plan(spec: &Spec, viewport: Viewport) -> (Plan, f64) {
 /// Plans with and without a band for callouts.
 fn plan_with_callout(spec: &Spec, bounds: Rect) -> Option<Plan> {
     if spec.nodes.len() == 1 && spec.has_free_parts() {
-        return (renderer().plan_machine)(spec, bounds, usable(bounds, 0.0));
+        let plan = (renderer().plan_machine)(spec, bounds, usable(bounds, 0.0))?;
+        return Some(Plan { nodes_area: bounds, ..plan });
     }
     // Every owned part adds to a plan's score, so in a cluster with many of them a callout must be worth more too.
     let owned_parts = spec.board.iter().filter(|part| part.owner.is_some()).count();
@@ -60,6 +63,9 @@ fn plan_with_callout(spec: &Spec, bounds: Rect) -> Option<Plan> {
     let mut whole = plan(spec, bounds, 0.0)?;
     if !spec.has_free_parts() && callout::has_room(&whole) {
         whole.score += callout_score;
+        return Some(whole);
+    }
+    if whole.has_roles && bounds.height < PEERS_BAND_HEIGHT_MIN {
         return Some(whole);
     }
     let banded = plan(spec, bounds, callout::band_height(bounds.width));
@@ -103,13 +109,17 @@ fn plan_nodes(spec: &Spec, area: Rect) -> Option<Plan> {
             if let Some(table) = table {
                 table.assign(&mut plan.seats);
             }
+            // It reaches into the margins, so that a side's tint surrounds the outermost cards.
+            let Rect { x, y, width, height } = table.map_or(area, |table| table.nodes_area);
+            plan.nodes_area = Rect::new(x - 5.0, y - 2.0, width + 10.0, height + 4.0);
             best = Some(plan);
         }
     };
     let tiers = |area, flow, logs_beside| Tiers { spec, area, flow, logs_beside }.plan();
     for table in LogTable::choices(spec, area) {
         if spec.flow == Flow::Mesh {
-            consider(mesh::plan(spec, table.nodes_area), table.score, Some(&table));
+            let plan = if spec.nodes.iter().any(|node| node.has_role) { peers::plan } else { mesh::plan };
+            consider(plan(spec, table.nodes_area), table.score, Some(&table));
         } else {
             for flow in [Flow::Right, Flow::Down] {
                 consider(tiers(table.nodes_area, flow, false), table.score, Some(&table));

@@ -8,9 +8,10 @@ use crate::board::Size;
 use crate::text::Font;
 
 /// The input of the layout.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Spec {
     pub flow: Flow,
+    pub to_scale: bool,
     /// The nodes, in the order of their cards.
     pub nodes: Vec<NodeSpec>,
     /// The tier of each group.
@@ -36,6 +37,7 @@ pub struct NodeSpec {
     pub log_cursors: Option<usize>,
     pub queue: bool,
     pub small: bool,
+    pub has_role: bool,
     /// Its radius in run positions, if it is one of a crowd.
     pub crowd: Option<u32>,
     /// The size of the part of the board that it owns.
@@ -59,6 +61,7 @@ impl Spec {
                 log_cursors: shelf.filter(|shelf| shelf.kind == ShelfKind::Log).map(|shelf| shelf.cursors.len()),
                 queue: shelf.is_some_and(|shelf| shelf.kind == ShelfKind::Queue),
                 small: node.small,
+                has_role: card.role.is_some(),
                 crowd: node.crowd,
                 annex: scene
                     .board
@@ -69,6 +72,7 @@ impl Spec {
         });
         Self {
             flow: scene.flow,
+            to_scale: scene.to_scale,
             nodes: nodes.collect(),
             group_tiers: scene.groups.iter().map(|group| group.tier).collect(),
             gates: scene.wires.iter().filter(|wire| wire.gate.is_some()).map(|wire| (wire.from, wire.to)).collect(),

@@ -177,7 +177,12 @@ fn the_audit_finds_shortened_text_and_overlapping_cards() {
     for node in &mut stage.nodes[2..4] {
         (node.position, node.moved) = (Point { x: 100, y: 100 }, true);
     }
-    let found = problems(stage, DESKTOP);
+    assert_eq!(problems(stage.clone(), DESKTOP).len(), 1, "dropped cards are nudged clear");
+    // Only a card that is still held may cover another.
+    let mut arranger = Arranger::default();
+    arranger.held = Some(3);
+    let layout = arranger.arrange(&mut stage, DESKTOP).unwrap();
+    let found = audit::problems(&stage, &layout);
     assert!(found.iter().any(|problem| problem.ends_with("…\" is shortened")), "{found:?}");
     assert!(found.contains(&"n4 overlaps n3".to_owned()), "{found:?}");
 }

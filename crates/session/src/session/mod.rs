@@ -10,6 +10,7 @@ pub mod compare;
 pub mod diff;
 mod display_names;
 mod edits;
+mod gestures;
 mod handled;
 mod queries;
 mod stage;
@@ -50,6 +51,7 @@ pub struct Session {
     /// The kinds of the messages that commands have targeted. The commands store only their ids.
     kinds: Map<MessageId, &'static str>,
     edits: Vec<edits::EditedBranch>,
+    gestures: Vec<gestures::Gesture>,
     core: Box<dyn Core>,
 }
 
@@ -86,6 +88,7 @@ impl Session {
             opening_us,
             kinds,
             edits,
+            gestures: Vec::new(),
             core,
         };
         this.sync_spans();
@@ -297,17 +300,9 @@ impl Session {
         self.core.position().applied
     }
 
-    /// Undoes the latest edit or command. Returns false if there is none.
+    /// Undoes the latest edit, gesture or command. Returns false if there is none.
     pub fn undo(&mut self) -> bool {
-        if self.undo_edit() {
-            return true;
-        }
-        if let Some(undone) = self.core.position().applied.checked_sub(1) {
-            self.core.spans().undo(undone, self.core.command_times_us()[undone]);
-        }
-        let undone = self.core.undo();
-        self.sync_spans();
-        undone
+        self.undo_edit() || self.undo_gesture()
     }
 
     /// Switches to another branch.
@@ -390,6 +385,15 @@ impl Session {
         self.core.settle(time_us);
         self.sync_spans();
         Ok(())
+    }
+
+    /// Returns the run's remarks after [`Session::check_end`]. Another revision needs none if the digest is the recorded one.
+    #[must_use]
+    pub fn remarks_at_end(&self) -> Vec<String> {
+        if self.run.end.as_ref().is_some_and(|end| end.digest == self.digest()) {
+            return Run { revision: self.run.entry.info.revision, ..self.run.clone() }.remarks();
+        }
+        self.run.remarks()
     }
 
     /// Returns the engine's current statistics.

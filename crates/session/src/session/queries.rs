@@ -47,6 +47,7 @@ impl Session {
             time_us: self.time_us(),
             step: self.step_count(),
             digest: self.digest(),
+            sides: stage.side_ids(),
             nodes: net
                 .node_ids()
                 .zip(stage.nodes)

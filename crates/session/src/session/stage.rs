@@ -3,7 +3,8 @@
 use lab::command::write_message_id;
 use lab::erased::InFlightMessage;
 use sim::NodeId;
-use view::scene::{Flow, Scene, Status, StatusKind};
+use view::scene::{Flow, NodeKind, Scene, Status, StatusKind};
+use view::sides::Sides;
 use view::stage::{Condition, Link, Loss, Message, Node, Stage};
 
 use super::Session;
@@ -75,12 +76,17 @@ impl Session {
                 .collect(),
             ..Stage::default()
         };
+        if !stage.links.iter().all(Link::up) {
+            let is_client: Vec<bool> = stage.nodes.iter().map(|node| node.identity.kind == NodeKind::Client).collect();
+            stage.sides = Sides::new(&is_client, &|from, to| net.link_up(shown[from], shown[to]));
+        }
         if stage.links.len() > LINKS_SHOWN_MAX {
-            // In a large cluster, show only links that are cut, held or carrying a message.
+            // In a large cluster, show only links that are held, carry a message, or are cut within a side.
             let link = |a: usize, b: usize| a.min(b) * shown.len() + a.max(b);
             let mut busy = vec![false; shown.len() * shown.len()];
             stage.messages.iter().for_each(|message| busy[link(message.from, message.to)] = true);
-            stage.links.retain(|known| !known.up() || known.held || busy[link(known.a, known.b)]);
+            let is_cut = |known: &Link| !known.up() && !stage.sides.separate(known.a, known.b);
+            stage.links.retain(|known| is_cut(known) || known.held || busy[link(known.a, known.b)]);
         }
         self.core.decorate_stage(&self.names, &mut stage);
         for node in &mut stage.nodes {
@@ -100,7 +106,7 @@ impl Session {
             mark_conditions(scene, &stage.nodes);
             // With distance as latency, the picture must show the real distances.
             if net.distance_us() > 0 {
-                scene.flow = Flow::Mesh;
+                (scene.flow, scene.to_scale) = (Flow::Mesh, true);
             }
         }
         stage

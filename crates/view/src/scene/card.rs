@@ -2,6 +2,8 @@
 
 use serde::Serialize;
 
+use super::quorum::Tally;
+
 /// The kind of a node, which selects its icon.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -82,6 +84,12 @@ pub struct Card {
     pub token: Option<Token>,
     /// A client's latest calls, oldest first. The last seven are shown.
     pub outcomes: Option<Vec<CallOutcome>>,
+    /// The role of a peer in a mesh, in at most 10 characters. It makes the node large, so set it even while the node is down.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<&'static str>,
+    /// The votes or acknowledgments that a peer with a role has collected. It is shown in place of the status and rows.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tally: Option<Tally>,
 }
 
 impl Card {
@@ -173,6 +181,8 @@ pub enum StatusKind {
     Blocked,
     /// It has nothing to do.
     Idle,
+    /// Its latest request succeeded.
+    Done,
 }
 
 /// A badge on the top edge of a card.

@@ -8,6 +8,7 @@ mod board;
 mod card;
 mod headline;
 mod link;
+mod quorum;
 mod shelf;
 mod spoken;
 
@@ -15,6 +16,7 @@ pub use board::*;
 pub use card::{CallOutcome, Card, Identity, Mark, NodeKind, Row, Status, StatusKind, Token, TokenKind};
 pub use headline::{Control, Headline};
 pub use link::{Bounce, Gate, GateState, MessageLabel, Slot, Wire};
+pub use quorum::{Quorum, Tally};
 pub use shelf::{Cell, CellState, Cursor, Shelf, ShelfKind};
 
 use serde::Serialize;
@@ -25,12 +27,18 @@ pub struct Scene {
     /// The preferred arrangement.
     #[serde(skip)]
     pub flow: Flow,
+    /// Whether a mesh must keep its proportions, because distance is latency. The session sets it.
+    #[serde(skip)]
+    pub to_scale: bool,
     /// One card per node. Within a tier, they are placed in this order.
     pub cards: Vec<Card>,
     /// The links in use. Other links appear when they are cut, carry a message or have the pointer near them.
     pub wires: Vec<Wire>,
     /// Sets of nodes. List a group even while it is empty, so that its room stays reserved.
     pub groups: Vec<Group>,
+    /// The rule by which the sides of a partition are labeled, in a lab with quorums.
+    #[serde(skip)]
+    pub quorum: Option<Quorum>,
     /// Logs and queues. List a shelf even while it is empty.
     pub shelves: Vec<Shelf>,
     /// Pictures of the data and work inside machines, the most important first. A small window drops the last ones.
@@ -120,6 +128,10 @@ impl Scene {
         }
         for group in &mut self.groups {
             group.members.retain_mut(update);
+        }
+        // A removed voter still counts toward the total, but is on no side.
+        for voter in self.quorum.iter_mut().flat_map(|quorum| &mut quorum.voters) {
+            *voter = ids.binary_search(voter).unwrap_or(usize::MAX);
         }
         self.callout.take_if(|callout| match &mut callout.target {
             Target::Node(node) | Target::Shelf(node) => !update(node),

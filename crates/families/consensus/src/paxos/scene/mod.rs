@@ -86,6 +86,11 @@ impl SceneModel<PaxosLab> for PaxosScene {
         let (world, now_us) = (context.world, context.world.time_us());
         let mut scene = Scene {
             flow: Flow::Down,
+            quorum: Some(Quorum::majority(
+                (0..self.acceptors as usize).collect(),
+                "Enough acceptors to choose",
+                "Too few acceptors to choose safely",
+            )),
             callout: self.callouts.current(context),
             headlines: self.headlines(now_us),
             controls: vec![Control::switch("backoff", "Random backoff"), Control::switch("pipeline", "Pipelined log")],

@@ -48,6 +48,11 @@ impl SceneModel<ShopLab> for ShopScene {
             flow: if self.sites <= COLUMN_MAX { Flow::Right } else { Flow::Mesh },
             cards: ids().map(|site| sites::card(site, &self.customers, world, oracle)).collect(),
             wires: pairs.map(|(from, to)| Wire::new(from.index(), to.index())).collect(),
+            quorum: Some(Quorum::majority(
+                ids().map(NodeId::index).collect(),
+                "Enough sites to agree",
+                "Too few sites to agree",
+            )),
             shelves: seats::shelves(&self.customers, world, oracle),
             callout: callout::explain(&self.customers, world),
             headlines: self.customers.headlines(world, oracle),

@@ -362,6 +362,7 @@ impl SceneModel<QuorumLab> for QuorumScene {
             cards: world.node_ids().map(|node| self.card(world, node)).collect(),
             wires: self.wires(),
             groups: self.groups(world.config()),
+            quorum: Some(write_quorum(world.config())),
             callout: self.callout(world),
             headlines: self.headlines(world),
             controls: quorum_sliders(world.config()),
@@ -398,6 +399,20 @@ impl SceneModel<QuorumLab> for QuorumScene {
             Msg::Keys { .. } | Msg::Compare(_) | Msg::Restore => return None,
             Msg::Put { .. } | Msg::Siblings { .. } | Msg::Push(_) => return None,
         })
+    }
+}
+
+/// The servers that count toward W, for the labels of a partition.
+fn write_quorum(config: &Config) -> lab::scene::Quorum {
+    lab::scene::Quorum {
+        voters: (0..config.servers())
+            .map(NodeId)
+            .filter(|&it| config.counts_for_quorum(it))
+            .map(NodeId::index)
+            .collect(),
+        needed: config.write_quorum(),
+        with: "Enough replicas for a write",
+        without: "Too few replicas for a write",
     }
 }
 

@@ -186,6 +186,8 @@ impl SceneModel<ReplicationLab> for MajorityScene {
         }
         let label = format!("Reaches {reachable}, needs {needed}");
         scene.groups = vec![Group { label, tier: SERVER_TIER, members, hue: None }];
+        let voters = config.servers().map(NodeId::index).collect();
+        scene.quorum = Some(Quorum::majority(voters, "Enough copies to commit", "Too few copies to commit"));
         scene.callout = self
             .explain_old_primary(world)
             .or_else(|| base.explain_silent_primary(world, &base.at_risk(world)))

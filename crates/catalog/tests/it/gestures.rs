@@ -1,0 +1,79 @@
+//! Drags, cuts and partitions at random in every cluster lab, and audits the scene after each gesture.
+
+use lab::command::{LinkRef, NamedCommand};
+use render::{Arranger, audit};
+use session::{Run, Session};
+use sim::random::{Domain, Stream};
+use view::layout::{HEIGHT, Point, WIDTH};
+
+use crate::systems::entries;
+
+const GESTURES: u32 = 8;
+
+fn random_gesture(session: &mut Session, random: &mut Stream) {
+    let stage = session.stage();
+    let mut ids: Vec<String> = stage.nodes.iter().map(|node| node.id.clone()).collect();
+    let mut below = |count: usize| random.range(0, count as u64 - 1) as usize;
+    let node = ids.remove(below(ids.len()));
+    let other = ids.remove(below(ids.len()));
+    let at = Point { x: below(WIDTH as usize) as i32, y: below(HEIGHT as usize) as i32 };
+    let done = match below(5) {
+        0 => session.execute(&NamedCommand::Cut(LinkRef { from: node, to: other, both: below(2) == 0 })),
+        1 | 2 => session.place(&node, at),
+        3 if stage.sides.count() > 0 => session.move_to_side(&node, below(stage.sides.count()), at),
+        _ => {
+            let mut groups = vec![vec![node], vec![other]];
+            for id in ids {
+                groups[below(2)].push(id);
+            }
+            session.execute_all(&[NamedCommand::HealAll, NamedCommand::Partition(groups)]).unwrap();
+            assert_eq!(session.stage().sides.count(), 2);
+            Ok(())
+        }
+    };
+    done.unwrap();
+}
+
+#[test]
+fn every_cluster_stays_readable_after_random_gestures() {
+    let seed = std::env::var("NETSPLIT_SEED").map_or(1, |seed| seed.parse().unwrap());
+    let mut found = Vec::new();
+    for entry in entries() {
+        let mut session = Run::of_opening(entry).unwrap().open().unwrap();
+        session.go_to_opening();
+        if session.stage().nodes.len() < 2 {
+            continue;
+        }
+        let mut random = Stream::new(seed, Domain::Faults, entry.info.id.bytes().map(u64::from).sum());
+        let mut windows = audit::VIEWPORTS.map(|viewport| (viewport, Arranger::default()));
+        for gesture in 1..=GESTURES {
+            random_gesture(&mut session, &mut random);
+            session.seek(session.time_us() + (entry.info.speed * 1e6) as u64);
+            for (viewport, arranger) in &mut windows {
+                let mut stage = session.stage();
+                let layout = arranger.arrange(&mut stage, *viewport).unwrap();
+                let place = format!("{}, gesture {gesture}, {} × {}", entry.info.id, viewport.width, viewport.height);
+                found.extend(audit::problems(&stage, &layout).iter().map(|problem| format!("{place}: {problem}")));
+            }
+        }
+    }
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn one_undo_takes_back_a_change_of_sides() {
+    let entry = catalog::catalog().find("raft-election").unwrap().entry().unwrap();
+    let mut session = Run::of_entry(entry).open().unwrap();
+    session.seek(300_000);
+    session.apply(&serde_json::json!({"do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5"]]})).unwrap();
+    let mut untouched = session.run().open().unwrap();
+
+    session.move_to_side("n3", 0, Point { x: 100, y: 100 }).unwrap();
+    assert_eq!(session.state().sides, [vec!["n1", "n2", "n3"], vec!["n4", "n5"]], "c1 reaches both");
+    session.seek(900_000);
+    assert!(session.undo());
+
+    untouched.seek(900_000);
+    assert_eq!(session.run().to_json(), untouched.run().to_json());
+    assert!(session.undo() && session.state().sides.is_empty());
+}

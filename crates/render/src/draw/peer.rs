@@ -1,0 +1,84 @@
+//! Draws a peer with a role: a circle in the hue of its term that names the role, and a note with its tally or state.
+
+use view::Node;
+use view::geometry::Spot;
+use view::scene::{Card, StatusKind, Tally};
+use view::shapes::Anchor;
+
+use super::round;
+use crate::color::Color;
+use crate::figure::{Drawing, fill};
+use crate::layout::plan::Seat;
+use crate::marks;
+use crate::rect::Rect;
+use crate::text::Font;
+
+pub fn draw(out: &mut Drawing, node: &Node, card: &Card, role: &str, seat: &Seat) {
+    let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
+    let halted = card.status.as_ref().filter(|it| matches!(it.kind, StatusKind::Crashed | StatusKind::Paused));
+    let is_crashed = halted.is_some_and(|it| it.kind == StatusKind::Crashed);
+    let (ground, edge, ink) = match node.hue {
+        _ if is_crashed => (Color::FaultGround, Color::Fault, Color::Fault),
+        Some(hue) if node.in_charge => (Color::Hue(hue), Color::Ink, Color::OnHue),
+        hue => (hue.map_or(Color::Panel, Color::Tint), Color::Frame, Color::Ink),
+    };
+    out.circle(center, radius, fill(Color::Panel));
+    out.circle(center, radius, fill(ground).stroke(edge, 1.6).dashed_if(is_crashed || node.contends));
+    let shows_role = draw_text(out, node, role, seat.body, ink);
+    if let Some(token) = &card.token {
+        marks::token(out, token, round::token_center(token, seat), false);
+    }
+    match (seat.note, &card.tally) {
+        (Some(note), Some(tally)) if halted.is_none() => draw_tally(out, tally, node.hue, note),
+        _ if is_crashed && shows_role => {}
+        (Some(note), _) => round::draw_state(out, card, seat.note_line(note)),
+        (None, _) => round::draw_status_badge(out, card, seat),
+    }
+}
+
+/// Draws the id, the role and the label, as far as they fit. Returns whether the role does.
+fn draw_text(out: &mut Drawing, node: &Node, role: &str, body: Rect, ink: Color) -> bool {
+    let (x, y) = body.center();
+    let fonts = [(Font::NAME, 14.0), (Font::SMALL_BOLD, 4.0), (Font::SMALL, 1.0)];
+    let Some((font, _)) = fonts.into_iter().find(|(font, margin)| font.width(role) + margin <= body.width) else {
+        out.text((x, y), &node.id, Font::SMALL_BOLD, Anchor::Middle, ink);
+        return false;
+    };
+    let (pitch, small) = if body.width >= 80.0 { (19.0, Font::BODY) } else { (14.5, Font::SMALL) };
+    out.text((x, y - pitch), &node.id, small, Anchor::Middle, ink);
+    out.text((x, y), role, font, Anchor::Middle, ink);
+    if small.width(&node.label) <= 0.74 * body.width {
+        out.text((x, y + pitch), &node.label, small, Anchor::Middle, ink);
+    }
+    true
+}
+
+fn draw_tally(out: &mut Drawing, tally: &Tally, hue: Option<u32>, note: Rect) {
+    let (x, y) = note.center();
+    let text_width = Font::SMALL_BOLD.width(&tally.text) + 8.0;
+    let pitch = ((note.width - 8.0) / tally.of.max(1) as f64).min(17.0);
+    let dots_width = pitch * tally.of as f64 + 8.0;
+    // Links may pass behind the note.
+    if note.height > 30.0 && text_width <= note.width {
+        out.rect(Rect::around((x, y), text_width.max(dots_width), note.height), 7.0, fill(Color::Panel));
+        out.text((x, y - 8.5), &tally.text, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+        draw_dots(out, tally, hue, (x, y + 8.5), pitch);
+    } else {
+        out.rect(Rect::around((x, y), dots_width, 20.0), 7.0, fill(Color::Panel));
+        draw_dots(out, tally, hue, (x, y), pitch);
+    }
+}
+
+/// Draws a dot for each voter, and a line after those that make a quorum.
+fn draw_dots(out: &mut Drawing, tally: &Tally, hue: Option<u32>, (x, y): Spot, pitch: f64) {
+    let left = x - pitch * tally.of as f64 / 2.0;
+    for index in 0..tally.of {
+        let style = if index < tally.count {
+            fill(hue.map_or(Color::Ink, Color::Hue)).stroke(Color::Ink, 1.4)
+        } else {
+            fill(Color::Panel).stroke(Color::Cut, 0.9)
+        };
+        out.circle((left + (index as f64 + 0.5) * pitch, y), 0.33 * pitch, style);
+    }
+    out.rect(Rect::around((left + tally.needed as f64 * pitch, y), 1.6, 16.0), 0.0, fill(Color::Ink));
+}

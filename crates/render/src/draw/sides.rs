@@ -1,0 +1,60 @@
+//! Draws a partition: tinted regions, a jagged border and headings.
+
+use view::Stage;
+use view::geometry::{Spot, evenly_spaced, stroke_length};
+use view::scene::CallOutcome;
+use view::shapes::Anchor;
+use view::side_summary::SideSummary;
+
+use crate::color::Color;
+use crate::figure::{Drawing, fill, stroke};
+use crate::layout::Layout;
+use crate::layout::regions::headings::{Heading, ICON_WIDTH, LINE_HEIGHT};
+use crate::marks;
+use crate::text::Font;
+
+/// The length of a tooth of the border, and its reach to either side.
+const TOOTH: Spot = (14.0, 3.5);
+/// The hues of sides in a lab without quorums. None of them suggests success or failure.
+const NEUTRAL_HUES: [u32; 4] = [0, 1, 3, 4];
+
+pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
+    let Some(regions) = &layout.regions else { return };
+    for (side, outlines) in regions.outlines.iter().enumerate() {
+        let hue = NEUTRAL_HUES[side % NEUTRAL_HUES.len()];
+        let (ground, edge) = match SideSummary::of(stage, side).has_quorum {
+            Some(true) => (Color::OkGround, Color::Ok),
+            Some(false) => (Color::FaultGround, Color::Fault),
+            None => (Color::Wash(hue), Color::Hue(hue)),
+        };
+        out.polygons(outlines, fill(ground).stroke(edge, 0.7));
+    }
+    for border in &regions.borders {
+        out.line(&zigzag(border), stroke(Color::Fault, 2.4));
+    }
+    let is_covered = |heading: &Heading| layout.callout.as_ref().is_some_and(|it| it.rect.intersects(&heading.rect));
+    for heading in layout.headings.iter().filter(|heading| !is_covered(heading)) {
+        draw_heading(out, heading);
+    }
+}
+
+fn zigzag(line: &[Spot]) -> Vec<Spot> {
+    let points = evenly_spaced(line, ((stroke_length(line) / TOOTH.0) as usize).max(2));
+    let mut teeth = points.clone();
+    for (index, around) in points.windows(3).enumerate() {
+        let (dx, dy) = (around[2].0 - around[0].0, around[2].1 - around[0].1);
+        let reach = if index % 2 == 0 { TOOTH.1 } else { -TOOTH.1 } / dx.hypot(dy).max(1.0);
+        teeth[index + 1] = (around[1].0 - dy * reach, around[1].1 + dx * reach);
+    }
+    teeth
+}
+
+fn draw_heading(out: &mut Drawing, heading: &Heading) {
+    let (mut x, y) = (heading.rect.x, heading.rect.y + heading.rect.height.min(LINE_HEIGHT) / 2.0);
+    if let Some(has_quorum) = heading.has_quorum {
+        marks::outcome(out, if has_quorum { CallOutcome::Ok } else { CallOutcome::Failed }, (x + 8.0, y));
+        x += ICON_WIDTH;
+    }
+    out.text((x, y), &heading.title, heading.font, Anchor::Start, Color::Ink);
+    out.text((x, y + LINE_HEIGHT), heading.text, Font::SMALL, Anchor::Start, Color::Ink);
+}

@@ -1,0 +1,56 @@
+//! Bends the links of a mesh around the nodes that stand in their way.
+
+use view::geometry::Spot;
+use view::shapes::along;
+
+use super::plan::{Plan, Seat};
+
+/// The number of points at which a curve is tested.
+const SAMPLES: u32 = 64;
+/// The distances by which the middle of a link may leave the straight line, to either side.
+const BENDS: [f64; 9] = [0.0, 18.0, 36.0, 54.0, 74.0, 96.0, 120.0, 150.0, 190.0];
+/// The space between a link and a node that it passes, which clears the node's timer.
+const CLEARANCE: f64 = 12.0;
+
+/// The least bent curve between two nodes that passes behind no other, or `None` for a straight line between two circles.
+pub fn between(plan: &Plan, a: usize, b: usize) -> Option<Vec<Spot>> {
+    let (from, to) = (&plan.seats[a], &plan.seats[b]);
+    let cost_at = |point: &Spot| {
+        let others = plan.seats.iter().enumerate().filter(|(node, _)| *node != a && *node != b);
+        let nearest = others.map(|(_, seat)| seat.distance(*point)).fold(f64::MAX, f64::min);
+        if nearest <= 2.0 || !plan.nodes_area.contains(*point) { SAMPLES } else { u32::from(nearest < CLEARANCE) }
+    };
+    // Bending inward first keeps links away from the notes, which face outward.
+    let inward = inward_sign(from.body.center(), to.body.center(), plan.nodes_area.center());
+    let (mut best, mut least) = (None, u32::MAX);
+    for bend in BENDS.into_iter().flat_map(|bend| [inward * bend, -inward * bend]).skip(1) {
+        let points = curve(from, to, bend);
+        let cost = points.iter().map(cost_at).sum();
+        if cost < least {
+            let is_plain = bend == 0.0 && !from.detail.has_corners() && !to.detail.has_corners();
+            (best, least) = ((points.len() >= 2 && !is_plain).then_some(points), cost);
+        }
+        if cost == 0 {
+            break;
+        }
+    }
+    best
+}
+
+/// The sign of a bend toward `middle`.
+fn inward_sign(start: Spot, end: Spot, middle: Spot) -> f64 {
+    ((end.0 - start.0) * (middle.1 - start.1) - (end.1 - start.1) * (middle.0 - start.0)).signum()
+}
+
+/// The points of a parabola between two nodes that lie outside both.
+fn curve(from: &Seat, to: &Seat, bend: f64) -> Vec<Spot> {
+    let ends @ [start, end] = [from.body.center(), to.body.center()];
+    let (dx, dy) = (end.0 - start.0, end.1 - start.1);
+    let bend = bend / dx.hypot(dy).max(1.0);
+    let point = |step: u32| {
+        let share = f64::from(step) / f64::from(SAMPLES);
+        let ((x, y), aside) = (along(&ends, share), 4.0 * share * (1.0 - share) * bend);
+        (x - dy * aside, y + dx * aside)
+    };
+    (0..=SAMPLES).map(point).filter(|&point| from.distance(point) > 0.0 && to.distance(point) > 0.0).collect()
+}

@@ -1,0 +1,94 @@
+//! Keeps moved nodes on the stage and clear of each other.
+
+use view::geometry::Spot;
+use view::scene::Flow;
+
+use super::detail::Detail;
+use super::plan::{Plan, Seat, ShelfStyle};
+use crate::rect::Rect;
+
+/// The distance between the positions that are tried.
+const GRID: f64 = 6.0;
+
+/// The place that a node asks for.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Wish {
+    /// Its seat in the plan.
+    Planned,
+    /// Its default point in a mesh.
+    Default(Spot),
+    /// The point at which it was dropped.
+    Dropped(Spot),
+    /// The point at which the pointer holds it. It may cover other nodes.
+    Held(Spot),
+}
+
+/// The rectangle around a node and everything that moves with it.
+pub fn footprint(seat: &Seat) -> Rect {
+    if seat.detail == Detail::Round {
+        return seat.body.grown((seat.body.width / 8.0).min(8.0));
+    }
+    let extent = seat.extent();
+    let grouped = Rect { height: extent.height + seat.group_height, ..extent };
+    match seat.shelf {
+        Some(shelf) if !matches!(shelf.style, ShelfStyle::Table { .. }) => grouped.union(&shelf.room),
+        _ => grouped,
+    }
+}
+
+/// Seats every node as near to its wish as there is room. If a card finds none, the dropped cards keep their planned seats.
+pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
+    let (planned, area) = (plan.seats.clone(), plan.seat_area());
+    let mut taken = Vec::new();
+    let mut unsettled = Vec::new();
+    for (node, (seat, wish)) in plan.seats.iter_mut().zip(wishes).enumerate() {
+        if let Wish::Default(point) | Wish::Dropped(point) | Wish::Held(point) = *wish {
+            move_to(seat, point, area);
+        }
+        match wish {
+            Wish::Held(_) => {}
+            Wish::Dropped(_) => unsettled.push(node),
+            // The default point of a node that was added later may be occupied.
+            Wish::Default(_) if taken.iter().any(|room: &Rect| room.intersects(&seat.core())) => unsettled.push(node),
+            Wish::Default(_) | Wish::Planned => taken.push(footprint(seat)),
+        }
+    }
+    for &node in &unsettled {
+        match nearest_free(&plan.seats[node], area, &taken, &|_| true) {
+            Some(point) => move_to(&mut plan.seats[node], point, area),
+            None if plan.flow == Flow::Mesh => {}
+            None => {
+                for &node in &unsettled {
+                    plan.seats[node] = planned[node].clone();
+                }
+                return;
+            }
+        }
+        taken.push(footprint(&plan.seats[node]));
+    }
+}
+
+/// Centers a node on a point, or as near to it as `area` allows.
+pub fn move_to(seat: &mut Seat, (x, y): Spot, area: Rect) {
+    let (center, old) = (seat.body.center(), footprint(seat));
+    let new = old.moved((x - center.0, y - center.1)).within(&area);
+    seat.shift((new.x - old.x, new.y - old.y));
+}
+
+/// The nearest center for a node at which it covers nothing in `taken`, and `accepts` its footprint.
+pub fn nearest_free(seat: &Seat, area: Rect, taken: &[Rect], accepts: &dyn Fn(Rect) -> bool) -> Option<Spot> {
+    let (start, (x, y)) = (footprint(seat), seat.body.center());
+    let fits = |rect: Rect| !taken.iter().any(|room| room.intersects(&rect)) && accepts(rect);
+    if fits(start) {
+        return Some((x, y));
+    }
+    let (mut best, mut least) = (None, f64::MAX);
+    for rect in start.positions_in(area, GRID) {
+        let (dx, dy) = (rect.x - start.x, rect.y - start.y);
+        // The margin survives the rounding to a run position.
+        if dx * dx + dy * dy < least && fits(rect.grown(2.0)) {
+            (best, least) = (Some((x + dx, y + dy)), dx * dx + dy * dy);
+        }
+    }
+    best
+}

@@ -1,0 +1,100 @@
+//! Lays out a mesh of peers with roles: large circles with a note beside each, and cards for their clients.
+
+use view::geometry::Spot;
+use view::layout::{self, HEIGHT, Point, WIDTH};
+use view::scene::Flow;
+
+use super::detail::Detail;
+use super::mesh::RING_RADIUS;
+use super::nudge::{footprint, move_to};
+use super::plan::{NOTE_LINE_WIDTH, Plan, Seat};
+use super::spec::Spec;
+use crate::rect::Rect;
+
+/// The radii that are tried, each with the least length of a link between neighbors.
+const RADII: [(f64, f64); 7] =
+    [(46.0, 90.0), (40.0, 66.0), (34.0, 40.0), (31.0, 16.0), (24.0, 18.0), (19.0, 14.0), (14.0, 10.0)];
+/// The sizes of a note: with a tally's text and dots, with one line, and with only the dots.
+const NOTE_SIZES: [Spot; 3] = [(156.0, 36.0), (NOTE_LINE_WIDTH, 20.0), (70.0, 20.0)];
+/// The width of a client's card with room for a one-word status.
+const CARD_WIDTH_MIN: f64 = 74.0;
+/// In a narrower area, tallies go without their text.
+const WIDE_NOTES_FROM: f64 = 440.0;
+/// The most that the circle of peers is widened.
+const STRETCH_MAX: f64 = 2.6;
+
+/// Seats the nodes at their default positions, as large as `area` allows.
+pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
+    RADII.into_iter().find_map(|(radius, link_min)| plan_with_radius(spec, area, radius, link_min))
+}
+
+fn plan_with_radius(spec: &Spec, area: Rect, radius: f64, link_min: f64) -> Option<Plan> {
+    let (clients, peers): (Vec<_>, Vec<_>) = spec.nodes.iter().partition(|node| !node.has_role);
+    let circle = layout::circle(peers.len());
+    let map = fit_map(area, radius, &circle, spec.to_scale)?;
+    let seat_at = |detail, (width, height): Spot, Point { x, y }| {
+        let share = (f64::from(x) / f64::from(WIDTH), f64::from(y) / f64::from(HEIGHT));
+        let mut seat = Seat::new(0, detail, Rect::new(0.0, 0.0, width, height));
+        move_to(&mut seat, (map.x + share.0 * map.width, map.y + share.1 * map.height), area);
+        seat
+    };
+    let discs: Vec<Seat> = circle.iter().map(|&at| seat_at(Detail::Round, (2.0 * radius, 2.0 * radius), at)).collect();
+    let is_cramped = |pair: &[Seat]| pair[0].distance(pair[1].body.center()) < radius + link_min;
+    if discs.windows(2).any(is_cramped) {
+        return None;
+    }
+    let mut seats = vec![Seat::new(0, Detail::Round, Rect::default()); spec.nodes.len()];
+    let mut score = 2.0 * radius + 130.0 * (map.height.min(map.width) / f64::from(HEIGHT)).min(0.9);
+    for (client, at) in clients.iter().zip(layout::corners(clients.len())) {
+        let is_clear = |seat: &Seat| discs.iter().all(|it| footprint(seat).distance(it.body.center()) > radius + 4.0);
+        let size = |detail: Detail| (detail.size(client).0.max(CARD_WIDTH_MIN), detail.size(client).1);
+        let cards = [Detail::Full(1), Detail::Compact(1)].map(|detail| seat_at(detail, size(detail), at));
+        let seat = cards.into_iter().find(is_clear).unwrap_or_else(|| seat_at(Detail::Round, (28.0, 28.0), at));
+        score += 0.2 * seat.detail.score(client);
+        seats[client.node] = seat;
+    }
+    for (peer, disc) in peers.iter().zip(discs) {
+        seats[peer.node] = disc;
+    }
+    place_notes(&mut seats, area);
+    Some(Plan { flow: Flow::Mesh, has_roles: true, seats, map, score, group_padding: 4.0, ..Plan::default() })
+}
+
+/// Maps run positions to the stage so that the circle of peers fills `area`, with room for notes below it.
+fn fit_map(area: Rect, radius: f64, circle: &[Point], to_scale: bool) -> Option<Rect> {
+    let top = f64::from(circle.first()?.y);
+    let span = (f64::from(HEIGHT) - 2.0 * top).max(RING_RADIUS);
+    let (above, below) = match area.height {
+        380.0.. => (22.0, 52.0),
+        280.0.. => (10.0, 46.0),
+        210.0.. => (9.0, 30.0),
+        _ => (7.0, 7.0),
+    };
+    let height = area.height - 2.0 * radius - above - below;
+    let across = (area.width / f64::from(WIDTH)).min((area.width / 2.0 - radius - 8.0) / RING_RADIUS);
+    let down = (height / span).min(if to_scale { across } else { 1.4 * across });
+    let across = if to_scale { down } else { across.min(STRETCH_MAX * down) };
+    let center = (area.center().0, area.center().1 + (above - below) / 2.0);
+    (down > 0.1).then(|| Rect::around(center, across * f64::from(WIDTH), down * f64::from(HEIGHT)))
+}
+
+/// Gives each round node the largest note that fits beside it, facing away from the others so that few links pass behind it.
+pub fn place_notes(seats: &mut [Seat], area: Rect) {
+    let mut taken: Vec<Rect> = seats.iter().map(footprint).collect();
+    let sizes = if area.width < WIDE_NOTES_FROM { &NOTE_SIZES[1..] } else { &NOTE_SIZES[..] };
+    let middle = area.center();
+    for seat in seats.iter_mut().filter(|seat| seat.detail == Detail::Round) {
+        let ((x, y), reach) = (seat.body.center(), footprint(seat).width / 2.0 + 1.0);
+        let outward = (if x > middle.0 + 2.0 { 1.0 } else { -1.0 }, if y > middle.1 { 1.0 } else { -1.0 });
+        let places = |(width, height): Spot, sign: f64| {
+            let vertical = (x, y + sign * outward.1 * (reach + height / 2.0));
+            let beside = (x + sign * outward.0 * (reach + width / 2.0), y + outward.1 * reach / 2.0);
+            let shifted = (x + outward.0 * width / 3.0, vertical.1);
+            [vertical, shifted, beside].map(|center| Rect::around(center, width, height).within(&area))
+        };
+        let mut choices =
+            [1.0, -1.0].into_iter().flat_map(|sign| sizes.iter().flat_map(move |&size| places(size, sign)));
+        seat.note = choices.find(|rect| !taken.iter().any(|room| room.intersects(rect)));
+        taken.extend(seat.note);
+    }
+}

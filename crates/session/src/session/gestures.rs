@@ -1,0 +1,97 @@
+//! Gestures that take several commands, and that one undo takes back.
+
+use lab::command::{LinkRef, NamedCommand};
+use lab::error::InputError;
+use sim::{BranchId, NodeId};
+use view::layout::Point;
+
+use super::Session;
+
+/// The commands that one gesture added.
+pub(super) struct Gesture {
+    branch: BranchId,
+    /// Their positions in the branch's commands.
+    commands: std::ops::Range<usize>,
+    /// The node that it moved on the stage, with its earlier position.
+    moved: Option<(NodeId, Point)>,
+}
+
+impl Session {
+    /// Executes commands now, as one step for [`Session::undo`]. One that fails does not stop the others.
+    ///
+    /// # Errors
+    ///
+    /// The error of the first command that fails. If the run has no room for all of them, none is executed.
+    pub fn execute_all(&mut self, commands: &[NamedCommand]) -> Result<(), InputError> {
+        self.check_capacity(commands.len())?;
+        let (first, mut result) = (self.applied(), Ok(()));
+        for command in commands {
+            result = result.and(self.execute(command));
+        }
+        self.record_gesture(first, None);
+        result
+    }
+
+    /// Moves a node to a position on another side of the partition. It cuts the node's links to the other sides and heals
+    /// those to the new one, as one step for [`Session::undo`].
+    ///
+    /// # Errors
+    ///
+    /// If there is no such node or side, or the run has no room for the commands.
+    pub fn move_to_side(&mut self, node: &str, side: usize, at: Point) -> Result<(), InputError> {
+        let (id, mut sides) = (self.names.find(node)?, self.stage().side_ids());
+        if side >= sides.len() {
+            return Err(InputError::new("side", format!("the network has {} sides", sides.len())));
+        }
+        for members in &mut sides {
+            members.retain(|member| member != node);
+        }
+        let joined = sides.remove(side);
+        let mut commands = vec![NamedCommand::Partition(vec![vec![node.to_owned()], sides.concat()])];
+        commands.extend(joined.iter().map(|member| NamedCommand::Heal(LinkRef::between(node, member))));
+        commands.retain(|command| self.has_effect(command));
+        self.check_capacity(commands.len() + 1)?;
+        let (first, before) = (self.applied(), self.position(id));
+        commands.iter().try_for_each(|command| self.execute(command))?;
+        self.place(node, at)?;
+        self.record_gesture(first, Some((id, before)));
+        Ok(())
+    }
+
+    fn record_gesture(&mut self, first: usize, moved: Option<(NodeId, Point)>) {
+        if self.applied() > first {
+            self.gestures.push(Gesture { branch: self.core.position().branch, commands: first..self.applied(), moved });
+        }
+    }
+
+    /// Undoes the latest command, together with the others of its gesture. Returns false if there is none.
+    pub(super) fn undo_gesture(&mut self) -> bool {
+        let (branch, applied, now_us) = (self.core.position().branch, self.applied(), self.time_us());
+        // An undo shifts the positions of later commands, so their gestures are forgotten too.
+        let affected: Vec<Gesture> =
+            self.gestures.extract_if(.., |it| it.branch == branch && it.commands.end >= applied).collect();
+        let Some(gesture) = affected.into_iter().find(|it| it.commands.end == applied) else {
+            return self.undo_command();
+        };
+        // Each undo replays up to the present, so go back to the gesture first.
+        let at_us = self.core.command_times_us()[gesture.commands.start];
+        if at_us < now_us {
+            self.seek(at_us);
+        }
+        for _ in gesture.commands {
+            self.undo_command();
+        }
+        self.seek(now_us);
+        self.layout.extend(gesture.moved);
+        true
+    }
+
+    fn undo_command(&mut self) -> bool {
+        if let Some(undone) = self.applied().checked_sub(1) {
+            self.core.spans().undo(undone, self.core.command_times_us()[undone]);
+        }
+        let undone = self.core.undo();
+        self.sync_spans();
+        undone
+    }
+}

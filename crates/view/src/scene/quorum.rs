@@ -1,0 +1,37 @@
+//! Quorums in a scene: the rule that labels a partition's sides, and a node's count of votes.
+
+use serde::Serialize;
+
+/// The nodes that vote, and how many of them a decision needs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Quorum {
+    /// The nodes that vote.
+    pub voters: Vec<usize>,
+    /// The size of a quorum.
+    pub needed: usize,
+    /// The consequence for a side that has a quorum, in at most 32 characters.
+    pub with: &'static str,
+    /// The consequence for a side that has none.
+    pub without: &'static str,
+}
+
+impl Quorum {
+    /// A quorum of more than half of the voters.
+    #[must_use]
+    pub const fn majority(voters: Vec<usize>, with: &'static str, without: &'static str) -> Self {
+        Self { needed: voters.len() / 2 + 1, voters, with, without }
+    }
+}
+
+/// Votes or acknowledgments, drawn as a row of dots with a line at the quorum.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Tally {
+    /// The count in words, in at most 24 characters: "Won with 3 votes".
+    pub text: String,
+    /// The number received.
+    pub count: usize,
+    /// The size of a quorum.
+    pub needed: usize,
+    /// The number of voters.
+    pub of: usize,
+}
