@@ -49,7 +49,7 @@ const CLUSTER_GESTURES: [(&str, &str); 6] = [
     ("Click a link", "cuts or heals it"),
     ("Point at a message", "slows the run, and says what it is"),
     ("Click a message", "selects it: drop, hold, duplicate"),
-    ("Drag a node", "moves it"),
+    ("Drag a node", "moves it, also across a partition"),
 ];
 
 /// The gesture that every lab has.

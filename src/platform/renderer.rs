@@ -14,6 +14,7 @@ type Layer = fn(&Stage, &Layout) -> Vec<Figure>;
 /// Pointers to the functions of the same names in `render`.
 pub struct Renderer {
     pub arrange: fn(&mut Arranger, &mut Stage, Viewport) -> Option<Rc<Layout>>,
+    pub sides: Layer,
     pub backdrop: Layer,
     pub link: fn(&Stage, &Layout, &Link) -> Vec<Figure>,
     pub node: fn(&Stage, &Layout, usize) -> Vec<Figure>,
@@ -30,6 +31,7 @@ impl Renderer {
     /// Naming this links the renderer into the caller's chunk.
     pub const LINKED: &Self = &Self {
         arrange: Arranger::arrange,
+        sides: draw::sides,
         backdrop: draw::backdrop,
         link: draw::link,
         node: draw::node,

@@ -6,15 +6,11 @@ use render::emphasis::Emphasis;
 use render::{Arranger, Layout, Viewport};
 use session::picture;
 use view::Stage;
-use view::geometry::Spot;
-use view::layout::{HEIGHT, Point, WIDTH};
+use view::layout::{HEIGHT, WIDTH};
 use view::scene::Scene;
 
 use super::{Player, Playground};
 use crate::platform::renderer::renderer;
-
-/// The distance that a moved node keeps from the edges, in units of run positions.
-const MARGIN: i32 = 26;
 
 /// The state of a scene's display that is not part of the run.
 pub(super) struct SceneView {
@@ -39,6 +35,8 @@ impl Player {
     /// Builds the stage to publish, and keeps its layout.
     pub(super) fn build_stage(&mut self) -> Stage {
         let mut stage = self.seated_stage();
+        self.scene.arranger.held =
+            self.held.as_ref().and_then(|(id, _)| stage.nodes.iter().position(|it| it.id == *id));
         self.scene.emphasis.observe(&stage);
         if let Some(scene) = &mut stage.scene {
             self.scene.emphasis.apply(scene);
@@ -111,20 +109,5 @@ impl Playground {
     /// Whether the lab runs on one machine, so that it has no use for the network's tools. Tracks the stage.
     pub fn is_one_machine(self) -> bool {
         self.has_board() && self.stage.with(|stage| stage.nodes.len() == 1)
-    }
-
-    /// Converts a stage point to the nearest run position that a node may have.
-    pub fn run_position(self, spot: Spot) -> Point {
-        let (x, y) = self.stage.with_untracked(|stage| stage.placement.as_ref().map_or(spot, |it| it.to_run(spot)));
-        let clamp = |value: f64, size: i32| (value.round() as i32).clamp(MARGIN, size - MARGIN);
-        Point { x: clamp(x, WIDTH), y: clamp(y, HEIGHT) }
-    }
-
-    /// Moves a node by a distance in stage units.
-    pub fn nudge(self, id: &str, dx: i32, dy: i32) {
-        let at = self.stage.with_untracked(|stage| stage.nodes.iter().find(|node| node.id == id).map(|it| it.position));
-        if let Some(at) = at {
-            self.put(id, self.run_position(((at.x + dx).into(), (at.y + dy).into())));
-        }
     }
 }

@@ -20,10 +20,11 @@ impl Playground {
         }
     }
 
-    /// Executes several commands at this moment. One that fails does not stop the others.
+    /// Executes several commands at this moment, as one step for *Undo*. One that fails does not stop the others.
     pub fn execute_all(self, commands: &[NamedCommand]) {
-        for command in commands {
-            self.execute(command);
+        if let Err(error) = self.acting().change(&|session| session.execute_all(commands)) {
+            self.acting().publish();
+            self.report(error.to_string());
         }
     }
 
@@ -86,12 +87,6 @@ impl Playground {
         }
     }
 
-    /// Shows a node at a run position while it is dragged. The run does not change yet.
-    pub fn hold_at(self, node: &str, at: Point) {
-        self.player.update_value(|player| player.held = Some((node.to_owned(), at)));
-        self.rebuild_stage();
-    }
-
     /// Seats nodes where a picture of the run wants them, for as long as it does; nothing of the run changes. Without
     /// seats they are back where the network has them.
     pub fn seat(self, seats: Vec<(String, Point)>) {
@@ -112,26 +107,6 @@ impl Playground {
         }
     }
 
-    /// Puts a node down where it is held.
-    pub fn put_down(self) {
-        let held = self.player.try_update_value(|player| player.held.take()).flatten();
-        if let Some((node, at)) = held {
-            self.put(&node, at);
-        }
-    }
-
-    /// Puts a node somewhere: only the picture changes, unless distance means latency.
-    pub fn put(self, node: &str, at: Point) {
-        if self.is_second() {
-            return self.acting().put(node, at);
-        }
-        if let Err(error) = self.with_session(|session| session.place(node, at)) {
-            self.report(error.to_string());
-        }
-        self.publish();
-        self.update_crash_link();
-    }
-
     /// Mutes, moves or removes a command, in a branch.
     pub fn edit(self, edit: Edit) {
         self.settle();
@@ -141,7 +116,7 @@ impl Playground {
         }
     }
 
-    /// Takes the newest command back.
+    /// Takes the newest command or gesture back.
     pub fn undo(self) -> bool {
         let undone = self.with_session(|session| session.undo());
         if undone {

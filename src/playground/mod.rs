@@ -22,6 +22,7 @@ mod board;
 mod catch_up;
 mod clock;
 mod commands;
+mod drag;
 mod explain;
 mod ghost;
 mod hand;
@@ -256,7 +257,7 @@ impl Playground {
         let (divergence, remarks) = self.with_session(|session| {
             let recorded = session.run_as_opened().end.is_some();
             let divergence = if recorded { session.check_end().err() } else { None };
-            let remarks = session.run_as_opened().remarks();
+            let remarks = session.remarks_at_end();
             match time_us {
                 Some(time_us) => session.seek(time_us),
                 None if recorded => {}

@@ -8,12 +8,13 @@ use crate::app::{use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::popover::Closer;
 use crate::components::stage::picture::PictureSwitch;
+use crate::components::stage::tools::distance::{self, DistanceSwitch};
 use crate::components::stage::tools::{CutOffLeader, Reseed, ask, settings};
 use crate::components::stage::zoom::ZoomButtons;
 use crate::components::story_mode::StoryModeSwitch;
 use crate::platform::{events, theme};
 use crate::playground::use_playground;
-use crate::reactive::{Memo, RwSignal};
+use crate::reactive::RwSignal;
 
 use super::{HelpOpen, MenuForm};
 
@@ -57,7 +58,7 @@ pub fn MoreItems(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
                 {has_settings.then(|| view! { <FormItem form opens=MenuForm::Settings icon=Icon::Sliders /> })}
                 <FormItem form opens=MenuForm::Compare icon=Icon::Beside />
                 <Reseed />
-                {has_distance.then(|| view! { <DistanceSwitch /> })}
+                {(has_distance && !untrack(|| distance::is_offered(playground))).then(|| view! { <DistanceSwitch /> })}
             </div>
             {(!at_home).then(view_group)}
             {has_header.then(|| view! { <PageItems /> })}
@@ -133,28 +134,6 @@ fn PageItems() -> impl IntoView {
                 <span>"Help"</span>
             </button>
         </div>
-    }
-    .into_any()
-}
-
-/// Switches whether a link's latency grows with its length.
-#[component]
-fn DistanceSwitch() -> impl IntoView {
-    let playground = use_playground();
-    let on = Memo::new(move |_| {
-        playground.revision.track();
-        playground.read(|session| session.distance_us() > 0)
-    });
-    view! {
-        <button
-            class="wide"
-            data-control="distance"
-            aria-pressed=move || on.get().to_string()
-            on:click=move |_| playground.count_distance(!on.get_untracked())
-        >
-            <Glyph icon=Icon::Ruler />
-            <span>"Distance is latency"</span>
-        </button>
     }
     .into_any()
 }

@@ -211,7 +211,7 @@ impl Gestures {
                 if !moved {
                     self.begin_drag(event);
                 }
-                self.playground.hold_at(&id, self.playground.run_position((spot.0 - offset.0, spot.1 - offset.1)));
+                self.playground.hold_at(&id, (spot.0 - offset.0, spot.1 - offset.1));
                 self.drag.set_value(DragState::Node { id, start, offset, moved: true });
             }
             DragState::Token { server, start, moved } => {

@@ -144,7 +144,6 @@ pub fn StageView() -> impl IntoView {
                 class="layers"
                 class:has-scene=move || has_scene.get()
                 class:one-machine=move || one_machine.get()
-                class:stroking=move || gestures.dragging.get() && gestures.stroke.with(|stroke| !stroke.is_empty())
                 class:on-wire=move || gestures.wire.get().is_some()
                 class:ringed=move || ring.shown.get()
                 class:crowded=move || ring.shown.get() && crowded.get()
@@ -228,6 +227,7 @@ fn Stroke() -> impl IntoView {
             (0, 0) => String::new(),
             (0, 1) => "cut 1 link".to_owned(),
             (0, links) => format!("cut {links} links"),
+            (nodes @ 5.., _) => format!("split off {nodes} nodes"),
             (..) => playground.stage.with_untracked(|stage| {
                 let names: Vec<_> = preview.nodes.iter().map(|&index| stage.nodes[index].id.as_str()).collect();
                 format!("split off {}", names.join(", "))

@@ -252,6 +252,7 @@ fn NodeView(index: usize) -> impl IntoView {
             on:blur=move |_| point(false)
             on:dblclick=move |_| {
                 if let Some(node) = node.get_untracked() {
+                    playground.select(None);
                     playground.execute(&toggle(&node));
                 }
             }

@@ -25,10 +25,13 @@ fn figures(class: &'static str, draw: Box<Draw>) -> AnyView {
     view! { <g class=class aria-hidden="true" inner_html=move || markup.get()></g> }.into_any()
 }
 
-/// The groups, shelves and board, below the links.
+/// The sides of a partition, groups, shelves and board, below the links.
 #[component]
 pub fn Backdrop() -> impl IntoView {
-    figures("backdrop", in_step_with_board(renderer().backdrop))
+    (
+        figures("sides", in_step_with_board(renderer().sides)),
+        figures("backdrop", in_step_with_board(renderer().backdrop)),
+    )
 }
 
 /// Makes a part follow each step that changes the board or the callout's target.
@@ -104,7 +107,7 @@ pub fn CalloutStrip() -> impl IntoView {
     move || shown.get().then(|| view! { <div class="callout-strip" aria-hidden="true">{callout}</div> })
 }
 
-/// The text for screen readers about the parts that have no button: the callout, which is announced, and the gates.
+/// The text for screen readers about the parts that have no button: the partition and the callout, which are announced, and the gates.
 #[component]
 pub fn Description() -> impl IntoView {
     let playground = use_playground();
@@ -120,7 +123,9 @@ pub fn Description() -> impl IntoView {
         let describe = |it: &Scene| Scene { wires: it.wires.clone(), ..Scene::default() }.spoken();
         playground.stage.with(|stage| stage.scene.as_ref().map(describe).unwrap_or_default().join(". "))
     });
+    let sides = Memo::new(move |_| playground.stage.with(view::side_summary::spoken));
     view! {
+        <p class="unseen sides-text" aria-live="polite">{move || sides.get()}</p>
         <p class="unseen callout-text" aria-live="polite">{move || callout.get().1}</p>
         <p class="unseen">{move || parts.get()}</p>
     }

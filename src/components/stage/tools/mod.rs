@@ -3,6 +3,7 @@
 
 pub mod ask;
 pub mod compare;
+pub mod distance;
 mod fields;
 mod link;
 mod message;
@@ -25,9 +26,9 @@ use super::super::icons::{Glyph, Icon};
 use super::super::more::More;
 use super::super::parts::Part;
 use super::super::ring::use_ring;
-use super::PICKED_ID;
 use super::picture::DiagramToolsButton;
 use super::zoom::FitButton;
+use super::{Fit, PICKED_ID};
 
 /// The row of tools.
 #[component]
@@ -47,14 +48,15 @@ pub fn Tools() -> impl IntoView {
         !has_selection.get() && (playground.lab.get().actions.is_empty() || playground.is_highlighted("cut-off"))
     });
     let offers_seed = Memo::new(move |_| playground.is_highlighted("seed"));
-    let selection = move || match playground.selected.get() {
-        None => view! { <GestureHint /><HealAll /> }.into_any(),
-        Some(picked) => view! { {Part::Actions(picked).show()}<span class="space"></span> }.into_any(),
-    };
+    let offers_distance = Memo::new(move |_| distance::is_offered(playground));
+    let selection = Memo::new(move |_| playground.selected.get());
     view! {
-        <div class="tools" class:selection=move || has_selection.get() role="toolbar" aria-label="Actions" on:keydown=leave>
+        <div class="tools" role="toolbar" aria-label="Actions" on:keydown=leave>
+            {move || selection.get().map(|selection| view! { <SelectionBar selection /> })}
             <div class="tool-row">
-                {selection}
+                <GestureHint />
+                {move || offers_distance.get().then(|| view! { <distance::DistanceSwitch /> })}
+                <HealAll />
                 <Undo />
                 <Before />
                 {move || offers_seed.get().then(|| view! { <Reseed /> })}
@@ -70,13 +72,37 @@ pub fn Tools() -> impl IntoView {
     .into_any()
 }
 
+/// The actions of the selection. They float over the bottom of the picture, or over its top if they would cover the selected node.
+#[component]
+fn SelectionBar(selection: Selection) -> impl IntoView {
+    /// The height of the bar, in pixels.
+    const COVERED_PX: f64 = 46.0;
+    let (playground, Fit(fit)) = (use_playground(), expect_context::<Fit>());
+    let height_px = Memo::new(move |_| playground.stage.with(|stage| stage.size().1) * fit.get());
+    let would_cover = |stage: &view::Stage, layout: &render::Layout| {
+        let index = stage.nodes.iter().position(|node| matches!(&selection, Selection::Node(id) if *id == node.id))?;
+        let slot = layout.slot(index);
+        let below = stage.size().1 - slot.bottom();
+        Some(playground.picture.get() != Picture::SpaceTime && below < slot.y && below * fit.get() < COVERED_PX)
+    };
+    let is_at_top = untrack(|| playground.with_layout(would_cover)) == Some(Some(true));
+    view! {
+        <div class="selection" class:at-top=is_at_top style=("--picture-height", move || format!("{}px", height_px.get().round()))>
+            <div class="tool-row">{Part::Actions(selection).show()}</div>
+        </div>
+    }
+    .into_any()
+}
+
 /// Names the two basic gestures, where the row has room to spare.
 #[component]
 fn GestureHint() -> impl IntoView {
     let playground = use_playground();
     let one_machine = Memo::new(move |_| playground.is_one_machine());
+    let is_split = Memo::new(move |_| playground.stage.with(|stage| stage.sides.count() > 0));
     let text = move || match playground.picture.get() {
         Picture::Network if one_machine.get() => "Click the machine for its actions.",
+        Picture::Network if is_split.get() => "Drag a node across the border to change its side.",
         Picture::Network => "Click a node for its actions. Drag across a link to cut it.",
         Picture::Ring => "Click a server for its actions, or drag it along the ring.",
         Picture::SpaceTime => "Click two events to compare them.",
@@ -88,7 +114,9 @@ fn GestureHint() -> impl IntoView {
 #[component]
 fn HealAll() -> impl IntoView {
     let playground = use_playground();
-    let healthy = Memo::new(move |_| playground.stage.with(|stage| stage.links.iter().all(view::Link::up)));
+    let healthy = Memo::new(move |_| {
+        playground.stage.with(|stage| stage.sides.count() == 0 && stage.links.iter().all(view::Link::up))
+    });
     let shown = Memo::new(move |_| !healthy.get() || playground.is_highlighted("heal-all"));
     move || {
         shown.get().then(|| {

@@ -54,14 +54,10 @@ pub fn NodeTools(id: String) -> impl IntoView {
     let heal = {
         let id = id.clone();
         move |_| {
-            let others = playground.stage.with_untracked(|stage| {
-                let touches = |link: &&view::Link| stage.nodes[link.a].id == id || stage.nodes[link.b].id == id;
-                let heal = |link: &view::Link| {
-                    NamedCommand::Heal(LinkRef::between(&stage.nodes[link.a].id, &stage.nodes[link.b].id))
-                };
-                stage.links.iter().filter(touches).filter(|link| !link.up()).map(heal).collect::<Vec<_>>()
-            });
-            playground.execute_all(&others);
+            let heal = |other: &view::Node| NamedCommand::Heal(LinkRef::between(&id, &other.id));
+            let mut heals: Vec<_> = playground.stage.with_untracked(|stage| stage.nodes.iter().map(heal).collect());
+            heals.retain(|heal| playground.has_effect(heal));
+            playground.execute_all(&heals);
         }
     };
     let whole = {
@@ -69,7 +65,8 @@ pub fn NodeTools(id: String) -> impl IntoView {
         Memo::new(move |_| {
             playground.stage.with(|stage| {
                 let touches = |link: &view::Link| stage.nodes[link.a].id == id || stage.nodes[link.b].id == id;
-                stage.links.iter().all(|link| !touches(link) || link.up())
+                let side = stage.nodes.iter().position(|node| node.id == id).and_then(|index| stage.sides.of(index));
+                side.is_none() && stage.links.iter().all(|link| !touches(link) || link.up())
             })
         })
     };
@@ -100,6 +97,7 @@ pub fn NodeTools(id: String) -> impl IntoView {
             {format!("{pause_s}\u{a0}s")}
         </button>
         {in_cluster.then_some(links)}
+        <ChangeSide id=id.clone() />
         <RingTools id=id.clone() />
         <ask::Ask of=ask_id />
         <Popover name="Clock" icon=Icon::Clock>
@@ -111,6 +109,17 @@ pub fn NodeTools(id: String) -> impl IntoView {
         {in_cluster.then(|| view! { <MoveOrRemove id=place_id /> })}
     }
     .into_any()
+}
+
+/// Moves a node across the border of a partition, without dragging it.
+#[component]
+fn ChangeSide(id: String) -> impl IntoView {
+    let playground = use_playground();
+    let is_split = Memo::new(move |_| playground.stage.with(|stage| stage.sides.count() > 0));
+    move || {
+        let id = id.clone();
+        is_split.get().then(|| view! { <button on:click=move |_| playground.change_side(&id)>"Change side"</button> })
+    }
 }
 
 /// A button with the forms that change a node's place in the cluster.
