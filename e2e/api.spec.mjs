@@ -2,7 +2,7 @@
 import { control, use } from "./controls.mjs";
 import { expect, open, openWithClock, test } from "./fixtures.mjs";
 
-const PAUSED = "?lab=raft-log&seed=3&paused=1";
+const PAUSED = "?lab=raft-log&variant=correct&seed=3&paused=1";
 
 /** Calls `window.netsplit[method](...args)` and answers with what it returns or promises, or with what it throws. */
 const call = (page, method, ...args) =>

@@ -3,7 +3,7 @@ import { openLens } from "./controls.mjs";
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { PER_LAB, selectedLabs } from "./selection.mjs";
 
-const RAFT = "?lab=raft-log&paused=1&t=300ms";
+const RAFT = "?lab=raft-log&variant=correct&paused=1&t=300ms";
 const lens = (page) => page.getByRole("region", { name: "Code", exact: true });
 const lit = (within, hasText) => within.locator("mark", { hasText }).first();
 

@@ -253,7 +253,7 @@ test("bad input is an error that names the field, and the run stays", async ({ p
       return error instanceof Error ? error.message : "not an Error";
     }
   }, code);
-  expect(await attempt("node")).toBe('node: there is no node "n9"; there are n1, n2, n3, n4, n5, c1');
+  expect(await attempt("node")).toBe('node: there is no node "n9"; there are n1, n2, n3, n4, n5, c1, c2');
   expect(await attempt("unknown")).toMatch(/^do: there is no command "explode"/);
   expect(await attempt("field")).toMatch(/^at_us: is not a known field/);
   expect(await attempt("lab")).toMatch(/^lab: there is no lab "raft"/);

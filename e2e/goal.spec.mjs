@@ -14,7 +14,7 @@ const leaders = async (page) => (await state(page)).nodes.filter((node) => node.
 test("at home one click splits the cluster, and within ten seconds the page says that two lead", async ({ page }) => {
   await openWithClock(page, "?paused=1");
   await page.evaluate(() => window.netsplit.play());
-  const cut = page.getByRole("button", { name: /^Cut off n\d/ });
+  const cut = page.getByRole("button", { name: "Partition" });
   await runUntil(page, cut);
   await expect(cut).toBeEnabled();
   await cut.click();
@@ -34,7 +34,7 @@ test("at home one click splits the cluster, and within ten seconds the page says
 test("the card goes on by its buttons, and back with the run", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1&t=300ms");
   const title = card(page).getByRole("heading");
-  await page.getByRole("button", { name: /^Cut off/ }).click();
+  await page.getByRole("button", { name: "Partition" }).click();
   await expect(title).toHaveText("n3 is cut off.");
   await seek(page, 1_000_000);
   await expect(title).toHaveText("Two leaders.");
@@ -56,7 +56,7 @@ test("the card goes on by its buttons, and back with the run", async ({ page }) 
 
 test("an embedded lab keeps its invitation", async ({ page }) => {
   await open(page, "?lab=raft-election&embed=1&paused=1&t=300ms");
-  await page.getByRole("button", { name: /^Cut off/ }).click();
+  await page.getByRole("button", { name: "Partition" }).click();
   await seek(page, 1_000_000);
   await expect(card(page).getByRole("heading")).toHaveText("Cut the leader off.");
 });
@@ -91,7 +91,7 @@ for (const [name, viewport] of Object.entries({ desk: { width: 1280, height: 800
     };
     await open(page, "?lab=raft-election&paused=1&t=300ms");
     expect(await clear()).toBe(true);
-    await page.getByRole("button", { name: /^Cut off/ }).click();
+    await page.getByRole("button", { name: "Partition" }).click();
     await seek(page, 1_000_000);
     await expect(card(page).getByRole("heading")).toHaveText("Two leaders.");
     expect(await clear()).toBe(true);

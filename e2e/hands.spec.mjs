@@ -47,14 +47,16 @@ test("a stroke across links cuts them", async ({ page }) => {
   await open(page, LAB);
   await seek(page, 1_000_000);
   const [x, y] = await place(page, "n1");
-  await draw(page, [[x - 140, y + 75], [x, y + 90], [x + 140, y + 75]], false);
-  await expect(page.getByText(/^cut \d links$/)).toBeVisible();
+  await draw(page, [[x - 60, y + 90], [x, y + 100], [x + 60, y + 90]], false);
+  await expect(page.getByText("cut 2 links")).toBeVisible();
   expect(await commands(page), "nothing happens before the hand lets go").toEqual([]);
   await page.mouse.up();
   const { links } = await state(page);
   const between = (from, to) => links.find((link) => link.from === from && link.to === to).up;
-  for (const other of ["n2", "n3", "n4", "n5"]) expect(between("n1", other), other).toBe(false);
-  expect(between("n2", "n3")).toBe(true);
+  for (const other of ["n3", "n4"]) expect(between("n1", other), other).toBe(false);
+  expect(links.filter((link) => !link.up), "hidden links stay").toHaveLength(4);
+  await page.getByRole("button", { name: "Undo" }).click();
+  expect(await commands(page)).toEqual([]);
 });
 
 test("a loop around a node splits it off, by mouse", async ({ page }) => {
@@ -73,8 +75,8 @@ test("a mesh of peers is cut and rearranged in the same way", async ({ page }) =
   await dragMouse(page, [await besideLink(page, "n1", "n2", 0.5, -15), await besideLink(page, "n1", "n2", 0.5, 15)]);
   expect(await commands(page)).toMatchObject([{ do: "cut", from: "n1", to: "n2" }]);
   const [x, y] = await place(page, "n1");
-  await draw(page, [[x, y], [x + 40, y - 60]]);
-  await expectNear(page, "n1", [x + 40, y - 60]);
+  await draw(page, [[x, y], [x + 20, y + 90]]);
+  await expectNear(page, "n1", [x + 20, y + 90]);
 });
 
 test("a network is split by keyboard", async ({ page }) => {
@@ -299,8 +301,8 @@ test.describe("by touch", () => {
     const [x, y] = await place(page, "n1");
     await drawByTouch(page, [[x - 140, y + 75], [x, y + 90], [x + 140, y + 75]]);
     expect((await state(page)).links.filter((link) => !link.up && link.from === "n1")).not.toEqual([]);
-    await drawByTouch(page, [[x, y], [x + 60, y + 20], [x + 120, y + 40]]);
-    await expectNear(page, "n1", [x + 120, y + 40]);
+    await drawByTouch(page, [[x, y], [x + 20, y], [x + 40, y + 10]]);
+    await expectNear(page, "n1", [x + 40, y + 10]);
     await page.getByRole("button", { name: /^n1,/ }).tap();
     await page.getByRole("button", { name: "Crash", exact: true }).tap();
     expect((await state(page)).nodes[0].up).toBe(false);

@@ -141,7 +141,7 @@ for (const system of selectedLabs) {
 }
 
 test("the cells of the Log pane show their whole text", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&t=3s&lens=log");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&t=3s&lens=log");
   const cells = page.locator(".pane-grid .cell:not(.empty) .item");
   await expect(cells.filter({ hasText: /\d{3}/ }).first()).toBeVisible();
   const clipped = await cells.evaluateAll((cells) =>
@@ -263,7 +263,7 @@ test("on paper there are the stage and what is open beside it", async ({ page })
 
 test("with colours of the system's own, what is empty and open can be told", async ({ page }) => {
   await page.emulateMedia({ forcedColors: "active" });
-  await open(page, "?lab=raft-log&paused=1&lens=log");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&lens=log");
   const style = (locator, name) => locator.first().evaluate((element, name) => getComputedStyle(element)[name], name);
   const [empty, ground] = [page.locator(".pane .cell.empty .item"), page.locator("body")];
   expect(await style(empty, "borderTopColor")).toBe(await style(ground, "backgroundColor"));

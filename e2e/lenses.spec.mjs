@@ -50,7 +50,7 @@ test("the log stays for those who hear the page when its lens is closed", async 
 });
 
 test("the replicated log shows what each server has, and goes back", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&lens=log");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&lens=log");
   await seek(page, 2_400_000);
   const table = region(page, "Replicated log").getByRole("table");
   const { nodes } = await state(page);
@@ -81,7 +81,7 @@ test("the replicated log shows what each server has, and goes back", async ({ pa
 });
 
 test("an entry is lit in all logs that have it, and a button stays where it is while the run goes on", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&lens=log");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&lens=log");
   await seek(page, 2_400_000);
   const log = region(page, "Replicated log");
   const third = log.getByRole("row").nth(1).getByRole("cell").nth(2);
@@ -97,7 +97,7 @@ test("an entry is lit in all logs that have it, and a button stays where it is w
 });
 
 test("an uncommitted entry is told apart until a majority has it", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&lens=log&set.write-every-ms=0&seed=4");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&lens=log&set.write-every-ms=0&seed=4");
   await seek(page, 1_000_000);
   const leader = (await state(page)).nodes.find((node) => node.role === "leader").id;
   await apply(page, { do: "request", node: leader, op: { put: ["x", 42] } });
@@ -159,7 +159,7 @@ test("the inspector follows what is chosen and marks what a step changed", async
 });
 
 test("operations are bars whose answers can be read", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&set.write-every-ms=0&seed=4");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&set.write-every-ms=0&seed=4");
   await show(page, "Operations");
   await seek(page, 1_000_000);
   await apply(page, { do: "request", node: "c1", op: { put: ["x", 42] } });
@@ -188,7 +188,7 @@ test("operations are bars whose answers can be read", async ({ page }) => {
 });
 
 test("what cannot be placed in any order is marked, and the verdict comes first", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1");
+  await open(page, "?lab=raft-log&variant=correct&paused=1");
   await show(page, "Operations");
   const run = runOf("raft-log", "bugs/stale-leader-reads.json");
   await page.evaluate((run) => window.netsplit.load(run), run);
@@ -231,7 +231,7 @@ test("a message in the list is picked and stays where it is", async ({ page }) =
 });
 
 test("the story is walked by keyboard, and a jump marks where one is", async ({ page }) => {
-  await open(page, "?lab=raft-election&paused=1");
+  await open(page, "?lab=raft-election&variant=correct&paused=1");
   await seek(page, 1_000_000);
   await use(page, "Steps");
   const log = page.getByRole("log");
@@ -276,7 +276,7 @@ test("routine is folded, and unfolds", async ({ page }) => {
 for (const theme of ["light", "dark"]) {
   test(`all lenses are accessible in the ${theme} theme`, async ({ page }) => {
     await page.emulateMedia({ colorScheme: theme });
-    await open(page, `?lab=raft-log&paused=1&theme=${theme}`);
+    await open(page, `?lab=raft-log&variant=correct&paused=1&theme=${theme}`);
     await show(page, ...TITLES);
     await seek(page, 2_400_000);
     await apply(page, { do: "crash", node: "n2" });
@@ -295,7 +295,7 @@ test.describe("on a phone", () => {
   const openByTouch = (page, title) => (TITLES.includes(title) ? openLens(page, title, tap) : openTab(page, title, tap));
 
   test("an open tab leaves the stage in sight", async ({ page }) => {
-    await open(page, "?lab=raft-log&paused=1");
+    await open(page, "?lab=raft-log&variant=correct&paused=1");
     await seek(page, 2_400_000);
     await expect(region(page, "Replicated log")).toHaveCount(0);
     for (const [title, name] of [["Log", "Replicated log"], ["Checks", "Checks"], ["Story", "What happened"], ["Operations", "Clients’ operations"]]) {
@@ -324,7 +324,7 @@ test.describe("on a phone", () => {
   });
 
   test("an applied entry keeps its mark in a row that is higher than its cells", async ({ page }) => {
-    await open(page, "?lab=raft-log&paused=1&t=3s");
+    await open(page, "?lab=raft-log&variant=correct&paused=1&t=3s");
     await openByTouch(page, "Log");
     const entry = region(page, "Replicated log").locator("td.sign-below .item").first();
     const below = await entry.evaluate((entry) => entry.clientHeight - parseFloat(getComputedStyle(entry, "::after").top));
@@ -332,7 +332,7 @@ test.describe("on a phone", () => {
   });
 
   test("what is touched is large enough", async ({ page }) => {
-    await open(page, "?lab=raft-log&paused=1");
+    await open(page, "?lab=raft-log&variant=correct&paused=1");
     await seek(page, 2_400_000);
     for (const title of [...TITLES, "Story", "Checks"]) {
       await openByTouch(page, title);

@@ -19,14 +19,14 @@ test("a write through a client reaches every server's map", async ({ page }) => 
   expect(nodes.find((node) => node.id === "c1").detail.answer).toBe("x=42 → done");
   expect(verdicts.filter((verdict) => verdict.status === "violated")).toEqual([]);
   await use(page, "Steps");
-  await expect(page.getByRole("log")).toContainText("c1 gets its answer: done");
+  await expect(page.getByRole("log")).toContainText("Alice gets its answer: done");
 });
 
 test("a lab is chosen on the page", async ({ page }) => {
   await open(page, "?paused=1");
   await page.getByRole("combobox", { name: "Lab" }).selectOption({ label: "Raft: the replicated log" });
   await expect.poll(async () => (await state(page)).lab).toBe("raft-log");
-  await expect(page.getByRole("button", { name: /^c2, client/ })).toBeVisible();
+  await expect(page.getByRole("button", { name: /^c2, Bob, client/ })).toBeVisible();
   await expectAccessible(page);
 });
 

@@ -29,7 +29,7 @@ const alone = async (page, query, run, time_us) => {
 };
 
 test("two stages stand side by side, and one time bar drives both", async ({ page }) => {
-  await open(page, "?lab=raft-election&seed=7&compare=fixed-timeout&paused=1");
+  await open(page, "?lab=raft-election&seed=7&variant=correct&compare=fixed-timeout&paused=1");
   const [first, second] = stages(page);
   await expect(first.getByRole("heading", { level: 1 })).toHaveText("Correct");
   await expect(second.getByRole("heading", { level: 1 })).not.toHaveText("Correct");
@@ -39,7 +39,7 @@ test("two stages stand side by side, and one time bar drives both", async ({ pag
   for (const time_us of [2_000_000, 300_000, 5_000_000]) {
     await page.getByRole("slider", { name: "Time", exact: true }).fill(String(time_us));
     expect((await state(page)).time_us).toBe(time_us);
-    expect(await nodes(first)).toEqual(await alone(page, "?lab=raft-election&seed=7&paused=1", null, time_us));
+    expect(await nodes(first)).toEqual(await alone(page, "?lab=raft-election&seed=7&variant=correct&paused=1", null, time_us));
     expect(await nodes(second)).toEqual(await alone(page, "?lab=raft-election&seed=7&variant=fixed-timeout&paused=1", null, time_us));
   }
   // The two are not the same run.

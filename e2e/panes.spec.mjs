@@ -8,7 +8,7 @@ const apply = (page, command) => page.evaluate((command) => window.netsplit.appl
 const pane = (page) => page.getByRole("region", { name: "What the leader knows", exact: true });
 
 test("a pane shows what the leader keeps, and the same is data", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&t=2s");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&t=2s");
   expect((await state(page)).panes, "it is not open at first").not.toHaveProperty("progress");
   await openLens(page, "Progress");
   const { nodes, panes } = await state(page);
@@ -34,7 +34,7 @@ test("a pane shows what the leader keeps, and the same is data", async ({ page }
 });
 
 test("a node in a pane and on the stage is one thing", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&t=2s&lens=progress");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&t=2s&lens=progress");
   const inPane = pane(page).getByRole("button", { name: "n2", exact: true });
   const onStage = page.locator(".stage").getByRole("button", { name: /^n2, / });
   await inPane.hover();
@@ -48,7 +48,7 @@ test("a node in a pane and on the stage is one thing", async ({ page }) => {
 });
 
 test("somebody who still believes it leads can be asked", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&t=1s&lens=progress");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&t=1s&lens=progress");
   const old = (await state(page)).nodes.find((node) => node.role === "leader").id;
   const others = ["n1", "n2", "n3", "n4", "n5"].filter((name) => name !== old);
   await apply(page, { do: "partition", groups: [[old], others] });
@@ -63,7 +63,7 @@ test("somebody who still believes it leads can be asked", async ({ page }) => {
 
 test("on a phone a pane fits and can be touched", async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 700 });
-  await open(page, "?lab=raft-log&paused=1&t=2s");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&t=2s");
   await openLens(page, "Progress");
   await settled(page);
   const box = await pane(page).getByRole("table").first().boundingBox();

@@ -6,7 +6,7 @@ test.use({ launchOptions });
 
 test("the playhead is visible with forced colors", async ({ page }) => {
   await page.emulateMedia({ forcedColors: "active" });
-  await open(page, "?lab=raft-log&paused=1&lens=log");
+  await open(page, "?lab=raft-log&variant=correct&paused=1&lens=log");
   // The playhead is drawn by the slider's own shadow tree: it is there if the picture changes without it.
   const axis = page.locator(".axis");
   const shown = await axis.screenshot();

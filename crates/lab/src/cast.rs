@@ -15,6 +15,8 @@ pub struct Cast {
     pub new: Option<(NodeId, u64)>,
     /// Of the servers that hear from no leader, the one whose timer fires first.
     pub next: Option<NodeId>,
+    /// A client that reaches `old` but not `new`, and one that reaches `new` but not `old`. They have no placeholders.
+    pub clients: [Option<NodeId>; 2],
 }
 
 impl Cast {

@@ -26,6 +26,10 @@ pub enum NodeRef {
     OldLeader,
     /// See [`TRIGGERING_NODE`].
     Triggering,
+    /// See [`LEADER_CLIENT`].
+    LeaderClient,
+    /// See [`OLD_LEADER_CLIENT`].
+    OldLeaderClient,
 }
 
 /// The node that took charge most recently: `{new}` in a hint's text.
@@ -33,6 +37,12 @@ pub const LEADER: NodeRef = NodeRef::Leader;
 
 /// The node that has been in charge for longest: `{old}` in a hint's text.
 pub const OLD_LEADER: NodeRef = NodeRef::OldLeader;
+
+/// A client that reaches [`LEADER`] but not [`OLD_LEADER`], or else that leader itself.
+pub const LEADER_CLIENT: NodeRef = NodeRef::LeaderClient;
+
+/// A client that reaches [`OLD_LEADER`] but not [`LEADER`], or else that leader itself.
+pub const OLD_LEADER_CLIENT: NodeRef = NodeRef::OldLeaderClient;
 
 /// The node that triggered the hint: `{who}` in a hint's text.
 pub const TRIGGERING_NODE: NodeRef = NodeRef::Triggering;
@@ -80,6 +90,8 @@ impl<'a> Resolver<'a> {
             NodeRef::Leader => self.cast.new.map(|(leader, _)| leader),
             NodeRef::OldLeader => self.cast.old.map(|(leader, _)| leader),
             NodeRef::Triggering => self.cast.who,
+            NodeRef::OldLeaderClient => self.cast.clients[0].or(self.cast.old.map(|(leader, _)| leader)),
+            NodeRef::LeaderClient => self.cast.clients[1].or(self.cast.new.map(|(leader, _)| leader)),
         };
         holder.ok_or_else(|| InputError::new("node", "no node has this role now"))
     }
@@ -288,6 +300,16 @@ pub fn partition<N: Into<NodeRef> + Clone>(groups: &[&[N]]) -> LabCommand {
     LabCommand::new(move |resolver| {
         let resolve_group = |group: &Vec<NodeRef>| group.iter().map(|node| resolver.node(node)).collect();
         Ok(Command::Partition(groups.iter().map(resolve_group).collect::<Result<_, _>>()?))
+    })
+}
+
+/// Partitions the nodes that `side_of` picks for a node from all others.
+pub fn partition_around(node: impl Into<NodeRef>, side_of: fn(NodeId, &Names) -> Vec<NodeId>) -> LabCommand {
+    let node = node.into();
+    LabCommand::new(move |resolver| {
+        let side = side_of(resolver.node(&node)?, resolver.names);
+        let others = (0..resolver.names.len() as u32).map(NodeId).filter(|other| !side.contains(other)).collect();
+        Ok(Command::Partition(vec![side, others]))
     })
 }
 

@@ -151,6 +151,12 @@ impl Progress {
         from_us.max(self.shown_us) + within_us.max((PATIENCE_US * speed) as u64)
     }
 
+    /// The first running client that reaches `server` but not `rival`.
+    pub fn client_of(&self, net: &Net, server: NodeId, rival: NodeId) -> Option<NodeId> {
+        let mut clients = net.node_ids().filter(|&node| node.0 >= self.servers && net.is_up(node));
+        clients.find(|&client| net.link_up(client, server) && !net.link_up(client, rival))
+    }
+
     /// Whether a node lacks two-way links to a majority of the servers, counting itself.
     pub fn is_cut_off(&self, net: &Net, node: NodeId) -> bool {
         let servers = || net.node_ids().filter(|other| other.0 < self.servers);

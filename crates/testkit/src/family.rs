@@ -97,17 +97,23 @@ fn check_case(entry: &'static Entry, path: &Path) -> Result<(), String> {
 #[must_use]
 pub fn command_problems(entry: &'static Entry) -> Vec<String> {
     let info = entry.info;
-    let names = Run::of_entry(entry).names().with_added(ADDED_MAX);
-    let validate = |commands: Result<Vec<Stamped<Value>>, InputError>| {
-        let json = commands?.iter().map(|stamped| write_stamped(stamped, &names, info, Value::clone)).collect();
-        Run::of_entry(entry).set_commands(&json)
+    let validate = |mut run: Run| {
+        let names = run.names().with_added(ADDED_MAX);
+        let json = run.commands.iter().map(|stamped| write_stamped(stamped, &names, info, Value::clone)).collect();
+        run.set_commands(&json)
     };
-    let cast = Cast { who: Some(NodeId(0)), old: Some((NodeId(0), 1)), new: Some((NodeId(1), 2)), next: None };
-    let resolver = Resolver { params: info.params, names: &names, cast };
-    let mut results = vec![("the showcase", validate(Run::of_showcase(entry).map(|run| run.commands)))];
+    let cast = Cast { who: Some(NodeId(0)), old: Some((NodeId(0), 1)), new: Some((NodeId(1), 2)), ..Cast::default() };
+    let mut results = vec![("the showcase", Run::of_showcase(entry).and_then(validate))];
     for action in info.actions.iter().chain(info.hints.iter().flat_map(|hint| hint.actions)) {
-        let commands = (action.commands)().into_iter().map(|command| command.at_us(0).resolve(&resolver));
-        results.push((action.label, validate(commands.collect())));
+        let resolve = |added: u32| -> Result<Vec<Stamped<Value>>, InputError> {
+            let names = Run::of_entry(entry).names().with_added(added);
+            let resolver = Resolver { params: info.params, names: &names, cast };
+            (action.commands)().into_iter().map(|command| command.at_us(0).resolve(&resolver)).collect()
+        };
+        // A button may name a node that it adds.
+        let commands = resolve(0).or_else(|_| resolve(ADDED_MAX));
+        let mut run = Run::of_entry(entry);
+        results.push((action.label, commands.map(|commands| run.commands = commands).and_then(|()| validate(run))));
     }
     results.into_iter().filter_map(|(what, result)| Some(format!("{}: {what}: {}", info.id, result.err()?))).collect()
 }

@@ -45,7 +45,7 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "stage",
-        suite: Suite::Specs(&["hands", "scene", "board"]),
+        suite: Suite::Specs(&["hands", "partition", "scene", "board"]),
         sources: &[
             "src/components/stage/",
             "src/playground/",

@@ -47,3 +47,14 @@ fn every_tour_step_starts_and_ends_with_a_clean_scene() {
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
 }
+
+#[test]
+fn no_link_passes_behind_a_node_in_raft() {
+    for entry in entries().into_iter().filter(|entry| entry.info.id.starts_with("raft-")) {
+        for viewport in audit::VIEWPORTS {
+            let mut stage = Run::of_opening(entry).unwrap().open().unwrap().stage();
+            let layout = Arranger::default().arrange(&mut stage, viewport).unwrap();
+            assert_eq!(audit::hidden_links(&stage, &layout), [""; 0], "{} in {viewport:?}", entry.info.id);
+        }
+    }
+}

@@ -14,8 +14,8 @@ fn a_png_shows_the_names_of_nodes() {
     assert_eq!(call(&format!("{RENDER} -o png-text/a.PNG")), (0, String::new(), String::new()));
     let image = Pixmap::load_png(folder.join("a.PNG")).unwrap();
     assert_eq!((image.width(), image.height()), (1920, 1200));
-    // Inside the top node, there is only its name and term on white.
-    let inside = (928..988).flat_map(|x| (388..423).map(move |y| (x, y)));
+    // Inside the top node, there is only its name and role on white.
+    let inside = (928..988).flat_map(|x| (210..276).map(move |y| (x, y)));
     let reds: Vec<u8> = inside.map(|(x, y)| image.pixel(x, y).unwrap().red()).collect();
     let (ink, white) = (reds.iter().filter(|&&red| red < 64).count(), reds.iter().filter(|&&red| red == 255).count());
     assert!(ink > 100 && white > reds.len() / 2, "{ink} dark and {white} white pixels");

@@ -94,6 +94,23 @@ fn leaves(path: &str, value: &Value, visit: &mut impl FnMut(&str, &Value)) {
     }
 }
 
+/// Whether a fact names the same setting and default as a released one, and accepts all of its values.
+fn widens(now: &str, released: &str) -> bool {
+    fn bounds(fact: &str) -> Option<(&str, u64, u64)> {
+        let (setting, range) = fact.split_once(" by default, ")?;
+        let (min, max) = range.split_once(" to ")?;
+        Some((setting, min.parse().ok()?, max.parse().ok()?))
+    }
+    bounds(now).zip(bounds(released)).is_some_and(|(now, old)| now.0 == old.0 && now.1 <= old.1 && now.2 >= old.2)
+}
+
+#[test]
+fn a_setting_may_accept_more_values_but_keeps_its_default() {
+    let keeps = |now: &str| widens(&format!("setting n: {now}"), "setting n: 2 by default, 1 to 3");
+    assert!(keeps("2 by default, 0 to 4"));
+    assert!(!keeps("2 by default, 2 to 4") && !keeps("2 by default, 1 to 2") && !keeps("3 by default, 1 to 3"));
+}
+
 fn assert_kept(file: &str, groups_min: usize, now: &Facts) {
     let path = folder().join(file);
     let mut released: Facts = serde_json::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
@@ -106,7 +123,9 @@ fn assert_kept(file: &str, groups_min: usize, now: &Facts) {
     assert!(released.len() >= groups_min, "{file} is incomplete");
     let mut missing = Vec::new();
     for (group, facts) in released.iter().filter(|(group, _)| is_supported(group)) {
-        let lost = facts.iter().filter(|fact| !now.get(group).is_some_and(|kept| kept.contains(*fact)));
+        let lost = facts.iter().filter(|fact| {
+            !now.get(group).is_some_and(|kept| kept.contains(*fact) || kept.iter().any(|it| widens(it, fact)))
+        });
         missing.extend(lost.map(|fact| format!("{group}: {fact}")));
     }
     assert!(missing.is_empty(), "released, and missing now:\n{}\n", missing.join("\n"));
@@ -284,6 +303,18 @@ fn the_link_of_each_variant_opens_and_replays() {
             assert!(run.revision < run.entry.info.revision && run.remarks().len() == 1, "{lab} {variant}");
         }
     }
+}
+
+/// Raft's revision 2 changes only runs in which a client is redirected in a loop.
+#[test]
+fn the_raft_links_of_revision_1_keep_their_digests() {
+    let mut changed = Vec::new();
+    for [lab, variant, link] in links().into_iter().filter(|[lab, ..]| lab.starts_with("raft-")) {
+        let mut run = session::link::decode(catalog::catalog(), &link).unwrap();
+        run.revision = run.entry.info.revision;
+        changed.extend(run.open().unwrap().check_end().err().map(|error| format!("{lab} {variant}: {}", error.what)));
+    }
+    assert_eq!(changed, [""; 0]);
 }
 
 #[test]

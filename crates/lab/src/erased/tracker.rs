@@ -87,6 +87,8 @@ impl<L: Lab> Tracker<L> {
             Trigger::Note(name) => record.noted().find(|(_, note)| note.name() == name).map(|(node, _)| Some(node)),
             Trigger::Given(name) => match &record.event {
                 Event::Command(command) if command::is_called(command, name) => Some(command.node()),
+                // A stroke that separates nodes cuts their links with a partition.
+                Event::Command(Command::Partition(_)) if name == "cut" => Some(None),
                 _ => None,
             },
             Trigger::InCharge(count) => (self.spans.count_in_charge() == count).then(|| new.map(|(node, _)| node)),
@@ -133,7 +135,9 @@ impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
         if let Some(who) = trigger.and_then(|trigger| self.check_trigger(trigger, record, world)) {
             let [old, new] = self.spans.in_charge();
             let next = self.next_to_time_out(world);
-            self.progress.reach(Cast { who, old, new, next }, record.time_us);
+            let clients =
+                [(old, new), (new, old)].map(|(own, rival)| self.progress.client_of(world.net(), own?.0, rival?.0));
+            self.progress.reach(Cast { who, old, new, next, clients }, record.time_us);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId};
 
 use super::workload::set_workload_timer;
 use super::{KvOp, KvRet, Msg, Note, Op, Origin, Raft, Ret, Timer, Why, draw};
@@ -12,6 +12,10 @@ const QUEUE_MAX: usize = 64;
 
 /// A client asks again after this many heartbeats without an answer.
 const RETRY_HEARTBEATS: u64 = 3;
+
+/// The number of one server's redirects that may end in a timeout before they stop moving the search. A follower names a crashed leader
+/// until its election timer fires, so a few are normal.
+const FAILED_REDIRECTS_MAX: u32 = 3;
 
 /// An operation, and the request it came from; none for those of the client's own accord.
 type Job = (Option<RequestId>, KvOp);
@@ -31,14 +35,49 @@ pub struct Client {
     pub leader: NodeId,
     /// The last answer, for people.
     pub answer: Option<(KvOp, KvRet)>,
+    /// The search for the leader. It stays out of the digest, which sees its effect on `leader`.
+    search: Aside<Search>,
+}
+
+/// One operation's round-robin search for the leader.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Search {
+    /// The server that it chose last, before any redirect.
+    position: NodeId,
+    /// For each server, the number of its redirects that ended in a timeout.
+    failed_redirects: Map<NodeId, u32>,
+}
+
+impl Search {
+    const fn starting_at(position: NodeId) -> Self {
+        Self { position, failed_redirects: Map::new() }
+    }
+
+    /// Chooses the next server after `silent` has timed out.
+    fn advance(&mut self, silent: NodeId, fx: &Fx<'_, Raft>) -> NodeId {
+        let failures = self.failed_redirects.get(&self.position).unwrap_or(&0) + u32::from(silent != self.position);
+        self.failed_redirects.insert(self.position, failures);
+        // A follower in a minority redirects to its stale leader forever, and going on from there may lead back to it.
+        let previous = if failures < FAILED_REDIRECTS_MAX { silent } else { self.position };
+        self.position = next_server(previous, fx);
+        self.position
+    }
 }
 
 impl Actor<Raft> for Client {
     fn boot(_: &Disk<Raft>, fx: &mut Fx<'_, Raft>) -> Self {
         let session = fx.draw(draw::SESSION, 1, u64::from(u32::MAX));
-        let leader = draw_server(fx);
+        let leader = if fx.config().ask_nearest { nearest_server(fx) } else { draw_server(fx) };
         set_workload_timer(fx);
-        Self { session, number: 0, current: None, queue: VecDeque::new(), leader, answer: None }
+        Self {
+            session,
+            number: 0,
+            current: None,
+            queue: VecDeque::new(),
+            leader,
+            answer: None,
+            search: Aside(Search::starting_at(leader)),
+        }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Raft>) {
@@ -74,7 +113,7 @@ impl Actor<Raft> for Client {
         match timer {
             Timer::Retry => {
                 // Whoever was asked is down, cut off, or knows no leader: try the next one.
-                self.leader = next_server(self.leader, fx);
+                self.leader = self.search.0.advance(self.leader, fx);
                 self.ask_again(fx);
             }
             Timer::Workload => self.on_workload_timer(fx),
@@ -107,6 +146,7 @@ impl Client {
         }
         if let Some((request, op)) = self.queue.pop_front() {
             self.number += 1;
+            self.search.0 = Search::starting_at(self.leader);
             fx.note(Note::Invoked { origin: self.origin(fx), op: op.clone() });
             self.current = Some((request, op));
             self.ask(fx);
@@ -126,6 +166,13 @@ impl Client {
             fx.set_timer(Timer::Retry, fx.config().heartbeat_us * RETRY_HEARTBEATS);
         }
     }
+}
+
+/// The servers stand clockwise from the top, and the clients in the corners: bottom left, bottom right, top left, top right.
+fn nearest_server(fx: &Fx<'_, Raft>) -> NodeId {
+    let servers = fx.config().servers;
+    let eighths = [5, 3, 7, 1][(fx.me().0 - servers) as usize % 4];
+    NodeId((servers * eighths + 4) / 8 % servers)
 }
 
 fn draw_server(fx: &mut Fx<'_, Raft>) -> NodeId {

@@ -90,6 +90,9 @@ pub struct Config {
     /// Each client writes or reads this often of its own accord, in µs; 0 for never.
     #[param("write-every-ms", title = "Client request interval (0 = off)", default = 400, bounds = 0..=60_000)]
     pub workload_us: u64,
+    /// Each client first asks the server that stands nearest to it, instead of a random one.
+    #[param(title = "Clients first ask the nearest server", default = false)]
+    pub ask_nearest: bool,
     /// The mistakes to make.
     pub bugs: Bugs,
 }

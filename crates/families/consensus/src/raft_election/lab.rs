@@ -1,7 +1,7 @@
 //! Raft: leader election, as a lab.
 
 use crate::raft::common::panes::{HISTORY, LOG, STATES};
-use crate::raft::common::{self as raft, CORRECT, RaftLab, put};
+use crate::raft::common::{self as raft, CORRECT, RaftLab, guide, put};
 use crate::raft::{Bugs, Config, RaftMetrics};
 use lab::prelude::*;
 
@@ -14,6 +14,7 @@ pub static PANES: Panes = Panes::of::<RaftLab>(&INFO);
 /// The lab.
 static INFO: LabInfo = LabInfo {
     id: "raft-election",
+    revision: 2,
     title: "Raft: leader election",
     aliases: &["leader-election"],
     family: "Consensus and leadership",
@@ -21,26 +22,10 @@ static INFO: LabInfo = LabInfo {
     topics: &["split brain", "quorum", "consensus", "etcd", "network partition", "pre-vote"],
     prompt: (
         "Cut the leader off.",
-        "Drag across its links, or around it. Will it notice when the others elect a new leader?",
+        "Draw a line through the cluster. Will the leader notice when the others elect a new one?",
     ),
-    hints: &[
-        hint(
-            Trigger::CutOff,
-            "{who} is cut off.",
-            "Its heartbeats are lost. {next}'s timer is the shortest, so {next} will ask for votes first.",
-        ),
-        hint(
-            Trigger::InCharge(2),
-            "Two leaders.",
-            "{old} leads term {old#} and {new} leads term {new#}. Write to both, or heal.",
-        )
-        .with_actions(&[
-            action("Write to both", || vec![put(cmd::OLD_LEADER, 1), put(cmd::LEADER, 2)]),
-            action("Heal", || vec![cmd::heal_all()]),
-        ]),
-        hint(Trigger::InCharge(1), "One leader again.", "A leader steps down as soon as it sees a higher term.")
-            .leads_to("cut-the-leader-off"),
-    ],
+    actions: &[guide::PARTITION],
+    hints: &[guide::CUT_OFF, guide::TWO_LEADERS, guide::ONE_LEADER.leads_to("cut-the-leader-off")],
     challenges: &[
         challenge("split-a-vote", "Let an election end without a winner: split the vote.", ("split-vote", "met"), 3),
         challenge(
@@ -77,11 +62,13 @@ static INFO: LabInfo = LabInfo {
         param(Config::PRE_VOTE),
         param(Config::CHECK_QUORUM),
         // One client that writes now and then, so that logs differ.
-        param(Config::CLIENTS).by_default(1).within(0, 1),
+        param(Config::CLIENTS).by_default(1).within(0, 2),
         param(Config::WRITE_EVERY_MS),
         DISTANCE,
         params::IN_ORDER,
+        param(Config::ASK_NEAREST),
     ],
+    opens_with: guide::OPENS_WITH,
     ops: &[raft::TIME_OUT, raft::TRANSFER, raft::PUT, raft::GET, raft::ADD],
     metrics: RaftMetrics::IDS,
     speed: 0.05,
@@ -89,11 +76,19 @@ static INFO: LabInfo = LabInfo {
     picture: Picture::Network,
     showcase: Showcase {
         commands: || {
-            vec![cmd::partition(&[&["n3"], &["n1", "n2", "n4", "n5"]]).at_ms(300), cmd::heal_all().at_ms(1_100)]
+            vec![
+                cmd::set(Config::CLIENTS, 2).at_ms(0),
+                cmd::set(Config::WRITE_EVERY_MS, 0).at_ms(0),
+                cmd::set(Config::ASK_NEAREST, true).at_ms(0),
+                cmd::partition(&[&["n2", "n3", "c2"], &["n1", "n4", "n5", "c1"]]).at_ms(300),
+                put("c2", 7).at_ms(550),
+                put("c1", 9).at_ms(550),
+                cmd::heal_all().at_ms(1_100),
+            ]
         },
         from_us: 130_000,
         until_us: 1_400_000,
-        still_us: 775_000,
+        still_us: 690_000,
         speed: 0.15,
     },
     lenses: &[

@@ -1,7 +1,7 @@
 //! Raft: the replicated log, as a lab.
 
 use crate::raft::common::panes::{HISTORY, LOG, PROGRESS, STATES};
-use crate::raft::common::{self as raft, CORRECT, RaftLab, put};
+use crate::raft::common::{self as raft, CORRECT, RaftLab, guide, put};
 use crate::raft::{Bugs, Config, RaftMetrics};
 use lab::prelude::*;
 
@@ -14,6 +14,7 @@ pub static PANES: Panes = Panes::of::<RaftLab>(&INFO);
 /// The lab.
 static INFO: LabInfo = LabInfo {
     id: "raft-log",
+    revision: 2,
     title: "Raft: the replicated log",
     aliases: &["replicated-log", "log-replication"],
     family: "Consensus and leadership",
@@ -28,20 +29,12 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Given("put"),
             "Your write is submitted.",
-            "It commits once a majority has it on disk. Crash the leader: does the write survive?",
+            "It commits once a majority has it on disk. What if the leader cannot reach a majority?",
         )
-        .with_actions(&[action("Crash the leader", || vec![cmd::crash(cmd::LEADER)])]),
-        hint(
-            Trigger::InCharge(0),
-            "There is no leader.",
-            "Nothing can commit. The first follower to time out asks for votes.",
-        ),
-        hint(
-            Trigger::InCharge(1),
-            "{who} is the new leader.",
-            "The winner has every committed write. An uncommitted write may or may not survive.",
-        )
-        .leads_to("committed-and-gone"),
+        .with_actions(&[guide::PARTITION]),
+        guide::CUT_OFF,
+        guide::TWO_LEADERS,
+        guide::ONE_LEADER.leads_to("committed-and-gone"),
     ],
     challenges: &[
         challenge("lose-a-write", "Lose a committed write with two faults.", ("leader-completeness", "violated"), 2)
@@ -90,7 +83,9 @@ static INFO: LabInfo = LabInfo {
         param(Config::SNAPSHOT_EVERY).by_default(20),
         DISTANCE,
         params::IN_ORDER,
+        param(Config::ASK_NEAREST),
     ],
+    opens_with: guide::OPENS_WITH,
     ops: &[raft::PUT, raft::GET, raft::ADD, raft::TRANSFER, raft::ADD_SERVER, raft::REMOVE_SERVER, raft::CHANGE_MEMBERS, raft::TIME_OUT],
     metrics: RaftMetrics::IDS,
     speed: 0.05,

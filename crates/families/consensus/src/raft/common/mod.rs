@@ -1,5 +1,8 @@
 //! The parts that both Raft labs share: setup, operations and displays.
 
+#[cfg(test)]
+mod client_tests;
+pub mod guide;
 mod log_source;
 pub mod panes;
 mod scene;

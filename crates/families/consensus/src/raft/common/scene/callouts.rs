@@ -7,8 +7,8 @@ use lab::scene::*;
 use super::super::RaftLab;
 use super::{RaftScene, reaches_quorum, running_servers};
 use crate::raft::{
-    ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LINEARIZABILITY, LOG_MATCHING, Note, ONE_VOTE_PER_TERM,
-    Origin, Payload, Raft, Refusal, Role, STATE_MACHINE_SAFETY, Server, StepDown,
+    Bugs, ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LINEARIZABILITY, LOG_MATCHING, Note,
+    ONE_VOTE_PER_TERM, Origin, Payload, Raft, Refusal, Role, STATE_MACHINE_SAFETY, Server, StepDown,
 };
 
 /// The time for which an event keeps its callout.
@@ -16,6 +16,8 @@ const MOMENT_US: u64 = 300_000;
 
 /// A callout's title and text. `@` stands for the node and `#` for a number.
 type Template = (&'static str, &'static str);
+
+const TRUNCATED: Template = ("@ dropped entries from index # on.", "The leader's log replaces a follower's.");
 
 /// The callout for each safety property, at the node whose step violated it. If a step violates several, the first is shown.
 const VIOLATIONS: [(&Property, Template); 7] = [
@@ -83,6 +85,14 @@ impl RaftScene {
 
     pub(super) fn callout(&self, world: &World<Raft>, names: &Names) -> Option<Callout> {
         let Some((node, number, (title, text))) = self.subject(world) else { return self.commit_rule(world) };
+        if (title, text) == TRUNCATED
+            && world.config().bugs == Bugs::default()
+            && let Some(write) = self.writes.overwritten(node, world.time_us())
+        {
+            let title = format!("{}'s {write} was overwritten.", names.of(node));
+            let text = "That entry never committed, so the new leader's log replaced it. A client may retry.";
+            return Some(Callout::new(Target::Node(node.index()), title, text));
+        }
         let fill = |template: &str| template.replace('@', names.of(node)).replace('#', &number.to_string());
         Some(Callout::new(Target::Node(node.index()), fill(title), fill(text)))
     }
@@ -159,9 +169,7 @@ fn describe(note: &Note, leads: bool, shows_logs: bool) -> Option<(Rank, u64, Te
             };
             (Rank::Change, term, ("@ stepped down.", text))
         }
-        Note::Truncated { from, .. } => {
-            (Rank::Change, from, ("@ dropped entries from index # on.", "The leader's log replaces a follower's."))
-        }
+        Note::Truncated { from, .. } => (Rank::Change, from, TRUNCATED),
         Note::Applied { ref entry }
             if leads && matches!(entry.payload, Payload::Command { origin: Origin::Direct(_), .. }) =>
         {

@@ -3,31 +3,57 @@
 use lab::prelude::*;
 use lab::scene::*;
 
+use super::writes::{SHORT_CHARS, short_text};
 use super::{RaftScene, reaches, reaches_quorum, server};
 use crate::raft::{Client, KvOp, Raft, Role, Server};
 
-/// The longest state: "12 of 12 votes".
-const STATE_CHARS: usize = 14;
+/// The longest row of a client: "Write x=128".
+const CLIENT_CHARS: usize = 12;
 
 impl RaftScene {
     pub(super) fn card(&self, node: NodeId, world: &World<Raft>, names: &Names) -> Card {
-        let mut card = Card { chars: STATE_CHARS, ..Card::new(node.index(), 0) };
-        let state = match world.node(node) {
-            None => String::new(),
-            Some(Raft::Client(client)) => client_state(client),
-            Some(Raft::Server(server)) => {
-                card.status = self.status(node, server, world);
-                card.token = server.leads().then(|| Token {
+        let card = Card { chars: CLIENT_CHARS, rows: vec![Row::default()], ..Card::new(node.index(), 0) };
+        match world.node(node) {
+            None if world.config().is_client(node) => card,
+            None => Card { role: Some("Crashed"), ..card },
+            Some(Raft::Client(client)) => client_card(client, card),
+            Some(Raft::Server(server)) => Card {
+                role: Some(self.role(server)),
+                tally: self.tally(node, server),
+                status: self.status(node, server, world),
+                token: server.leads().then(|| Token {
                     kind: TokenKind::Crown,
                     label: format!("term {}", server.term),
-                    hue: hue(server.term),
+                    hue: None,
                     valid: !self.is_deposed(server),
-                });
-                server_state(node, server, names)
+                }),
+                rows: vec![self.follower_row(node, server, world.time_us(), names)],
+                ..card
+            },
+        }
+    }
+
+    const fn role(&self, server: &Server) -> &'static str {
+        match server.role {
+            Role::Follower { .. } => "Follower",
+            Role::PreCandidate { .. } => "Pre-vote",
+            Role::Candidate { .. } => "Candidate",
+            Role::Leader(_) if self.is_deposed(server) => "Old leader",
+            Role::Leader(_) => "Leader",
+        }
+    }
+
+    /// A follower's vote during an election. Otherwise its newest write, or its leader.
+    fn follower_row(&self, node: NodeId, server: &Server, time_us: u64, names: &Names) -> Row {
+        let plain = |text| Row { mark: Mark::Running, ..Row::new("", text) };
+        match (&server.role, server.voted_for) {
+            (Role::Follower { leader: Some(leader) }, _) => {
+                let write = self.writes.row(node, server, time_us);
+                write.unwrap_or_else(|| plain(format!("follows {}", names.of(*leader))))
             }
-        };
-        card.rows = vec![Row { mark: Mark::Running, ..Row::new("", state) }];
-        card
+            (Role::Follower { .. }, Some(vote)) if vote != node => plain(format!("voted for {}", names.of(vote))),
+            _ => plain(String::new()),
+        }
     }
 
     fn status(&self, node: NodeId, own: &Server, world: &World<Raft>) -> Option<Status> {
@@ -50,31 +76,19 @@ impl RaftScene {
     }
 }
 
-fn server_state(node: NodeId, server: &Server, names: &Names) -> String {
-    let members = server.members();
-    let (count, unit) = match (&server.role, server.voted_for) {
-        (Role::Follower { leader: Some(leader) }, _) => return format!("follows {}", names.of(*leader)),
-        (Role::Follower { .. }, Some(vote)) if vote != node => return format!("voted for {}", names.of(vote)),
-        (Role::Follower { .. }, _) => return "follower".into(),
-        (Role::PreCandidate { .. }, _) => return "pre-candidate".into(),
-        (Role::Candidate { votes }, _) => (members.iter().filter(|member| votes.contains(member)).count(), "votes"),
-        (Role::Leader(_), _) if server.commit_index >= server.log.last_index() => return "leader".into(),
-        (Role::Leader(_), _) => {
-            let has_newest = |member: &&NodeId| server.matched(node, **member) >= Some(server.log.last_index());
-            (members.iter().filter(has_newest).count(), "acks")
-        }
+/// Shows a client's current request, or else its last one with the outcome.
+fn client_card(client: &Client, card: Card) -> Card {
+    let (op, status) = match (&client.current, &client.answer) {
+        (Some((_, op)), _) => (op, Status::new(StatusKind::Blocked, "Waiting")),
+        (None, Some((op @ KvOp::Get { .. }, _))) => (op, Status::new(StatusKind::Done, "Answered")),
+        (None, Some((op, _))) => (op, Status::new(StatusKind::Done, "Committed")),
+        (None, None) => return Card { rows: vec![Row::new("Request", "")], ..card },
     };
-    format!("{count} of {} {unit}", members.len())
-}
-
-fn client_state(client: &Client) -> String {
-    match (&client.current, &client.answer) {
-        (Some(_), _) => "waiting",
-        (None, None) => "client",
-        (None, Some((KvOp::Get { .. }, _))) => "read ok",
-        (None, Some(_)) => "write ok",
-    }
-    .into()
+    let row = match op {
+        KvOp::Get { key } => Row::new("Read", if key.len() <= SHORT_CHARS { key } else { "key" }),
+        _ => Row::new("Write", short_text(op)),
+    };
+    Card { rows: vec![Row { mark: Mark::Running, ..row }], status: Some(status), ..card }
 }
 
 /// Links all servers to each other, and each client to the server that it asks. The link from a leader to a follower has

@@ -4,8 +4,10 @@ mod callouts;
 mod cards;
 mod labels;
 mod shelves;
+mod tally;
 #[cfg(test)]
 mod tests;
+mod writes;
 
 use std::ops::Range;
 
@@ -13,14 +15,17 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use self::callouts::Moment;
+use self::writes::WriteTracker;
 use super::{RaftLab, is_log_lab};
-use crate::raft::{Config, Msg, Note, Origin, Raft, Server, Term};
+use crate::raft::{Bugs, Config, Msg, Note, Origin, Raft, Server, Term};
 
 /// The window of the headline figures.
 const WINDOW_US: u64 = 1_000_000;
 
 /// The number of replication rounds whose acknowledgments get a label.
 const ROUNDS_KEPT: usize = 8;
+
+const CLIENT_NAMES: [&str; 4] = ["Alice", "Bob", "Carol", "Dave"];
 
 /// The scene model of both labs.
 #[derive(Clone)]
@@ -39,6 +44,9 @@ pub struct RaftScene {
     rounds: [(Term, u64); ROUNDS_KEPT],
     /// The last entry that each server has applied, which a crashed server's log still shows as committed.
     applied: Vec<u64>,
+    /// The votes and the number of members with which each server last won an election.
+    victories: sim::Map<NodeId, (usize, usize)>,
+    writes: WriteTracker,
     committed: u64,
     leaders: Level,
     elections: Events,
@@ -59,6 +67,8 @@ impl RaftScene {
             slow_until_us: 0,
             rounds: [(0, 0); ROUNDS_KEPT],
             applied: Vec::new(),
+            victories: sim::Map::new(),
+            writes: WriteTracker::default(),
             committed: 0,
             leaders: Level::new(WINDOW_US),
             elections: Events::new(WINDOW_US),
@@ -68,6 +78,12 @@ impl RaftScene {
     }
 
     fn observe_note(&mut self, node: NodeId, note: &Note, record: &Record<Raft>, world: &World<Raft>) {
+        if let Some(server) = server(world, node) {
+            self.writes.observe(node, server, note, record.time_us);
+            if let Note::BecameLeader { votes, .. } = *note {
+                self.victories.insert(node, (votes as usize, server.members().len()));
+            }
+        }
         match *note {
             Note::BecameCandidate { .. } => {
                 self.elections.add(record.time_us, 1);
@@ -110,6 +126,20 @@ impl RaftScene {
         server.leads() && server.term < self.led_term
     }
 
+    /// The members as the newest leader knows them. A joint configuration has no single majority.
+    fn quorum(&self, world: &World<Raft>) -> Option<Quorum> {
+        let informed = self.leader.and_then(|leader| server(world, leader));
+        let informed =
+            informed.or_else(|| running_servers(world).map(|(_, it)| it).max_by_key(|it| it.commit_index))?;
+        let voters = informed.members().iter().map(|member| member.index()).collect();
+        let (with, without) = if world.config().bugs == Bugs::default() {
+            ("Can elect a leader and commit", "Cannot commit anything")
+        } else {
+            ("Enough to elect a leader", "Should not commit anything")
+        };
+        informed.log.members().next().is_none().then(|| Quorum::majority(voters, with, without))
+    }
+
     fn headlines(&self, context: LabContext<'_, RaftLab>) -> Vec<Headline> {
         let now_us = context.world.time_us();
         let headline = |label, history: Vec<u64>, unit, normal: Range<u64>| {
@@ -150,7 +180,11 @@ impl SceneModel<RaftLab> for RaftScene {
     }
 
     fn identity(&self, node: NodeId, _: &Names) -> Identity {
-        Identity::new("", if self.clients.contains(&node.0) { NodeKind::Client } else { NodeKind::Service })
+        if self.clients.contains(&node.0) {
+            Identity::new(CLIENT_NAMES[(node.0 - self.clients.start) as usize], NodeKind::Client)
+        } else {
+            Identity::new("", NodeKind::Service)
+        }
     }
 
     fn scene(&self, context: LabContext<'_, RaftLab>) -> Scene {
@@ -159,6 +193,7 @@ impl SceneModel<RaftLab> for RaftScene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| self.card(node, world, names)).collect(),
             wires: cards::wires(world),
+            quorum: self.quorum(world),
             shelves: if self.shows_logs { self.shelves(world) } else { Vec::new() },
             callout: self.callout(world, names),
             headlines: self.headlines(context),

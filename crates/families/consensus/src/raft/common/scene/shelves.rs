@@ -4,11 +4,9 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::super::log_source::LogSource;
+use super::writes::short_text;
 use super::{RaftScene, server};
 use crate::raft::{Entry, Payload, Raft, Server};
-
-/// The most characters in a cell.
-const CELL_CHARS: usize = 5;
 
 impl RaftScene {
     pub(super) fn shelves(&self, world: &World<Raft>) -> Vec<Shelf> {
@@ -64,9 +62,6 @@ fn cell_text(entry: &Entry) -> String {
         Payload::Noop if entry.term < 10_000 => format!("T{}", entry.term),
         Payload::Noop => "no-op".into(),
         Payload::Members(_) => "conf".into(),
-        Payload::Command { op, .. } => {
-            let text = op.to_string();
-            if text.len() <= CELL_CHARS && op.key().len() == 1 { text } else { "write".into() }
-        }
+        Payload::Command { op, .. } => short_text(op),
     }
 }

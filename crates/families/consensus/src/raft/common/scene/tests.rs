@@ -32,7 +32,8 @@ fn title(session: &Session) -> String {
 }
 
 fn state(session: &Session, node: usize) -> String {
-    scene(session).cards[node].rows[0].value.clone()
+    let card = scene(session).cards.swap_remove(node);
+    card.tally.map_or_else(|| card.rows[0].value.clone(), |tally| tally.text)
 }
 
 fn labels(session: &Session) -> Vec<String> {
@@ -53,7 +54,10 @@ fn cells(session: &Session, node: usize, state: CellState) -> Vec<String> {
 fn an_election_shows_its_votes_in_slow_motion() {
     let mut session = election().set("clients=0").session_at_ms(165);
     testkit::scene::save(&session, "election-votes");
-    assert_eq!((title(&session), state(&session, 2)), ("n3 asks for votes in term 1.".into(), "1 of 5 votes".into()));
+    assert_eq!(
+        (title(&session), state(&session, 2)),
+        ("n3 asks for votes in term 1.".into(), "Has 1 vote, needs 3".into())
+    );
     assert_eq!(labels(&session), ["vote?"; 4]);
     assert!(scene(&session).key_moment);
 
@@ -61,7 +65,8 @@ fn an_election_shows_its_votes_in_slow_motion() {
     assert_eq!((title(&session), state(&session, 0)), ("n3 won the election for term 1.".into(), "follows n3".into()));
     assert_eq!(crowns(&session), [(2, "term 1".into(), true)]);
     assert!(!scene(&session).key_moment);
-    assert!(!session.stage().messages.is_empty() && labels(&session).is_empty(), "heartbeats have no label");
+    assert_eq!(state(&session, 2), "Won with 3 votes");
+    assert!(labels(&session).iter().all(|label| label == "heartbeat"));
 }
 
 #[test]
@@ -77,7 +82,17 @@ fn a_deposed_leader_wears_an_invalid_crown_until_it_steps_down() {
     session.seek(350_000);
     assert_eq!(title(&session), "n3 cannot reach a majority.");
     session.seek(1_200_000);
-    assert!(title(&session).starts_with("n3 ") && crowns(&session).iter().all(|crown| crown.2));
+    assert!(title(&session).ends_with("x=7 was overwritten.") && crowns(&session).iter().all(|crown| crown.2));
+}
+
+#[test]
+fn the_partition_has_a_committed_write_on_one_side_and_a_stuck_one_on_the_other() {
+    let session = showcase(&raft_election::ENTRY);
+    let cards = scene(&session).cards;
+    let client = |node: usize| (&*cards[node].rows[0].value, &*cards[node].status.as_ref().unwrap().text);
+    assert_eq!([client(5), client(6)], [("x=9", "Committed"), ("x=7", "Waiting")]);
+    assert_eq!((cards[2].role, &*state(&session, 2)), (Some("Old leader"), "x=7 has 2 acks, needs 3"));
+    assert_eq!(state(&session, 1), "x=7 pending");
 }
 
 #[test]
@@ -89,9 +104,9 @@ fn a_write_to_each_leader_commits_only_in_the_majority() {
         .at_ms(475, put("n4", 2))
         .session_at_ms(482);
     testkit::scene::save(&session, "election-both");
-    assert_eq!(state(&session, 3), "1 of 5 acks");
+    assert_eq!(state(&session, 3), "x=2 has 1 ack, needs 3");
     session.seek(520_000);
-    assert_eq!(state(&session, 3), "leader");
+    assert_eq!(state(&session, 3), "x=2 committed, 4 acks");
     let scene = scene(&session);
     assert_eq!(scene.cards[2].status, Some(Status::new(StatusKind::Trouble, "Minority: 1 of 5")));
     assert_eq!(scene.callout.unwrap().text, "It takes writes, but without a majority it cannot commit them.");
@@ -103,7 +118,7 @@ fn a_write_is_pending_until_a_majority_acknowledges_it() {
     testkit::scene::save(&session, "log-write");
     assert_eq!(
         (state(&session, 2), cells(&session, 2, CellState::Pending)),
-        ("1 of 5 acks".into(), vec!["x=1".into()])
+        ("x=1 has 1 ack, needs 3".into(), vec!["x=1".into()])
     );
     assert_eq!(labels(&session), ["x=1"; 4]);
     assert!(scene(&session).key_moment);
@@ -130,7 +145,7 @@ fn a_minoritys_entries_are_at_risk_and_then_dropped() {
 
     session.seek(1_470_000);
     testkit::scene::save(&session, "log-healed");
-    assert_eq!(title(&session), "n3 dropped entries from index 6 on.");
+    assert_eq!(title(&session), "n3's x=2 was overwritten.");
     assert!((0..5).all(|node| cells(&session, node, CellState::AtRisk).is_empty()));
 }
 
