@@ -2,6 +2,7 @@
 // It takes the path of the command line, whose runs are the baseline. Times are wall time.
 import { execFileSync } from "node:child_process";
 import { launch, open, url } from "./browser.mjs";
+import { memoryBytes, trackMemories } from "./wasm-memory.mjs";
 
 const LAB = "own-node";
 const browser = await launch();
@@ -9,17 +10,7 @@ const row = (...cells) => console.log(["row", ...cells].join("\t"));
 
 async function openLab(query = "") {
   const page = await browser.newPage({ baseURL: url, serviceWorkers: "block", viewport: { width: 1280, height: 800 } });
-  await page.addInitScript(() => {
-    // Code that uses a memory has to ask for its buffer.
-    const { get } = Object.getOwnPropertyDescriptor(WebAssembly.Memory.prototype, "buffer");
-    window.memories = new Set();
-    Object.defineProperty(WebAssembly.Memory.prototype, "buffer", {
-      get() {
-        window.memories.add(this);
-        return get.call(this);
-      },
-    });
-  });
+  await trackMemories(page);
   await open(page, `?lab=${LAB}&paused=1${query}`);
   await page.locator(".cm-content").waitFor();
   return page;
@@ -72,7 +63,7 @@ async function memory(workload) {
   const violated = await page.evaluate(() => netsplit.getState().verdicts.find(({ status }) => status === "violated"));
   if (violated) throw new Error(`${workload}: ${violated.reason}`);
   await page.evaluate(() => void netsplit.seek(333e6));
-  const bytes = await page.evaluate(() => [...window.memories].reduce((sum, memory) => sum + memory.buffer.byteLength, 0));
+  const bytes = await memoryBytes(page);
   row(`10 min of ${workload}, 25 nodes`, "wasm memories", bytes / 1e6, "MB", "");
   await page.close();
 }

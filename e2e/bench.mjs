@@ -2,6 +2,7 @@
 // Times are the main thread's CPU time, from a trace.
 import { readFileSync } from "node:fs";
 import { launch, open, url } from "./browser.mjs";
+import { memoryBytes, trackMemories } from "./wasm-memory.mjs";
 
 const [part, inputs] = process.argv.slice(2);
 const browser = await launch();
@@ -50,21 +51,17 @@ const parts = {
   },
 
   async memory({ name, run, minutes }) {
-    const session = await page.context().newCDPSession(page);
-    const { result: prototype } = await session.send("Runtime.evaluate", { expression: "WebAssembly.Memory.prototype" });
-    const { objects } = await session.send("Runtime.queryObjects", { prototypeObjectId: prototype.objectId });
-    const functionDeclaration = "function () { return Math.max(...this.map((memory) => memory.buffer.byteLength)); }";
     await load(run);
     for (const minute of minutes) {
       await seek(minute * 60e6);
-      const { result } = await session.send("Runtime.callFunctionOn", { objectId: objects.objectId, functionDeclaration });
-      row(name, `wasm, ${minute} min`, result.value / 1e6, "MB", "wasm, 60 min");
+      row(name, `wasm, ${minute} min`, (await memoryBytes(page)) / 1e6, "MB", "wasm, 60 min");
     }
   },
 };
 
 try {
   console.log(`note\tChromium ${browser.version()}`);
+  if (part === "memory") await trackMemories(page);
   await open(page, "?lab=raft-log&paused=1");
   for (const input of JSON.parse(readFileSync(inputs, "utf8"))) await parts[part](input);
 } finally {
