@@ -25,6 +25,11 @@ type DrawPane = fn(&Session, &PaneInfo, &PaneAsk, Theme) -> Option<String>;
 type Trace = fn(&Run, u64, TraceFormat) -> Result<String, InputError>;
 
 split_point! {
+    fn load_ring_export() -> DrawStage = picture::ring;
+    chunk "ring" at ring_on_partitioning_on_kit_on_engine
+}
+
+split_point! {
     fn load_pane_export() -> DrawPane = draw_pane;
     chunk "stills" at stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
 }
@@ -132,7 +137,7 @@ impl ExportRequest {
         }
         let draw: DrawStage = match self.subject {
             Subject::Stage(Picture::Network) => picture::network,
-            Subject::Stage(Picture::Ring) => picture::ring,
+            Subject::Stage(Picture::Ring) => load_ring_export().await.map_err(missing)?,
             Subject::Stage(Picture::SpaceTime) => load_diagram_exports().await.map_err(missing)?.0,
             Subject::Pane(info) => {
                 let draw = load_pane_export().await.map_err(missing)?;

@@ -47,7 +47,9 @@ pub enum Part {
     BoardControls,
     RingLayer,
     RingBar,
-    TokenSlider,
+    /// The lookup field and the keyboard control on the ring.
+    RingControls,
+    VnodeSlider,
     /// What is asked of the ring, above or below its pane.
     RingFields(bool),
     Checks,

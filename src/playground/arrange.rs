@@ -1,10 +1,10 @@
-//! Prepares the stage for display: seats, the held node, emphasis and the layout of a scene.
+//! Prepares the stage for display: the held node, emphasis and the layout of a scene.
 
 use std::rc::Rc;
 
 use render::emphasis::Emphasis;
 use render::{Arranger, Layout, Viewport};
-use session::picture;
+use session::Session;
 use view::Stage;
 use view::geometry::Spot;
 use view::layout::{HEIGHT, Point, WIDTH};
@@ -16,14 +16,16 @@ use crate::platform::renderer::renderer;
 /// The distance that a moved node keeps from the edges, in units of run positions.
 const MARGIN: i32 = 26;
 
+/// Lays out the stage as a lab's own picture, such as the ring. If it returns `None`, the scene is shown.
+pub type CustomArranger = Box<dyn Fn(&Session, &mut Stage, Viewport) -> Option<Rc<Layout>>>;
+
 /// The state of a scene's display that is not part of the run.
 pub(super) struct SceneView {
     pub(super) viewport: Viewport,
     pub(super) emphasis: Emphasis,
     /// The layout of the published stage, if it has a scene.
     pub(super) layout: Option<Rc<Layout>>,
-    /// The scene that the ring replaces. The page still shows its headlines, callout and controls.
-    pub(super) behind_ring: Option<Rc<Scene>>,
+    custom: Option<CustomArranger>,
     arranger: Arranger,
 }
 
@@ -31,7 +33,7 @@ impl Default for SceneView {
     fn default() -> Self {
         // The stage measures itself before it is first painted.
         let viewport = Viewport::new(WIDTH.into(), HEIGHT.into());
-        Self { viewport, emphasis: Emphasis::default(), layout: None, behind_ring: None, arranger: Arranger::default() }
+        Self { viewport, emphasis: Emphasis::default(), layout: None, custom: None, arranger: Arranger::default() }
     }
 }
 
@@ -43,28 +45,26 @@ impl Player {
         if let Some(scene) = &mut stage.scene {
             self.scene.emphasis.apply(scene);
         }
-        self.scene.behind_ring = self.take_scene_for_ring(&mut stage).map(Rc::new);
-        self.scene.layout = (renderer().arrange)(&mut self.scene.arranger, &mut stage, self.scene.viewport);
+        self.scene.layout = self.arrange(&mut stage);
         stage
     }
 
     /// Builds the stage of a moment that is only inspected, not shown.
     pub(super) fn peek_stage(&mut self) -> (Stage, Option<Rc<Layout>>) {
         let mut stage = self.seated_stage();
-        self.take_scene_for_ring(&mut stage);
-        let layout = (renderer().arrange)(&mut self.scene.arranger, &mut stage, self.scene.viewport);
+        let layout = self.arrange(&mut stage);
         (stage, layout)
     }
 
-    /// Removes and returns the stage's scene while the nodes are seated on the ring.
-    fn take_scene_for_ring(&self, stage: &mut Stage) -> Option<Scene> {
-        if self.seats.is_empty() { None } else { stage.scene.take() }
+    fn arrange(&mut self, stage: &mut Stage) -> Option<Rc<Layout>> {
+        let SceneView { custom, arranger, viewport, .. } = &mut self.scene;
+        let layout = custom.as_ref().and_then(|arrange| arrange(&self.session, stage, *viewport));
+        layout.or_else(|| (renderer().arrange)(arranger, stage, *viewport))
     }
 
-    /// The session's stage, with nodes at their seats on the ring or where they are held.
+    /// The session's stage, with a dragged node where it is held.
     fn seated_stage(&self) -> Stage {
         let mut stage = self.session.stage();
-        picture::seat(&mut stage, &self.seats);
         if let Some((id, at)) = &self.held
             && let Some(node) = stage.nodes.iter_mut().find(|node| node.id == *id)
         {
@@ -83,6 +83,12 @@ impl Playground {
         }
     }
 
+    /// Shows a lab's own picture from now on, or the scene again.
+    pub fn arrange_with(self, custom: Option<CustomArranger>) {
+        self.player.try_update_value(|player| player.scene.custom = custom);
+        self.rebuild_stage();
+    }
+
     /// Publishes and paints the stage of the current moment again.
     pub(super) fn rebuild_stage(self) {
         if let Some(stage) = self.player.try_update_value(Player::build_stage) {
@@ -97,10 +103,9 @@ impl Playground {
         self.stage.with(|stage| Some(read(stage, layout.as_deref()?)))
     }
 
-    /// Reads the lab's scene, even while the ring replaces it. Tracks the stage.
+    /// Reads the lab's scene. Tracks the stage.
     pub fn with_scene<T>(self, read: impl FnOnce(&Scene) -> T) -> Option<T> {
-        let behind_ring = self.player.try_with_value(|player| player.scene.behind_ring.clone()).flatten();
-        self.stage.with(|stage| stage.scene.as_ref().or(behind_ring.as_deref()).map(read))
+        self.stage.with(|stage| stage.scene.as_ref().map(read))
     }
 
     /// Whether the scene has a board. Tracks the stage.

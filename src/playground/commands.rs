@@ -5,7 +5,7 @@ use lab::command::NamedCommand;
 use lab::params::distance_on_us;
 use serde_json::Value;
 use session::retime::retime;
-use session::{Contrast, Edit, Run, Session, picture};
+use session::{Contrast, Edit, Run, Session};
 use view::layout::Point;
 
 use super::Playground;
@@ -92,25 +92,6 @@ impl Playground {
         self.rebuild_stage();
     }
 
-    /// Seats nodes where a picture of the run wants them, for as long as it does; nothing of the run changes. Without
-    /// seats they are back where the network has them.
-    pub fn seat(self, seats: Vec<(String, Point)>) {
-        if seats.is_empty() {
-            if self.player.with_value(|player| player.seats.is_empty()) {
-                return;
-            }
-            self.player.update_value(|player| player.seats = seats);
-            self.publish();
-        } else if self.stage.with_untracked(|stage| stage.scene.is_some()) {
-            // The ring replaces the scene, so the scene's layout has to go.
-            self.player.update_value(|player| player.seats = seats);
-            self.rebuild_stage();
-        } else {
-            self.stage.update(|stage| picture::seat(stage, &seats));
-            self.player.update_value(|player| player.seats = seats);
-            self.paint();
-        }
-    }
 
     /// Puts a node down where it is held.
     pub fn put_down(self) {

@@ -82,8 +82,6 @@ struct Player {
     role: Role,
     /// A node under somebody's hand, and where it is held.
     held: Option<(String, Point)>,
-    /// Places that a picture of the run gives to nodes, instead of those of the network.
-    seats: Vec<(String, Point)>,
     /// Whether the stage is on the screen.
     seen: bool,
     effort: Effort,
@@ -109,8 +107,6 @@ struct Player {
     /// Finds the milestones before a step, once [`Playground::include_early_milestones`] has linked it.
     early_milestones: Option<fn(&Session, u64) -> Vec<Sentence>>,
     labelled_ms: f64,
-    /// Whether nodes have words that are not shown yet.
-    unsaid: bool,
     announced_ms: f64,
     verdicts: Vec<VerdictState>,
     branch: String,
@@ -418,7 +414,6 @@ impl Player {
             history: RunHistory::default(),
             role,
             held: None,
-            seats: Vec::new(),
             seen: true,
             effort: Effort::default(),
             hand: Hand::default(),
@@ -436,7 +431,6 @@ impl Player {
             told_from: 0,
             early_milestones: None,
             labelled_ms: f64::NEG_INFINITY,
-            unsaid: false,
             announced_ms: f64::NEG_INFINITY,
             verdicts: Vec::new(),
             branch: String::new(),

@@ -160,7 +160,7 @@ impl Playground {
                 player.scene.emphasis = Emphasis::default();
             }
             // A scene has countdowns, which change without a step.
-            let is_stale = moved || (label && (player.scene.layout.is_some() || player.scene.behind_ring.is_some()));
+            let is_stale = moved || label;
             News {
                 stage: is_stale.then(|| player.build_stage()),
                 time_us: label.then(|| player.session.time_us()),
@@ -188,15 +188,8 @@ impl Playground {
                 });
             // Most steps only move messages, which the canvas draws by itself.
             let change = self.stage.with_untracked(|before| before.change(&stage));
-            let unsaid = self.player.try_update_value(|player| {
-                // A scene's links depend on its messages.
-                player.unsaid |= change == Change::Words || stage.scene.is_some() || player.scene.behind_ring.is_some();
-                // Words wait for their turn.
-                let shows = all || change == Change::Looks || (player.unsaid && news.time_us.is_some());
-                player.unsaid &= !shows;
-                !shows
-            });
-            if unsaid == Some(true) {
+            // Words wait for their turn.
+            if change != Change::Looks && news.time_us.is_none() {
                 let is_board_new = self.stage.with_untracked(|before| board_of(before) != board_of(&stage));
                 self.stage.update_untracked(|now| *now = stage);
                 if is_board_new {
@@ -330,12 +323,15 @@ impl Playground {
         self.player
             .try_with_value(|player| {
                 let (session, time_us) = (&player.session, player.shown_us);
+                let title = picture::title(session, time_us);
+                if let Some(layout) = player.scene.layout.as_ref().filter(|layout| layout.custom.is_some()) {
+                    return self.stage.with_untracked(|stage| render::svg::laid_out(stage, layout, time_us, theme, &title));
+                }
                 let mut stage = session.stage();
-                let Some(scene) = stage.scene.as_mut().filter(|_| player.seats.is_empty()) else {
-                    return picture::seated(session, time_us, theme, &player.seats);
-                };
-                player.scene.emphasis.apply(scene);
-                render::svg::picture(stage, player.scene.viewport, time_us, theme, &picture::title(session, time_us))
+                if let Some(scene) = &mut stage.scene {
+                    player.scene.emphasis.apply(scene);
+                }
+                render::svg::picture(stage, player.scene.viewport, time_us, theme, &title)
             })
             .expect("the playground lives as long as the page")
     }

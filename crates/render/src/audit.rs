@@ -58,7 +58,7 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     if !scene.board.is_empty() && !layout.shows_part(0) {
         problems.push("there is no room for the first part of the board".to_owned());
     }
-    if let Some(callout) = scene.callout.as_ref().filter(|_| layout.callout.is_none()) {
+    if let Some(callout) = scene.callout.as_ref().filter(|_| layout.callout.is_none() && layout.custom.is_none()) {
         problems.push(format!("there is no room for the callout \"{}\"", callout.title));
     }
     for headline in &scene.headlines {

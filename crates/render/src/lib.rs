@@ -17,11 +17,13 @@ mod layout;
 mod marks;
 pub mod pace;
 mod rect;
+pub mod ring;
 pub mod svg;
 mod text;
 
 pub use color::Color;
 pub use figure::Figure;
 pub use layout::board_renderer::{BoardRenderer, hotspots};
+pub use layout::custom::CustomPicture;
 pub use layout::{Arranger, Layout, Viewport};
 pub use rect::Rect;

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use view::scene::Headline;
 use view::shapes::Anchor;
 use view::svg::Escaped;
 use view::theme::FONTS;
@@ -10,7 +11,7 @@ use view::{Stage, Theme};
 use crate::color::Color;
 use crate::draw::{self, HEADLINE_HEIGHT};
 use crate::figure::{Figure, push_number};
-use crate::layout::{Arranger, Viewport};
+use crate::layout::{Arranger, Layout, Viewport};
 
 /// The width of a headline in a picture.
 const HEADLINE_WIDTH: f64 = 176.0;
@@ -71,22 +72,35 @@ fn attribute(out: &mut String, before: &str, numbers: &[f64], after: &str) {
     out.push_str(after);
 }
 
-/// Lays out a stage and returns it as a standalone picture of the viewport's size, with its headlines at the top. A stage
-/// without a scene is drawn at its own size.
+/// Lays out a stage and returns it as a standalone picture of the viewport's size, with its headlines at the top.
 #[must_use]
 pub fn picture(mut stage: Stage, viewport: Viewport, time_us: f64, theme: Theme, title: &str) -> String {
     let headlines = stage.scene.as_ref().map(|scene| scene.headlines.clone()).unwrap_or_default();
-    let top = if headlines.is_empty() { 0.0 } else { HEADLINE_HEIGHT + 10.0 };
-    let below_headlines = Viewport { height: viewport.height - top, ..viewport };
-    let Some(layout) = Arranger::default().arrange(&mut stage, below_headlines) else {
-        return view::svg::stage(&stage, time_us, theme, title);
-    };
+    let below_headlines = Viewport { height: viewport.height - headlines_height(&headlines), ..viewport };
+    let layout = Arranger::default().arrange(&mut stage, below_headlines).expect("every lab's stage has a scene");
+    document(&stage, &layout, &headlines, viewport, time_us, theme, title)
+}
+
+/// Returns a stage that is already laid out as a standalone picture, without headlines.
+#[must_use]
+pub fn laid_out(stage: &Stage, layout: &Layout, time_us: f64, theme: Theme, title: &str) -> String {
+    let (width, height) = stage.size();
+    document(stage, layout, &[], Viewport::new(width * layout.scale, height * layout.scale), time_us, theme, title)
+}
+
+fn headlines_height(headlines: &[Headline]) -> f64 {
+    if headlines.is_empty() { 0.0 } else { HEADLINE_HEIGHT + 10.0 }
+}
+
+fn document(stage: &Stage, layout: &Layout, headlines: &[Headline], viewport: Viewport, time_us: f64, theme: Theme, title: &str) -> String {
+    let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
+    let description = custom.unwrap_or_default() + &view::svg::describe(stage);
     let (name, width, height) = (theme.name(), viewport.width.round(), viewport.height.round());
     let mut out = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
          width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n<style>\n",
         Escaped(title),
-        Escaped(&view::svg::describe(&stage)),
+        Escaped(&description),
     );
     for (color, value) in Color::palette(theme).into_iter().chain([("none", "none".to_owned())]) {
         let _ = writeln!(
@@ -105,6 +119,6 @@ pub fn picture(mut stage: Stage, viewport: Viewport, time_us: f64, theme: Theme,
     for (index, headline) in headlines.iter().enumerate() {
         group(width - pitch * (headlines.len() - index) as f64, 8.0, 1.0, &draw::headline(headline, pitch - 10.0));
     }
-    group(0.0, top, layout.scale, &draw::all(&stage, &layout, time_us));
+    group(0.0, headlines_height(headlines), layout.scale, &draw::all(stage, layout, time_us));
     out + "</svg>\n"
 }

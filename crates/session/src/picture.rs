@@ -1,11 +1,11 @@
 //! Renders a run's stage and panes as standalone SVG.
 
-use view::layout::Point;
+use render::ring::{Input, RingArranger};
 use view::lens::ring;
 use view::lens::space_time;
 use view::lens::space_time::Window;
 use view::lens::space_time::plan::{Badge, Lit, Scene, Viewport};
-use view::{Pane, PaneInfo, Picture, Stage, Theme};
+use view::{Pane, PaneInfo, Picture, Theme};
 
 use crate::run::Run;
 use crate::session::Session;
@@ -42,14 +42,16 @@ pub fn of(stage: Picture, session: &Session, time_us: f64, theme: Theme) -> Stri
 /// Renders the network view: nodes, links and messages.
 #[must_use]
 pub fn network(session: &Session, time_us: f64, theme: Theme) -> String {
-    seated(session, time_us, theme, &[])
+    render::svg::picture(session.stage(), SCENE_SIZE, time_us, theme, &title(session, time_us))
 }
 
-/// Renders the ring view, with the nodes placed around the ring.
+/// Renders the ring view, or the network view if the lab has no ring.
 #[must_use]
 pub fn ring(session: &Session, time_us: f64, theme: Theme) -> String {
-    let seats = session.ask(&ring::Ask::default()).map(|ring| ring.seats(&ring.anchors(ring.newest(), &[], None)));
-    seated(session, time_us, theme, &seats.unwrap_or_default())
+    let Some(ring) = session.ask(&ring::Ask::default()) else { return network(session, time_us, theme) };
+    let mut stage = session.stage();
+    let layout = RingArranger::default().arrange(&mut stage, ring, &Input::default(), SCENE_SIZE);
+    render::svg::laid_out(&stage, &layout, time_us, theme, &title(session, time_us))
 }
 
 /// Renders a new run of the lab at its opening time.
@@ -101,29 +103,7 @@ pub fn pane(session: &Session, info: &PaneInfo, pane: &Pane, theme: Theme) -> St
     view::pane::picture(pane, PANE_WIDTH, theme, &title)
 }
 
-/// Moves the stage's nodes to the given positions.
-pub fn seat(stage: &mut Stage, seats: &[(String, Point)]) {
-    for node in &mut stage.nodes {
-        if let Some((_, seat)) = seats.iter().find(|(id, _)| *id == node.id) {
-            node.position = *seat;
-        }
-    }
-}
 
-/// Renders the ring view with the nodes at `seats`, or the network view if `seats` is empty or the
-/// lab has no ring.
-#[must_use]
-pub fn seated(session: &Session, time_us: f64, theme: Theme, seats: &[(String, Point)]) -> String {
-    let title = title(session, time_us);
-    let mut stage = session.stage();
-    match session.ask(&ring::Ask::default()).filter(|_| !seats.is_empty()) {
-        None => render::svg::picture(stage, SCENE_SIZE, time_us, theme, &title),
-        Some(ring) => {
-            seat(&mut stage, seats);
-            ring::picture(&stage, &ring, time_us, theme, &title)
-        }
-    }
-}
 
 /// Returns the title of a picture of the run at `time_us`.
 #[must_use]

@@ -76,9 +76,50 @@ pub fn corners(count: usize) -> Vec<Point> {
     (0..count).map(corner).collect()
 }
 
+/// The radius of each of this many peers, if they are too many to be drawn at full size.
+#[must_use]
+pub const fn crowd_radius(count: usize) -> Option<u32> {
+    match count {
+        0..=13 => None,
+        14..=26 => Some(20),
+        _ => Some(13),
+    }
+}
+
+/// Places a crowd on concentric circles.
+#[must_use]
+pub fn crowd(count: usize) -> Vec<Point> {
+    use std::f64::consts::TAU;
+    let pitch = f64::from(2 * crowd_radius(count).unwrap_or(0) + 6);
+    let mut places = Vec::with_capacity(count);
+    let mut radius = 225.0;
+    while places.len() < count {
+        let fit = ((TAU * radius / pitch) as usize).clamp(1, count - places.len());
+        places.extend((0..fit).map(|place| {
+            let angle = TAU * place as f64 / fit as f64;
+            let (x, y) = (f64::from(WIDTH) / 2.0 + radius * angle.sin(), f64::from(HEIGHT) / 2.0 - radius * angle.cos());
+            Point { x: x.round() as i32, y: y.round() as i32 }
+        }));
+        radius = (radius - pitch).max(pitch);
+    }
+    places
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_crowd_fits_without_overlap() {
+        for count in 14..=100 {
+            let (radius, places) = (crowd_radius(count).unwrap() as i32, crowd(count));
+            for (index, a) in places.iter().enumerate() {
+                assert!((radius..=WIDTH - radius).contains(&a.x) && (radius..=HEIGHT - radius).contains(&a.y));
+                let is_clear = |b: &Point| (a.x - b.x).pow(2) + (a.y - b.y).pow(2) >= (2 * radius).pow(2);
+                assert!(places[..index].iter().all(is_clear), "{count}: {a:?}");
+            }
+        }
+    }
 
     #[test]
     fn a_fan_of_four_is_a_circle_and_nobody_stands_on_another() {

@@ -24,8 +24,9 @@ use super::more::items::MoreItems;
 use super::pane::PaneLens;
 use super::panel::Panel;
 use super::parts::Part;
-use super::ring::bar::{RingBar, TokenSlider};
-use super::ring::fields::RingFields;
+use super::ring::bar::RingBar;
+use super::ring::controls::RingControls;
+use super::ring::fields::{RingFields, VnodeSlider};
 use super::ring::layer::RingLayer;
 use super::second_stage::SecondStage;
 use super::sent::Sent;
@@ -119,7 +120,8 @@ fn ring(part: Part) -> Option<AnyView> {
     Some(match part {
         Part::RingLayer => view! { <RingLayer /> }.into_any(),
         Part::RingBar => view! { <RingBar /> }.into_any(),
-        Part::TokenSlider => view! { <TokenSlider /> }.into_any(),
+        Part::RingControls => view! { <RingControls /> }.into_any(),
+        Part::VnodeSlider => view! { <VnodeSlider /> }.into_any(),
         Part::RingFields(above) => view! { <RingFields above=above /> }.into_any(),
         _ => return None,
     })

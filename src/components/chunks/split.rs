@@ -107,7 +107,7 @@ fn show(part: Part) -> AnyView {
         LogForm | LogLoader => ("logs", || Box::pin(load_logs())),
         Explanation | StoryMarks | Differences | DivergenceMark(_) => ("explain", || Box::pin(load_explain())),
         BoardControls => ("board", || Box::pin(load_board_controls())),
-        RingLayer | RingBar | TokenSlider | RingFields(_) => ("ring", || Box::pin(load_ring())),
+        RingLayer | RingBar | RingControls | VnodeSlider | RingFields(_) => ("ring", || Box::pin(load_ring())),
         Actions(_) | AskForm(_) | SettingsForm | SplitForm | CompareForm | Links | WayOut | Interface => {
             ("actions", || Box::pin(load_actions()))
         }

@@ -2,12 +2,11 @@
 
 use lab::command::NamedOp;
 use leptos::prelude::*;
-use view::lens::ring::{BAND, at_position, position_percent};
+use view::lens::ring::position_percent;
 
 use crate::reactive::{Memo, StoredValue};
 
 use super::super::icons::{Glyph, Icon};
-use super::layer::Middle;
 use super::use_ring;
 
 /// What can be done to the ring.
@@ -15,9 +14,9 @@ use super::use_ring;
 pub fn RingBar() -> impl IntoView {
     let state = use_ring();
     view! {
-        <button data-control="add-server" on:click=move |_| state.add_server()>
+        <button data-control="add-server" aria-label="Add a server" on:click=move |_| state.add_server()>
             <span aria-hidden="true">"+ "</span>
-            "Add a server"
+            <span>"Add"<span class="ring-wide">" a server"</span></span>
         </button>
         <Held />
     }
@@ -51,95 +50,6 @@ fn Held() -> impl IntoView {
     move || (held.get() && state.shown.get()).then(buttons)
 }
 
-/// One control for all virtual nodes: page keys go from one to the next, arrows move it, Enter leaves it there. Below it are the
-/// words in the middle.
-#[component]
-pub fn TokenSlider() -> impl IntoView {
-    let state = use_ring();
-    let some = Memo::new(move |_| {
-        state.shown.get() && state.ring.with(|ring| ring.as_ref().is_some_and(|ring| !ring.newest().tokens.is_empty()))
-    });
-    let position = Memo::new(move |_| match state.hand.get() {
-        Some(hand) => hand.position,
-        None => state
-            .ring
-            .with(|ring| ring.as_ref().and_then(|ring| ring.newest().tokens.first().map(|token| token.position)))
-            .unwrap_or(0),
-    });
-    let spoken = move || {
-        let moves = state.preview.with(|preview| preview.as_ref().map(|preview| preview.moves.len()));
-        let moves =
-            moves.map_or_else(String::new, |moves| format!(", {} would move", view::lens::ring::count(moves, "key")));
-        let name = match state.hand.get() {
-            Some(hand) => format!("{}#{}", hand.server, hand.index),
-            None => state
-                .ring
-                .with(|ring| {
-                    ring.as_ref().and_then(|ring| ring.newest().tokens.first().map(|token| ring.newest().label(token)))
-                })
-                .unwrap_or_default(),
-        };
-        format!("{name} at {}{moves}", position_percent(position.get()))
-    };
-    let key = move |event: leptos::ev::KeyboardEvent| {
-        let hold = || {
-            if state.hand.with_untracked(Option::is_none) {
-                state.pick(0);
-            }
-        };
-        let turn = |forth: bool| {
-            let place = state
-                .place()
-                .map(|(place, count)| if forth { (place + 1) % count } else { (place + count - 1) % count });
-            state.pick(place.unwrap_or(0));
-        };
-        match event.key().as_str() {
-            "ArrowRight" | "ArrowUp" => {
-                hold();
-                state.nudge(true);
-            }
-            "ArrowLeft" | "ArrowDown" => {
-                hold();
-                state.nudge(false);
-            }
-            "PageDown" => turn(true),
-            "PageUp" => turn(false),
-            "Enter" => state.let_go(),
-            "Escape" => state.cancel(),
-            _ => return,
-        }
-        event.prevent_default();
-        event.stop_propagation();
-    };
-    let slider = move || {
-        let part = Memo::new(move |_| (u64::from(position.get()) * 1_000) >> 32);
-        let at = Memo::new(move |_| at_position(position.get(), (BAND.0 + BAND.1) / 2.0));
-        view! {
-            <circle
-                class="token-slider"
-                role="slider"
-                tabindex="0"
-                aria-label="Virtual node"
-                aria-valuemin="0"
-                aria-valuemax="1000"
-                aria-valuenow=move || part.get()
-                aria-valuetext=spoken
-                aria-keyshortcuts="PageUp PageDown ArrowLeft ArrowRight Enter Escape"
-                cx=move || at.get().0
-                cy=move || at.get().1
-                r="12"
-                on:keydown=key
-            ></circle>
-        }
-        .into_any()
-    };
-    let words = move || state.shown.get().then(|| view! { <g aria-hidden="true"><Middle /></g> }.into_any());
-    view! {
-        {words}
-        {move || some.get().then(slider)}
-    }
-    .into_any()
-}
 
 /// What can be done to a server as a member of the ring.
 #[component]

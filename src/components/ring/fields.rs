@@ -1,4 +1,4 @@
-//! What is asked of the ring beside its pane: how many virtual nodes there are, and which server has a key.
+//! The sliders for the number of virtual nodes, and the fields beside the ring's pane.
 
 use lab::command::NamedOp;
 use leptos::prelude::*;
@@ -14,46 +14,61 @@ use super::use_ring;
 pub fn RingFields(above: bool) -> impl IntoView {
     let narrow = use_panel().narrow;
     view! {
-        {(!above).then(|| view! { <Vnodes /> })}
+        {(!above).then(|| slider("vnodes", "Virtual nodes per weight", |max| (1..=max).collect()))}
         {move || (narrow.get() == above).then(|| view! { <Lookup /> })}
     }
     .into_any()
 }
 
-/// How many virtual nodes there are for each share of weight.
+/// The slider below the stage. It is short, so it has finer steps where they make the most difference.
 #[component]
-fn Vnodes() -> impl IntoView {
+pub fn VnodeSlider() -> impl IntoView {
+    const STOPS: [u32; 14] = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 100, 150];
+    slider("ring-vnodes", "Virtual nodes", |max| STOPS.into_iter().filter(|stop| *stop < max).chain([max]).collect())
+}
+
+/// A slider that previews a number of virtual nodes, and requests it when released. `stops` lists its values up to a maximum.
+fn slider(class: &'static str, label: &'static str, stops: fn(u32) -> Vec<u32>) -> AnyView {
     let state = use_ring();
-    let vnodes = Memo::new(move |_| {
-        state.ring.with(|ring| {
-            ring.as_ref().map(|ring| (ring.newest().of.vnodes, ring.vnodes_max, ring.newest().tokens.len()))
-        })
+    let stops = Memo::new(move |_| match state.ring.get() {
+        Some(ring) if !ring.planned().tokens.is_empty() => stops(ring.vnodes_max),
+        _ => Vec::new(),
     });
-    let now = move || vnodes.get().map_or(1, |(vnodes, ..)| vnodes);
-    let shown = move || state.trial.get().unwrap_or_else(now);
-    let read = |event: &leptos::ev::Event| event_target_value(event).parse::<u32>().ok();
-    let slider = move || {
-        view! {
-            <label class="vnodes">
-                <span>"Virtual nodes per weight"</span>
-                <input
-                    type="range"
-                    min="1"
-                    max=move || vnodes.get().map_or(1, |(_, max, _)| max)
-                    prop:value=move || shown().to_string()
-                    on:input=move |event| state.trial.set(read(&event))
-                    on:change=move |event| {
-                        state.trial.set(None);
-                        if let Some(vnodes) = read(&event).filter(|vnodes| *vnodes != now()) {
-                            state.ask(NamedOp::new("virtual-nodes").number(vnodes.into()));
-                        }
-                    }
-                />
-                <b>{shown}</b>
-            </label>
-        }
-        .into_any()
+    let current = Memo::new(move |_| state.ring.get().map_or(1, |ring| ring.planned().of.vnodes));
+    let shown = move || state.trial.get().unwrap_or_else(|| current.get());
+    let thumb = move || stops.with(|stops| stops.partition_point(|stop| *stop <= shown())).to_string();
+    let read = move |event: &leptos::ev::Event| {
+        let index = event_target_value(event).parse::<usize>().ok()?.checked_sub(1)?;
+        stops.with_untracked(|stops| stops.get(index).copied())
     };
-    let some = Memo::new(move |_| vnodes.get().is_some_and(|(.., tokens)| tokens > 0));
-    move || some.get().then(slider)
+    let apply = move |event| {
+        state.trial.set(None);
+        if let Some(vnodes) = read(&event).filter(|vnodes| *vnodes != current.get_untracked()) {
+            state.ask(NamedOp::new("virtual-nodes").number(vnodes.into()));
+        }
+    };
+    // A thumb that returns to its start fires no change event.
+    let preview = move |event| state.trial.set(read(&event).filter(|vnodes| *vnodes != current.get_untracked()));
+    let slider = move || {
+        let count = stops.with(Vec::len);
+        (count > 0).then(|| {
+            view! {
+                <label class=class>
+                    <span>{label}</span>
+                    <input
+                        type="range"
+                        min="1"
+                        max=count
+                        prop:value=thumb
+                        aria-valuetext=shown
+                        on:input=preview
+                        on:change=apply
+                        on:blur=move |_| state.trial.set(None)
+                    />
+                    <b aria-hidden="true">{shown}</b>
+                </label>
+            }
+        })
+    };
+    slider.into_any()
 }

@@ -39,7 +39,7 @@ pub fn Lookup() -> impl IntoView {
             <input
                 type="text"
                 aria-label="Key"
-                placeholder="e.g. k7"
+                placeholder="any key"
                 autocomplete="off"
                 autocapitalize="none"
                 spellcheck="false"

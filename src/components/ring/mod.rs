@@ -1,22 +1,24 @@
 //! The hash ring on the stage: what is shown of it, and what somebody holds in their hand.
 
 pub mod bar;
+pub mod controls;
 pub mod fields;
 pub mod layer;
 pub mod lookup;
-mod tries;
+mod pane_preview;
 
 use std::sync::Arc;
 
 use lab::command::{NamedCommand, NamedOp};
 use leptos::prelude::*;
+use render::ring::Frame;
 use view::Picture;
 use view::geometry::Spot;
 use view::lens::Ring;
-use view::lens::ring::{Ask, BAND, Circle, Shift, Token, at_position, position_at};
+use view::lens::ring::{Ask, Token};
 
 use crate::playground::Playground;
-use crate::reactive::{Effect, Memo, RwSignal};
+use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 /// How near a pointer has to come to a virtual node, in units of the stage.
 const TOKEN_REACH: f64 = 13.0;
@@ -41,22 +43,17 @@ pub struct Hand {
 }
 
 impl Hand {
+    /// The virtual node at its old position.
+    fn token(&self, ring: &Ring) -> Option<Token> {
+        ring.planned().token(&self.server, self.index)
+    }
+
     /// Whether it would go elsewhere.
     pub const fn moved(&self) -> bool {
         self.position != self.from
     }
 }
 
-/// What the ring would be.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Preview {
-    /// The ring.
-    pub circle: Arc<Circle>,
-    /// The virtual node that goes elsewhere, where that is all.
-    pub shift: Option<Shift>,
-    /// The keys that would get another server, by position in [`Ring::keys`].
-    pub moves: Vec<usize>,
-}
 
 /// The ring of the page; copies share it.
 #[derive(Clone, Copy)]
@@ -72,13 +69,10 @@ pub struct RingState {
     pub hand: RwSignal<Option<Hand>>,
     /// A number of virtual nodes that somebody tries.
     pub trial: RwSignal<Option<u32>>,
-    /// What would come of that.
-    pub preview: Memo<Option<Preview>>,
-    tries: RwSignal<Option<Tries>>,
+    /// The geometry of the latest layout.
+    frame: StoredValue<Frame>,
 }
 
-/// Works out what would come of what is held, or of another number of virtual nodes; it comes with what draws the ring.
-type Tries = fn(&Ring, Option<&Hand>, Option<u32>) -> Option<Preview>;
 
 impl RingState {
     /// The ring of a playground.
@@ -93,55 +87,20 @@ impl RingState {
         });
         let shown = Memo::new(move |_| playground.picture.get() == Picture::Ring && ring.with(Option::is_some));
         let (hand, trial) = (RwSignal::new(None::<Hand>), RwSignal::new(None));
-        let tries = RwSignal::new(None);
-        let preview = Memo::new(move |_| {
-            let work_out: Tries = tries.get()?;
-            work_out(ring.get()?.as_ref(), hand.get().as_ref(), trial.get())
-        });
         // What is held belongs to one ring.
         Effect::new(move |_| {
             let gone = ring.with(|ring| {
                 hand.with_untracked(|hand: &Option<Hand>| {
-                    hand.as_ref().is_some_and(|hand| ring.as_ref().is_none_or(|ring| token(ring, hand).is_none()))
+                    hand.as_ref().is_some_and(|hand| ring.as_ref().is_none_or(|ring| hand.token(ring).is_none()))
                 })
             });
             if gone {
                 hand.set(None);
             }
         });
-        Self { playground, asked, ring, shown, hand, trial, preview, tries }
+        Self { playground, asked, ring, shown, hand, trial, frame: StoredValue::new(Frame::default()) }
     }
 
-    /// Seats the servers around the ring, for as long as what is around the call lives.
-    fn seat_servers(self) {
-        let Self { playground, ring, shown, hand, preview, .. } = self;
-        let anchors = Memo::new(move |before: Option<&Vec<(String, u32)>>| {
-            let Some(ring) = ring.get() else { return Vec::new() };
-            // A run begins with its own places, whatever was shown before.
-            let begins = ring.epoch == 0 && preview.with(Option::is_none);
-            let before = before.filter(|_| !begins).map_or(&[][..], Vec::as_slice);
-            let hand = hand.get();
-            let follows = hand.as_ref().filter(|hand: &&Hand| hand.moved());
-            let follows = follows.map(|hand| (hand.server.as_str(), hand.position));
-            match preview.get() {
-                Some(preview) => ring.anchors(&preview.circle, before, follows),
-                None => ring.anchors(ring.newest(), before, None),
-            }
-        });
-        let seats = Memo::new(move |_| {
-            let ring = ring.get().filter(|_| shown.get())?;
-            Some(anchors.with(|anchors| ring.seats(anchors)))
-        });
-        Effect::new(move |before: Option<bool>| {
-            let seats = seats.get();
-            let seated = seats.is_some();
-            if seated || before == Some(true) {
-                playground.seat(seats.unwrap_or_default());
-            }
-            seated
-        });
-        on_cleanup(move || playground.seat(Vec::new()));
-    }
 
     fn with<T>(self, look: impl FnOnce(&Ring) -> Option<T>) -> Option<T> {
         if !self.shown.get_untracked() {
@@ -150,37 +109,30 @@ impl RingState {
         self.ring.with_untracked(|ring| ring.as_ref().and_then(|ring| look(ring)))
     }
 
-    /// Takes hold of a server by the virtual node that ends what it owns most of; false where there is none.
+    /// Grips a server by its first virtual node, where it is drawn. Returns false if it has none.
     pub fn hold_server(self, id: &str, spot: Spot) -> bool {
-        let held = self.with(|ring| {
-            let circle = ring.newest();
-            circle.handle(circle.member(id)?)
-        });
-        held.is_some_and(|token| self.hold(token, spot))
+        self.with(|ring| ring.planned().token(id, 0)).is_some_and(|token| self.hold(token, spot))
     }
 
-    /// Whether a server has to stay where the ring has seated it, because it has no arc that would come along.
+    /// Whether the ring is shown and a node cannot be dragged, because it has no virtual node.
     pub fn keeps_seat(self, id: &str) -> bool {
-        let fixed = self.with(|ring| {
-            let circle = ring.newest();
-            Some(ring.server(id).is_some() && (circle.tokens.is_empty() || circle.member(id).is_none()))
-        });
-        fixed.unwrap_or(false)
+        self.with(|ring| Some(ring.planned().token(id, 0).is_none())).unwrap_or(false)
     }
 
     /// Takes hold of the virtual node near a spot; false where there is none.
     pub fn hold_token(self, spot: Spot) -> bool {
-        let (position, radius) = position_at(spot);
-        if radius < BAND.0 - TOKEN_REACH || radius > BAND.1 + TOKEN_REACH {
+        let frame = self.frame.get_value();
+        let (position, offset) = frame.locate(spot);
+        if offset.abs() > frame.band / 2.0 + 4.0 {
             return false;
         }
         let far = |token: &Token| {
-            let at = at_position(token.position, radius);
+            let at = frame.point(token.position, offset);
             (at.0 - spot.0).hypot(at.1 - spot.1)
         };
         let near = self.with(|ring| {
-            let tokens = &ring.newest().tokens;
-            let at = ring.newest().at(position)?;
+            let tokens = &ring.planned().tokens;
+            let at = ring.planned().at(position)?;
             // The nearest one is next to the spot on one side or the other.
             let before = (at + tokens.len() - 1) % tokens.len();
             [tokens[before], tokens[at]].into_iter().min_by(|a, b| far(a).total_cmp(&far(b)))
@@ -189,9 +141,9 @@ impl RingState {
     }
 
     fn hold(self, token: Token, spot: Spot) -> bool {
-        let server = self.with(|ring| Some(ring.newest().name(token.member).to_owned()));
+        let server = self.with(|ring| Some(ring.planned().name(token.member).to_owned()));
         let Some(server) = server else { return false };
-        let (from, grip) = (token.position, position_at(spot).0);
+        let (from, grip) = (token.position, self.frame.get_value().locate(spot).0);
         self.hand.set(Some(Hand { server, index: token.index, from, position: from, grip, gripped: false }));
         true
     }
@@ -207,7 +159,7 @@ impl RingState {
 
     /// The pointer moves what is held.
     pub fn drag(self, spot: Spot) {
-        let at = position_at(spot).0;
+        let at = self.frame.get_value().locate(spot).0;
         self.hand.update(|hand| {
             if let Some(hand) = hand {
                 hand.position = hand.from.wrapping_add(at.wrapping_sub(hand.grip));
@@ -244,8 +196,8 @@ impl RingState {
 
     /// Takes hold of a virtual node by its place among the others.
     pub fn pick(self, place: usize) {
-        if let Some(token) = self.with(|ring| ring.newest().tokens.get(place).copied()) {
-            self.hold(token, at_position(token.position, BAND.1));
+        if let Some(token) = self.with(|ring| ring.planned().tokens.get(place).copied()) {
+            self.hold(token, self.frame.get_value().point(token.position, 0.0));
         }
     }
 
@@ -254,8 +206,8 @@ impl RingState {
         let hand = self.hand.get()?;
         self.ring.with(|ring| {
             let ring = ring.as_ref()?;
-            let tokens = &ring.newest().tokens;
-            let found = token(ring, &hand)?;
+            let tokens = &ring.planned().tokens;
+            let found = hand.token(ring)?;
             Some((tokens.iter().position(|token| *token == found)?, tokens.len()))
         })
     }
@@ -306,7 +258,7 @@ impl RingState {
         let found = self.ring.with_untracked(|ring| {
             let ring = ring.as_ref()?;
             let aside = |server: &&view::lens::ring::Server| {
-                ring.newest().member(&server.name).is_none() && server.condition == view::Condition::Up
+                ring.planned().member(&server.name).is_none() && server.condition == view::Condition::Up
             };
             let waits = ring.servers.iter().find(aside).map(|server| server.name.clone());
             let number = |name: &str| name.trim_start_matches('n').parse::<u32>().ok();
@@ -324,12 +276,6 @@ impl RingState {
     }
 }
 
-/// The virtual node that somebody holds, on the ring as it is.
-fn token(ring: &Ring, hand: &Hand) -> Option<Token> {
-    let circle = ring.newest();
-    let member = circle.member(&hand.server)?;
-    circle.tokens.iter().find(|token| (token.member, token.index) == (member, hand.index)).copied()
-}
 
 /// The ring, for components of a lab.
 pub fn use_ring() -> RingState {

@@ -3,8 +3,10 @@
 use lab::command_text::percent;
 use lab::params::{ParamInfo, Setting, Shape};
 use leptos::prelude::*;
+use view::Picture;
 use view::scene::Control;
 
+use crate::components::parts::Part;
 use crate::platform::timers;
 use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal, StoredValue};
@@ -16,6 +18,7 @@ const REST_MS: f64 = 400.0;
 #[component]
 pub fn LiveControls() -> impl IntoView {
     let playground = use_playground();
+    let has_ring = Memo::new(move |_| playground.lab.get().picture == Picture::Ring);
     let controls = Memo::new(move |_| {
         let params = playground.lab.get().params;
         let with_param = |control: &Control| Some((*control, params.iter().find(|param| param.key == control.key)?));
@@ -27,7 +30,7 @@ pub fn LiveControls() -> impl IntoView {
         let controls: Vec<(Control, &'static ParamInfo)> = controls.get();
         (!controls.is_empty()).then(|| {
             let controls = controls.into_iter().map(|(control, param)| live_control(control, param)).collect_view();
-            view! { <div class="live-controls" role="group" aria-label="Key settings">{controls}</div> }
+            view! { <div class="live-controls" role="group" aria-label="Key settings">{move || has_ring.get().then(|| Part::VnodeSlider.show())}{controls}</div> }
         })
     }
 }

@@ -70,11 +70,6 @@ pub fn StageView() -> impl IntoView {
         guard.keep();
     }
     provide_context(causes::Broken::new(playground));
-    let has_ring = Memo::new(move |_| ring.ring.with(Option::is_some));
-    // Servers in rows reach up to where the buttons are.
-    let crowded = Memo::new(move |_| {
-        ring.ring.with(|ring| ring.as_ref().is_some_and(|ring| view::lens::ring::crowd(ring.servers.len()).is_some()))
-    });
     let gestures = gesture::Gestures::new(playground, ring, layers);
     provide_context(gestures);
     let haunted = Memo::new(move |_| !second && playground.ghost.with(Option::is_some));
@@ -147,7 +142,6 @@ pub fn StageView() -> impl IntoView {
                 class:stroking=move || gestures.dragging.get() && gestures.stroke.with(|stroke| !stroke.is_empty())
                 class:on-wire=move || gestures.wire.get().is_some()
                 class:ringed=move || ring.shown.get()
-                class:crowded=move || ring.shown.get() && crowded.get()
                 class:reaching=move || reaching.get()
                 class:terse=move || terse.get()
                 class:large=move || large.get()
@@ -172,7 +166,7 @@ pub fn StageView() -> impl IntoView {
                 }
                 on:pointerleave=move |_| gestures.left()
             >
-                {move || has_ring.get().then(|| Part::RingLayer.show())}
+                {move || ring.shown.get().then(|| Part::RingLayer.show())}
                 <svg class="layer" viewBox=view_box role="group" aria-label="Links">
                     <scene::Backdrop />
                     <links::Links />
@@ -188,9 +182,8 @@ pub fn StageView() -> impl IntoView {
                     </defs>
                     <nodes::Nodes />
                     <scene::Cards />
-                    <nodes::Named />
-                    {move || has_ring.get().then(|| Part::TokenSlider.show())}
                 </svg>
+                {move || ring.shown.get().then(|| Part::RingControls.show())}
                 {move || board_lab.get().map(|_| Part::BoardControls.show())}
                 <svg class="layer top" viewBox=view_box aria-hidden="true">
                     <scene::Annotations />

@@ -2,7 +2,6 @@
 
 use lab::command::NamedCommand;
 use leptos::prelude::*;
-use view::layout::WIDTH;
 use view::pane::Id;
 use view::placement::Outline;
 use view::shapes::{self, Shape};
@@ -16,7 +15,7 @@ use crate::reactive::Memo;
 use super::super::ring::use_ring;
 use super::causes::Broken;
 use super::gesture::Gestures;
-use super::{Fit, PICKED_ID, shape_view};
+use super::{PICKED_ID, shape_view};
 
 /// How far an arrow key moves a node, in units of the stage.
 const NUDGE: i32 = 16;
@@ -34,46 +33,6 @@ pub fn Nodes() -> impl IntoView {
     .into_any()
 }
 
-/// The name of one of a crowd, large enough to be read: of the one in somebody's hand, under the pointer, with
-/// the focus, or picked.
-#[component]
-pub fn Named() -> impl IntoView {
-    let playground = use_playground();
-    let gestures = expect_context::<Gestures>();
-    let ring = use_ring();
-    let fit = expect_context::<Fit>();
-    let named = Memo::new(move |_| {
-        let grown = fit.grown();
-        let (pointed, picked) = (gestures.pointed.get(), playground.selected.get());
-        // What somebody drags comes first: others pass below the pointer.
-        let held = ring.hand.with(|hand| hand.as_ref().map(|hand| hand.server.clone()));
-        playground.stage.with(|stage| {
-            let called = |id: &String| stage.nodes.iter().find(|node| node.id == *id);
-            let picked = || match &picked {
-                Some(Selection::Node(id)) => called(id),
-                _ => None,
-            };
-            let pointed = || pointed.and_then(|index| stage.nodes.get(index));
-            let node = held.as_ref().and_then(called).or_else(pointed).or_else(picked)?;
-            let r = f64::from(node.crowd.filter(|_| node.outline.is_none())?);
-            let text = if node.label.is_empty() { node.id.clone() } else { format!("{} · {}", node.id, node.label) };
-            // Half the plate below the text; it stays on the stage.
-            let half = (4.6 * text.chars().count() as f64 + 8.0) * grown;
-            let x = f64::from(node.position.x).clamp(half, f64::from(WIDTH) - half);
-            // Above the node; at the top below it.
-            let y = f64::from(node.position.y);
-            Some((x, if y < 60.0 { y + r + 22.0 * grown } else { y - r - 12.0 }, half, grown, text))
-        })
-    });
-    move || {
-        named.get().map(|(x, y, half, grown, text)| {
-            view! {
-                <rect class="crowd-plate" x=x - half y=y - 16.0 * grown width=2.0 * half height=22.0 * grown rx="6"></rect>
-                <text class="crowd-name" x=x y=y text-anchor="middle" aria-hidden="true">{text}</text>
-            }
-        })
-    }
-}
 
 /// The command for a double click: crashes a running node, and brings any other back.
 fn toggle(node: &Node) -> NamedCommand {

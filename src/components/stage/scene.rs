@@ -28,7 +28,8 @@ fn figures(class: &'static str, draw: Box<Draw>) -> AnyView {
 /// The groups, shelves and board, below the links.
 #[component]
 pub fn Backdrop() -> impl IntoView {
-    figures("backdrop", in_step_with_board(renderer().backdrop))
+    // A custom picture has a component of its own for its layers.
+    figures("backdrop", in_step_with_board(|stage, layout| if layout.custom.is_some() { Vec::new() } else { (renderer().backdrop)(stage, layout) }))
 }
 
 /// Makes a part follow each step that changes the board or the callout's target.
@@ -82,14 +83,14 @@ pub fn Annotations() -> impl IntoView {
     .into_any()
 }
 
-/// The callout as a strip below a lab's own ring or diagram. The strip keeps its height while it is empty, so the picture
+/// The callout as a strip below a lab's own diagram. The strip keeps its height while it is empty, so the picture
 /// stays in place. [`Description`] announces the same text.
 #[component]
 pub fn CalloutStrip() -> impl IntoView {
     let playground = use_playground();
     let shown = Memo::new(move |_| {
         let is_special =
-            playground.lab.get().picture != Picture::Network && playground.picture.get() != Picture::Network;
+            playground.lab.get().picture != Picture::Network && playground.picture.get() == Picture::SpaceTime;
         is_special && playground.with_scene(|_| ()).is_some()
     });
     let words = Memo::new(move |_| {

@@ -24,6 +24,7 @@ use crate::layout::detail::Detail;
 /// Groups, shelves and the board.
 #[must_use]
 pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
+if let Some(custom) = &layout.custom { return custom.backdrop(); }
     layer(stage, layout, &|out, scene| {
         group::draw(out, scene, layout);
         shelf::draw_all(out, stage, scene, layout);
@@ -37,12 +38,14 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// A link, or nothing if it is not in use.
 #[must_use]
 pub fn link(stage: &Stage, layout: &Layout, link: &Link) -> Vec<Figure> {
+if layout.custom.as_ref().is_some_and(|custom| custom.hides(link)) { return Vec::new(); }
     layer(stage, layout, &|out, scene| link::draw(out, stage, scene, layout, link))
 }
 
 /// A node with its token and status.
 #[must_use]
 pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
+if let Some(custom) = &layout.custom { return custom.nodes.get(index).cloned().unwrap_or_default(); }
     layer(stage, layout, &|out, scene| {
         let (Some(node), Some(card), Some(seat)) =
             (stage.nodes.get(index), scene.card(index), layout.plan.seats.get(index))

@@ -6,6 +6,7 @@
 pub(crate) mod board;
 pub(crate) mod board_renderer;
 pub(crate) mod callout;
+pub(crate) mod custom;
 pub(crate) mod detail;
 pub(crate) mod groups;
 pub(crate) mod log_table;
@@ -59,6 +60,8 @@ impl Viewport {
 pub struct Layout {
     /// The pixels per stage unit. Below 1, text would be too small and is left out.
     pub scale: f64,
+    /// The picture that replaces the scene's backdrop and nodes, if there is one.
+    pub custom: Option<custom::CustomPicture>,
     pub(crate) plan: Plan,
     pub(crate) gates: Vec<GateSeat>,
     pub(crate) callout: Option<PlacedCallout>,
@@ -87,6 +90,7 @@ impl Layout {
     /// The rectangles of everything that a label or callout must not cover, except groups.
     pub(crate) fn taken(&self) -> Vec<Rect> {
         let mut taken: Vec<Rect> = self.plan.seats.iter().flat_map(Seat::rooms).collect();
+        taken.extend(self.custom.iter().flat_map(|custom| &custom.taken));
         taken.extend(self.gates.iter().flat_map(|gate| [gate.switch].into_iter().chain(gate.text)));
         taken.extend(self.plan.board.iter().flatten());
         taken
@@ -119,7 +123,7 @@ impl Layout {
         }
         let gates = routes::gates(&plan, &spec.gates);
         placement.routes = routes::all(&plan, &gates);
-        Self { scale, plan, gates, callout: None, placement: Arc::new(placement) }
+        Self { scale, custom: None, plan, gates, callout: None, placement: Arc::new(placement) }
     }
 
     /// The rectangle that a callout points at.

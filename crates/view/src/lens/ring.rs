@@ -1,32 +1,14 @@
-//! The hash ring as plain data, and how it is drawn: which server owns which arc, where keys lie, who stands where.
+//! The hash ring as plain data: its servers, virtual nodes and keys. `render::ring` draws it.
 
-mod draw;
-mod picture;
-mod seats;
-mod shift;
+mod words;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::geometry::Spot;
-use crate::layout::{HEIGHT, WIDTH};
 use crate::stage::Condition;
 
-pub use draw::*;
-pub use picture::picture;
-pub use seats::{crowd, crowd_places};
-pub use shift::Shift;
+pub use words::{count, grouped, percent, position_percent};
 
-/// Where the ring's middle is, in units of the stage.
-pub const MIDDLE: Spot = (WIDTH as f64 / 2.0, HEIGHT as f64 / 2.0 + 4.0);
-/// How far below its middle the lines of [`Ring::remarks`] stand.
-pub const REMARKS_BELOW: [f64; 2] = [44.0, 62.0];
-/// The inner and the outer edge of the ring.
-pub const BAND: (f64, f64) = (164.0, 184.0);
-/// The band outside it that shows the ring to come.
-pub const NEXT_BAND: (f64, f64) = (187.0, 193.0);
-/// So many arcs are drawn one by one; of more, each thin slice of the ring shows who owns its beginning.
-const SLICES: u32 = 1 << 11;
 /// What a ring is made from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Membership {
@@ -210,25 +192,7 @@ impl Circle {
         pieces
     }
 
-    /// The first `count` distinct members clockwise from a position, into `found`.
-    pub fn members(&self, position: u32, count: usize, found: &mut Vec<usize>) {
-        found.clear();
-        let Some(start) = self.at(position) else { return };
-        for token in self.tokens[start..].iter().chain(&self.tokens[..start]) {
-            if found.len() >= count {
-                break;
-            }
-            if !found.contains(&token.member) {
-                found.push(token.member);
-            }
-        }
-    }
 
-    /// The place of a virtual node among the others.
-    #[must_use]
-    pub fn place_of(&self, token: &Token) -> Option<usize> {
-        self.tokens.binary_search(token).ok()
-    }
 
     /// Whether a token, by its place, owns anything: of several at one position only the first one does.
     fn owns(&self, place: usize) -> bool {
@@ -253,44 +217,14 @@ impl Circle {
         Some(Piece { member, from: from.map_or(to, |place| self.tokens[place].position), to })
     }
 
-    /// The pieces as they are drawn: where there are too many to be seen, one for each slice with an owner of its own.
-    #[must_use]
-    pub fn drawn(&self) -> Vec<Piece> {
-        let pieces = self.pieces();
-        if pieces.len() <= SLICES as usize / 2 {
-            return pieces;
-        }
-        let width = u32::MAX / SLICES + 1;
-        let mut drawn: Vec<Piece> = Vec::new();
-        for slice in 0..SLICES {
-            let from = slice * width;
-            let Some(member) = self.owner(from + width / 2) else { break };
-            match drawn.last_mut() {
-                Some(piece) if piece.member == member => piece.to = from.wrapping_add(width),
-                _ => drawn.push(Piece { member, from, to: from.wrapping_add(width) }),
-            }
-        }
-        drawn
-    }
 
-    /// The largest piece of each member.
-    #[must_use]
-    pub fn largest(&self) -> Vec<Option<Piece>> {
-        let mut largest: Vec<Option<Piece>> = vec![None; self.of.servers.len()];
-        for piece in self.pieces() {
-            let known = &mut largest[piece.member];
-            if known.is_none_or(|known| known.length() <= piece.length()) {
-                *known = Some(piece);
-            }
-        }
-        largest
-    }
 
-    /// The virtual node that ends the largest piece of a member: the one that somebody who drags the server drags.
+
+    /// A server's virtual node with this index.
     #[must_use]
-    pub fn handle(&self, member: usize) -> Option<Token> {
-        let end = self.largest().get(member).copied().flatten()?.to;
-        self.tokens.iter().find(|token| token.position == end && token.member == member).copied()
+    pub fn token(&self, server: &str, index: u32) -> Option<Token> {
+        let member = self.member(server)?;
+        self.tokens.iter().find(|token| (token.member, token.index) == (member, index)).copied()
     }
 
     /// The ring with one virtual node elsewhere; nothing where it has no such node.
@@ -337,8 +271,6 @@ pub struct Server {
     pub next_weight: Option<u32>,
     /// How many keys it stores; none where nobody knows, because it is down.
     pub keys: Option<u32>,
-    /// How many keys it has still to hand over.
-    pub to_move: u32,
 }
 
 /// A key.
@@ -352,9 +284,17 @@ pub struct Key {
     pub replicas: Vec<usize>,
     /// Those of the ring to come; empty in settled times.
     pub next: Vec<usize>,
+    /// Its owner before [`Ring::change`], or its current owner if there was no change.
+    pub previous: Option<usize>,
 }
 
 impl Key {
+    /// Its replicas on [`Ring::newest`].
+    #[must_use]
+    pub fn newest(&self) -> &[usize] {
+        if self.next.is_empty() { &self.replicas } else { &self.next }
+    }
+
     /// Whether it gets a server that it did not have.
     #[must_use]
     pub fn moves(&self) -> bool {
@@ -371,34 +311,9 @@ pub struct Change {
     pub before: Membership,
     /// The members after.
     pub after: Membership,
-    /// What became of the keys; none where keys are not placed by arcs.
-    pub owners: Option<NewOwners>,
 }
 
-/// How many keys have another owner after a change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NewOwners {
-    /// On the ring.
-    pub moved: usize,
-    /// By the hash modulo the number of servers, where other servers are there than before.
-    pub by_modulo: Option<usize>,
-    /// Of so many keys.
-    pub of: usize,
-}
 
-impl NewOwners {
-    /// Counts the keys at these positions whose owner differs between two rings.
-    #[must_use]
-    pub fn count(positions: impl Iterator<Item = u32> + Clone, before: &Circle, after: &Circle) -> Self {
-        let names = |circle: &Circle| circle.of.servers.iter().map(|(name, _)| name.clone()).collect::<Vec<_>>();
-        let (old, new) = (names(before), names(after));
-        let name = |circle: &Circle, position| circle.owner(position).map(|member| circle.name(member).to_owned());
-        let by = |names: &[String], position: u32| names.get(position as usize % names.len().max(1)).cloned();
-        let moved = positions.clone().filter(|&position| name(before, position) != name(after, position)).count();
-        let modulo = positions.clone().filter(|&position| by(&old, position) != by(&new, position)).count();
-        Self { moved, by_modulo: (old != new).then_some(modulo), of: positions.count() }
-    }
-}
 
 /// How keys find their servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -435,16 +350,20 @@ pub struct Ring {
     pub now: Arc<Circle>,
     /// The ring to come, while keys move.
     pub next: Option<Arc<Circle>>,
-    /// All servers, members or not.
+    /// The newest ring with the changes to virtual nodes that wait for their turn, if there are any.
+    pub queued: Option<Arc<Circle>>,
+    /// All servers, members or not, including removed machines that a ring still names.
     pub servers: Vec<Server>,
     /// The keys that are stored or used, in the order of their positions and names. Shared as long as members stay.
     pub keys: Arc<Vec<Key>>,
-    /// The keys k1 to this number are used whether or not anything is stored under them.
+    /// The number of the workload's keys. They are shown whether or not anything is stored under them.
     pub used: u32,
     /// The running servers that store something under a key, by its name.
     pub held: BTreeMap<String, Vec<usize>>,
     /// The key that was asked for.
     pub asked: Option<Key>,
+    /// The key whose lookup is shown until the user asks for one.
+    pub example: Key,
     /// The last change that was started.
     pub change: Option<Change>,
     /// The most virtual nodes for each share of weight.
@@ -462,10 +381,30 @@ impl Ring {
         self.servers.iter().find(|server| server.name == name)
     }
 
-    /// The hue of a member of one of its circles.
+
+    /// The index in [`Ring::servers`] of each member of a circle.
     #[must_use]
-    pub fn hue(&self, circle: &Circle, member: usize) -> u32 {
-        self.server(circle.name(member)).map_or(0, |server| server.hue)
+    pub fn servers_of(&self, circle: &Circle) -> Vec<Option<usize>> {
+        circle.of.servers.iter().map(|(name, _)| self.servers.iter().position(|it| it.name == *name)).collect()
+    }
+
+    /// The key whose lookup is shown.
+    #[must_use]
+    pub fn looked_up(&self) -> &Key {
+        self.asked.as_ref().unwrap_or(&self.example)
+    }
+
+    /// The ring that the user's next change applies to.
+    #[must_use]
+    pub fn planned(&self) -> &Arc<Circle> {
+        self.queued.as_ref().unwrap_or(self.newest())
+    }
+
+    /// The guide's prompt for a scheme without arcs.
+    #[must_use]
+    pub fn prompt(&self) -> Option<(&'static str, &'static str)> {
+        let prompt = ("Add a server.", "Each server scores each key by hash, and the highest scores hold it.");
+        (self.scheme == Scheme::Rendezvous).then_some(prompt)
     }
 
     /// A key, by where it lies and its name.
@@ -490,7 +429,7 @@ impl Ring {
         }
     }
 
-    /// The ring that somebody would change: the one to come, if there is one.
+    /// The next ring during a handoff, and otherwise the current one.
     #[must_use]
     pub fn newest(&self) -> &Arc<Circle> {
         self.next.as_ref().unwrap_or(&self.now)
@@ -537,38 +476,6 @@ mod tests {
         Circle::new(Membership { hash: "sha1", vnodes, servers: names, moved: Vec::new() }, tokens.collect())
     }
 
-    /// A ring of these members, with a few hundred keys.
-    pub fn ring_of(circle: Circle) -> Ring {
-        let mut draw = draws(99);
-        let mut positions: Vec<u32> = (0..300).map(|_| draw()).chain([0, 5, 899, 900, u32::MAX]).collect();
-        positions.sort_unstable();
-        let key = |position| Key { name: format!("{position}"), position, replicas: Vec::new(), next: Vec::new() };
-        let server = |(name, _): &(String, u32)| Server {
-            name: name.clone(),
-            hue: 0,
-            condition: Condition::Up,
-            weight: Some(1),
-            next_weight: None,
-            keys: None,
-            to_move: 0,
-        };
-        Ring {
-            epoch: 0,
-            count: 3,
-            scheme: Scheme::Clockwise,
-            servers: circle.of.servers.iter().map(server).collect(),
-            now: Arc::new(circle),
-            next: None,
-            keys: Arc::new(positions.into_iter().map(key).collect()),
-            used: 0,
-            held: BTreeMap::new(),
-            asked: None,
-            change: None,
-            vnodes_max: 200,
-            weight_max: 16,
-            admin: "a1".to_owned(),
-        }
-    }
 
     #[test]
     fn a_key_belongs_to_the_next_token_and_the_circle_closes() {
@@ -621,26 +528,8 @@ mod tests {
             let (was, is) = (before.owner(position), after.owner(position));
             assert!(was == is || (was == Some(2) && is == Some(1)), "{position}: {was:?} {is:?}");
         }
-        assert_eq!(after.handle(1).map(|token| token.position), Some((1 << 29) + (1 << 28)));
+        assert_eq!(after.token("b", 0).map(|token| token.position), Some((1 << 29) + (1 << 28)));
     }
 
-    #[test]
-    fn positions_and_spots_are_each_others_inverse() {
-        for turn in 0..64u32 {
-            let position = turn << 26;
-            let (back, radius) = position_at(at_position(position, 100.0));
-            let off = back.wrapping_sub(position).min(position.wrapping_sub(back));
-            assert!(off < 1 << 12 && (radius - 100.0).abs() < 1e-6, "{position} {back}");
-        }
-    }
 
-    #[test]
-    fn a_hundred_servers_with_two_hundred_tokens_are_few_slices() {
-        let circle = many(100, 200);
-        let drawn = circle.drawn();
-        assert!(drawn.len() <= SLICES as usize, "{}", drawn.len());
-        assert_eq!(drawn.iter().map(Piece::length).sum::<u64>(), 1 << 32);
-        let path: usize = (0..100).map(|member| band_path(&drawn, member, BAND).len()).sum();
-        assert!(path < 400_000, "{path} characters");
-    }
 }

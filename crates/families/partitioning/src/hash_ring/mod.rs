@@ -26,6 +26,7 @@ mod client;
 mod lab;
 mod oracles;
 mod rings;
+mod sample_data;
 #[cfg(test)]
 mod scripts;
 mod server;
@@ -92,6 +93,9 @@ pub struct Config {
     /// The workload uses the keys from k1 to this number.
     #[param(title = "Keys in use", default = 24, bounds = 1..=10_000)]
     pub keys: u32,
+    /// Whether the first keys have names, and are already stored when the run starts.
+    #[param(title = "Start with named keys stored", default = false)]
+    pub sample_data: bool,
     /// The interval between a client's workload requests, in µs; 0 for none.
     #[param("write-every-ms", title = "Client request interval (0 = off)", default = 200, bounds = 0..=60_000)]
     pub workload_us: u64,

@@ -31,23 +31,23 @@ static INFO: LabInfo = LabInfo {
     summary: "Each key belongs to the next server clockwise on a hash ring, so adding or removing a server moves only a fraction of the keys.",
     topics: &["hash ring", "Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],
     prompt: (
-        "Which keys move when a server leaves?",
-        "Each key belongs to the next server clockwise. Remove a server, or drag one along.",
+        "Which keys move when a server joins?",
+        "Each key belongs to the next server clockwise. Add a server, or drag one along the ring.",
     ),
-    actions: &[action("Remove n2", || vec![change_ring(Change::Remove(N2))])],
+    actions: &[action("Add n5", add_n5)],
     hints: &[
         hint(
             Trigger::Note("change-ended"),
-            "Only the affected keys moved.",
-            "With one position per server, one neighbor takes all the load. Give each server more.",
+            "Only keys on the changed arcs moved.",
+            "With few positions per server, the shares are uneven. Virtual nodes even them out.",
         )
-        .with_actions(&[action("Use 32 virtual nodes", || vec![change_ring(Change::Vnodes(32))])]),
+        .with_actions(&[action("Use 32 each", || vec![change_ring(Change::Vnodes(32))])]),
         hint(
             Trigger::Given("virtual-nodes"),
             "Virtual nodes even out the shares.",
-            "The more arcs a server has, the less chance matters. Now remove another server.",
+            "The more arcs a server has, the less chance matters. Now remove a server.",
         )
-        .with_actions(&[action("Remove n4", || vec![change_ring(Change::Remove(N4))])]),
+        .with_actions(&[action("Remove n2", || vec![change_ring(Change::Remove(N2))])]),
         hint(
             Trigger::Given("remove-server"),
             "Virtual nodes also spread the load.",
@@ -56,7 +56,7 @@ static INFO: LabInfo = LabInfo {
         .leads_to("one-server-leaves"),
     ],
     challenges: &[
-        challenge("leave-a-hint", "Crash one server and trigger a hinted handoff.", ("hinted-write", "met"), 1),
+        challenge("leave-a-hint", "With three replicas, crash one server and trigger a hinted handoff.", ("hinted-write", "met"), 1),
         challenge(
             "lose-a-write",
             "Lose an acknowledged write without injecting a fault.",
@@ -88,13 +88,14 @@ static INFO: LabInfo = LabInfo {
         param(Config::HASH),
         param(Config::RENDEZVOUS),
         param(Config::KEYS),
+param(Config::SAMPLE_DATA),
         param(Config::WRITE_EVERY_MS),
         param(Config::RETRY_MS),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("vnodes", "1")],
+    opens_with: OPENING,
     ops: &[
         op("put", "Write", "Sets a key.")
             .with(&[key("k1", KEY_BYTES_MAX), ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))])
@@ -117,7 +118,10 @@ static INFO: LabInfo = LabInfo {
     roles: None,
     picture: Picture::Ring,
     showcase: Showcase {
-        commands: || vec![change_ring(Change::Remove(N2)).at_ms(600)],
+        commands: || {
+let settings = OPENING.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
+settings.chain(add_n5().into_iter().map(|command| command.at_ms(600))).collect()
+},
         from_us: 400_000,
         until_us: 1_100_000,
         still_us: 800_000,
@@ -139,9 +143,17 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// The servers that the hints and the showcase take off the ring.
+/// A ring that is easy to count: each server has one position, and each key one copy.
+const OPENING: &[(&str, &str)] =
+    &[("nodes", "4"), ("clients", "1"), ("replicas", "1"), ("vnodes", "1"), ("hash", "murmur3"), ("sample-data", "on")];
+
+/// The server that the hints remove.
 const N2: NodeId = NodeId(1);
-const N4: NodeId = NodeId(3);
+
+/// Starts a fifth server and adds it to the opening's ring.
+fn add_n5() -> Vec<cmd::LabCommand> {
+    vec![cmd::add_node("n5"), change_ring(Change::Add(NodeId(6)))]
+}
 
 /// Asks the administrator to change the ring.
 fn change_ring(change: Change) -> cmd::LabCommand {
@@ -215,7 +227,7 @@ impl Lab for HashRingLab {
 
     fn decorate_stage(world: &World<HashRing>, _: &Names, stage: &mut Stage) {
         let config = world.config();
-        let crowd = view::lens::ring::crowd(world.node_ids().filter(|&id| config.is_server(id)).count());
+        let crowd = layout::crowd_radius(world.node_ids().filter(|&id| config.is_server(id)).count());
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             node.small = !config.is_server(id);
             if config.is_server(id) {
@@ -236,9 +248,9 @@ impl Lab for HashRingLab {
                 }
             }
         }
-        // Keys on the move have the hue of whoever hands them over.
+        // Keys on the move have the hue of their new server.
         for message in stage.messages.iter_mut().filter(|message| message.kind == "batch") {
-            message.hue = stage.nodes[message.from].hue;
+            message.hue = stage.nodes[message.to].hue;
         }
         let small: Vec<bool> = stage.nodes.iter().map(|node| node.small).collect();
         for link in &mut stage.links {
@@ -314,8 +326,8 @@ impl Lab for HashRingLab {
 /// Servers on a circle, clients in the corners, the administrator at the right.
 fn places(servers: usize, clients: usize) -> Vec<layout::Point> {
     let corners = layout::corners(4);
-    let crowded = view::lens::ring::crowd(servers).is_some();
-    let mut places = if crowded { view::lens::ring::crowd_places(servers) } else { layout::circle(servers) };
+    let crowded = layout::crowd_radius(servers).is_some();
+    let mut places = if crowded { layout::crowd(servers) } else { layout::circle(servers) };
     places.extend(&corners[..clients.min(3)]);
     // A crowd reaches further out.
     places.push(layout::Point { y: corners[3].y + if crowded { 70 } else { 100 }, ..corners[3] });

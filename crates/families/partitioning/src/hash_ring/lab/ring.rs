@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::hash_ring::{
-    Bugs, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Members, Rings, Scheme as Placing, VNODES_MAX, View,
+    Bugs, Change as Request, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Members, Rings, Scheme as Placing, VNODES_MAX, View,
     WEIGHT_MAX, in_order,
 };
-use sim::{NodeId, World};
+use sim::{NodeId, Set, World};
 use view::Condition;
-use view::lens::ring::{Ask, Change, Circle, Key, Membership, NewOwners, Ring, Scheme, Server};
+use view::lens::ring::{Ask, Change, Circle, Key, Membership, Ring, Scheme, Server};
 
 use super::words;
 use lab::memo::Memo;
@@ -27,8 +27,19 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     let config = world.config();
     let view = newest_view(world);
     let rings = rings_of(world, &view).unwrap_or_else(|| Rings::new(config, &view));
-    let servers: Vec<NodeId> = world.node_ids().filter(|&id| config.is_server(id)).collect();
-    // By way of the list, because machines may have been removed that the ring still names.
+    let newest = view.next.as_ref().unwrap_or(&view.now);
+    // A crash can undo the start of a change before it reaches the disk.
+    let last_change = oracle.last_change().filter(|(_, after, _)| *after == *newest);
+    let before = last_change.map_or(newest, |(before, ..)| before);
+    let previous = Rings::new(config, &View { epoch: 0, now: before.clone(), next: None });
+    let change = last_change.map(|(before, after, change)| Change {
+        what: words::change(change, names),
+        before: membership(config, before),
+        after: membership(config, after),
+    });
+    let machines = world.node_ids().filter(|&id| config.is_server(id));
+    let servers: Set<NodeId> = machines.chain(view.everybody()).chain(before.weights.keys().copied()).collect();
+    let servers: Vec<NodeId> = servers.iter().copied().collect();
     let shown = |nodes: &[NodeId]| -> Vec<usize> {
         nodes.iter().filter_map(|node| servers.iter().position(|known| known == node)).collect()
     };
@@ -48,40 +59,33 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
             position: config.hash.of(name.as_bytes()),
             replicas: shown(&replicas.now),
             next: shown(&replicas.next),
+previous: shown(&previous.now().replicas(name, 1)).first().copied(),
         }
     };
     let circle = |members: &Members| circle(config, members);
     let (now, next) = (circle(&view.now), view.next.as_ref().map(circle));
     let described: Vec<Server> = servers.iter().map(|&id| server(world, &view, id, names)).collect();
-    let others: Vec<&str> = held.keys().map(String::as_str).filter(|name| !is_used(config, name)).collect();
+    let others: Vec<&str> = held.keys().map(String::as_str).filter(|name| !config.uses_key(name)).collect();
+    let example = key(&config.key_name(1));
     let stays = |known: &&Ring| {
         let same_servers =
             known.servers.iter().map(|server| &server.name).eq(described.iter().map(|server| &server.name));
         known.now.of == now.of
             && known.next.as_ref().map(|next| &next.of) == next.as_ref().map(|next| &next.of)
             && (known.count, known.scheme, known.used) == (config.replicas as usize, scheme(config), config.keys)
-            && same_servers
+            && same_servers && known.change == change && known.example == example
             && known.keys.len() == (config.keys as usize + others.len()).min(KEYS_MAX)
             && others.iter().all(|name| known.key(config.hash.of(name.as_bytes()), name).is_some())
     };
     let keys = known.filter(stays).map_or_else(
         || {
-            let used = (1..=config.keys).map(Config::key).chain(others.iter().map(|&name| name.to_owned()));
+            let used = config.key_names().chain(others.iter().map(|&name| name.to_owned()));
             let mut keys: Vec<Key> = used.take(KEYS_MAX).map(|name| key(&name)).collect();
             view::order::by(&mut keys, |a, b| (a.position, &a.name).cmp(&(b.position, &b.name)));
             Arc::new(keys)
         },
         |known| known.keys.clone(),
     );
-    let change = oracle.last_change().map(|(before, after, change)| {
-        let (before, after) = (membership(config, before), membership(config, after));
-        let by_arcs = matches!(scheme(config), Scheme::Clockwise | Scheme::Unsorted);
-        let count = || {
-            let [before, after] = [&before, &after].map(|of| lab::placements::circle(of.clone()));
-            NewOwners::count(keys.iter().map(|key| key.position), &before, &after)
-        };
-        Change { what: words::change(change, names), owners: by_arcs.then(count), before, after }
-    });
     let asked = ask.key.as_deref().filter(|name| !name.is_empty() && name.len() <= KEY_BYTES_MAX).map(key);
     Ring {
         epoch: view.epoch,
@@ -89,11 +93,12 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
         scheme: scheme(config),
         now,
         next,
-        servers: described,
+queued: queued(world, newest).as_ref().map(circle),
+servers: described,
         keys,
         used: config.keys,
         held,
-        asked,
+asked, example,
         change,
         vnodes_max: VNODES_MAX,
         weight_max: WEIGHT_MAX,
@@ -101,10 +106,21 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     }
 }
 
-/// Whether clients use a key of their own accord.
-fn is_used(config: &Config, name: &str) -> bool {
-    let number = name.strip_prefix('k').and_then(|number| number.parse::<u32>().ok());
-    number.is_some_and(|number| (1..=config.keys).contains(&number) && Config::key(number) == name)
+
+/// The members after the changes to virtual nodes that wait at the administrator, if that makes a difference.
+fn queued(world: &World<HashRing>, newest: &Members) -> Option<Members> {
+    let admin = world.node(world.config().admin())?.admin()?;
+    let mut members = newest.clone();
+    for (_, request) in &admin.queue {
+        match *request {
+            Request::Token(node, index, position) if index < members.vnodes_of(node) => {
+                members.tokens.insert((node, index), position);
+            }
+            Request::Vnodes(vnodes) => members.vnodes = vnodes.clamp(1, VNODES_MAX),
+            _ => {}
+        }
+    }
+    (members != *newest).then_some(members)
 }
 
 /// What the administrator says; while it is down, whoever knows most.
@@ -197,6 +213,5 @@ fn server(world: &World<HashRing>, view: &View, id: NodeId, names: &Names) -> Se
         weight: view.now.weights.get(&id).copied(),
         next_weight: view.next.as_ref().and_then(|next| next.weights.get(&id).copied()),
         keys: running.map(|server| server.kept.keys.len() as u32),
-        to_move: running.map_or(0, |server| server.keys_moving()),
     }
 }

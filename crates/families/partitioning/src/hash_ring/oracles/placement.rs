@@ -41,7 +41,7 @@ pub(super) struct Placed {
 impl Placed {
     pub(super) fn new(config: &Config) -> Self {
         let mut keys = BTreeSet::new();
-        keys.extend((1..=config.keys).map(Config::key));
+        keys.extend(config.key_names());
         Self { keys: Rc::new(keys), asked: 0, changes: 0, change_step: None }
     }
 

@@ -73,6 +73,9 @@ impl RingScene {
             let title = format!("{} is down but still on the ring.", names.of(down));
             return Some(at(target, title, "A crash moves no keys. Only a membership change does."));
         }
+        if now_us > 0 && world.node(config.admin()).is_none() {
+            return Some(at(anchor, "The admin is down.", "Reads and writes go on, but the ring cannot change."));
+        }
         self.imbalance(config, names)
     }
 

@@ -14,6 +14,8 @@ use crate::hash_ring::{Change, Config, HashRing, Members, Msg, Note, Rings, View
 
 /// The window of the headlines' sparklines.
 const WINDOW_US: u64 = 400_000;
+/// The longest label of a message, in characters.
+const LABEL_MAX: usize = 18;
 
 /// The member that owns the most, relative to its weight.
 #[derive(Clone, Copy)]
@@ -57,7 +59,7 @@ impl Rebalance {
     fn of(config: &Config, before: &Members, after: &Members, change: Change) -> Self {
         let rings = Rings::new(config, &View { epoch: 1, now: before.clone(), next: Some(after.clone()) });
         let (mut moved, mut needless, mut receivers) = (0, 0, Vec::new());
-        for key in (1..=config.keys).map(Config::key) {
+        for key in config.key_names() {
             let replicas = rings.replicas(&key);
             let (old, new) = (replicas.now.first().copied(), replicas.next.first().copied());
             if old == new {
@@ -206,7 +208,7 @@ impl SceneModel<HashRingLab> for RingScene {
             cards: world.node_ids().map(|id| card(world, id)).collect(),
             callout: self.callout(context),
             headlines: self.headlines(world.time_us()),
-            controls: vec![Control::slider("vnodes", "Initial virtual nodes", (1, 64), 1)],
+            controls: vec![Control::slider("replicas", "Replicas", (1, 5), 1)],
             key_moment: self.is_moving(),
             ..Scene::default()
         }
@@ -217,7 +219,10 @@ impl SceneModel<HashRingLab> for RingScene {
             Msg::Read { key, .. } => format!("read {key:.12}"),
             Msg::Write { key, .. } => format!("write {key:.12}"),
             Msg::Hint { key, .. } => format!("hint {key:.12}"),
-            Msg::Batch { keys, .. } => words::count(keys.len() as u32, "key"),
+            Msg::Batch { keys, .. } => {
+let names = keys.iter().map(|(key, _)| &**key).collect::<Vec<_>>().join(" ");
+if names.len() <= LABEL_MAX { names } else { words::count(keys.len() as u32, "key") }
+}
             _ => return None,
         };
         Some(MessageLabel::new(text))

@@ -1,11 +1,8 @@
-//! What somebody tries on the ring: a virtual node elsewhere, or another number of them. The code comes with what draws it.
+//! Passes a drag or the slider's value to the pane beside the ring, which previews the shares.
 
-use lab::placements::{circle, moved};
 use view::Picture;
-use view::lens::Ring;
-use view::lens::ring::Shift;
 
-use super::{Hand, Preview, RingState, token};
+use super::{Hand, RingState};
 use crate::platform::timers;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
@@ -15,9 +12,8 @@ const FOLLOWED_AT_ONCE: usize = 24;
 const PANE_FOLLOWS_MS: f64 = 100.0;
 
 impl RingState {
-    /// Works out what would come of what is tried, for as long as what is around the call lives.
-    pub(super) fn attend(self) {
-        self.tries.set(Some(preview));
+    /// Keeps the pane informed for the lifetime of the calling component.
+    pub(super) fn preview_in_pane(self) {
         let Self { playground, ring, hand, trial, .. } = self;
         let is_long =
             move || ring.with_untracked(|ring| ring.as_ref().is_some_and(|ring| ring.servers.len() > FOLLOWED_AT_ONCE));
@@ -52,20 +48,3 @@ impl RingState {
     }
 }
 
-fn preview(ring: &Ring, hand: Option<&Hand>, trial: Option<u32>) -> Option<Preview> {
-    let newest = ring.newest();
-    if newest.tokens.is_empty() {
-        return None;
-    }
-    let (circle, shift) = match (hand.filter(|hand| hand.moved()), trial) {
-        (Some(hand), _) => {
-            let from = token(ring, hand)?;
-            let circle = moved(newest, from.member, from.index, hand.position)?;
-            (circle, Some(Shift { from, to: hand.position }))
-        }
-        (None, Some(vnodes)) if vnodes != newest.of.vnodes => (circle(newest.of.with_vnodes(vnodes)), None),
-        _ => return None,
-    };
-    let moves = ring.would_move(&circle, shift);
-    Some(Preview { circle, shift, moves })
-}

@@ -1,0 +1,52 @@
+//! Named keys that the servers hold from the start, if `sample-data` is on.
+
+use sim::NodeId;
+
+use super::{Config, Kept, Origin, Rings, Stored, Version, View};
+
+/// Short words, chosen so that their Murmur3 hashes leave room for a label each.
+const NAMES: [&str; 24] = [
+    "mango", "tart", "rye", "plum", "brie", "date", "fig", "lime", "taco", "ham", "egg", "apple", "corn", "nut", "kiwi",
+    "pear", "kale", "rice", "oat", "mint", "gum", "herb", "cod", "pita",
+];
+
+impl Config {
+    /// The name of the workload's key with this number, from 1.
+    #[must_use]
+    pub fn key_name(&self, number: u32) -> String {
+        match self.sample_keys().get(number as usize - 1) {
+            Some(name) => (*name).to_owned(),
+            None => Self::key(number),
+        }
+    }
+
+    /// The names of all the workload's keys.
+    pub fn key_names(&self) -> impl Iterator<Item = String> {
+        (1..=self.keys).map(|number| self.key_name(number))
+    }
+
+    /// Whether the workload uses a key.
+    #[must_use]
+    pub fn uses_key(&self, name: &str) -> bool {
+        let number = name.strip_prefix('k').and_then(|number| number.parse::<u32>().ok());
+        self.sample_keys().contains(&name)
+            || number.is_some_and(|number| (1..=self.keys).contains(&number) && self.key_name(number) == name)
+    }
+
+    fn sample_keys(&self) -> &'static [&'static str] {
+        if self.sample_data { &NAMES[..NAMES.len().min(self.keys as usize)] } else { &[] }
+    }
+}
+
+impl Kept {
+    /// A server's state before the first entry of its file: its replicas of the sample keys. Any write is newer.
+    pub(super) fn initial(config: &Config, server: NodeId) -> Self {
+        if !config.sample_data {
+            return Self::default();
+        }
+        let rings = Rings::new(config, &View::first(config));
+        let version = Version { counter: 0, origin: Origin { client: config.admin(), session: 0, number: 0 } };
+        let own = config.sample_keys().iter().filter(|key| rings.replicas(key).contains(server));
+        Self { keys: own.map(|&key| (key.to_owned(), Stored { version, value: 1 })).collect(), ..Self::default() }
+    }
+}

@@ -1,0 +1,73 @@
+//! The layout of a picture that places and draws the nodes itself, such as the hash ring. Links, messages and gestures work
+//! on it as on any scene, and none of the picture's code is linked into the scene renderer.
+
+use std::sync::Arc;
+
+use view::geometry::Spot;
+use view::layout::Point;
+use view::placement::{Outline, Placement};
+use view::scene::Flow;
+use view::{Link, Stage};
+
+use super::Layout;
+use super::detail::Detail;
+use super::plan::{Plan, Seat};
+use crate::figure::Figure;
+use crate::rect::Rect;
+
+/// The finished figures of such a picture.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CustomPicture {
+    /// The named layers of the backdrop, from the bottom up. The page redraws only those that change.
+    pub layers: Vec<(&'static str, Arc<[Figure]>)>,
+    /// The picture in words.
+    pub description: String,
+    /// The figures of each node.
+    pub(crate) nodes: Vec<Vec<Figure>>,
+    /// The rectangles that a message's label must not cover.
+    pub(crate) taken: Vec<Rect>,
+    /// Each node's side of a partition. The picture marks the sides, so the links between them are not drawn.
+    pub(crate) sides: Vec<usize>,
+}
+
+impl CustomPicture {
+    /// The figures of a layer. They are empty if there is no such layer.
+    #[must_use]
+    pub fn layer(&self, name: &str) -> Arc<[Figure]> {
+        self.layers.iter().find(|(known, _)| *known == name).map(|(_, figures)| Arc::clone(figures)).unwrap_or_default()
+    }
+
+    pub(crate) fn backdrop(&self) -> Vec<Figure> {
+        self.layers.iter().flat_map(|(_, figures)| figures.iter().cloned()).collect()
+    }
+
+    pub(crate) fn hides(&self, link: &Link) -> bool {
+        self.sides.get(link.a) != self.sides.get(link.b)
+    }
+}
+
+impl Layout {
+    /// Creates the layout of a custom picture whose nodes have these `bodies`.
+    pub(crate) fn of_custom(
+        picture: CustomPicture,
+        bounds: Rect,
+        scale: f64,
+        bodies: &[Rect],
+        routes: Vec<((usize, usize), Vec<Spot>)>,
+    ) -> Self {
+        let seats = bodies.iter().map(|body| Seat::new(0, Detail::Round, *body)).collect();
+        let plan = Plan { bounds, map: bounds, flow: Flow::Mesh, seats, ..Plan::default() };
+        let placement = Arc::new(Placement { size: (bounds.width, bounds.height), routes, ..Placement::default() });
+        Self { scale, custom: Some(picture), plan, gates: Vec::new(), callout: None, placement }
+    }
+
+    /// Moves the stage's nodes to their places in a custom picture.
+    pub(crate) fn place_custom(&self, stage: &mut Stage) {
+        for (node, Seat { body, .. }) in stage.nodes.iter_mut().zip(&self.plan.seats) {
+            let (x, y) = body.center();
+            node.position = Point { x: x.round() as i32, y: y.round() as i32 };
+            node.outline = Some(Outline::Card(body.width / 2.0, body.height / 2.0));
+        }
+        stage.placement = Some(Arc::clone(&self.placement));
+    }
+}

@@ -1,0 +1,102 @@
+//! Draws the keys in their owners' colors: a few as named dots on the band, many as specks inside it.
+
+use view::geometry::Spot;
+use view::lens::ring::Ring;
+use view::shapes::Anchor;
+
+use super::Model;
+use super::frame::Frame;
+use super::paths::merged;
+use crate::color::Color;
+use crate::figure::{Drawing, fill};
+use crate::rect::Rect;
+use crate::text::Font;
+
+/// The most keys that are drawn as dots.
+const DOTS_MAX: usize = 72;
+
+pub fn has_dots(ring: &Ring) -> bool {
+    ring.keys.len() <= DOTS_MAX
+}
+
+/// The color of a key with this owner.
+pub fn color(ring: &Ring, owner: Option<usize>) -> Color {
+    owner.map_or(Color::Fault, |server| Color::Hue(ring.servers[server].hue))
+}
+
+pub fn dot_radius(frame: &Frame) -> f64 {
+    (0.3 * frame.band).max(4.0)
+}
+
+/// Places the dots. One that a server or another dot would hide keeps its angle and steps off the band.
+pub fn place(Model { frame, ring, .. }: &Model<'_>, taken: &mut Vec<Rect>) -> Vec<Spot> {
+    if !has_dots(ring) {
+        return Vec::new();
+    }
+    let size = 2.0 * dot_radius(frame);
+    let mut dots = Vec::new();
+    for key in ring.keys.iter() {
+        let offsets = (0..40).flat_map(|step| [3.0, -3.0].map(|pitch| pitch * f64::from(step)));
+        let mut places = offsets.map(|offset| frame.point(key.position, offset));
+        let free = places.find(|at| frame.is_free(Rect::around(*at, size, size), taken));
+        let dot = free.unwrap_or(frame.point(key.position, 0.0));
+        taken.push(Rect::around(dot, size, size));
+        dots.push(dot);
+    }
+    dots
+}
+
+/// Draws the dots. Those of keys that move have a heavy outline.
+pub fn draw_dots(Model { frame, ring, tally, input, .. }: &Model<'_>, dots: &[Spot]) -> Drawing {
+    let mut out = Drawing::default();
+    for (dot, owner) in dots.iter().zip(&tally.keys) {
+        let style = fill(color(ring, owner.now)).stroke(Color::Ink, if owner.moves() { 2.6 } else { 1.0 });
+        out.circle(*dot, dot_radius(frame), style);
+    }
+    if !has_dots(ring) && input.held.is_some() {
+        let moving = tally.keys.iter().enumerate().filter(|(_, owner)| owner.moves());
+        let specks = moving.map(|(index, owner)| (index, (ring.keys[index].position, color(ring, owner.now))));
+        draw_specks(&mut out, frame, ring.keys.len(), specks);
+    }
+    Drawing(merged(out))
+}
+
+/// Draws some of `total` keys as specks, each given by its index, position and color. Neighbors are in different lanes.
+pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl Iterator<Item = (usize, (u32, Color))>) {
+    let side = (0.35 * frame.radius / (total as f64).sqrt()).clamp(1.0, 5.0).ceil();
+    let lanes = ((0.12 * frame.radius / side) as usize).max(1);
+    let mut by_color: Vec<(Color, Vec<Spot>)> = Vec::new();
+    for (index, (position, color)) in keys {
+        let center = frame.point(position, -frame.band / 2.0 - 5.0 - side * (index % lanes) as f64);
+        match by_color.iter_mut().find(|(known, _)| *known == color) {
+            Some((_, centers)) => centers.push(center),
+            None => by_color.push((color, vec![center])),
+        }
+    }
+    for (color, centers) in by_color {
+        out.squares(&centers, side, color);
+    }
+}
+
+/// Names the dots where there is room, starting with the key that is looked up and those that move.
+pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Spot], taken: &mut Vec<Rect>) {
+    let Model { frame, ring, tally, .. } = model;
+    let size = if frame.radius < 160.0 { 12.0 } else { 13.0 };
+    let mut label = |name: &str, dot: Spot, bold: bool| {
+        let font = Font { size, bold };
+        if let Some(rect) = frame.place_label(dot, 1.5 * dot_radius(frame), font.width(name), taken) {
+            out.text(rect.center(), name, font, Anchor::Middle, if bold { Color::Ink } else { Color::Mute });
+            taken.push(rect);
+        }
+    };
+    let asked = ring.looked_up();
+    let own_dot = ring.keys.iter().zip(dots).find(|(key, _)| key.name == asked.name);
+    label(&asked.name, own_dot.map_or(frame.point(asked.position, 0.0), |(_, dot)| *dot), true);
+    for moves in [true, false] {
+        for ((key, dot), owner) in ring.keys.iter().zip(dots).zip(&tally.keys) {
+            if owner.moves() == moves && key.name != asked.name {
+                label(&key.name, *dot, moves);
+            }
+        }
+    }
+}

@@ -1,0 +1,185 @@
+//! Lays out and draws a hash ring: servers at their positions, keys, a lookup, and the counts beside it.
+//!
+//! The result is a [`Layout`] with a [`CustomPicture`]. Its bottom layer has everything that grows with the number of virtual
+//! nodes and keys, and does not change during a drag.
+
+mod band;
+mod cards;
+mod frame;
+mod keys;
+mod lookup;
+mod nodes;
+mod paths;
+mod seats;
+mod sides;
+mod tally;
+mod transfers;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use view::lens::ring::{Circle, Ring};
+use view::scene::Callout;
+use view::{Condition, Link, Stage};
+
+use crate::figure::{Drawing, Figure};
+use crate::layout::custom::CustomPicture;
+use crate::layout::{Layout, Viewport};
+use crate::rect::Rect;
+use band::Band;
+pub use frame::Frame;
+use tally::Tally;
+
+/// The name of the bottom layer.
+pub const BASE_LAYER: &str = "ring-base";
+/// The name of the layer with the lookup's way to its owner. Its first figure is the line.
+pub const WALK_LAYER: &str = "ring-walk";
+/// The names of the layers between those two, from the bottom up.
+pub const LAYERS: [&str; 8] =
+    ["ring-drag", "ring-transfers", "ring-keys", "ring-names", "ring-hub", "ring-loads", "ring-moves", "ring-callout"];
+
+/// The user's input that is not part of the run.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Input {
+    /// The text in the lookup field.
+    pub key: String,
+    /// The virtual node that is being moved.
+    pub held: Option<HeldToken>,
+    /// The ring for the number of virtual nodes under the slider's thumb.
+    pub trial: Option<Arc<Circle>>,
+    /// The id of the selected node.
+    pub selected: Option<String>,
+}
+
+/// A virtual node that is being moved.
+#[derive(Clone, Debug, PartialEq)]
+pub struct HeldToken {
+    /// The name of its server.
+    pub server: String,
+    /// Its index among that server's virtual nodes.
+    pub index: u32,
+    /// The position at which it is held.
+    pub position: u32,
+}
+
+/// The data that all parts of the picture are drawn from.
+struct Model<'a> {
+    frame: Frame,
+    stage: &'a Stage,
+    ring: &'a Ring,
+    input: &'a Input,
+    /// The ring that is shown, including any preview.
+    circle: &'a Circle,
+    tally: Tally,
+    /// Each node's side of a partition. The largest side is 0.
+    sides: Vec<usize>,
+}
+
+impl Model<'_> {
+    /// The stage index of a server, unless its machine has been removed.
+    fn node_of(&self, server: usize) -> Option<usize> {
+        self.stage.nodes.iter().position(|node| node.id == self.ring.servers[server].name)
+    }
+
+    /// Whether a server is crashed or cut off.
+    fn is_unavailable(&self, server: usize) -> bool {
+        self.ring.servers[server].condition == Condition::Crashed
+            || self.node_of(server).is_some_and(|node| self.sides[node] > 0)
+    }
+}
+
+/// Everything that a layout depends on. Messages are not part of it.
+#[derive(PartialEq)]
+struct CacheKey {
+    viewport: Viewport,
+    input: Input,
+    ring: Arc<Ring>,
+    nodes: Vec<(String, Condition)>,
+    cuts: Vec<Link>,
+    callout: Option<Callout>,
+}
+
+/// Lays out rings, reusing its last result as far as it can.
+#[derive(Default)]
+pub struct RingArranger {
+    layout: Option<(CacheKey, Rc<Layout>)>,
+    base: Option<(Band, Arc<[Figure]>)>,
+}
+
+impl RingArranger {
+    /// The ring of the latest layout.
+    #[must_use]
+    pub fn ring(&self) -> Option<Arc<Ring>> {
+        self.layout.as_ref().map(|(key, _)| Arc::clone(&key.ring))
+    }
+
+    /// Lays out a stage as a ring, and moves its nodes to their places.
+    pub fn arrange(&mut self, stage: &mut Stage, ring: Ring, input: &Input, viewport: Viewport) -> Rc<Layout> {
+        let key = CacheKey {
+            viewport,
+            input: input.clone(),
+            ring: Arc::new(ring),
+            nodes: stage.nodes.iter().map(|node| (node.id.clone(), node.condition)).collect(),
+            cuts: stage.links.iter().filter(|link| !link.up()).copied().collect(),
+            callout: stage.scene.as_ref().and_then(|scene| scene.callout.clone()),
+        };
+        let layout = match self.layout.take() {
+            Some((known, layout)) if known == key => layout,
+            _ => Rc::new(self.lay_out(stage, &key)),
+        };
+        layout.place_custom(stage);
+        self.layout = Some((key, Rc::clone(&layout)));
+        layout
+    }
+
+    fn lay_out(&mut self, stage: &Stage, CacheKey { viewport, input, ring, callout, .. }: &CacheKey) -> Layout {
+        let frame = Frame::new(*viewport);
+        let resting = input.trial.as_ref().unwrap_or(ring.planned());
+        let drag = |held: &HeldToken| resting.with_token(resting.member(&held.server)?, held.index, held.position);
+        let dragged = input.held.as_ref().and_then(drag);
+        let circle = dragged.as_ref().unwrap_or(resting);
+        let tally = Tally::new(ring, circle);
+        let model = Model { frame, stage, ring, input, circle, tally, sides: sides::of(stage) };
+
+        let band = Band::new(&model, resting);
+        let drag = band.draw_drag(&model);
+        let base = match self.base.take() {
+            Some((known, figures)) if known == band => figures,
+            _ => band.draw().0.into(),
+        };
+        self.base = Some((band, Arc::clone(&base)));
+
+        let seats = seats::place(&model);
+        let bodies: Vec<Rect> = seats.iter().map(|seat| seat.body).collect();
+        // Each part keeps clear of those before it.
+        let mut taken = bodies.clone();
+        let hub = lookup::draw_hub(&model, &mut taken);
+        let dots = keys::place(&model, &mut taken);
+        let mut names = nodes::draw_captions(&model, &seats, &mut taken);
+        keys::draw_names(&mut names, &model, &dots, &mut taken);
+        let transfers = transfers::draw(&model, &bodies, &mut taken);
+        taken.extend([frame.loads, frame.moves, frame.callout].into_iter().flatten());
+
+        let drawings: [Drawing; LAYERS.len()] = [
+            drag,
+            transfers,
+            keys::draw_dots(&model, &dots),
+            names,
+            hub,
+            cards::loads(&model),
+            cards::moves(&model),
+            cards::callout(&frame, callout.as_ref()),
+        ];
+        let mut layers = vec![(BASE_LAYER, base)];
+        layers.extend(LAYERS.into_iter().zip(drawings.map(|drawing| drawing.0.into())));
+        layers.push((WALK_LAYER, lookup::draw_walk(&model, &bodies).0.into()));
+        let picture = CustomPicture {
+            layers,
+            description: format!("{} {}", model.tally.describe(ring, circle), lookup::describe(&model)),
+            nodes: seats.iter().enumerate().map(|(index, seat)| nodes::draw(&model, index, seat).0).collect(),
+            taken,
+            sides: model.sides,
+        };
+        Layout::of_custom(picture, frame.bounds, frame.scale, &bodies, seats::routes(&frame, &bodies))
+    }
+}

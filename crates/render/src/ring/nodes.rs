@@ -1,0 +1,90 @@
+//! Draws the nodes as tiles, with their faults.
+
+use view::scene::StatusKind;
+use view::shapes::Anchor;
+use view::{Condition, Node};
+
+use super::Model;
+use super::seats::Seat;
+use crate::color::Color;
+use crate::figure::{Drawing, fill, stroke};
+use crate::marks;
+use crate::rect::Rect;
+use crate::text::Font;
+
+/// The distance from a tile to the border that shows that it is cut off.
+const BORDER_GAP: f64 = 5.0;
+
+pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) -> Drawing {
+    let (mut out, node) = (Drawing::default(), &model.stage.nodes[index]);
+    let corner = 0.22 * body.height;
+    if let Some(anchor) = position.map(|it| model.frame.point(it, 0.0)).filter(|anchor| !body.contains(*anchor)) {
+        let (position, offset) = model.frame.locate(body.center());
+        let edge = model.frame.point(position, (model.frame.band / 2.0).copysign(offset));
+        out.line(&[body.nearest(anchor), edge], stroke(Color::Frame, 1.5));
+    }
+    if model.sides[index] > 0 {
+        let border = fill(Color::FaultGround).stroke(Color::Fault, 2.0).dashed_if(true);
+        out.rect(body.grown(BORDER_GAP), corner + BORDER_GAP, border);
+    }
+    let (style, ink) = match (node.condition, node.hue, position) {
+        (Condition::Crashed, ..) => (fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(true), Color::Fault),
+        (_, Some(hue), Some(_)) => (fill(Color::Hue(hue)).stroke(Color::Ink, 1.6), Color::OnHue),
+        (_, Some(hue), None) => (fill(Color::Wash(hue)).stroke(Color::Frame, 1.2).dashed_if(true), Color::Ink),
+        (_, None, _) => (fill(Color::Panel).stroke(Color::Frame, 1.2), Color::Ink),
+    };
+    out.rect(body, corner, style);
+    if position.is_none() && body.height >= 36.0 {
+        let ((x, y), role) = (body.center(), if node.small { &node.identity.name } else { "Spare" });
+        id(&mut out, node, Rect::around((x, y - 8.0), body.width, 28.0), ink);
+        out.text((x, y + 8.0), role, Font::SMALL, Anchor::Middle, ink);
+    } else {
+        id(&mut out, node, body, ink);
+    }
+    if node.condition != Condition::Up {
+        let kind = if node.condition == Condition::Crashed { StatusKind::Crashed } else { StatusKind::Paused };
+        let ((ground, ink), center) = (marks::status_colors(kind), (body.right() - 2.0, body.y + 2.0));
+        let radius = (0.28 * body.height).min(8.0);
+        out.circle(center, radius, fill(ground).stroke(Color::Frame, 1.0));
+        marks::status_icon(&mut out, kind, center, 1.4 * radius, ink);
+    }
+    out
+}
+
+/// Writes a node's id, or only its number if the id does not fit.
+fn id(out: &mut Drawing, node: &Node, room: Rect, ink: Color) {
+    let font = Font { size: (0.42 * room.height).round().max(12.0), bold: true };
+    let number = node.id.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
+    let fits = |text: &&str| font.width(text) <= room.width - 3.0 && room.height >= 15.0;
+    if let Some(text) = [&*node.id, number].into_iter().find(fits) {
+        out.text(room.center(), text, font, Anchor::Middle, ink);
+    }
+}
+
+/// Names each node's fault beside it, where there is room.
+pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -> Drawing {
+    let mut out = Drawing::default();
+    let has_many_sides = model.sides.iter().any(|side| *side > 1);
+    for ((node, Seat { body, position }), side) in model.stage.nodes.iter().zip(seats).zip(&model.sides) {
+        let (text, color) = match node.condition {
+            Condition::Crashed => ("Crashed".to_owned(), Color::Fault),
+            _ if *side > 0 && has_many_sides => (format!("Side {}", side + 1), Color::Fault),
+            _ if *side > 0 => ("Cut off".to_owned(), Color::Fault),
+            Condition::Paused => ("Paused".to_owned(), Color::Ink),
+            _ if position.is_some() && model.circle.member(&node.id).is_none() => ("Leaving".to_owned(), Color::Ink),
+            Condition::Up => continue,
+        };
+        let (width, (x, y)) = (Font::SMALL_BOLD.width(&text), body.center());
+        let room = if position.is_some() {
+            model.frame.place_label((x, y), 0.7 * body.width + BORDER_GAP, width, taken)
+        } else {
+            let places = [1.0, -1.0].map(|side| Rect::around((x, y + side * (body.height / 2.0 + 15.0)), width, 14.0));
+            places.into_iter().find(|rect| model.frame.is_free(*rect, taken))
+        };
+        if let Some(rect) = room {
+            out.text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, color);
+            taken.push(rect);
+        }
+    }
+    out
+}

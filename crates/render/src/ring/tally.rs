@@ -1,0 +1,130 @@
+//! Assigns each key to its owner. The dots, bars, arrows and description all come from this one list, so they agree.
+
+use view::lens::ring::{Circle, Key, Membership, Ring, Scheme, count, grouped};
+
+/// The servers of one key, as indices into [`Ring::servers`].
+#[derive(Clone, Copy)]
+pub struct Ownership {
+    /// The owner before the latest change, or without the preview.
+    pub before: Option<usize>,
+    /// The owner at this moment. During a handoff it changes when the key arrives.
+    pub now: Option<usize>,
+    /// The owner once the change is complete.
+    pub after: Option<usize>,
+}
+
+impl Ownership {
+    pub fn moves(&self) -> bool {
+        self.before != self.after
+    }
+}
+
+/// The load of one server.
+pub struct Load {
+    pub server: usize,
+    pub keys: usize,
+    pub keys_before: usize,
+    /// Its fair number of keys, by weight.
+    pub fair: f64,
+}
+
+pub struct Tally {
+    /// The owners, in the order of [`Ring::keys`].
+    pub keys: Vec<Ownership>,
+    /// Whether they are those of a ring that is not in effect yet.
+    pub is_preview: bool,
+    /// Whether `hash mod N` would have moved each key, if a server joined or left.
+    pub by_modulo: Option<Vec<bool>>,
+}
+
+impl Tally {
+    /// Counts the keys on `circle`, which is the newest ring or a preview.
+    pub fn new(ring: &Ring, circle: &Circle) -> Self {
+        // The arcs of an unsorted ring do not predict its owners.
+        if ring.scheme == Scheme::Clockwise && circle.tokens != ring.newest().tokens {
+            let servers = ring.servers_of(circle);
+            let preview = |key: &Key| {
+                let owner = circle.owner(key.position).and_then(|member| servers[member]);
+                Ownership { before: key.newest().first().copied(), now: owner, after: owner }
+            };
+            return Self { keys: ring.keys.iter().map(preview).collect(), is_preview: true, by_modulo: None };
+        }
+        let actual =
+            |key: &Key| Ownership { before: key.previous, now: ring.owner(key), after: key.newest().first().copied() };
+        let resize = ring.change.as_ref().filter(|change| change.before.servers.len() != change.after.servers.len());
+        let by_modulo = resize.map(|change| {
+            ring.keys.iter().map(|key| modulo_owner(&change.before, key) != modulo_owner(&change.after, key)).collect()
+        });
+        Self { keys: ring.keys.iter().map(actual).collect(), is_preview: false, by_modulo }
+    }
+
+    /// The loads of the members, and of a server that has just left.
+    pub fn loads(&self, ring: &Ring, circle: &Circle) -> Vec<Load> {
+        let mut loads: Vec<Load> =
+            (0..ring.servers.len()).map(|server| Load { server, keys: 0, keys_before: 0, fair: 0.0 }).collect();
+        for key in &self.keys {
+            if let Some(server) = key.now {
+                loads[server].keys += 1;
+            }
+            if let Some(server) = key.before {
+                loads[server].keys_before += 1;
+            }
+        }
+        for (server, ppm) in ring.servers_of(circle).into_iter().zip(circle.fair_ppm()) {
+            if let Some(server) = server {
+                loads[server].fair = self.keys.len() as f64 * f64::from(ppm) / 1e6;
+            }
+        }
+        loads.retain(|load| load.fair > 0.0 || load.keys + load.keys_before > 0);
+        loads
+    }
+
+    /// The heading of the keys that move, unless the ring has never changed.
+    pub fn heading(&self, ring: &Ring) -> Option<String> {
+        if self.is_preview {
+            return Some("Keys that would move".to_owned());
+        }
+        let change = ring.change.as_ref()?;
+        let only_in = |a: &Membership, b: &Membership| {
+            a.servers.iter().map(|(name, _)| name).find(|name| b.servers.iter().all(|it| it.0 != **name)).cloned()
+        };
+        let (joined, left) = (only_in(&change.after, &change.before), only_in(&change.before, &change.after));
+        Some(match (joined, left, ring.next.is_some()) {
+            (Some(name), _, true) => format!("Keys that move as {name} joins"),
+            (Some(name), _, false) => format!("Keys that moved when {name} joined"),
+            (_, Some(name), true) => format!("Keys that move as {name} leaves"),
+            (_, Some(name), false) => format!("Keys that moved when {name} left"),
+            (.., true) => "Keys that move now".to_owned(),
+            (.., false) => "Keys that the last change moved".to_owned(),
+        })
+    }
+
+    /// Formats a number of keys: `5 of 24`.
+    pub fn fraction(&self, keys: usize) -> String {
+        format!("{} of {}", grouped(keys), grouped(self.keys.len()))
+    }
+
+    /// Describes the ring and its counts.
+    pub fn describe(&self, ring: &Ring, circle: &Circle) -> String {
+        let load = |load: &Load| format!("{} {}", ring.servers[load.server].name, grouped(load.keys));
+        let mut text = format!(
+            "A hash ring with {}, {} and {}. Keys per server: {}.",
+            count(circle.of.servers.len(), "server"),
+            count(circle.tokens.len(), "virtual node"),
+            count(self.keys.len(), "key"),
+            self.loads(ring, circle).iter().map(load).collect::<Vec<_>>().join(", "),
+        );
+        if let Some(heading) = self.heading(ring) {
+            text += &format!(" {heading}: {}.", self.fraction(self.keys.iter().filter(|key| key.moves()).count()));
+        }
+        if let Some(moves) = &self.by_modulo {
+            text += &format!(" With hash mod N: {}.", self.fraction(moves.iter().filter(|moves| **moves).count()));
+        }
+        text
+    }
+}
+
+fn modulo_owner<'a>(members: &'a Membership, key: &Key) -> Option<&'a str> {
+    let index = (key.position as usize).checked_rem(members.servers.len())?;
+    Some(&members.servers[index].0)
+}
