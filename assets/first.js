@@ -164,7 +164,7 @@
         { class: stage ? `stage ${lab.stage}` : "stage" },
         make("div", { class: "stage-head" }, make("div", { class: "guide" }, heading && hint(heading, words)), headlines(lab?.headlines)),
         make("div", { class: "opening" }, stage),
-        lab?.headlines > 0 && lab.stage !== "network" && make("div", { class: "callout-strip" }),
+        lab?.headlines > 0 && lab.stage === "space-time" && make("div", { class: "callout-strip" }),
         make("div", { class: "stage-foot" }, liveControls(lab?.controls), boot),
       ),
     );

@@ -236,6 +236,11 @@ pub fn add_node(node: impl Into<NodeRef>) -> LabCommand {
     on_node(node.into(), Command::AddNode)
 }
 
+/// Builds a button's command for the node that will be added next.
+pub fn with_next_node(build: fn(NodeId) -> LabCommand) -> LabCommand {
+    LabCommand::new(move |resolver| build(NodeId(resolver.names.len() as u32)).resolve_nodes(resolver))
+}
+
 /// Removes a machine and its disk for good.
 pub fn remove_node(node: impl Into<NodeRef>) -> LabCommand {
     on_node(node.into(), Command::RemoveNode)

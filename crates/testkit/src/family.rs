@@ -103,7 +103,8 @@ pub fn command_problems(entry: &'static Entry) -> Vec<String> {
         Run::of_entry(entry).set_commands(&json)
     };
     let cast = Cast { who: Some(NodeId(0)), old: Some((NodeId(0), 1)), new: Some((NodeId(1), 2)), next: None };
-    let resolver = Resolver { params: info.params, names: &names, cast };
+    let initial = Run::of_entry(entry).names();
+    let resolver = Resolver { params: info.params, names: &initial, cast };
     let mut results = vec![("the showcase", validate(Run::of_showcase(entry).map(|run| run.commands)))];
     for action in info.actions.iter().chain(info.hints.iter().flat_map(|hint| hint.actions)) {
         let commands = (action.commands)().into_iter().map(|command| command.at_us(0).resolve(&resolver));

@@ -128,7 +128,7 @@ pub fn StageView() -> impl IntoView {
     });
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
     view! {
-        <section class="stage" class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
+        <section class="stage" class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
             <div class="stage-head">
                 <Guide />
                 <headlines::Headlines />

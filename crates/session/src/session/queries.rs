@@ -162,9 +162,10 @@ impl Session {
     pub fn goal(&self) -> Goal {
         let [old, new] = self.core.spans().in_charge();
         let now = Cast { old, new, ..Cast::default() };
+        let existing = self.names.first(self.core.net().nodes() as usize);
         let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
         // The text uses display names, and the buttons' commands use ids.
-        Goal { actions: goal(&self.names).actions, ..goal(self.sentence_names()) }
+        Goal { actions: goal(&existing).actions, ..goal(self.sentence_names()) }
     }
 
     /// The time from which a goal that [can stall](Goal::can_stall) counts as missed, in µs.

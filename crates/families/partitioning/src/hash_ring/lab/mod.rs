@@ -34,7 +34,7 @@ static INFO: LabInfo = LabInfo {
         "Which keys move when a server joins?",
         "Each key belongs to the next server clockwise. Add a server, or drag one along the ring.",
     ),
-    actions: &[action("Add n5", add_n5)],
+    actions: &[action("Add a server", add_server)],
     hints: &[
         hint(
             Trigger::Note("change-ended"),
@@ -120,7 +120,7 @@ param(Config::SAMPLE_DATA),
     showcase: Showcase {
         commands: || {
 let settings = OPENING.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-settings.chain(add_n5().into_iter().map(|command| command.at_ms(600))).collect()
+settings.chain([cmd::add_node(N5), change_ring(Change::Add(N5))].map(|command| command.at_ms(600))).collect()
 },
         from_us: 400_000,
         until_us: 1_100_000,
@@ -150,9 +150,12 @@ const OPENING: &[(&str, &str)] =
 /// The server that the hints remove.
 const N2: NodeId = NodeId(1);
 
-/// Starts a fifth server and adds it to the opening's ring.
-fn add_n5() -> Vec<cmd::LabCommand> {
-    vec![cmd::add_node("n5"), change_ring(Change::Add(NodeId(6)))]
+/// The server that joins in the showcase. Its id follows those of the opening's client and administrator.
+const N5: NodeId = NodeId(6);
+
+/// Starts a new machine and adds it to the ring.
+fn add_server() -> Vec<cmd::LabCommand> {
+    vec![cmd::with_next_node(cmd::add_node), cmd::with_next_node(|node| change_ring(Change::Add(node)))]
 }
 
 /// Asks the administrator to change the ring.
