@@ -2,11 +2,10 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use render::draw::NodeSign;
 use render::{Figure, draw, svg};
-use view::layout::Point;
+use view::Picture;
 use view::scene::Flow;
-use view::shapes::{self, Paint, Shape, TIMER_RADIUS};
-use view::{Condition, MessageShape, Node, Stage, Work, work};
 
 use crate::app::use_app;
 use crate::platform::{events, focus};
@@ -15,7 +14,6 @@ use crate::reactive::{Effect, RwSignal};
 
 use super::icons::{Glyph, Icon};
 use super::sound::SoundSwitch;
-use super::stage::shape_view;
 use super::words::TIMER;
 
 /// Keys and what they do.
@@ -55,46 +53,9 @@ const CLUSTER_GESTURES: [(&str, &str); 6] = [
 /// The gesture that every lab has.
 const NODE_GESTURE: (&str, &str) = ("Double-click a node", "crashes or restarts it");
 
-/// What stands for kinds of messages.
-const MESSAGES: [(MessageShape, &str); 5] = [
-    (MessageShape::Triangle, "asks for something"),
-    (MessageShape::Diamond, "says yes"),
-    (MessageShape::Square, "says no"),
-    (MessageShape::Circle, "routine, such as a heartbeat"),
-    (MessageShape::Ring, "answers routine"),
-];
-
-/// The hue that signs are drawn in.
-const HUE: Option<u32> = Some(0);
-
-/// A sign as the stage draws it, and what it means.
-fn sign(drawn: &[Shape], reach: f64, means: String) -> AnyView {
-    let view_box = format!("{} {} {} {}", -reach, -reach, 2.0 * reach, 2.0 * reach);
-    view! {
-        <dt><svg viewBox=view_box aria-hidden="true">{drawn.iter().map(shape_view).collect_view()}</svg></dt>
-        <dd>{means}</dd>
-    }
-    .into_any()
-}
-
-/// What is left of a timer: the arc that the stage has on its canvas.
-fn timer(node: &Node) -> Option<Shape> {
-    let (start, end) = shapes::timer_arc(node, 1.0)?;
-    let at = |part: u32| {
-        let (sin, cos) = (start + (end - start) * f64::from(part) / 32.0).sin_cos();
-        (TIMER_RADIUS * cos, TIMER_RADIUS * sin)
-    };
-    Some(Shape::Line { points: (0..=32).map(at).collect(), stroke: Paint::Mute, width: 4.0, dash: 0 })
-}
-
 /// The key to the small marks that a scene has: message dots and outcomes.
 fn scene_key(playground: Playground) -> AnyView {
-    let entry = |(figures, meaning): (Vec<Figure>, &'static str)| {
-        view! {
-            <dt><svg viewBox="-14 -14 28 28" aria-hidden="true" inner_html=svg::markup(&figures)></svg></dt>
-            <dd>{meaning}</dd>
-        }
-    };
+    let entry = |(figures, meaning): (Vec<Figure>, _)| entry("-14 -14 28 28", &figures, meaning);
     let section = |title: &'static str, entries: Vec<_>| {
         view! { <h3>{title}</h3><dl class="signs marks">{entries.into_iter().map(entry).collect_view()}</dl> }
     };
@@ -131,52 +92,26 @@ fn inputs() -> [Vec<(&'static str, &'static str)>; 2] {
 fn key() -> Option<AnyView> {
     let playground = use_app().playground.get()?;
     let lab = playground.lab.get();
-    let flow = playground.stage.with_untracked(|stage| stage.scene.as_ref().map(|scene| scene.flow));
-    let node = Node {
-        id: String::new(),
-        role: String::new(),
-        label: String::new(),
-        position: Point { x: 0, y: 0 },
-        condition: Condition::Up,
-        hue: HUE,
-        in_charge: false,
-        contends: false,
-        badge: None,
-        remark: None,
-        small: false,
-        crowd: None,
-        timer_us: None,
-        work: Work::default(),
-        ..Node::default()
-    };
-    let mut signs = Vec::new();
-    let mut of_node = |node: Node, means: String| {
-        let drawn: Vec<_> = shapes::node(&node).into_iter().chain(timer(&node)).collect();
-        signs.push(sign(&drawn, 62.0, means));
-    };
-    if let Some(roles) = lab.roles {
-        of_node(Node { in_charge: true, ..node.clone() }, roles.holder.to_owned());
-        of_node(Node { contends: true, ..node.clone() }, roles.seeker.to_owned());
+    // Cards and the ring say in words what round nodes show with these signs.
+    let is_mesh = playground.stage.with_untracked(|stage| stage.scene.as_ref().is_some_and(|it| it.flow == Flow::Mesh));
+    let nodes = (is_mesh && playground.picture.get() != Picture::Ring).then(|| {
+        let roles =
+            lab.roles.iter().flat_map(|it| [(NodeSign::InCharge, it.holder), (NodeSign::Contending, it.seeker)]);
+        let signs = roles.chain([(NodeSign::Timer, TIMER), (NodeSign::Crashed, "crashed")]);
+        let signs = signs.map(|(sign, meaning)| entry("-28 -28 56 56", &draw::node_sign(sign), meaning)).collect_view();
+        let colors = lab.roles.map(|roles| format!(": one colour, one {}", roles.number));
+        view! { <h3>"On the stage"{colors}</h3><dl class="signs">{signs}</dl> }
+    });
+    Some(view! { {nodes}{scene_key(playground)} }.into_any())
+}
+
+/// A sign as the stage draws it, and its meaning.
+fn entry(view_box: &'static str, figures: &[Figure], meaning: &'static str) -> AnyView {
+    view! {
+        <dt><svg viewBox=view_box aria-hidden="true" inner_html=svg::markup(figures)></svg></dt>
+        <dd>{meaning}</dd>
     }
-    of_node(Node { timer_us: Some((0, 3)), ..node.clone() }, TIMER.to_owned());
-    of_node(Node { condition: Condition::Crashed, ..node }, "crashed".to_owned());
-    let colours = lab.roles.map(|roles| format!(": one colour, one {}", roles.number));
-    let section = |signs: Vec<AnyView>| view! { <h3>"On the stage"{colours}</h3><dl class="signs">{signs}</dl> };
-    if let Some(flow) = flow {
-        // Cards say in words what round nodes show with these signs.
-        return Some(view! { {(flow == Flow::Mesh).then(|| section(signs))}{scene_key(playground)} }.into_any());
-    }
-    let of_message =
-        |(shape, means): (MessageShape, &str)| sign(&[shapes::glyph(shape, HUE, 0.0)], 14.0, means.to_owned());
-    signs.extend(MESSAGES.map(of_message));
-    let works = |stage: &Stage| stage.nodes.iter().any(|node| !node.work.pools.is_empty());
-    if playground.stage.with(works) {
-        let [waiting, worker] = work::signs(HUE);
-        signs.push(sign(&waiting, 22.0, "waiting, from new to old".to_owned()));
-        signs.push(sign(&worker, 14.0, "a worker, half done".to_owned()));
-    }
-    signs.push(sign(&shapes::burst(HUE, 0.4), 20.0, "lost here".to_owned()));
-    Some(section(signs).into_any())
+    .into_any()
 }
 
 /// The sheet.

@@ -55,7 +55,7 @@ pub(super) fn paint(context: &CanvasRenderingContext2d, colors: &Map<&'static st
 }
 
 /// The canvas's name for an anchor.
-pub(super) const fn text_align(anchor: Anchor) -> &'static str {
+const fn text_align(anchor: Anchor) -> &'static str {
     match anchor {
         Anchor::Start => "left",
         Anchor::Middle => "center",

@@ -92,7 +92,6 @@ impl Playground {
         self.rebuild_stage();
     }
 
-
     /// Puts a node down where it is held.
     pub fn put_down(self) {
         let held = self.player.try_update_value(|player| player.held.take()).flatten();

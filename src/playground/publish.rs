@@ -265,8 +265,8 @@ impl Playground {
 
     pub(super) fn paint(self) {
         self.player.with_value(|player| {
-            if let Some(painter) = &player.painter {
-                self.stage.with_untracked(|stage| painter.draw(stage, player.scene.layout.as_deref(), player.shown_us));
+            if let (Some(painter), Some(layout)) = (&player.painter, &player.scene.layout) {
+                self.stage.with_untracked(|stage| painter.draw(stage, layout, player.shown_us));
             }
         });
         self.look_under_hand();
@@ -325,7 +325,9 @@ impl Playground {
                 let (session, time_us) = (&player.session, player.shown_us);
                 let title = picture::title(session, time_us);
                 if let Some(layout) = player.scene.layout.as_ref().filter(|layout| layout.custom.is_some()) {
-                    return self.stage.with_untracked(|stage| render::svg::laid_out(stage, layout, time_us, theme, &title));
+                    return self
+                        .stage
+                        .with_untracked(|stage| render::svg::laid_out(stage, layout, time_us, theme, &title));
                 }
                 let mut stage = session.stage();
                 if let Some(scene) = &mut stage.scene {

@@ -3,7 +3,7 @@
 use check::Verdict;
 use serde::Serialize;
 use serde_json::Value;
-use view::{Pool, Work};
+use view::Work;
 
 /// The observable state of a run at one point in time.
 #[derive(Clone, Debug, Serialize)]
@@ -68,46 +68,7 @@ pub struct NodeState {
     pub detail: Value,
     /// Worker and queue counts, if the lab shows them on the stage.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub work: Option<WorkState>,
-}
-
-/// A node's running and queued work.
-#[derive(Clone, Debug, Serialize)]
-pub struct WorkState {
-    /// The worker pools.
-    pub pools: Vec<PoolState>,
-    /// Worker utilization over the last two seconds, in parts per million; null if it is not measured.
-    pub busy_ppm: Option<u32>,
-}
-
-/// A worker pool and its queue.
-#[derive(Clone, Debug, Serialize)]
-pub struct PoolState {
-    /// The pool's name, if the node has several.
-    pub name: String,
-    /// The queue length.
-    pub waiting: usize,
-    /// The queue capacity; null if it is unbounded.
-    pub room: Option<u32>,
-    /// The number of jobs in progress.
-    pub running: usize,
-    /// The number of workers; null if every job starts immediately.
-    pub workers: Option<u32>,
-}
-
-impl WorkState {
-    /// Summarizes a node's work as counts, or returns `None` if it reports none.
-    pub fn of(work: &Work) -> Option<Self> {
-        let pool = |pool: &Pool| PoolState {
-            name: pool.name.clone(),
-            waiting: pool.waiting.len(),
-            room: pool.room,
-            running: pool.running.len(),
-            workers: pool.workers,
-        };
-        let state = || Self { pools: work.pools.iter().map(pool).collect(), busy_ppm: work.busy_ppm };
-        (*work != Work::default()).then(state)
-    }
+    pub work: Option<Work>,
 }
 
 /// One direction of a link.

@@ -113,7 +113,6 @@ mod tests {
             sent_us: 0,
             latency_us: 10_000,
             due_us: 10_000,
-            carries: None,
             held_at_ppm: None,
             label: Some(MessageLabel::new("write x=5")),
         };

@@ -129,7 +129,6 @@ mod tests {
             sent_us: 0,
             latency_us: 12_000,
             due_us: 12_000,
-            carries: None,
             held_at_ppm: None,
             label: labeled.then(|| MessageLabel::new("yes")),
         };

@@ -92,7 +92,15 @@ fn headlines_height(headlines: &[Headline]) -> f64 {
     if headlines.is_empty() { 0.0 } else { HEADLINE_HEIGHT + 10.0 }
 }
 
-fn document(stage: &Stage, layout: &Layout, headlines: &[Headline], viewport: Viewport, time_us: f64, theme: Theme, title: &str) -> String {
+fn document(
+    stage: &Stage,
+    layout: &Layout,
+    headlines: &[Headline],
+    viewport: Viewport,
+    time_us: f64,
+    theme: Theme,
+    title: &str,
+) -> String {
     let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
     let description = custom.unwrap_or_default() + &view::svg::describe(stage);
     let (name, width, height) = (theme.name(), viewport.width.round(), viewport.height.round());

@@ -103,8 +103,6 @@ pub fn pane(session: &Session, info: &PaneInfo, pane: &Pane, theme: Theme) -> St
     view::pane::picture(pane, PANE_WIDTH, theme, &title)
 }
 
-
-
 /// Returns the title of a picture of the run at `time_us`.
 #[must_use]
 pub fn title(session: &Session, time_us: f64) -> String {

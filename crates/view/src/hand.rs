@@ -139,7 +139,6 @@ pub(crate) mod tests {
             sent_us,
             latency_us: 10_000,
             due_us: sent_us + 10_000,
-            carries: None,
             held_at_ppm: None,
             label: None,
         };

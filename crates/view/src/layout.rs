@@ -97,7 +97,8 @@ pub fn crowd(count: usize) -> Vec<Point> {
         let fit = ((TAU * radius / pitch) as usize).clamp(1, count - places.len());
         places.extend((0..fit).map(|place| {
             let angle = TAU * place as f64 / fit as f64;
-            let (x, y) = (f64::from(WIDTH) / 2.0 + radius * angle.sin(), f64::from(HEIGHT) / 2.0 - radius * angle.cos());
+            let (x, y) =
+                (f64::from(WIDTH) / 2.0 + radius * angle.sin(), f64::from(HEIGHT) / 2.0 - radius * angle.cos());
             Point { x: x.round() as i32, y: y.round() as i32 }
         }));
         radius = (radius - pitch).max(pitch);

@@ -1,15 +1,11 @@
 //! Plain data that gets drawn, and how it is drawn: the stage, its geometry, narration, lenses.
 //!
-//! This crate knows no algorithm and no browser. A lab fills in a [`Stage`]; the page and the SVG
-//! backend turn it into shapes by the same pure functions, so that a node looks the same wherever
-//! it is drawn.
+//! This crate knows no algorithm and no browser. A lab fills in a [`Stage`], and the `render` crate draws it.
 
 pub mod axis;
-pub mod callout;
 pub mod cut;
 pub mod geometry;
 pub mod hand;
-pub mod labels;
 pub mod layout;
 pub mod lens;
 pub mod narration;
@@ -22,11 +18,10 @@ pub mod stage;
 pub mod svg;
 pub mod theme;
 pub mod timeline;
-pub mod work;
 pub mod zoom;
 
 pub use narration::Sentence;
 pub use pane::{Pane, PaneAsk, PaneInfo};
-pub use stage::{Condition, Link, Loss, Message, MessageShape, Node, Picture, Pool, Running, Stage, Waiting, Work};
+pub use stage::{Condition, Link, Loss, Message, MessageShape, Node, Picture, Pool, Stage, Work};
 pub use theme::Theme;
 pub use timeline::seconds;

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use serde::Serialize;
+
 use crate::layout::{HEIGHT, Point, WIDTH};
 use crate::placement::{Outline, Placement};
 use crate::scene::{Identity, MessageLabel, Scene};
@@ -62,7 +64,7 @@ pub struct Stage {
     pub messages: Vec<Message>,
     /// Messages that never arrive, for as long as that can be seen.
     pub losses: Vec<Loss>,
-    /// The lab's idea in the stage vocabulary. A lab without one is drawn as round nodes at the run's positions.
+    /// The lab's idea in the stage vocabulary. Only an empty stage has none.
     pub scene: Option<Scene>,
     /// The geometry, once the scene has been laid out. Node positions are then stage points, not run positions.
     pub placement: Option<Arc<Placement>>,
@@ -174,7 +176,7 @@ impl Node {
             small,
             crowd,
             timer_us: _,
-            work,
+            work: _,
             identity,
             moved: _,
             outline,
@@ -191,8 +193,7 @@ impl Node {
             && *small == later.small
             && *crowd == later.crowd
             && badge.is_some() == later.badge.is_some()
-            && remark.is_some() == later.remark.is_some()
-            && work.stands_like(&later.work);
+            && remark.is_some() == later.remark.is_some();
         let words = *label == later.label && *badge == later.badge && *remark == later.remark;
         match (looks, words) {
             (false, _) => Change::Looks,
@@ -228,81 +229,31 @@ impl Node {
     }
 }
 
-/// What a node works on, and what waits there. Empty where that is not what the stage is about.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+/// A node's running and queued work, for `getState()` and screen readers. Scenes draw their own queues.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Work {
-    /// Workers and the queue before them. More than one is a bulkhead.
+    /// The worker pools.
     pub pools: Vec<Pool>,
-    /// A thin bar in the node: how busy its workers were in the last two seconds, in parts per million.
+    /// Worker utilization over the last two seconds, in parts per million, if it is measured.
     pub busy_ppm: Option<u32>,
 }
 
-/// Workers and the queue before them. A queue without workers is one as well, and so are workers without a queue.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+/// A worker pool and its queue.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Pool {
-    /// What it is called, in a few letters, where a node has several.
+    /// The pool's name, if the node has several.
     pub name: String,
-    /// What waits, the next one first.
-    pub waiting: Vec<Waiting>,
-    /// For how many there is room to wait; none where there is no limit.
+    /// The queue length.
+    pub waiting: usize,
+    /// The queue capacity, unless it is unbounded.
     pub room: Option<u32>,
-    /// How many workers there are; none where whatever comes is begun at once.
+    /// The number of jobs in progress.
+    pub running: usize,
+    /// The number of workers, unless every job starts immediately.
     pub workers: Option<u32>,
-    /// What is being worked on, in an order that stays while it is.
-    pub running: Vec<Running>,
-}
-
-/// Something that waits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Waiting {
-    /// The hue that stands for whose it is, for its kind or its priority; none for grey.
-    pub hue: Option<u32>,
-    /// Since when, in simulated µs.
-    pub since_us: u64,
-}
-
-/// Something that is being worked on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Running {
-    /// As of [`Waiting`].
-    pub hue: Option<u32>,
-    /// When it was begun, in simulated µs.
-    pub since_us: u64,
-    /// When it will be done, in simulated µs.
-    pub due_us: u64,
-}
-
-impl Running {
-    /// How much of it is done at `time_us`, from 0 to 1.
-    #[must_use]
-    pub fn progress(&self, time_us: f64) -> f64 {
-        let takes_us = self.due_us.saturating_sub(self.since_us).max(1) as f64;
-        ((time_us - self.since_us as f64) / takes_us).clamp(0.0, 1.0)
-    }
 }
 
 impl Work {
-    /// Whether two differ in nothing but what comes and goes, as [`Work::still`] has it.
-    fn stands_like(&self, other: &Self) -> bool {
-        let alike = |(a, b): (&Pool, &Pool)| a.name == b.name && a.room == b.room && a.workers == b.workers;
-        self.busy_ppm.is_some() == other.busy_ppm.is_some()
-            && self.pools.len() == other.pools.len()
-            && self.pools.iter().zip(&other.pools).all(alike)
-    }
-
-    /// What of it stays as it is while things come and go.
-    #[must_use]
-    pub fn still(&self) -> Self {
-        let still = |pool: &Pool| Pool { waiting: Vec::new(), running: Vec::new(), name: pool.name.clone(), ..*pool };
-        Self { pools: self.pools.iter().map(still).collect(), busy_ppm: self.busy_ppm.map(|_| 0) }
-    }
-
-    /// Whether there is one worker, which is the node itself.
-    #[must_use]
-    pub fn is_sole(&self) -> bool {
-        matches!(&*self.pools, [Pool { workers: Some(1), .. }])
-    }
-
     /// In words: "3 waiting, 2 of 4 workers busy".
     #[must_use]
     pub fn spoken(&self) -> String {
@@ -317,7 +268,7 @@ impl Work {
 
 impl Pool {
     fn spoken(&self) -> String {
-        let (waiting, running) = (self.waiting.len(), self.running.len());
+        let (waiting, running) = (self.waiting, self.running);
         let queued = match self.room {
             // Whatever comes is begun, or rejected.
             _ if self.workers.is_none() => None,
@@ -396,8 +347,6 @@ pub struct Message {
     pub latency_us: u64,
     /// When it arrives, in simulated µs.
     pub due_us: u64,
-    /// How many things it carries, where that is worth a word.
-    pub carries: Option<u32>,
     /// Where it was stopped, in parts per million of its way.
     pub held_at_ppm: Option<u32>,
     /// The text on it.
@@ -499,12 +448,12 @@ mod tests {
         type Edit = fn(&mut Node);
         let changes: [(Edit, Change); 8] = [
             (|node| node.timer_us = Some((1, 2)), Change::Nothing),
-            (|node| node.work.pools[0].waiting.push(Waiting { hue: None, since_us: 1 }), Change::Nothing),
+            (|node| node.work.pools[0].waiting += 1, Change::Nothing),
             (|node| node.work.busy_ppm = Some(7), Change::Nothing),
             (|node| node.label = "4 served".into(), Change::Words),
             (|node| node.badge = Some("2".into()), Change::Words),
             (|node| node.badge = None, Change::Looks),
-            (|node| node.work.pools[0].workers = Some(3), Change::Looks),
+            (|node| node.work.pools[0].workers = Some(3), Change::Nothing),
             (|node| (node.label, node.in_charge) = ("4 served".into(), true), Change::Looks),
         ];
         for (number, (change, expected)) in changes.into_iter().enumerate() {

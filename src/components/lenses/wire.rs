@@ -9,7 +9,7 @@ use crate::platform::{events, focus};
 use crate::playground::{Selection, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
-use super::super::stage::{PICKED_ID, shape_view};
+use super::super::stage::PICKED_ID;
 use super::Frame;
 
 /// Most messages that are listed.
@@ -69,7 +69,7 @@ pub fn Wire(shown: Memo<bool>) -> impl IntoView {
         let is = move |other: &str| id.with_value(|id| id == other);
         let glyph = playground.stage.with_untracked(|stage| {
             let message = stage.messages.iter().find(|message| message.id == row.id);
-            message.map(|message| shape_view(&shapes::message(message, 0.0)))
+            message.map(|message| view! { <g inner_html=svg::markup(&draw::message_sign(message))></g> })
         });
         let arrives = move || rows.with(|rows| rows.iter().find(|row| is(&row.id)).map(|row| row.arrives.clone()));
         let picked =

@@ -11,9 +11,9 @@ use crate::platform::{events, focus, measure};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal};
 
-use super::super::stage::shape_view;
 use super::each;
 use super::item::{Acts, perform, point, standing};
+use super::shape::shape_view;
 
 /// How wide a drawing is before its box is known, in pixels.
 const WIDTH: f64 = 320.0;

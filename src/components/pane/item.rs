@@ -9,7 +9,7 @@ use crate::app::use_app;
 use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
-use super::super::stage::shape_view;
+use super::shape::shape_view;
 use super::{each, named};
 
 /// What an item is called among its neighbours: what it stands for, or what it says.

@@ -5,6 +5,7 @@ mod drawing;
 mod editor;
 mod grid;
 mod item;
+mod shape;
 
 use leptos::prelude::*;
 use view::Picture;

@@ -50,7 +50,6 @@ fn Held() -> impl IntoView {
     move || (held.get() && state.shown.get()).then(buttons)
 }
 
-
 /// What can be done to a server as a member of the ring.
 #[component]
 pub fn RingTools(id: String) -> impl IntoView {

@@ -21,7 +21,8 @@ pub fn RingControls() -> impl IntoView {
         playground.with_layout(|_, layout| Some(layout.custom.as_ref()?.description.clone())).flatten()
     });
     let has_field = Memo::new(move |_| frame.get().field.is_some());
-    let has_tokens = Memo::new(move |_| state.ring.with(|ring| ring.as_ref().is_some_and(|it| !it.planned().tokens.is_empty())));
+    let has_tokens =
+        Memo::new(move |_| state.ring.with(|ring| ring.as_ref().is_some_and(|it| !it.planned().tokens.is_empty())));
     // Changes are announced only while the user causes them.
     let is_focused = RwSignal::new(false);
     let live = move || if is_focused.get() || state.hand.with(Option::is_some) { "polite" } else { "off" };
@@ -44,7 +45,8 @@ fn sentences(text: Memo<Option<String>>) -> impl IntoView {
 
 /// Places a control over a rectangle of the stage.
 fn placed(frame: Memo<Frame>, rect: Memo<Rect>, control: AnyView) -> AnyView {
-    let percent = move |share: fn(Rect, Rect) -> f64| move || format!("{:.3}%", 100.0 * share(rect.get(), frame.get().bounds));
+    let percent =
+        move |share: fn(Rect, Rect) -> f64| move || format!("{:.3}%", 100.0 * share(rect.get(), frame.get().bounds));
     view! {
         <div
             style:left=percent(|rect, all| rect.x / all.width)

@@ -55,7 +55,9 @@ fn input(state: RingState) -> Input {
 
 fn figures(layer: &'static str) -> Memo<Arc<[Figure]>> {
     let playground = use_playground();
-    Memo::new(move |_| playground.with_layout(|_, it| Some(it.custom.as_ref()?.layer(layer))).flatten().unwrap_or_default())
+    Memo::new(move |_| {
+        playground.with_layout(|_, it| Some(it.custom.as_ref()?.layer(layer))).flatten().unwrap_or_default()
+    })
 }
 
 fn group(layer: &'static str) -> AnyView {

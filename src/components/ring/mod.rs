@@ -54,7 +54,6 @@ impl Hand {
     }
 }
 
-
 /// The ring of the page; copies share it.
 #[derive(Clone, Copy)]
 pub struct RingState {
@@ -72,7 +71,6 @@ pub struct RingState {
     /// The geometry of the latest layout.
     frame: StoredValue<Frame>,
 }
-
 
 impl RingState {
     /// The ring of a playground.
@@ -100,7 +98,6 @@ impl RingState {
         });
         Self { playground, asked, ring, shown, hand, trial, frame: StoredValue::new(Frame::default()) }
     }
-
 
     fn with<T>(self, look: impl FnOnce(&Ring) -> Option<T>) -> Option<T> {
         if !self.shown.get_untracked() {
@@ -275,7 +272,6 @@ impl RingState {
         }
     }
 }
-
 
 /// The ring, for components of a lab.
 pub fn use_ring() -> RingState {

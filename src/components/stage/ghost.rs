@@ -2,17 +2,12 @@
 
 use leptos::prelude::*;
 use view::placement::Outline;
-use view::shapes::{self, Shape};
-use view::{Node, Stage, Work};
+use view::shapes;
+use view::{Node, Stage};
 
 use crate::playground::{difference, use_playground};
 
-use super::{Fit, shape_view};
-
-/// The size of a ghost, relative to its node.
-const SCALE: f64 = 0.62;
-/// Its offset from the node's center, in stage units.
-const BESIDE: (f64, f64) = (47.0, 30.0);
+use super::Fit;
 
 /// The nodes of the other branch.
 #[component]
@@ -22,10 +17,7 @@ pub fn Ghosts() -> impl IntoView {
     let one = move |ghost: &Stage, index: usize, stage: &Stage| {
         let (node, words) = (&ghost.nodes[index], difference(ghost, index, stage)?);
         let here = stage.nodes.iter().find(|here| here.id == node.id);
-        if stage.scene.is_some() {
-            return Some(tag(here?, words, stage.size(), fit.grown()));
-        }
-        (!node.small && node.crowd.is_none()).then(|| small_copy(node, here.unwrap_or(node), words))
+        Some(tag(here?, words, stage.size(), fit.grown()))
     };
     let ghosts = move || {
         playground.ghost.with(|ghost| {
@@ -38,21 +30,6 @@ pub fn Ghosts() -> impl IntoView {
         })
     };
     view! { <g class="ghosts" aria-hidden="true">{ghosts}</g> }.into_any()
-}
-
-/// A small copy of the other branch's node, beside the node `here`.
-fn small_copy(node: &Node, here: &Node, words: String) -> AnyView {
-    let (x, y) = (f64::from(here.position.x) + BESIDE.0, f64::from(here.position.y) + BESIDE.1);
-    let bare = Node { remark: None, badge: None, timer_us: None, work: Work::default(), ..node.clone() };
-    let drawn = shapes::node(&bare).into_iter().filter(|shape| !matches!(shape, Shape::Text { .. }));
-    let drawn = drawn.map(|shape| shape_view(&shape)).collect_view();
-    view! {
-        <g class="ghost" transform=format!("translate({x} {y})")>
-            <g transform=format!("scale({SCALE})")>{drawn}</g>
-            <text class="text-remark" y="35" text-anchor="middle">{words}</text>
-        </g>
-    }
-    .into_any()
 }
 
 /// A dashed tag on the lower edge of a node in a scene.

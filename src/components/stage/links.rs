@@ -3,8 +3,7 @@
 use lab::command::{LinkRef, NamedCommand};
 use leptos::prelude::*;
 use view::geometry::Spot;
-use view::shapes::{cut_mark, route};
-use view::work;
+use view::shapes::route;
 
 use crate::components::list::For;
 use crate::platform::renderer::renderer;
@@ -12,7 +11,6 @@ use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::gesture::{Gestures, LINK_REACH};
-use super::{Fit, shape_view};
 
 /// All links, in the order of their ends.
 #[component]
@@ -29,27 +27,13 @@ pub fn Links() -> impl IntoView {
     }
 }
 
-/// Where things wait beside nodes. What waits there is on the canvas.
-#[component]
-pub fn Queues() -> impl IntoView {
-    let playground = use_playground();
-    let fit = expect_context::<Fit>();
-    let rails = Memo::new(move |_| {
-        playground.stage.with(|stage| if stage.scene.is_some() { Vec::new() } else { work::rails(stage, fit.grown()) })
-    });
-    view! { <g class="queues" aria-hidden="true">{move || rails.with(|rails| rails.iter().map(shape_view).collect_view())}</g> }
-}
-
 /// One link, as it is drawn.
 #[derive(Clone, PartialEq)]
 struct Look {
     names: [String; 2],
     route: Vec<Spot>,
-    in_scene: bool,
     forward: bool,
     backward: bool,
-    held: bool,
-    quiet: bool,
 }
 
 fn look(playground: Playground, a: usize, b: usize) -> Option<Look> {
@@ -59,11 +43,8 @@ fn look(playground: Playground, a: usize, b: usize) -> Option<Look> {
         Some(Look {
             names: [from.id.clone(), to.id.clone()],
             route: route(stage, a, b),
-            in_scene: stage.scene.is_some(),
-            quiet: link.quiet,
             forward: link.forward,
             backward: link.backward,
-            held: link.held,
         })
     })
 }
@@ -126,20 +107,10 @@ fn LinkView(a: usize, b: usize) -> impl IntoView {
     });
     let lines = move || {
         look.get().map(|look| {
-            let reach = view! { <polygon class="reach" points=band(&look.route)></polygon> };
-            if look.in_scene {
-                return view! { {reach} <polyline class="route" points=points(look.route.into_iter())></polyline> }.into_any();
-            }
-            let ends @ [(x1, y1), (x2, y2)] = [look.route[0], look.route[look.route.len() - 1]];
-            let mark = cut_mark(ends, look.forward, look.backward).map(|(x, y)| {
-                view! { <path class="cut-mark" d=format!("M{} {}l12 12M{} {}l-12 12", x - 6.0, y - 6.0, x + 6.0, y - 6.0)></path> }
-            });
             view! {
-                {reach}
-                <line class="wire-line" class:held=look.held class:quiet=look.quiet x1=x1 y1=y1 x2=x2 y2=y2></line>
-                {mark}
+                <polygon class="reach" points=band(&look.route)></polygon>
+                <polyline class="route" points=points(look.route.iter().copied())></polyline>
             }
-            .into_any()
         })
     };
     view! {

@@ -23,7 +23,6 @@ use leptos::prelude::*;
 use render::Rect;
 use view::Stage;
 use view::placement::Placement;
-use view::shapes::{Anchor, ICON_SCALE, Paint, ROUND, Shape, TRANSLUCENT, TextStyle, dashes};
 
 use crate::platform::canvas::Painter;
 use crate::platform::{events, measure, media};
@@ -43,11 +42,6 @@ pub const PICKED_ID: &str = "picked";
 pub struct Fit(RwSignal<f64>);
 
 impl Fit {
-    /// Below this there is no room for a second line in a node.
-    const LINES_FROM: f64 = 0.7;
-    /// From here on the names of a crowd can be read.
-    const CROWD_FROM: f64 = 1.5;
-
     /// How much larger than usual words have to be, in units of the stage, to be read; style/stage.css does the same.
     pub fn grown(self) -> f64 {
         (1.0 / self.0.get()).max(1.0)
@@ -76,15 +70,12 @@ pub fn StageView() -> impl IntoView {
     let reaching = Memo::new(move |_| playground.hovered.with(Option::is_some));
     let fit = RwSignal::new(1.0);
     provide_context(Fit(fit));
-    let (terse, large) =
-        (Memo::new(move |_| fit.get() < Fit::LINES_FROM), Memo::new(move |_| fit.get() >= Fit::CROWD_FROM));
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
     // The mapping from run positions to stage points, for scripts that point at the stage.
     let placement = Memo::new(move |_| {
         let write = |it: &Placement| format!("{} {} {} {}", it.origin.0, it.origin.1, it.stretch.0, it.stretch.1);
         playground.stage.with(|stage| stage.placement.as_deref().map(write))
     });
-    let has_scene = Memo::new(move |_| playground.stage.with(|stage| stage.scene.is_some()));
     // Each lab gets new controls, so that they are in its reading order.
     let board_lab = Memo::new(move |_| playground.has_board().then(|| playground.lab.get().id));
     let one_machine = Memo::new(move |_| playground.is_one_machine());
@@ -137,14 +128,11 @@ pub fn StageView() -> impl IntoView {
             {move || space_time.shown.get().then(|| Part::Diagram(narrow).show())}
             <div
                 class="layers"
-                class:has-scene=move || has_scene.get()
                 class:one-machine=move || one_machine.get()
                 class:stroking=move || gestures.dragging.get() && gestures.stroke.with(|stroke| !stroke.is_empty())
                 class:on-wire=move || gestures.wire.get().is_some()
                 class:ringed=move || ring.shown.get()
                 class:reaching=move || reaching.get()
-                class:terse=move || terse.get()
-                class:large=move || large.get()
                 class:zoomed=move || zoomed.get()
                 data-placement=move || placement.get()
                 node_ref=layers
@@ -170,7 +158,6 @@ pub fn StageView() -> impl IntoView {
                 <svg class="layer" viewBox=view_box role="group" aria-label="Links">
                     <scene::Backdrop />
                     <links::Links />
-                    <links::Queues />
                 </svg>
                 <canvas class="layer" node_ref=canvas aria-hidden="true"></canvas>
                 <svg class="layer above" viewBox=view_box role="group" aria-label="Nodes">
@@ -277,76 +264,4 @@ fn Hover() -> impl IntoView {
         })
     };
     view! { <g class="hover" aria-hidden="true">{hovered}</g> }.into_any()
-}
-
-/// The name of a paint as a class, for SVG.
-fn paint_class(prefix: &str, paint: Paint) -> String {
-    format!("{prefix}-{}", paint.name())
-}
-
-/// Draws a shape as an element of SVG. Colours come from classes, so that a theme needs no redraw.
-pub fn shape_view(shape: &Shape) -> AnyView {
-    match shape {
-        Shape::Circle { x, y, r, fill, stroke, width, dashed } => {
-            let class = format!("{} {}", paint_class("fill", *fill), paint_class("stroke", *stroke));
-            let dashed = dashed.then_some("9 6");
-            view! { <circle class=class cx=*x cy=*y r=*r stroke-width=*width stroke-dasharray=dashed></circle> }
-                .into_any()
-        }
-        Shape::Polygon { points, fill, stroke, width } => {
-            let class = format!("{} {}", paint_class("fill", *fill), paint_class("stroke", *stroke));
-            let points = points.iter().map(|(x, y)| format!("{x:.2},{y:.2}")).collect::<Vec<_>>().join(" ");
-            view! { <polygon class=class points=points stroke-width=*width></polygon> }.into_any()
-        }
-        Shape::Strokes { lines, stroke, width } => {
-            let class = format!("fill-none {}", paint_class("stroke", *stroke));
-            let d: String = lines
-                .iter()
-                .map(|[from, to]| format!("M{:.2} {:.2}L{:.2} {:.2}", from.0, from.1, to.0, to.1))
-                .collect();
-            view! { <path class=class d=d stroke-width=*width></path> }.into_any()
-        }
-        Shape::Line { points, stroke, width, dash } => {
-            let class = format!("line fill-none {}", paint_class("stroke", *stroke));
-            let mut d = String::new();
-            for (place, (x, y)) in points.iter().enumerate() {
-                let _ = write!(d, "{}{x:.1} {y:.1}", if place == 0 { 'M' } else { 'L' });
-            }
-            view! { <path class=class d=d stroke-width=*width stroke-linejoin="round" stroke-dasharray=dashes(*dash)></path> }
-                .into_any()
-        }
-        Shape::Area { points, fill } => {
-            let points = points.iter().map(|(x, y)| format!("{x:.1},{y:.1}")).collect::<Vec<_>>().join(" ");
-            let class = format!("area {}", paint_class("fill", *fill));
-            view! { <polygon class=class points=points fill-opacity=TRANSLUCENT></polygon> }.into_any()
-        }
-        Shape::Icon { x, y, d, stroke } => {
-            let class = format!("node-icon fill-none {}", paint_class("stroke", *stroke));
-            let transform = format!("translate({x} {y}) scale({ICON_SCALE})");
-            view! { <path class=class d=*d transform=transform stroke-width="2.2" stroke-linejoin="round"></path> }
-                .into_any()
-        }
-        Shape::Pill { x, y, width, height, fill, stroke } => {
-            let class = format!("{} {}", paint_class("fill", *fill), paint_class("stroke", *stroke));
-            view! { <rect class=class x=*x y=*y width=*width height=*height rx=(height / 2.0).min(width / 2.0).min(ROUND) stroke-width="1.5"></rect> }
-                .into_any()
-        }
-        Shape::Text { x, y, text, style, anchor, fill } => {
-            let style = match style {
-                TextStyle::Name => "name",
-                TextStyle::SmallName => "small-name",
-                TextStyle::TinyName => "tiny-name",
-                TextStyle::Label => "label",
-                TextStyle::Badge => "badge",
-                TextStyle::Remark => "remark",
-            };
-            let anchor = match anchor {
-                Anchor::Start => "start",
-                Anchor::Middle => "middle",
-                Anchor::End => "end",
-            };
-            let class = format!("text-{style} {}", paint_class("fill", *fill));
-            view! { <text class=class x=*x y=*y text-anchor=anchor>{text.clone()}</text> }.into_any()
-        }
-    }
 }

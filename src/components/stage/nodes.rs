@@ -4,7 +4,7 @@ use lab::command::NamedCommand;
 use leptos::prelude::*;
 use view::pane::Id;
 use view::placement::Outline;
-use view::shapes::{self, Shape};
+use view::shapes;
 use view::{Condition, Node, Work};
 
 use crate::components::list::For;
@@ -13,9 +13,9 @@ use crate::playground::{Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::super::ring::use_ring;
+use super::PICKED_ID;
 use super::causes::Broken;
 use super::gesture::Gestures;
-use super::{PICKED_ID, shape_view};
 
 /// How far an arrow key moves a node, in units of the stage.
 const NUDGE: i32 = 16;
@@ -32,7 +32,6 @@ pub fn Nodes() -> impl IntoView {
     }
     .into_any()
 }
-
 
 /// The command for a double click: crashes a running node, and brings any other back.
 fn toggle(node: &Node) -> NamedCommand {
@@ -66,29 +65,9 @@ fn NodeView(index: usize) -> impl IntoView {
     // The timer runs on the canvas; a node is drawn anew only when something else about it changes.
     let node = Memo::new(move |_| {
         playground.stage.with(|stage| {
-            stage.nodes.get(index).map(|node| Node { timer_us: None, work: node.work.still(), ..node.clone() })
+            stage.nodes.get(index).map(|node| Node { timer_us: None, work: Work::default(), ..node.clone() })
         })
     });
-    // What is drawn around the centre does not depend on where that is, except for the side that remarks are on.
-    let remark_side = Memo::new(move |_| {
-        playground.stage.with(|stage| {
-            stage
-                .nodes
-                .get(index)
-                .filter(|node| node.outline.is_none())
-                .map(|node| shapes::remark_side(node, &stage.nodes))
-        })
-    });
-    let drawn = Memo::new(move |_| {
-        let side = remark_side.get().unwrap_or_default();
-        let draw = |node: &Node| shapes::node_with_remark_on(node, side);
-        node.with(|node| node.as_ref().filter(|node| node.outline.is_none()).map(draw)).unwrap_or_default()
-    });
-    // In a scene, `scene::Cards` draws the node.
-    let in_scene = Memo::new(move |_| node.with(|node| node.as_ref().is_some_and(|node| node.outline.is_some())));
-    // The crown is an element of its own, which stays while anything else about the node changes: it drops in once.
-    let is_crown = |shape: &Shape| matches!(shape, Shape::Polygon { .. });
-    let crown = Memo::new(move |_| drawn.with(|shapes| shapes.iter().find(|shape| is_crown(shape)).cloned()));
     let is_picked = move |node: &Node| {
         playground.selected.with(|picked| matches!(picked, Some(Selection::Node(id)) if *id == node.id))
     };
@@ -106,7 +85,6 @@ fn NodeView(index: usize) -> impl IntoView {
         let is_blamed = |node: &Node| broken.blames(playground, &node.id);
         node.with(|node| node.as_ref().is_some_and(is_blamed))
     });
-    let open = Memo::new(move |_| node.with(|node| node.as_ref().is_some_and(shapes::is_open)));
     // Beside another run the eye goes to what is not as it is there.
     let differs = Memo::new(move |_| {
         playground.differing.with(|names| node.with(|node| node.as_ref().is_some_and(|node| names.contains(&node.id))))
@@ -114,13 +92,8 @@ fn NodeView(index: usize) -> impl IntoView {
     // What it works on is told as it is when somebody comes to it, and when the run stands still: a name that never stays
     // the same would be read out again and again.
     let called = Memo::new(move |_| {
-        if node.with(|node| node.as_ref().is_some_and(|node| node.work != Work::default())) {
-            gestures.pointed.track();
-            if !playground.playing.get() {
-                playground.time_us.track();
-            }
-        }
-        if in_scene.get() && !(playground.playing.get() && gestures.pointed.get() == Some(index)) {
+        node.with(|_| ());
+        if !(playground.playing.get() && gestures.pointed.get() == Some(index)) {
             playground.stage.track();
         }
         playground.stage.with_untracked(|stage| (index < stage.nodes.len()).then(|| stage.spoken_node(index)))
@@ -175,18 +148,8 @@ fn NodeView(index: usize) -> impl IntoView {
         }
         event.prevent_default();
     };
-    let picture = move || {
-        view! {
-            <g class="picture" class:open=move || open.get() aria-hidden="true" transform=move || place.get()>
-                {move || drawn.with(|shapes| shapes.iter().filter(|shape| !is_crown(shape)).map(shape_view).collect_view())}
-                {move || crown.with(|crown| crown.as_ref().map(shape_view))}
-            </g>
-        }
-    };
     view! {
         <path class="glow" class:lit=move || lit.get() class:differs=move || differs.get() class:blamed=move || blamed.get() transform=move || place.get() d=outline(2)></path>
-        // The picture is apart from the button, whose name says more than the words in the picture.
-        {move || (!in_scene.get()).then(picture)}
         <g
             class="node"
             class:picked=move || picked.get()

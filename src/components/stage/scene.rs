@@ -29,7 +29,12 @@ fn figures(class: &'static str, draw: Box<Draw>) -> AnyView {
 #[component]
 pub fn Backdrop() -> impl IntoView {
     // A custom picture has a component of its own for its layers.
-    figures("backdrop", in_step_with_board(|stage, layout| if layout.custom.is_some() { Vec::new() } else { (renderer().backdrop)(stage, layout) }))
+    figures(
+        "backdrop",
+        in_step_with_board(
+            |stage, layout| if layout.custom.is_some() { Vec::new() } else { (renderer().backdrop)(stage, layout) },
+        ),
+    )
 }
 
 /// Makes a part follow each step that changes the board or the callout's target.

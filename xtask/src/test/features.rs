@@ -81,7 +81,7 @@ pub const FEATURES: &[Feature] = &[
             "src/components/ring/",
             "style/ring",
             "crates/view/src/lens/ring",
-"crates/render/src/ring/",
+            "crates/render/src/ring/",
             "crates/families/partitioning/src/hash_ring/",
         ],
     },

@@ -75,8 +75,8 @@ impl Lab for CounterLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CounterScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CounterScene::new())
     }
 
     fn decorate_stage(world: &World<Replica>, _: &Names, stage: &mut Stage) {

@@ -202,24 +202,17 @@ pub trait Lab: Sized + 'static {
     /// Adds algorithm-specific details to a stage that already has its nodes, links and messages, ordered by id.
     fn decorate_stage(world: &World<Self::Protocol>, names: &Names, stage: &mut Stage);
 
-    /// Creates the model that builds the lab's scene. Without one, the stage shows round nodes at the run's positions.
-    fn scene_model(_run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        None
-    }
+    /// Creates the model that builds the lab's scene.
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>>;
 
-    /// Returns the utilization of a node's workers over the last two seconds, in ppm, if an oracle measures it. It is
-    /// drawn as a thin bar in the node. Nodes that measure it themselves report it in [`Lab::decorate_stage`].
+    /// Returns the utilization of a node's workers over the last two seconds, in ppm, if an oracle measures it.
+    /// Nodes that measure it themselves report it in [`Lab::decorate_stage`].
     fn busy_ppm(_context: LabContext<'_, Self>, _node: NodeId) -> Option<u32> {
         None
     }
 
     /// The shape and hue of a message. [`derived!`](crate::derived!) implements it from attributes.
     fn message_look(msg: &<Self::Protocol as Protocol>::Msg) -> (MessageShape, Option<u32>);
-
-    /// Returns the number of items in a message, if it should be shown beside the message.
-    fn carries(_msg: &<Self::Protocol as Protocol>::Msg) -> Option<u32> {
-        None
-    }
 
     /// Returns a node's state as JSON with documented fields. [`derived!`](crate::derived!) implements it from
     /// attributes.

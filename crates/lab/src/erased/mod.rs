@@ -71,7 +71,6 @@ pub struct InFlightMessage {
     pub kind: &'static str,
     pub shape: MessageShape,
     pub hue: Option<u32>,
-    pub carries: Option<u32>,
     pub label: Option<MessageLabel>,
 }
 
@@ -160,10 +159,10 @@ pub trait Core {
     fn losses(&self) -> &[Lost];
     /// Adds algorithm-specific details to the stage.
     fn decorate_stage(&self, names: &Names, stage: &mut Stage);
-    /// Returns a node's display name and kind, if the lab gives them.
-    fn identity(&self, node: NodeId, names: &Names) -> Option<Identity>;
-    /// Returns the effect of a gesture on the board, if the lab has a scene.
-    fn act(&self, id: u32, value: u64, names: &Names) -> Option<crate::cmd::Reaction>;
+    /// Returns a node's display name and kind.
+    fn identity(&self, node: NodeId, names: &Names) -> Identity;
+    /// Returns the effect of a gesture on the board.
+    fn act(&self, id: u32, value: u64, names: &Names) -> crate::cmd::Reaction;
     /// Allows downcasting by the lab functions that are kept out of this trait because the page loads them later.
     fn as_any(&self) -> &dyn Any;
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>>;

@@ -12,7 +12,7 @@ use crate::names::Names;
 pub(super) struct Observers<L: Lab> {
     pub(super) oracle: L::Oracle,
     pub(super) tracker: Tracker<L>,
-    pub(super) model: Option<Box<dyn SceneModel<L>>>,
+    pub(super) model: Box<dyn SceneModel<L>>,
     /// The names of the initial nodes.
     pub(super) names: Rc<Names>,
 }
@@ -22,7 +22,7 @@ impl<L: Lab> Clone for Observers<L> {
         Self {
             oracle: self.oracle.clone(),
             tracker: self.tracker.clone(),
-            model: self.model.as_ref().map(|model| model.clone_model()),
+            model: self.model.clone_model(),
             names: Rc::clone(&self.names),
         }
     }
@@ -32,11 +32,9 @@ impl<L: Lab> Observer<L::Protocol> for Observers<L> {
     fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         self.oracle.observe(record, world);
         self.tracker.observe(record, world);
-        if let Some(model) = &mut self.model {
-            model.observe(record, LabContext { world, oracle: &self.oracle, names: &self.names });
-        }
+        self.model.observe(record, LabContext { world, oracle: &self.oracle, names: &self.names });
         let (model, names) = (&self.model, &self.names);
-        self.tracker.observe_losses(record, world, |msg| Some(model.as_ref()?.label(msg, names)?.text));
+        self.tracker.observe_losses(record, world, |msg| Some(model.label(msg, names)?.text));
     }
 
     fn extra_work(&self) -> u64 {

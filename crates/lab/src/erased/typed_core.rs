@@ -268,9 +268,9 @@ impl<L: Lab> Core for TypedCore<L> {
         let flights = self.timeline.world().flights().into_iter();
         let in_flight = flights.map(|flight| {
             let (shape, hue) = L::message_look(flight.msg);
-            let (kind, carries) = (flight.msg.name(), L::carries(flight.msg));
-            let label = self.timeline.observer().model.as_ref().and_then(|model| model.label(flight.msg, names?));
-            InFlightMessage { flight: (*flight).clone(), kind, shape, hue, carries, label }
+            let kind = flight.msg.name();
+            let label = names.and_then(|names| self.timeline.observer().model.label(flight.msg, names));
+            InFlightMessage { flight: (*flight).clone(), kind, shape, hue, label }
         });
         in_flight.collect()
     }
@@ -285,15 +285,15 @@ impl<L: Lab> Core for TypedCore<L> {
         for (id, node) in context.world.node_ids().zip(&mut stage.nodes) {
             node.work.busy_ppm = node.work.busy_ppm.or_else(|| L::busy_ppm(context, id));
         }
-        stage.scene = self.timeline.observer().model.as_ref().map(|model| model.scene(context));
+        stage.scene = Some(self.timeline.observer().model.scene(context));
     }
 
-    fn identity(&self, node: NodeId, names: &Names) -> Option<Identity> {
-        Some(self.timeline.observer().model.as_ref()?.identity(node, names))
+    fn identity(&self, node: NodeId, names: &Names) -> Identity {
+        self.timeline.observer().model.identity(node, names)
     }
 
-    fn act(&self, id: u32, value: u64, names: &Names) -> Option<Reaction> {
-        Some(self.timeline.observer().model.as_ref()?.act(id, value, self.context(names)))
+    fn act(&self, id: u32, value: u64, names: &Names) -> Reaction {
+        self.timeline.observer().model.act(id, value, self.context(names))
     }
 
     fn as_any(&self) -> &dyn Any {

@@ -1,10 +1,51 @@
 //! The key to a scene's small marks.
 
-use view::scene::CallOutcome;
+use view::scene::{CallOutcome, Card, Status, StatusKind};
+use view::{Message, Node};
 
 use super::motion::{Kind, dot};
-use crate::figure::{Drawing, Figure};
+use super::round;
+use crate::color::Color;
+use crate::figure::{Drawing, Figure, stroke};
+use crate::layout::detail::Detail;
+use crate::layout::plan::Seat;
 use crate::marks;
+use crate::rect::Rect;
+
+/// A state of a round node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NodeSign {
+    /// It leads.
+    InCharge,
+    /// It is a candidate.
+    Contending,
+    /// Its timer is running.
+    Timer,
+    /// It is down.
+    Crashed,
+}
+
+/// Draws a round node in this state, within 28 units of the origin.
+#[must_use]
+pub fn node_sign(sign: NodeSign) -> Vec<Figure> {
+    const RADIUS: f64 = 19.0;
+    let (in_charge, contends) = (sign == NodeSign::InCharge, sign == NodeSign::Contending);
+    let node = Node { hue: Some(0), in_charge, contends, ..Node::default() };
+    let status = (sign == NodeSign::Crashed).then(|| Status::new(StatusKind::Crashed, ""));
+    let seat = Seat::new(0, Detail::Round, Rect::default().grown(RADIUS));
+    drawn(|out| {
+        round::draw(out, &node, &Card { status, ..Card::new(0, 0) }, &seat);
+        if sign == NodeSign::Timer {
+            out.arc((0.0, 0.0), RADIUS + round::TIMER_GAP, 0.66, stroke(Color::Mute, 3.5));
+        }
+    })
+}
+
+/// Draws a message's mark around the origin, as the stage does when it has no label.
+#[must_use]
+pub fn message_sign(message: &Message) -> Vec<Figure> {
+    drawn(|out| dot(out, Kind::of(message.shape), message.hue, (0.0, 0.0)))
+}
 
 /// Returns the marks of unlabeled messages, each drawn around the origin, with their meanings.
 #[must_use]

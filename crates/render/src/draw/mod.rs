@@ -13,7 +13,7 @@ mod shelf;
 use view::{Link, Stage};
 
 pub use headline::{HEADLINE_HEIGHT, headline};
-pub use legend::{message_legend, outcome_legend};
+pub use legend::{NodeSign, message_legend, message_sign, node_sign, outcome_legend};
 pub(crate) use motion::{label_boxes, message_places};
 
 use crate::figure::{Drawing, Figure};
@@ -24,7 +24,9 @@ use crate::layout::detail::Detail;
 /// Groups, shelves and the board.
 #[must_use]
 pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
-if let Some(custom) = &layout.custom { return custom.backdrop(); }
+    if let Some(custom) = &layout.custom {
+        return custom.backdrop();
+    }
     layer(stage, layout, &|out, scene| {
         group::draw(out, scene, layout);
         shelf::draw_all(out, stage, scene, layout);
@@ -38,14 +40,18 @@ if let Some(custom) = &layout.custom { return custom.backdrop(); }
 /// A link, or nothing if it is not in use.
 #[must_use]
 pub fn link(stage: &Stage, layout: &Layout, link: &Link) -> Vec<Figure> {
-if layout.custom.as_ref().is_some_and(|custom| custom.hides(link)) { return Vec::new(); }
+    if layout.custom.as_ref().is_some_and(|custom| custom.hides(link)) {
+        return Vec::new();
+    }
     layer(stage, layout, &|out, scene| link::draw(out, stage, scene, layout, link))
 }
 
 /// A node with its token and status.
 #[must_use]
 pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
-if let Some(custom) = &layout.custom { return custom.nodes.get(index).cloned().unwrap_or_default(); }
+    if let Some(custom) = &layout.custom {
+        return custom.nodes.get(index).cloned().unwrap_or_default();
+    }
     layer(stage, layout, &|out, scene| {
         let (Some(node), Some(card), Some(seat)) =
             (stage.nodes.get(index), scene.card(index), layout.plan.seats.get(index))

@@ -170,7 +170,7 @@ fn probes() -> impl DoubleEndedIterator<Item = f64> {
 }
 
 impl Kind {
-    const fn of(shape: MessageShape) -> Self {
+    pub(super) const fn of(shape: MessageShape) -> Self {
         match shape {
             MessageShape::Triangle | MessageShape::Circle => Self::Request,
             MessageShape::Diamond | MessageShape::Ring => Self::Reply,

@@ -103,7 +103,6 @@ fn visible_pieces(circle: &Circle) -> Vec<Piece> {
     (0..SLICES).filter_map(|index| slice(index * width)).collect()
 }
 
-
 /// The pieces to paint over the old band so that it shows `after`, in which `token` has moved to a position.
 fn changed_pieces(after: &Circle, token: Token, to: u32) -> Vec<Piece> {
     [token.position, to].into_iter().filter_map(|position| after.piece_at(position)).collect()

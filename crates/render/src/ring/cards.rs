@@ -71,7 +71,8 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
         out.text((room.right(), y), &grouped(load.keys), font, Anchor::End, Color::Ink);
         out.rect(bar(0, load.keys), 4.0, fill(keys::color(model.ring, Some(load.server))).stroke(Color::Frame, 1.0));
         if load.keys_before > load.keys {
-            let (lost, text) = (bar(load.keys, load.keys_before), format!("−{}", grouped(load.keys_before - load.keys)));
+            let (lost, text) =
+                (bar(load.keys, load.keys_before), format!("−{}", grouped(load.keys_before - load.keys)));
             out.rect(lost, 4.0, stroke(Color::Mute, 1.0).dashed_if(true));
             let width = Font::SMALL.width(&text) + 6.0;
             let is_on_mark = (left + unit * load.fair - lost.center().0).abs() < width / 2.0;
@@ -100,7 +101,8 @@ fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, 
         let bar = Rect::new(x - 0.38 * pitch, floor - height, 0.76 * pitch, height);
         out.rect(bar, 2.0, fill(keys::color(model.ring, Some(load.server))));
         let fair_y = floor - unit * load.fair;
-        fair_marks.line(&[(x - pitch / 2.0, fair_y), (x + pitch / 2.0, fair_y)], stroke(Color::Ink, 1.0).dashed_if(true));
+        fair_marks
+            .line(&[(x - pitch / 2.0, fair_y), (x + pitch / 2.0, fair_y)], stroke(Color::Ink, 1.0).dashed_if(true));
         if is_labeled {
             let [name, keys] = texts(load);
             out.text((x, floor + 8.0), &name, Font::SMALL, Anchor::Middle, name_color(model, load));
@@ -140,14 +142,22 @@ pub fn moves(model: &Model<'_>) -> Drawing {
 
 /// Draws one scheme's count, and a dot for each key or else a bar. `moved` has the color of each key that moves, and is
 /// `None` if there is nothing to count.
-fn move_row(out: &mut Drawing, model: &Model<'_>, room: Rect, names: [&str; 2], moved: Option<Vec<Option<Color>>>, ink: Color) {
+fn move_row(
+    out: &mut Drawing,
+    model: &Model<'_>,
+    room: Rect,
+    names: [&str; 2],
+    moved: Option<Vec<Option<Color>>>,
+    ink: Color,
+) {
     let (name_font, count_font, line) = if room.height >= 56.0 {
         (Font { size: 14.0, bold: false }, Font { size: 17.0, bold: true }, 30.0)
     } else {
         (Font::SMALL, Font::SMALL_BOLD, (0.45 * room.height).max(LINE + 1.0))
     };
     let (total, count) = (model.ring.keys.len(), moved.iter().flatten().flatten().count());
-    let (figure, ink) = if moved.is_some() { (model.tally.fraction(count), ink) } else { ("–".to_owned(), Color::Mute) };
+    let (figure, ink) =
+        if moved.is_some() { (model.tally.fraction(count), ink) } else { ("–".to_owned(), Color::Mute) };
     let fits = |name: &&str| name_font.width(name) + count_font.width(&figure) + 6.0 <= room.width;
     let y = room.y + line / 2.0;
     out.text((room.x, y), names.into_iter().find(fits).unwrap_or_default(), name_font, Anchor::Start, Color::Ink);

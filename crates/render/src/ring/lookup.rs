@@ -124,7 +124,10 @@ fn clockwise(out: &mut Drawing, model: &Model<'_>, start: u32, halo: f64) {
         let [a, b, c] = thirds(from, to.wrapping_sub(from).into()).map(|end| arc_to(frame, end, lane, true));
         let first = point(from, if is_owner { -halo } else { lane });
         let style = stroke(Color::Accent, if is_owner { 2.4 } else { 1.3 }).dashed_if(!is_owner);
-        out.path(&[('M', &first), ('L', &point(from, lane)), ('A', &a), ('A', &b), ('A', &c), ('L', &point(to, tip))], style);
+        out.path(
+            &[('M', &first), ('L', &point(from, lane)), ('A', &a), ('A', &b), ('A', &c), ('L', &point(to, tip))],
+            style,
+        );
         arrowhead(out, frame.point(to, lane), frame.point(to, tip), Color::Accent);
         (from, is_owner) = (to, false);
     }

@@ -37,10 +37,12 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
         // A leaving server stays until it has handed its keys over.
         positions.extend(first_positions(&ring.now));
     }
-    let seat = |id: &str| Seat { body: Rect::default(), position: positions.iter().find(|it| it.0 == id).map(|it| it.1) };
+    let seat =
+        |id: &str| Seat { body: Rect::default(), position: positions.iter().find(|it| it.0 == id).map(|it| it.1) };
     let mut seats: Vec<Seat> = stage.nodes.iter().map(|node| seat(&node.id)).collect();
 
-    let (mut on_ring, mut beside): (Vec<usize>, Vec<usize>) = (0..seats.len()).partition(|&it| seats[it].position.is_some());
+    let (mut on_ring, mut beside): (Vec<usize>, Vec<usize>) =
+        (0..seats.len()).partition(|&it| seats[it].position.is_some());
     // Clients keep their corners when a server leaves.
     view::order::by_key(&mut beside, |&index| !stage.nodes[index].small);
     let mut taken: Vec<Rect> = frame.field.into_iter().collect();
@@ -85,15 +87,18 @@ fn tile(frame: &Frame, position: u32, size: f64, taken: &[Rect]) -> Rect {
 /// Places for `count` nodes beside the ring, the farthest from it first.
 fn corners(frame: &Frame, count: usize) -> Vec<Rect> {
     let (width, height) = if count <= 8 && frame.radius >= 70.0 { (50.0, 40.0) } else { (26.0, 24.0) };
-    let room = Rect::around(frame.center, frame.area.width.min(2.0 * frame.radius + 220.0), frame.area.height).grown(-6.0);
+    let room =
+        Rect::around(frame.center, frame.area.width.min(2.0 * frame.radius + 220.0), frame.area.height).grown(-6.0);
     let steps = |room: f64, size: f64| {
-        (0..((room / 2.0 / (size + 6.0)) as u32).max(1)).map(move |it| (room - size) / 2.0 - f64::from(it) * (size + 6.0))
+        (0..((room / 2.0 / (size + 6.0)) as u32).max(1))
+            .map(move |it| (room - size) / 2.0 - f64::from(it) * (size + 6.0))
     };
     let mut offsets: Vec<Spot> =
         steps(room.width, width).flat_map(|dx| steps(room.height, height).map(move |dy| (dx, dy))).collect();
     view::order::by_key(&mut offsets, |(dx, dy)| -(dx * dx + dy * dy) as i64);
     let mirrored = offsets.into_iter().flat_map(|(dx, dy)| [(-dx, -dy), (-dx, dy), (dx, dy), (dx, -dy)]);
-    let body = |(dx, dy): Spot| Rect::around(((frame.center.0 + dx).round(), (frame.center.1 + dy).round()), width, height);
+    let body =
+        |(dx, dy): Spot| Rect::around(((frame.center.0 + dx).round(), (frame.center.1 + dy).round()), width, height);
     mirrored.take(count).map(body).collect()
 }
 
@@ -119,7 +124,8 @@ pub fn route(frame: &Frame, from: Rect, to: Rect) -> Vec<Spot> {
     let control = (middle.0 + bend * normal.0, middle.1 + bend * normal.1);
     let rim = |body: Rect| {
         let (x, y) = body.center();
-        let reach = ((control.0 - x).abs() / (body.width / 2.0 + 5.0)).max((control.1 - y).abs() / (body.height / 2.0 + 5.0));
+        let reach =
+            ((control.0 - x).abs() / (body.width / 2.0 + 5.0)).max((control.1 - y).abs() / (body.height / 2.0 + 5.0));
         along(&[(x, y), control], 1.0 / reach.max(1.0))
     };
     let (start, end) = (rim(from), rim(to));

@@ -44,7 +44,6 @@ pub fn message(from: usize, to: usize, shape: MessageShape, label: &str) -> Mess
         sent_us: 0,
         latency_us: 1_000,
         due_us: 1_000,
-        carries: None,
         held_at_ppm: None,
         label: Some(MessageLabel::new(label)),
     }

@@ -183,6 +183,19 @@ fn the_audit_finds_shortened_text_and_overlapping_cards() {
 }
 
 #[test]
+fn a_picture_stands_alone() {
+    let picture = svg::picture(examples::commit(4), DESKTOP, 500.0, Theme::Dark, "Commit");
+    let (style, body) = picture.split_once("<style>\n").unwrap().1.split_once("</style>").unwrap();
+    for class in body.split("class=\"").skip(1).flat_map(|rest| rest.split('"').next().unwrap().split(' ')) {
+        assert!(style.contains(&format!(".netsplit-dark .{class}{{")), "{class} has no style");
+    }
+    assert!(style.trim().split_terminator('}').all(|rule| rule.trim().starts_with(".netsplit-dark ")));
+    for foreign in ["http", "@import", "href", "<script", "<image", " style="] {
+        assert!(!style.contains(foreign) && !body.contains(foreign), "{foreign}");
+    }
+}
+
+#[test]
 fn pictures_escape_text_and_describe_the_scene() {
     let mut stage = examples::commit(4);
     stage.scene.as_mut().unwrap().cards[1].rows[0] = Row::new("Balance", "<b>&");

@@ -20,7 +20,7 @@ impl Session {
     /// Returns the effect of the board's press or drag with this id, without applying it. `value` is a drag's new position.
     pub fn board_effect(&self, id: u32, value: u64) -> Result<BoardEffect, InputError> {
         let resolver = Resolver::new(self.run.entry.info.params, &self.names);
-        match self.core.act(id, value, &self.names).unwrap_or(Reaction::Commands(Vec::new())) {
+        match self.core.act(id, value, &self.names) {
             Reaction::Commands(commands) => {
                 let named: Result<_, _> = commands.iter().map(|command| command.named(&resolver)).collect();
                 named.map(BoardEffect::Commands)

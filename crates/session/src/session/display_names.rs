@@ -12,7 +12,7 @@ impl Session {
     #[must_use]
     pub fn with_display_names(mut self) -> Self {
         let ids = (0..self.initial as u32).map(NodeId);
-        let name = |id| self.core.identity(id, &self.names).map(|identity| identity.name).unwrap_or_default();
+        let name = |id| self.core.identity(id, &self.names).name;
         let names: Vec<String> = ids.clone().map(name).collect();
         let is_unique = |name: &String| !name.is_empty() && names.iter().filter(|other| *other == name).count() == 1;
         if names.iter().any(is_unique) {

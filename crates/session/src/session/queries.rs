@@ -23,7 +23,7 @@ use lab::erased::{InFlightMessage, NodeSnapshot};
 use lab::goal::Goal;
 use lab::plain::PlainRecord;
 use lab::state::{
-    BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, WorkState, branch_name,
+    BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, branch_name,
 };
 
 /// The maximum number of steps that a summary breaks down by topic.
@@ -58,7 +58,7 @@ impl Session {
                     y: node.position.y,
                     label: node.label,
                     detail: self.detail(id),
-                    work: WorkState::of(&node.work),
+                    work: (node.work != view::Work::default()).then_some(node.work),
                     id: node.id,
                 })
                 .collect(),

@@ -22,7 +22,7 @@ impl Session {
             position: self.position(id),
             moved: self.position(id) != self.default_position(id),
             condition: self.condition(id),
-            identity: self.core.identity(id, &self.names).unwrap_or_default(),
+            identity: self.core.identity(id, &self.names),
             ..Node::default()
         };
         // Stage indices are contiguous, while node ids can have gaps.
@@ -47,7 +47,7 @@ impl Session {
                 .core
                 .in_flight(Some(&self.names))
                 .into_iter()
-                .filter_map(|InFlightMessage { flight, kind, shape, hue, carries, label }| {
+                .filter_map(|InFlightMessage { flight, kind, shape, hue, label }| {
                     // A message waiting at a paused process may come from a machine that has since been removed.
                     let (from, to) = both(flight.id.from, flight.id.to)?;
                     Some(Message {
@@ -60,7 +60,6 @@ impl Session {
                         sent_us: flight.sent_us,
                         latency_us: flight.latency_us,
                         due_us: flight.due_us,
-                        carries,
                         label,
                         held_at_ppm: flight.held().then(|| flight.progress_ppm(time_us)),
                     })
@@ -84,9 +83,6 @@ impl Session {
         }
         self.core.decorate_stage(&self.names, &mut stage);
         for node in &mut stage.nodes {
-            if stage.scene.is_none() {
-                node.identity = view::labels::identity_of_role(&node.role);
-            }
             // A pause or crash takes precedence over the lab's own remark.
             node.remark = match node.condition {
                 Condition::Up => node.remark.take(),

@@ -1,7 +1,9 @@
 //! Checks that a lab's scene can be drawn well, and saves pictures of it.
 
+mod blank;
 mod queries;
 
+pub use blank::BlankScene;
 pub use queries::*;
 
 use render::{Arranger, Rect, Viewport, audit, svg};

@@ -140,6 +140,10 @@ impl Lab for CounterLab {
         Setup::new(names, run.config(), oracle, layout::circle(2))
     }
 
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::scene::SceneModel<Self>> {
+        Box::new(testkit::scene::BlankScene)
+    }
+
     fn decorate_stage(_: &World<Counter>, _: &Names, _: &mut Stage) {}
 
     fn narrate(_: &Record<Counter>, _: &Names) -> Narration {

@@ -192,8 +192,6 @@ impl Circle {
         pieces
     }
 
-
-
     /// Whether a token, by its place, owns anything: of several at one position only the first one does.
     fn owns(&self, place: usize) -> bool {
         place == 0 || self.tokens[place - 1].position != self.tokens[place].position
@@ -216,9 +214,6 @@ impl Circle {
         let from = (1..count).map(|step| (at + count - step) % count).find(others);
         Some(Piece { member, from: from.map_or(to, |place| self.tokens[place].position), to })
     }
-
-
-
 
     /// A server's virtual node with this index.
     #[must_use]
@@ -313,8 +308,6 @@ pub struct Change {
     pub after: Membership,
 }
 
-
-
 /// How keys find their servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scheme {
@@ -380,7 +373,6 @@ impl Ring {
     pub fn server(&self, name: &str) -> Option<&Server> {
         self.servers.iter().find(|server| server.name == name)
     }
-
 
     /// The index in [`Ring::servers`] of each member of a circle.
     #[must_use]
@@ -476,7 +468,6 @@ mod tests {
         Circle::new(Membership { hash: "sha1", vnodes, servers: names, moved: Vec::new() }, tokens.collect())
     }
 
-
     #[test]
     fn a_key_belongs_to_the_next_token_and_the_circle_closes() {
         let circle = circle(&[("a", 10), ("b", 20)]);
@@ -530,6 +521,4 @@ mod tests {
         }
         assert_eq!(after.token("b", 0).map(|token| token.position), Some((1 << 29) + (1 << 28)));
     }
-
-
 }

@@ -345,10 +345,7 @@ pub(super) fn moved(shapes: Vec<Shape>, by_x: f64, by_y: f64) -> Vec<Shape> {
     let mut shapes = shapes;
     for shape in &mut shapes {
         match shape {
-            Shape::Circle { x, y, .. }
-            | Shape::Pill { x, y, .. }
-            | Shape::Icon { x, y, .. }
-            | Shape::Text { x, y, .. } => {
+            Shape::Circle { x, y, .. } | Shape::Pill { x, y, .. } | Shape::Text { x, y, .. } => {
                 (*x, *y) = (*x + by_x, *y + by_y);
             }
             Shape::Polygon { points, .. } | Shape::Line { points, .. } | Shape::Area { points, .. } => {

@@ -1,7 +1,6 @@
 //! A pane as a text of SVG that stands alone, from the same drawings as on the page.
 
 use super::{Block, Drawing, Pane};
-use crate::stage::Stage;
 use crate::svg::{self, Escaped, Number, put};
 use crate::theme::Theme;
 
@@ -39,7 +38,7 @@ pub fn picture(pane: &Pane, width: f64, theme: Theme, title: &str) -> String {
             Escaped(&pane.spoken())
         ),
     );
-    svg::style(&mut out, &Stage::default(), None, theme);
+    svg::style(&mut out, theme);
     svg::hatch(&mut out, theme);
     put(&mut out, format_args!("<rect class=\"fill-ground\" width=\"{wide}\" height=\"{high}\"/>\n"));
     let mut top = MARGIN;

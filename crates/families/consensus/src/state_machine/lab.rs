@@ -148,8 +148,8 @@ impl Lab for MachineLab {
         stage.links.retain(|link| [ids[link.a], ids[link.b]].contains(&world.config().log()));
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(MachineScene::new(run.config::<Config>().log())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(MachineScene::new(run.config::<Config>().log()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -158,13 +158,6 @@ impl Lab for MachineLab {
             Msg::Fetch(_) => (MessageShape::Ring, None),
             Msg::Entries { snapshot: Some(_), .. } => (MessageShape::Diamond, None),
             Msg::Entries { entries, .. } => (MessageShape::Circle, entries.last().and_then(|it| command_hue(it.op))),
-        }
-    }
-
-    fn carries(msg: &Msg) -> Option<u32> {
-        match msg {
-            Msg::Entries { entries, .. } if entries.len() > 1 => Some(entries.len() as u32),
-            _ => None,
         }
     }
 

@@ -169,8 +169,8 @@ impl Lab for ShopLab {
         }
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ShopScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ShopScene::new(&run.config()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

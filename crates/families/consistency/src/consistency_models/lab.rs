@@ -163,8 +163,8 @@ impl Lab for TalkLab {
         hide_idle_links(stage, &|a, b| b >= people && a % people != b % people);
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ChatScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ChatScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -176,13 +176,6 @@ impl Lab for TalkLab {
             Msg::Expired { .. } => (MessageShape::Square, None),
             Msg::Read { .. } => (MessageShape::Triangle, None),
             Msg::Seen { .. } => (MessageShape::Diamond, None),
-        }
-    }
-
-    fn carries(msg: &Msg) -> Option<u32> {
-        match msg {
-            Msg::Copy(writes) if writes.len() > 1 => Some(writes.len() as u32),
-            _ => None,
         }
     }
 

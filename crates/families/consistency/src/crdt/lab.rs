@@ -201,21 +201,14 @@ impl Lab for CrdtLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CrdtScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CrdtScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
             Msg::State { .. } => (MessageShape::Circle, None),
             Msg::Edits(_) | Msg::Text(_) => (MessageShape::Diamond, None),
-        }
-    }
-
-    fn carries(msg: &Msg) -> Option<u32> {
-        match msg {
-            Msg::Edits(edits) if edits.len() > 1 => Some(edits.len() as u32),
-            _ => None,
         }
     }
 

@@ -264,8 +264,8 @@ impl Lab for MvccLab {
         stage.links.retain(|link| link.a == DATABASE.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(MvccScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(MvccScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -174,8 +174,8 @@ impl Lab for ScriptLab {
             && (1_500_000..=3_000_000).contains(&config.recovery_us)
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ScriptScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ScriptScene::new(&run.config()))
     }
 
     fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {

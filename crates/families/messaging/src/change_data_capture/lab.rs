@@ -151,8 +151,8 @@ impl Lab for CaptureLab {
         run.config::<Config>().capture != Capture::Poll
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CaptureScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CaptureScene::new())
     }
 
     fn decorate_stage(_: &World<Node>, _: &Names, stage: &mut Stage) {

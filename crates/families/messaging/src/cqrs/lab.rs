@@ -158,8 +158,8 @@ impl Lab for CqrsLab {
         quiet_clients(stage);
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CqrsScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CqrsScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -187,8 +187,8 @@ impl Lab for DeliveryLab {
         hide_idle_links(stage, &|a, b| !WIRES.contains(&(ids[a], ids[b])) && !WIRES.contains(&(ids[b], ids[a])));
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(DeliveryScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(DeliveryScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -155,8 +155,8 @@ impl Lab for BankLab {
         quiet_clients(stage);
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(BankScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(BankScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

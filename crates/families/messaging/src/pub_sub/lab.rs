@@ -195,8 +195,8 @@ impl Lab for PubSubLab {
         }
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(PubSubScene::new(run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(PubSubScene::new(run.config()))
     }
 
     fn detail(node: &Node, names: &Names) -> Value {

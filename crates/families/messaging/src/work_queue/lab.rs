@@ -181,8 +181,8 @@ impl Lab for QueueLab {
         stage.links.retain(|link| link.a == BROKER.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(QueueScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(QueueScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -179,8 +179,8 @@ impl Lab for BackupLab {
         stage.links.retain(|link| link.a == PRIMARY.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(BackupScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(BackupScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

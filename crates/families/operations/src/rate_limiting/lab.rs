@@ -172,8 +172,8 @@ impl Lab for LimitLab {
         stage.links.retain(|link| is_gateway(link.a) != is_gateway(link.b));
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(LimitScene::new(run.config::<Config>().rule())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(LimitScene::new(run.config::<Config>().rule()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -197,8 +197,8 @@ impl Lab for MeshLab {
         stage.links.retain(|link| [link.a, link.b].iter().any(|&end| matches!(ids[end], CALLER | CONTROL_PLANE)));
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(MeshScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(MeshScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

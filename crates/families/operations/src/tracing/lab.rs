@@ -179,8 +179,8 @@ impl Lab for TracingLab {
         hide_idle_links(stage, &|a, b| a != COLLECTOR.index() && a + 1 != b);
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(TracingScene::new(run.config::<Config>().services)))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(TracingScene::new(run.config::<Config>().services))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -90,8 +90,8 @@ impl Lab for AmdahlLab {
         common::setup(Config { bugs: run.bugs(), ..run.config() }, JOB_US, SpeedupOracle::new)
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(AmdahlScene::new(Config { bugs: run.bugs(), ..run.config() })))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(AmdahlScene::new(Config { bugs: run.bugs(), ..run.config() }))
     }
 
     fn detail(process: &Process, _: &Names) -> Value {

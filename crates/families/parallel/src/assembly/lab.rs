@@ -101,8 +101,8 @@ impl Lab for AssemblyLab {
         run.config::<Config>().min_overlap >= 16
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(AssemblyScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(AssemblyScene::new())
     }
 
     /// The number of `pieces` that each worker has.

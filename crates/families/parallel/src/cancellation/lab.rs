@@ -129,8 +129,8 @@ impl Lab for CancellationLab {
         Setup { fault_model: FaultModel::of(&kinds, CHAOS_US, CALM_US), planned_ops, ..setup }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CancellationScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CancellationScene::new())
     }
 
     fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {

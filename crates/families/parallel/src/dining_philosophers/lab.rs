@@ -120,8 +120,8 @@ impl Lab for DinnerLab {
         }
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(DinnerScene::new(settings(run))))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(DinnerScene::new(settings(run)))
     }
 
     fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {

@@ -125,8 +125,8 @@ impl Lab for FanLab {
         Setup { fault_model: FaultModel::of(&kinds, CHAOS_US, CALM_US), planned_ops, ..setup }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(FanScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(FanScene::new())
     }
 
     fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {

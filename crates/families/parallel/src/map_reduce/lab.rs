@@ -169,8 +169,8 @@ impl Lab for MapReduceLab {
         run.config::<Config>().dead_after_us >= 2 * run.range_us(&LATENCY).1.max(Bounds::GENEROUS.way_us)
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(JobScene::new(run.config::<Config>().coordinator())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(JobScene::new(run.config::<Config>().coordinator()))
     }
 
     fn decorate_stage(_: &World<Node>, _: &Names, stage: &mut Stage) {

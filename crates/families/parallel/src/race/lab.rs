@@ -130,8 +130,8 @@ impl Lab for RaceLab {
         settings(run).guard != Guard::None
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(RaceScene::new(settings(run))))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(RaceScene::new(settings(run)))
     }
 
     fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {

@@ -110,8 +110,8 @@ impl Lab for StealingLab {
         Setup { planned_ops: vec![RANDOM_OPS], ..common::setup(config, CHAOS_US, StealingOracle::new) }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(StealingScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(StealingScene::new())
     }
 
     fn detail(process: &Process, _: &Names) -> Value {

@@ -112,8 +112,8 @@ impl Lab for PoolLab {
         Setup { fault_model, planned_ops, ..setup }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(PoolScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(PoolScene::new())
     }
 
     fn decorate_stage(_: &World<Pool>, _: &Names, stage: &mut Stage) {

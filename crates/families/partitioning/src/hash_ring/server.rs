@@ -95,7 +95,7 @@ impl Actor<HashRing> for Server {
     fn boot(disk: &Disk<HashRing>, fx: &mut Fx<'_, HashRing>) -> Self {
         let view = cell!(disk, Cell::View).cloned().unwrap_or_else(|| View::first(fx.config()));
         let snapshot = cell!(disk, Cell::Snapshot { end, state } => (*end, state.clone()));
-let (end, mut kept) = snapshot.unwrap_or_else(|| (0, Kept::initial(fx.config(), fx.me())));
+        let (end, mut kept) = snapshot.unwrap_or_else(|| (0, Kept::initial(fx.config(), fx.me())));
         for (position, entry) in (disk.first()..).zip(disk.entries()) {
             if position >= end {
                 kept.apply(entry.clone());

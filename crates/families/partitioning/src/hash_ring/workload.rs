@@ -29,7 +29,7 @@ const fn workload(config: &Config) -> Workload {
 
 fn draw_op(number: u64, fx: &mut Fx<'_, HashRing>) -> KeyOp {
     let key_number = fx.draw(draw::WORKLOAD, 1, u64::from(fx.config().keys.max(1))) as u32;
-let key = fx.config().key_name(key_number);
+    let key = fx.config().key_name(key_number);
     // Values differ between clients and operations, so that a read tells which write it saw.
     let value = number as i64 * 10 + i64::from(fx.me().0);
     if fx.draw(draw::WORKLOAD, 0, 1) == 0 { KeyOp::Put { key, value } } else { KeyOp::Get { key } }

@@ -215,8 +215,8 @@ impl Lab for ShardingLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ShardingScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ShardingScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -238,8 +238,8 @@ impl Lab for ChainLab {
         words::narrate(record, names)
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ChainScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ChainScene::new(&run.config()))
     }
 
     fn metrics(oracle: &ChainOracle) -> Vec<u64> {

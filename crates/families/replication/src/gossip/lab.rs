@@ -244,8 +244,8 @@ impl Lab for GossipLab {
         stage.links.iter_mut().for_each(|link| link.quiet = crowd.is_some());
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(GossipScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(GossipScene::new(&run.config()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

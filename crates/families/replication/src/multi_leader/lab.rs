@@ -183,8 +183,8 @@ impl Lab for LeadersLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(LeadersScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(LeadersScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -219,9 +219,9 @@ impl Lab for QuorumLab {
         stage.links.retain(|link| kind(link.a) == 0 || kind(link.a) != kind(link.b));
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         let config = config_of(run);
-        Some(if config.dynamo { Box::new(SiblingScene::new(config)) } else { Box::new(QuorumScene::new(config)) })
+        if config.dynamo { Box::new(SiblingScene::new(config)) } else { Box::new(QuorumScene::new(config)) }
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -225,12 +225,12 @@ impl Lab for ReplicationLab {
         }
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         let config: Config = run.config_with(&NOT_OFFERED);
         if config.mode == Mode::Majority {
-            return Some(Box::new(MajorityScene::new(config)));
+            return Box::new(MajorityScene::new(config));
         }
-        Some(Box::new(ReplicationScene::new(config)))
+        Box::new(ReplicationScene::new(config))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -245,13 +245,6 @@ impl Lab for ReplicationLab {
             }
             Msg::Has { epoch, .. } | Msg::Sealed { epoch, .. } | Msg::Leads(epoch) => (MessageShape::Ring, hue(*epoch)),
             Msg::Seal(epoch) => (MessageShape::Triangle, hue(*epoch)),
-        }
-    }
-
-    fn carries(msg: &Msg) -> Option<u32> {
-        match msg {
-            Msg::Append { entries, .. } if !entries.is_empty() => Some(entries.len() as u32),
-            _ => None,
         }
     }
 

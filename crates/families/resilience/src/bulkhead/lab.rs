@@ -6,7 +6,7 @@ mod tests;
 use algorithms::traffic::{Outcome, Pool};
 use lab::prelude::*;
 use lab::scene::SceneModel;
-use view::stage::{self, Running, Waiting};
+use view::stage;
 
 use super::oracle::{BulkheadMetrics, BulkheadOracle};
 use super::panes::{self, POOLS, hue_of};
@@ -181,8 +181,8 @@ impl Lab for BulkheadLab {
         stage.links.retain(|link| link.a == CALLER.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(BulkheadScene::default()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(BulkheadScene::default())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -192,10 +192,6 @@ impl Lab for BulkheadLab {
             Msg::Result { ok: true, .. } | Msg::Response(Outcome::Succeeded) => (MessageShape::Diamond, None),
             Msg::Result { .. } | Msg::Response(_) => (MessageShape::Square, None),
         }
-    }
-
-    fn carries(msg: &Msg) -> Option<u32> {
-        if let Msg::Request { calls, .. } = *msg { Some(calls).filter(|&calls| calls > 1) } else { None }
     }
 
     fn detail(node: &Node, _: &Names) -> Value {
@@ -231,28 +227,13 @@ impl Lab for BulkheadLab {
     }
 }
 
-/// Draws the caller's pools.
+/// Counts the calls in the caller's pools.
 fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool> {
     let config = world.config();
-    let true_us = |clock_us: u64| world.clock(CALLER).true_time_of(clock_us, 0);
-    let kind_of = |id| caller.calls.get(id).map(|pooled| pooled.call.kind);
     let pool = |place: usize, Capacity { workers, queue }| {
         let pool: &Pool<_> = &caller.pools[place];
-        let running = pool.running().iter().filter_map(|job| {
-            let pooled = caller.calls.get(&job.id)?;
-            let since_us = true_us(pooled.started_us?);
-            // An estimate that assumes that the service keeps its failure mode.
-            let service = world.node(pooled.call.kind.service()).and_then(Node::service);
-            let called_us = 50_000 + SERVICE_US + service.map_or(0, |service| service.extra_delay_us());
-            let due_us = since_us + called_us.max(config.work_us(pooled.call.kind));
-            Some(Running { hue: hue_of(pooled.call.kind), since_us, due_us })
-        });
-        let waiting = pool
-            .queue()
-            .iter()
-            .map(|job| Waiting { hue: kind_of(&job.id).and_then(hue_of), since_us: true_us(job.id.arrived_us) });
+        let started = pool.running().iter().filter_map(|job| caller.calls.get(&job.id)?.started_us);
         stage::Pool {
-            // A vertical queue has room for only two letters.
             name: match config.kinds()[place] {
                 Kind::High => "H",
                 Kind::Medium => "M",
@@ -260,10 +241,10 @@ fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool
                 kind => names.of(kind.service()),
             }
             .to_owned(),
-            waiting: waiting.collect(),
+            waiting: pool.queue().len(),
             room: Some(queue),
             workers: Some(workers),
-            running: running.collect(),
+            running: started.count(),
         }
     };
     config.pools().into_iter().enumerate().map(|(place, size)| pool(place, size)).collect()

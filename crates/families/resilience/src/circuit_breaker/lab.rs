@@ -160,8 +160,8 @@ impl Lab for BreakerLab {
         stage::decorate(world, names, stage);
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(BreakerScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(BreakerScene::new(&run.config()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

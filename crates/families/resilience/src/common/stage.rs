@@ -1,8 +1,7 @@
 //! Draws a service on the stage.
 
-use sim::world::RunningTimer;
 use sim::{Named, NodeId, Protocol, World};
-use view::stage::{Pool, Running};
+use view::stage::Pool;
 
 use crate::services::Service;
 
@@ -14,6 +13,5 @@ pub fn mode_label(mode: Service) -> String {
 /// Returns a single unbounded pool with the calls that a service is working on: its timers for which `is_call` holds.
 pub fn busy_pools<P: Protocol>(world: &World<P>, service: NodeId, is_call: impl Fn(P::Timer) -> bool) -> Vec<Pool> {
     let calls = world.timers(service).filter(|running| is_call(running.timer));
-    let running = |call: RunningTimer<P::Timer>| Running { hue: None, since_us: call.set_us, due_us: call.due_us };
-    vec![Pool { running: calls.map(running).collect(), ..Pool::default() }]
+    vec![Pool { running: calls.count(), ..Pool::default() }]
 }

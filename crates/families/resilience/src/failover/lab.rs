@@ -217,8 +217,8 @@ impl Lab for FailoverLab {
         stage.links.retain(|link| link.a == ROUTER.index() || link.b < SERVERS as usize);
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(FailoverScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(FailoverScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -7,7 +7,7 @@ use algorithms::traffic::Outcome;
 use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::SceneModel;
-use view::stage::{Pool, Running, Waiting};
+use view::stage::Pool;
 
 use super::oracle::{RetryMetrics, RetryOracle};
 use super::panes::{self, LOAD};
@@ -220,8 +220,8 @@ impl Lab for RetryLab {
         config.budget && (config.capacity == 0 || config.shedding)
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(RetryScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(RetryScene::new(&run.config()))
     }
 
     fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
@@ -243,7 +243,7 @@ impl Lab for RetryLab {
                 Some(Node::Caller(caller)) => {
                     node.role = if is_client { "client" } else { "caller" }.into();
                     node.label = caller.last_outcome.map_or("", |last| last.name()).into();
-                    node.work.pools = vec![call_pool(world, id, caller)];
+                    node.work.pools = vec![call_pool(world, id)];
                 }
                 Some(Node::Writer(writer)) => {
                     node.role = "client".into();
@@ -319,18 +319,13 @@ fn positions(servers: u32, clients: usize) -> Vec<layout::Point> {
     (0..servers as i32).map(server).chain((0..clients as i32).map(client)).collect()
 }
 
-/// Draws a caller's calls: attempts in flight as running, and backoffs as waiting.
-fn call_pool(world: &World<Node>, node: NodeId, caller: &Caller) -> Pool {
+/// Counts a caller's calls: attempts in flight as running, and backoffs as waiting.
+fn call_pool(world: &World<Node>, node: NodeId) -> Pool {
     let mut pool = Pool::default();
     for timer in world.timers(node) {
         match timer.timer {
-            Timer::Timeout(id) if caller.calls.get(&id).is_some_and(|call| call.tries > 1) => {
-                pool.running.push(Running { hue: hue(2), since_us: timer.set_us, due_us: timer.due_us });
-            }
-            Timer::Timeout(_) => {
-                pool.running.push(Running { hue: None, since_us: timer.set_us, due_us: timer.due_us });
-            }
-            Timer::Retry(_) => pool.waiting.push(Waiting { hue: hue(2), since_us: timer.set_us }),
+            Timer::Timeout(_) => pool.running += 1,
+            Timer::Retry(_) => pool.waiting += 1,
             _ => {}
         }
     }

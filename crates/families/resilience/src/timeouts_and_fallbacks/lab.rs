@@ -8,7 +8,7 @@ use algorithms::traffic::breaker::State;
 use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::SceneModel;
-use view::stage::{Pool, Running, Waiting};
+use view::stage::Pool;
 
 use super::oracle::{PagesMetrics, PagesOracle};
 use super::panes::{self, THREADS, TRACE};
@@ -197,31 +197,17 @@ impl Lab for PagesLab {
             match world.node(id) {
                 Some(Node::Server(server)) => {
                     node.role = "page server".into();
-                    let clock = world.clock(id);
-                    let running = server.pages.iter().map(|(page, held)| {
-                        let since_us = clock.true_time_of(page.arrived_us, 0);
-                        // A page that waits for exactly one service takes its hue.
-                        let mut waits = held.parts.iter().zip(SERVICES).filter(|(part, _)| part.is_called());
-                        let only = waits.next().filter(|_| waits.next().is_none());
-                        let hue = only.and_then(|(_, service)| hue(service.0.into()));
-                        Running { hue, since_us, due_us: since_us + config.timeout_us }
-                    });
                     let workers = Some(config.threads);
                     node.work.pools =
-                        vec![Pool { workers, running: running.collect(), room: Some(0), ..Pool::default() }];
+                        vec![Pool { workers, running: server.pages.len(), room: Some(0), ..Pool::default() }];
                 }
                 Some(Node::Backend(backend)) => {
                     (node.role, node.hue) = ("service".into(), hue(id.0.into()));
                     node.label = common::mode_label(backend.mode);
-                    // As old as the page that it is for.
-                    let wait = |job: &algorithms::traffic::Call<super::JobId>| Waiting {
-                        hue: None,
-                        since_us: world.clock(SERVER).true_time_of(job.id.call.page.arrived_us, 0),
-                    };
                     let mut pools = common::busy_pools(world, id, |timer| matches!(timer, Timer::Serve { .. }));
                     for pool in &mut pools {
                         (pool.workers, pool.room) = (Some(1), Some(config.queue));
-                        pool.waiting = backend.pool.queue().iter().map(wait).collect();
+                        pool.waiting = backend.pool.queue().len();
                     }
                     node.work.pools = pools;
                     let Some(server) = server.filter(|_| config.breaker) else { continue };
@@ -240,8 +226,8 @@ impl Lab for PagesLab {
         stage.links.retain(|link| link.a == SERVER.index());
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(PagesScene::new(run.variant.id == RETRY_STORM)))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(PagesScene::new(run.variant.id == RETRY_STORM))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -166,8 +166,8 @@ impl Lab for FilesLab {
         }
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(FileScene::new(run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(FileScene::new(run.config()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -189,8 +189,8 @@ impl Lab for LsmLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(LsmScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(LsmScene::new())
     }
 
     fn decorate_stage(world: &World<Store>, _: &Names, stage: &mut Stage) {

@@ -150,8 +150,8 @@ impl Lab for ClocksLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ClocksScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ClocksScene::new())
     }
 
     fn decorate_stage(world: &World<Process>, _: &Names, stage: &mut Stage) {

@@ -192,9 +192,9 @@ impl Lab for SequencerLab {
         });
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         let config: Config = run.config();
-        Some(Box::new(SequencerScene::new(config.sequencer())))
+        Box::new(SequencerScene::new(config.sequencer()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

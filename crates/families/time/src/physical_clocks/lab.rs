@@ -219,8 +219,8 @@ impl Lab for PhysicalClocksLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ClockScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ClockScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -227,8 +227,8 @@ impl Lab for VectorClocksLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(FeedScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(FeedScene::new())
     }
 
     fn is_sound(run: RunConfig<'_>) -> bool {

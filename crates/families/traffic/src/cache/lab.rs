@@ -204,8 +204,8 @@ impl Lab for CacheLab {
         stage::decorate(world, stage);
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CacheScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CacheScene::new(&run.config()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

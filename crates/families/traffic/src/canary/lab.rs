@@ -8,7 +8,7 @@ use lab::cmd::LabCommand;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 use sim::ParamSpec;
-use view::stage::{Pool, Running};
+use view::stage::Pool;
 
 use super::oracle::{CanaryMetrics, CanaryOracle};
 use super::panes::{self, BUCKETS, VERSIONS};
@@ -168,9 +168,7 @@ impl Lab for CanaryLab {
                     (node.label, node.hue) = (new.map_or("", version).into(), new.and_then(version_hue));
                     node.remark = server.installs.then(|| "installs".into());
                     let serving = world.timers(id).filter(|running| matches!(running.timer, Timer::Serve { .. }));
-                    let running =
-                        serving.map(|timer| Running { hue: node.hue, since_us: timer.set_us, due_us: timer.due_us });
-                    node.work.pools = vec![Pool { running: running.collect(), ..Pool::default() }];
+                    node.work.pools = vec![Pool { running: serving.count(), ..Pool::default() }];
                 }
                 Some(Node::Client(_)) => node.role = "client".into(),
                 None => {}
@@ -180,8 +178,8 @@ impl Lab for CanaryLab {
         stage.links.retain(|link| link.a == ROUTER.index());
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CanaryScene::new(&Config { bugs: run.bugs(), ..run.config() })))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CanaryScene::new(&Config { bugs: run.bugs(), ..run.config() }))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

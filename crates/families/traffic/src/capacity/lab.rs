@@ -136,7 +136,7 @@ impl Lab for CapacityLab {
             let workers = config.servers / server.queues.len() as u32;
             let pool = |(place, station): (usize, _)| {
                 let serves = |timer| matches!(timer, Timer::Serve { queue, .. } if queue as usize == place);
-                let pool = serving::pool(world, id, (station, workers), None, serves);
+                let pool = serving::pool(world, id, (station, workers), serves);
                 view::stage::Pool { name: (place + 1).to_string(), ..pool }
             };
             node.work.pools = server.queues.iter().enumerate().take(8).map(pool).collect();
@@ -149,8 +149,8 @@ impl Lab for CapacityLab {
         (node == SERVER).then(|| context.oracle.usage.ppm(context.world.config().servers, context.world.time_us()))
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(CapacityScene::new(&Config { bugs: run.bugs(), ..run.config() })))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(CapacityScene::new(&Config { bugs: run.bugs(), ..run.config() }))
     }
 
     lab::derived!(message_look);

@@ -5,7 +5,7 @@ mod tests;
 
 use lab::prelude::*;
 use lab::scene::SceneModel;
-use view::stage::{Pool, Running};
+use view::stage::Pool;
 
 use super::oracle::{GatewayMetrics, GatewayOracle};
 use super::scene::GatewayScene;
@@ -176,12 +176,7 @@ impl Lab for GatewayLab {
                     let place = id.index() - SERVICES[0].index();
                     (node.role, node.label, node.hue) = ("service".into(), TYPES[place].into(), hue(id.0.into()));
                     node.remark = service.slow.then(|| "slow".into());
-                    let running = world.timers(id).map(|timer| Running {
-                        hue: None,
-                        since_us: timer.set_us,
-                        due_us: timer.due_us,
-                    });
-                    node.work.pools = vec![Pool { running: running.collect(), ..Pool::default() }];
+                    node.work.pools = vec![Pool { running: world.timers(id).count(), ..Pool::default() }];
                 }
                 Some(Node::Client(_)) => node.role = "client".into(),
                 None => {}
@@ -191,8 +186,8 @@ impl Lab for GatewayLab {
         stage.links.retain(|link| link.a == GATEWAY.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(GatewayScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(GatewayScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

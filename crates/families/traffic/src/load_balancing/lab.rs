@@ -176,7 +176,7 @@ impl Lab for BalanceLab {
                     node.crowd = (servers > 10).then_some(if servers > ROOMY { 10 } else { 16 });
                     let served = |timer| matches!(timer, Timer::Serve(_));
                     if servers <= ROOMY {
-                        node.work.pools = vec![serving::pool(world, id, (&server.station, 1), node.hue, served)];
+                        node.work.pools = vec![serving::pool(world, id, (&server.station, 1), served)];
                     }
                 }
                 Some(Node::Client(_)) => node.role = "client".into(),
@@ -187,8 +187,8 @@ impl Lab for BalanceLab {
         stage.links.retain(|link| link.a == BALANCER.index());
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(BalanceScene::new(run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(BalanceScene::new(run.config()))
     }
 
     fn busy_ppm(context: LabContext<'_, Self>, node: NodeId) -> Option<u32> {

@@ -7,7 +7,7 @@ mod tests;
 
 use lab::prelude::*;
 use lab::scene::SceneModel;
-use view::stage::{Pool, Running, Waiting};
+use view::stage::Pool;
 
 use super::oracle::{RpcMetrics, RpcOracle};
 use super::panes::{self, CALLS};
@@ -159,7 +159,6 @@ impl Lab for RpcLab {
     }
 
     fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        let time_us = world.time_us();
         for (id, node) in world.node_ids().zip(&mut stage.nodes) {
             match world.node(id) {
                 Some(Node::Server(server)) => {
@@ -168,10 +167,9 @@ impl Lab for RpcLab {
                     node.remark = Some(format!("{} executed", server.ledger.executed));
                     let running = world.timers(id).filter_map(|timer| {
                         let Timer::Execute(number) = timer.timer else { return None };
-                        let client = server.running.get(&number)?.client;
-                        Some(Running { hue: hue(client.0.into()), since_us: timer.set_us, due_us: timer.due_us })
+                        server.running.get(&number)
                     });
-                    node.work.pools = vec![Pool { running: running.collect(), ..Pool::default() }];
+                    node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
                 }
                 Some(Node::Client(client)) => {
                     (node.role, node.small, node.hue) = ("client".into(), true, hue(id.0.into()));
@@ -182,9 +180,7 @@ impl Lab for RpcLab {
                         (None, None) => String::new(),
                     };
                     if let Some(stream) = client.stream {
-                        let waiting = (0..stream.came.count_ones())
-                            .map(|_| Waiting { hue: node.hue, since_us: time_us })
-                            .collect();
+                        let waiting = stream.came.count_ones() as usize;
                         let room = Some(world.config().window as u32);
                         node.work.pools = vec![Pool { workers: Some(0), waiting, room, ..Pool::default() }];
                     }
@@ -196,8 +192,8 @@ impl Lab for RpcLab {
         stage.links.retain(|link| link.a == SERVER.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(RpcScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(RpcScene::new())
     }
 
     lab::derived!(message_look);

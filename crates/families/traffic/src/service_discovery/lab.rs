@@ -162,7 +162,7 @@ impl Lab for DiscoveryLab {
                     // With a few instances nobody ever waits.
                     if config.instances > 10 {
                         let handles = |timer| matches!(timer, Timer::Handle(_));
-                        node.work.pools = vec![serving::pool(world, id, (&registry.station, 1), None, handles)];
+                        node.work.pools = vec![serving::pool(world, id, (&registry.station, 1), handles)];
                     }
                 }
                 Some(Node::Instance(instance)) => {
@@ -189,15 +189,11 @@ impl Lab for DiscoveryLab {
         stage.links.retain(|link| link.a == REGISTRY.index() || is_instance(link.a) != is_instance(link.b));
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(DiscoveryScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(DiscoveryScene::new(&run.config()))
     }
 
     lab::derived!(message_look);
-
-    fn carries(msg: &Msg) -> Option<u32> {
-        if let Msg::Listed { instances, .. } = msg { Some(instances.len() as u32) } else { None }
-    }
 
     /// The registry has `listed`. An instance has its phase in `is`, and whether it believes it is `registered`. A client
     /// has its cached `list` and its `last` outcome.

@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use sim::Protocol;
 use view::pane::{Block, Chart, Fact, Group, Item, Scale, Series};
-use view::stage::{Pool, Running, Waiting};
+use view::stage::Pool;
 
 use super::{Station, Times, quantiles};
 
@@ -12,26 +12,15 @@ pub(crate) fn narrate_delivery(sender: &str, msg: &impl Named) -> Narration {
     routine(format!("hears from {sender}")).because(msg.name())
 }
 
-/// A station as it is drawn.
+/// Counts a station's running and queued calls.
 pub(crate) fn pool<P: Protocol>(
     world: &World<P>,
     id: NodeId,
     (station, workers): (&Station, u32),
-    hue: Option<u32>,
     serves: impl Fn(P::Timer) -> bool,
 ) -> Pool {
-    let clock = world.clock(id);
-    let wait = |call: &algorithms::traffic::Call<super::Visit>| Waiting {
-        hue,
-        since_us: clock.true_time_of(call.id.came_us, 0),
-    };
     let running = world.timers(id).filter(|running| serves(running.timer));
-    Pool {
-        workers: Some(workers),
-        running: running.map(|timer| Running { hue, since_us: timer.set_us, due_us: timer.due_us }).collect(),
-        waiting: station.pool.queue().iter().map(wait).collect(),
-        ..Pool::default()
-    }
+    Pool { workers: Some(workers), running: running.count(), waiting: station.pool.queue().len(), ..Pool::default() }
 }
 
 /// Median, p95 and p99 of each of the last seconds.

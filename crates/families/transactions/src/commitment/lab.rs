@@ -105,8 +105,8 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
         stage::decorate(world, stage);
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(P::scene_model(&run.config()))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        P::scene_model(&run.config())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

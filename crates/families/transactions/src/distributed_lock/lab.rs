@@ -217,8 +217,8 @@ impl Lab for LockLab {
         }
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(LockScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(LockScene::new(&run.config()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -6,7 +6,7 @@ mod tests;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 use view::pane::Block;
-use view::stage::{Pool, Running};
+use view::stage::Pool;
 
 use super::client::RETRY_FOR_US;
 use super::oracle::{ChargeMetrics, ChargeOracle};
@@ -167,10 +167,9 @@ impl Lab for IdempotencyLab {
                     node.remark = Some(format!("server: {} charged", server.ledger.charges));
                     let running = world.timers(id).filter_map(|timer| {
                         let Timer::Commit(transaction) = timer.timer else { return None };
-                        let charge = server.running.get(&transaction)?.charge;
-                        Some(Running { hue: payment_hue(charge.intent), since_us: timer.set_us, due_us: timer.due_us })
+                        server.running.get(&transaction)
                     });
-                    node.work.pools = vec![Pool { running: running.collect(), ..Pool::default() }];
+                    node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
                 }
                 Some(Node::Client(client)) => {
                     (node.role, node.small, node.hue) = ("client".into(), true, hue_of(id));
@@ -185,8 +184,8 @@ impl Lab for IdempotencyLab {
         stage.links.retain(|link| link.a == SERVER.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(PaymentScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(PaymentScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -170,8 +170,8 @@ impl Lab for BankLab {
         stage.links.retain(|link| link.a.min(link.b) == DATABASE.index());
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(LockScene::new()))
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(LockScene::new())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

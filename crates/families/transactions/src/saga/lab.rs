@@ -160,8 +160,8 @@ impl Lab for SagaLab {
         stage.links.retain(|link| (Some(link.a) == hub || Some(link.b) == hub) && link.a.max(link.b) < used);
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(SagaScene::new(&run.config())))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(SagaScene::new(&run.config()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -317,8 +317,8 @@ impl Lab for RaftLab {
         decorate_stage(world, names, stage);
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(scene::RaftScene::new(run)))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(scene::RaftScene::new(run))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

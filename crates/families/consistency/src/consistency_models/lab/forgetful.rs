@@ -50,6 +50,10 @@ impl Lab for ForgetfulLab {
         Setup { fault_model, ..Setup::new(names, config, Forgetful(oracle), layout) }
     }
 
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::scene::SceneModel<Self>> {
+        Box::new(testkit::scene::BlankScene)
+    }
+
     fn decorate_stage(world: &World<Node>, names: &lab::prelude::Names, stage: &mut Stage) {
         TalkLab::decorate_stage(world, names, stage);
     }

@@ -56,7 +56,12 @@ static INFO: LabInfo = LabInfo {
         .leads_to("one-server-leaves"),
     ],
     challenges: &[
-        challenge("leave-a-hint", "With three replicas, crash one server and trigger a hinted handoff.", ("hinted-write", "met"), 1),
+        challenge(
+            "leave-a-hint",
+            "With three replicas, crash one server and trigger a hinted handoff.",
+            ("hinted-write", "met"),
+            1,
+        ),
         challenge(
             "lose-a-write",
             "Lose an acknowledged write without injecting a fault.",
@@ -88,7 +93,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::HASH),
         param(Config::RENDEZVOUS),
         param(Config::KEYS),
-param(Config::SAMPLE_DATA),
+        param(Config::SAMPLE_DATA),
         param(Config::WRITE_EVERY_MS),
         param(Config::RETRY_MS),
         LATENCY,
@@ -119,9 +124,11 @@ param(Config::SAMPLE_DATA),
     picture: Picture::Ring,
     showcase: Showcase {
         commands: || {
-let settings = OPENING.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-settings.chain([cmd::add_node(N5), change_ring(Change::Add(N5))].map(|command| command.at_ms(600))).collect()
-},
+            let settings = OPENING.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
+            settings
+                .chain([cmd::add_node(N5), change_ring(Change::Add(N5))].map(|command| command.at_ms(600)))
+                .collect()
+        },
         from_us: 400_000,
         until_us: 1_100_000,
         still_us: 800_000,
@@ -224,8 +231,8 @@ impl Lab for HashRingLab {
         }
     }
 
-    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(scene::RingScene::new(&config_of(run))))
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(scene::RingScene::new(&config_of(run)))
     }
 
     fn decorate_stage(world: &World<HashRing>, _: &Names, stage: &mut Stage) {
@@ -265,13 +272,6 @@ impl Lab for HashRingLab {
     }
 
     lab::derived!(message_look);
-
-    fn carries(msg: &Msg) -> Option<u32> {
-        match msg {
-            Msg::Batch { keys, .. } => Some(keys.len() as u32),
-            _ => None,
-        }
-    }
 
     /// For a server: `epoch`, `weight` (0 for one that is no member), `map` (what it stores), `hints` (kept for
     /// silent replicas), `ring`: its `tokens`, the share of the circle that it owns in parts per million

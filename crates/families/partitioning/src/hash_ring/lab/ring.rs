@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::hash_ring::{
-    Bugs, Change as Request, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Members, Rings, Scheme as Placing, VNODES_MAX, View,
-    WEIGHT_MAX, in_order,
+    Bugs, Change as Request, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Members, Rings, Scheme as Placing,
+    VNODES_MAX, View, WEIGHT_MAX, in_order,
 };
 use sim::{NodeId, Set, World};
 use view::Condition;
@@ -59,7 +59,7 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
             position: config.hash.of(name.as_bytes()),
             replicas: shown(&replicas.now),
             next: shown(&replicas.next),
-previous: shown(&previous.now().replicas(name, 1)).first().copied(),
+            previous: shown(&previous.now().replicas(name, 1)).first().copied(),
         }
     };
     let circle = |members: &Members| circle(config, members);
@@ -73,7 +73,9 @@ previous: shown(&previous.now().replicas(name, 1)).first().copied(),
         known.now.of == now.of
             && known.next.as_ref().map(|next| &next.of) == next.as_ref().map(|next| &next.of)
             && (known.count, known.scheme, known.used) == (config.replicas as usize, scheme(config), config.keys)
-            && same_servers && known.change == change && known.example == example
+            && same_servers
+            && known.change == change
+            && known.example == example
             && known.keys.len() == (config.keys as usize + others.len()).min(KEYS_MAX)
             && others.iter().all(|name| known.key(config.hash.of(name.as_bytes()), name).is_some())
     };
@@ -93,19 +95,19 @@ previous: shown(&previous.now().replicas(name, 1)).first().copied(),
         scheme: scheme(config),
         now,
         next,
-queued: queued(world, newest).as_ref().map(circle),
-servers: described,
+        queued: queued(world, newest).as_ref().map(circle),
+        servers: described,
         keys,
         used: config.keys,
         held,
-asked, example,
+        asked,
+        example,
         change,
         vnodes_max: VNODES_MAX,
         weight_max: WEIGHT_MAX,
         admin: names.of(config.admin()).to_owned(),
     }
 }
-
 
 /// The members after the changes to virtual nodes that wait at the administrator, if that makes a difference.
 fn queued(world: &World<HashRing>, newest: &Members) -> Option<Members> {

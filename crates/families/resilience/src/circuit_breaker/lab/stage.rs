@@ -2,10 +2,10 @@
 
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
-use view::stage::{Pool, Waiting};
+use view::stage::Pool;
 
 use crate::circuit_breaker::oracle::breaker_state;
-use crate::circuit_breaker::{CALLER, Call, Caller, Circuit, Node, SERVERS, SERVICES, Timer};
+use crate::circuit_breaker::{CALLER, Caller, Circuit, Node, SERVERS, SERVICES, Timer};
 use crate::common;
 
 /// Places the caller in the middle, the services on its right and the clients on its left.
@@ -22,7 +22,7 @@ pub(super) fn decorate(world: &World<Node>, names: &Names, stage: &mut Stage) {
             Some(Node::Caller(caller)) => {
                 node.role = "caller".into();
                 if config.bugs.lock_held_during_call {
-                    node.work.pools = lock_queues(caller, world, names);
+                    node.work.pools = lock_queues(caller, names);
                 }
             }
             Some(Node::Service(service)) => {
@@ -47,14 +47,10 @@ pub(super) fn decorate(world: &World<Node>, names: &Names, stage: &mut Stage) {
 }
 
 /// Returns one queue per circuit, with the calls that wait for its lock.
-fn lock_queues(caller: &Caller, world: &World<Node>, names: &Names) -> Vec<Pool> {
-    let waiting = |call: &Call| Waiting {
-        hue: hue(call.service.0.into()),
-        since_us: world.clock(CALLER).true_time_of(call.id.arrived_us, 0),
-    };
+fn lock_queues(caller: &Caller, names: &Names) -> Vec<Pool> {
     let queue = |(service, circuit): (NodeId, &Circuit)| Pool {
         name: names.of(service).to_owned(),
-        waiting: circuit.waiting.iter().map(waiting).collect(),
+        waiting: circuit.waiting.len(),
         workers: Some(0),
         ..Pool::default()
     };

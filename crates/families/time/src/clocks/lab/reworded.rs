@@ -48,6 +48,10 @@ impl Lab for RewordedLab {
         Setup { config, cluster, oracle: RewordedOracle(oracle), names, layout, fault_model, planned_ops }
     }
 
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::scene::SceneModel<Self>> {
+        Box::new(testkit::scene::BlankScene)
+    }
+
     fn decorate_stage(world: &World<Process>, names: &Names, stage: &mut Stage) {
         ClocksLab::decorate_stage(world, names, stage);
     }

@@ -1,7 +1,7 @@
 //! The roles, labels and queues that a run's JSON state reports.
 
 use lab::prelude::*;
-use view::stage::{Pool, Running, Waiting};
+use view::stage::Pool;
 
 use crate::cache::cache_server::CacheEntry;
 use crate::cache::{CACHE, Cache, DATABASE, Database, Node, SERVERS, WritePolicy};
@@ -32,7 +32,7 @@ pub(super) fn decorate(world: &World<Node>, stage: &mut Stage) {
                     let count = cache.entries.iter().filter(fresh).count();
                     node.label = format!("{count}/{} fresh", cache.entries.len());
                 }
-                node.work.pools = vec![readers(world, cache)];
+                node.work.pools = vec![readers(cache)];
             }
             Some(Node::Database(database)) => {
                 (node.role, node.remark) = ("database".into(), Some("database".into()));
@@ -57,22 +57,17 @@ pub(super) fn decorate(world: &World<Node>, stage: &mut Stage) {
 }
 
 /// The reads that wait at the cache for a fill.
-fn readers(world: &World<Node>, cache: &Cache) -> Pool {
-    let clock = world.clock(CACHE);
+fn readers(cache: &Cache) -> Pool {
     let waiting = cache.entries.iter().flat_map(|entry| &entry.waiting);
-    let wait = |since_us| Waiting { hue: None, since_us: clock.true_time_of(since_us, 0) };
-    Pool { workers: Some(0), waiting: waiting.map(|waiter| wait(waiter.since_us)).collect(), ..Pool::default() }
+    Pool { workers: Some(0), waiting: waiting.count(), ..Pool::default() }
 }
 
 /// The database's running and queued tasks.
 fn calls(world: &World<Node>, database: &Database) -> Pool {
-    let clock = world.clock(DATABASE);
-    let wait = |since_us| Waiting { hue: None, since_us: clock.true_time_of(since_us, 0) };
-    let serving = world.timers(DATABASE);
     Pool {
         workers: Some(world.config().workers),
-        running: serving.map(|timer| Running { hue: None, since_us: timer.set_us, due_us: timer.due_us }).collect(),
-        waiting: database.pool.queue().iter().map(|call| wait(call.id.arrived_us)).collect(),
+        running: world.timers(DATABASE).count(),
+        waiting: database.pool.queue().len(),
         ..Pool::default()
     }
 }

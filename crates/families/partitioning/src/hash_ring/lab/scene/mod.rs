@@ -220,9 +220,9 @@ impl SceneModel<HashRingLab> for RingScene {
             Msg::Write { key, .. } => format!("write {key:.12}"),
             Msg::Hint { key, .. } => format!("hint {key:.12}"),
             Msg::Batch { keys, .. } => {
-let names = keys.iter().map(|(key, _)| &**key).collect::<Vec<_>>().join(" ");
-if names.len() <= LABEL_MAX { names } else { words::count(keys.len() as u32, "key") }
-}
+                let names = keys.iter().map(|(key, _)| &**key).collect::<Vec<_>>().join(" ");
+                if names.len() <= LABEL_MAX { names } else { words::count(keys.len() as u32, "key") }
+            }
             _ => return None,
         };
         Some(MessageLabel::new(text))

@@ -66,8 +66,8 @@ fn the_stage_shows_calls_in_progress_and_calls_that_wait_for_the_lock() {
         for time_us in (2_000_000..5_000_000).step_by(100_000) {
             session.seek(time_us);
             let nodes = session.stage().nodes;
-            waiting = nodes[0].work.pools.first().map_or(0, |pool| pool.waiting.len()).max(waiting);
-            running = nodes[1].work.pools[0].running.len().max(running);
+            waiting = nodes[0].work.pools.first().map_or(0, |pool| pool.waiting).max(waiting);
+            running = nodes[1].work.pools[0].running.max(running);
         }
         (waiting, running)
     };
