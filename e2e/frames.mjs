@@ -1,5 +1,5 @@
 // What a frame costs: every lab at its own speed and at 1×, a load balancer with 500 requests a second, a crowd of 200 machines
-// with 2,000 messages on their way, and a drag on a hash ring of 100 servers × 200 virtual nodes and 10,000 keys; also the
+// with 2,000 messages on their way, and a drag on hash rings of 1,000 and of 20,000 virtual nodes; also the
 // space-time diagram: a log of 10,000 events opened, and one of 100,000 dragged along and pointed at.
 // Figures are printed beside a calibration loop in the same page, because machines differ; nothing here passes or fails.
 import { launch, open, url } from "./browser.mjs";
@@ -43,7 +43,7 @@ const stopFrames = (page) =>
 /** Drags a server of the ring around and measures what a move of the pointer costs, and frames. */
 async function measureDrag(page, name) {
   const box = await page.getByRole("button", { name: new RegExp(`^${name},`) }).boundingBox();
-  const around = await page.locator(".ring-art .edge").first().boundingBox();
+  const around = await page.locator(".ring-base").first().boundingBox();
   const [cx, cy] = [around.x + around.width / 2, around.y + around.height / 2];
   const [dx, dy] = [box.x + box.width / 2 - cx, box.y + box.height / 2 - cy];
   const session = await page.context().newCDPSession(page);
@@ -67,7 +67,7 @@ async function measureDrag(page, name) {
   for (let step = 31; step <= 30 + moves; step += 1) await move(step);
   const after = await totals();
   const intervals = await stopFrames(page);
-  const would = await page.locator(".ring-count").textContent();
+  const would = await page.locator(".ring-description").textContent();
   if (!/would move/.test(would)) throw new Error(`nothing is dragged: ${would}`);
   await page.mouse.up();
   return { ...spread(intervals), script: (after.script - before.script) / moves, task: (after.task - before.task) / moves };
@@ -164,6 +164,11 @@ const crowd = await page.evaluate(() => {
   return { nodes: nodes.length, messages: flights.length };
 });
 row(`${crowd.nodes} nodes, ${crowd.messages} messages`, await measure(page), await calibrate(page));
+
+for (const [name, query] of [["paused", "&paused=1&t=1s"], ["playing", ""]]) {
+  await open(page, `?lab=hash-ring&set.nodes=5&set.vnodes=200${query}`);
+  row(`ring: 5 × 200, dragged, ${name}`, await measureDrag(page, "n1"), await calibrate(page), "move");
+}
 
 await open(page, "?lab=hash-ring&paused=1&t=1s&set.nodes=100&set.vnodes=200&set.keys=10000");
 const dragged = await measureDrag(page, "n50");

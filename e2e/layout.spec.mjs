@@ -50,9 +50,8 @@ function faults(stageMin) {
     for (const one of [...small].filter(seen)) if (one.currentCSSZoom < 1.2) wrong.push(`${name(one)} has not grown`);
   }
 
-  // Words beside the cluster are not on its nodes, nor on what waits there, and no control is either.
+  // Words beside the cluster are not on its nodes, and no control is either.
   const nodes = [...document.querySelectorAll(".layers .node .reach")].filter(seen).map((node) => [node, node.getBoundingClientRect()]);
-  const queues = [...document.querySelectorAll(".layers .queues path")].filter(seen).map((queue) => queue.getBoundingClientRect());
   const beside = [...document.querySelectorAll(".invitation h1, .invitation p, .invitation button, .tools button, .stage-bar button")];
   for (const element of beside.filter((element) => seen(element) && element.offsetWidth > 1)) {
     const range = document.createRange();
@@ -63,10 +62,6 @@ function faults(stageMin) {
       const [dx, dy] = [Math.max(a.left - x, 0, x - a.right), Math.max(a.top - y, 0, y - a.bottom)];
       const isRound = Math.abs(b.width - b.height) < 0.5;
       if (isRound ? Math.hypot(dx, dy) < b.width / 2 - 2 : dx < b.width / 2 - 2 && dy < b.height / 2 - 2) wrong.push(`${name(element)} (${round(a)}) lies on ${name(node.parentNode)} (${round(b)})`);
-    }
-    for (const b of queues) {
-      const apart = a.right < b.left || b.right < a.left || a.bottom < b.top || b.bottom < a.top;
-      if (!apart) wrong.push(`${name(element)} (${round(a)}) lies on a queue (${round(b)})`);
     }
   }
 
@@ -132,7 +127,7 @@ for (const system of selectedLabs) {
     expect(await measure(page, WINDOWS, TOUR_STAGE_HEIGHT_MIN)).toEqual({});
     await page.setViewportSize({ width: 1280, height: 800 });
     const found = [];
-    const walkAll = STAGE_EXAMPLES.includes(system.id) || !(await page.locator(".has-scene").first().isVisible());
+    const walkAll = STAGE_EXAMPLES.includes(system.id) || !(await page.locator(".layers").first().isVisible());
     for (const [index, tour] of tours.entries()) {
       if (walkAll || showsMoreThanScene(files[index])) found.push(...(await overlapsInTour(page, tour)));
     }
@@ -173,19 +168,7 @@ test("the search for overlaps finds text on a card, and text that is small or cl
   expect(await stageTextFaults(page)).toEqual(expect.arrayContaining(expected));
 });
 
-test("the ring around what is picked stands free of words and badges", async ({ page }) => {
-  await open(page, "?lab=hash-ring&seed=1&paused=1&t=300ms");
-  await page.getByRole("button", { name: /^n1,/ }).click();
-  const ring = page.locator(".node.picked .focus");
-  for (const size of ["1280x800", "390x844"]) {
-    const [width, height] = size.split("x").map(Number);
-    await page.setViewportSize({ width, height });
-    await settled(page);
-    const words = await page.locator(".picture:has(+ .node.picked) .text-remark").boundingBox();
-    const { y, height: high } = await ring.boundingBox();
-    // Capitals reach four fifths of a line.
-    expect(words.y + words.height * 0.2, size).toBeGreaterThan(y + high - 1);
-  }
+test("the ring around what is picked stands free of badges", async ({ page }) => {
   // In a scene, all badges are drawn above all rings.
   await open(page, "?lab=raft-election&paused=1&t=0.6s");
   await expect(page.locator(".node ~ .scene-node"), "five servers and a client").toHaveCount(6);

@@ -59,10 +59,10 @@ function findOverlaps(root) {
     const cards = layers.querySelectorAll(".scene-node");
     layers.querySelectorAll(".node").forEach((node, index) => {
       // In a scene, the hit area stands for the outline. It is two units larger than a card, and four larger than a disc.
-      const picture = cards[index] ?? node.previousElementSibling;
-      const outline = (cards[index] ? node.querySelector(".reach") : picture.querySelector("circle")).getBoundingClientRect();
+      const picture = cards[index];
+      const outline = node.querySelector(".reach").getBoundingClientRect();
       const isRound = Math.abs(outline.width - outline.height) < 0.5;
-      const margin = TOLERANCE + (cards[index] ? (isRound ? 4 : 2) * node.getScreenCTM().a : 0);
+      const margin = TOLERANCE + (isRound ? 4 : 2) * node.getScreenCTM().a;
       const [x, y] = [outline.left + outline.width / 2, outline.top + outline.height / 2];
       for (const { element, box, name } of lines) {
         const [dx, dy] = [Math.max(box.left - x, 0, x - box.right), Math.max(box.top - y, 0, y - box.bottom)];
@@ -77,7 +77,7 @@ function findOverlaps(root) {
     const size = parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().d;
     if (size < TEXT_MIN - 0.05) found.add(`"${text.textContent}" is ${size.toFixed(1)} px`);
     // A scene stays within its layers. Other text may reach into the head and foot.
-    const [box, room] = [text, text.closest(".has-scene, .stage")].map((element) => element.getBoundingClientRect());
+    const [box, room] = [text, text.closest(".layers, .stage")].map((element) => element.getBoundingClientRect());
     const leading = box.height * LEADING;
     const beyond = Math.max(room.left - box.left, box.right - room.right, room.top - box.top - leading, box.bottom - leading - room.bottom);
     if (beyond > TOLERANCE) found.add(`"${text.textContent}" is clipped`);
@@ -91,10 +91,9 @@ export async function overlaps(page) {
   return page.evaluate(findOverlaps, "body");
 }
 
-/** The same for a settled page at any size. It looks for overlaps only in a scene, because other stages do not drop detail. */
+/** The same for a settled page at any size. */
 export async function stageTextFaults(page) {
-  const [found, hasScene] = [await page.evaluate(findOverlaps, ".layers"), (await page.locator(".has-scene").count()) > 0];
-  return found.filter((fault) => hasScene || !fault.includes(" overlaps "));
+  return page.evaluate(findOverlaps, ".layers");
 }
 
 /** Runs in the page. Answers the step's question, takes its action, and goes to its end. Returns false if it ends where it starts. */

@@ -12,10 +12,14 @@ const region = (page, name) => page.getByRole("region", { name, exact: true });
 const shares = (page) => region(page, "Share of keys");
 const server = (page, name) => page.getByRole("button", { name: new RegExp(`^${name},`) });
 const slider = (page) => page.getByRole("slider", { name: "Virtual node", exact: true });
-const middle = (page) => page.locator(".ring-count");
+const description = (page) => page.locator(".ring-description");
+const keyField = (page) => page.getByRole("textbox", { name: "Type any key" });
+const loads = (page) => page.locator(".ring-loads text").allTextContents();
 
+/** Opens the lab's defaults with one virtual node each, unless the query names a variant or other settings. */
 async function openWithPanes(page, query) {
-  await open(page, query);
+  const [variant, vnodes] = [query.includes("variant=") ? "" : "&variant=correct", query.includes("vnodes=") ? "" : "&set.vnodes=1"];
+  await open(page, query + variant + vnodes);
   await openTab(page, "Inspect");
   await settled(page);
 }
@@ -32,7 +36,7 @@ function turned([x, y], [cx, cy], turn) {
   return [cx + dx * Math.cos(angle) - dy * Math.sin(angle), cy + dx * Math.sin(angle) + dy * Math.cos(angle)];
 }
 
-const ringCentre = (page) => centre(page.locator(".ring-art .edge").first());
+const ringCentre = (page) => centre(page.locator(".ring-base"));
 
 /** The share of a server in percent, as the table says. */
 async function share(page, name) {
@@ -44,10 +48,7 @@ const told = async (page, name) => (await state(page)).nodes.find((node) => node
 
 test("arcs, shares and keys are those of the run", async ({ page }) => {
   await openWithPanes(page, "?lab=hash-ring&paused=1&t=1.5s");
-  await expect(middle(page)).toHaveText("24 keys");
-  await expect(page.locator(".ring-about")).toHaveText("5 virtual nodes · 5 servers");
-  // Messages pass below what the ring says.
-  expect(await middle(page).evaluate((words) => words.compareDocumentPosition(document.querySelector("canvas.layer")))).toBe(2);
+  await expect(description(page)).toContainText("5 servers, 5 virtual nodes and 24 keys");
   const { nodes } = await state(page);
   for (const node of nodes.filter((node) => node.id.startsWith("n"))) {
     expect(Math.abs((await share(page, node.id)) - node.detail.ring.share_ppm / 1e4)).toBeLessThan(0.11);
@@ -63,15 +64,53 @@ test("arcs, shares and keys are those of the run", async ({ page }) => {
   await expect(server(page, "n1")).toHaveAttribute("transform", seat);
 });
 
-test("the ring has the scene's headlines, callout and control", async ({ page }) => {
+test("the guide adds a server, and the stage compares the moved keys with hash mod N", async ({ page }) => {
   await open(page, "?lab=hash-ring&paused=1&t=1.5s");
-  await expect(page.locator(".ring-art")).toHaveCount(1);
-  await expect(page.getByRole("img", { name: "Busiest server’s share: 56%, warning" })).toBeVisible();
-  await expect(page.getByRole("slider", { name: "Initial virtual nodes" })).toBeVisible();
-  await expect(page.locator(".callout-strip")).toContainText("n4 owns 56% of the ring.");
-  await apply(page, { do: "request", node: "a1", op: { "remove-server": "n2" } });
+  await expect(page.getByRole("img", { name: "Busiest server’s share: 54%, warning" })).toBeVisible();
+  await expect(page.locator(".ring-callout")).toContainText("n2 owns 54% of the ring.");
+  await page.locator(".invitation").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 1_800_000);
-  await expect(page.locator(".callout-strip")).toContainText("Only n2’s keys changed owner.");
+  await expect(page.locator(".ring-callout")).toContainText("Only n5 took over keys.");
+  await expect(page.locator(".ring-moves text")).toHaveText(["Keys that moved when n5 joined", "Consistent hashing", "3 of 24", "hash mod N", "21 of 24"]);
+});
+
+test("the bars follow a drag and the slider before anything is applied", async ({ page }) => {
+  await open(page, "?lab=hash-ring&paused=1&t=1.5s");
+  const before = await loads(page);
+  const from = await centre(server(page, "n3"));
+  const to = turned(from, await ringCentre(page), -0.3);
+  await page.mouse.move(...from);
+  await page.mouse.down();
+  await page.mouse.move(...to, { steps: 4 });
+  await expect.poll(() => loads(page)).not.toEqual(before);
+  const dragged = await loads(page);
+  await page.mouse.up();
+  await seek(page, 2_000_000);
+  await expect.poll(() => loads(page)).toEqual(dragged);
+  const [x, y] = await centre(server(page, "n3"));
+  expect(Math.hypot(x - to[0], y - to[1])).toBeLessThan(3);
+
+  await page.getByRole("slider", { name: "Virtual nodes", exact: true }).hover();
+  await page.mouse.down();
+  await expect.poll(() => loads(page)).not.toEqual(dragged);
+  expect(await commands(page)).toHaveLength(1);
+  await page.mouse.up();
+  expect((await commands(page)).at(-1).op).toEqual({ "virtual-nodes": 16 });
+});
+
+test("typing a key starts its walk, and triggers no shortcut", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "?lab=hash-ring&paused=1&t=1.5s");
+  const walk = page.locator(".ring-walk > path");
+  const first = await walk.elementHandle();
+  await keyField(page).click();
+  await page.keyboard.type("<b>u f");
+  await expect(page.locator(".ring-names")).toContainText("<b>u f");
+  expect((await state(page)).playing).toBe(false);
+  expect(await first.evaluate((path) => path.isConnected)).toBe(false);
+  await expect(walk).toHaveCSS("animation-name", "ring-walk");
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await expect(walk).toHaveCSS("animation-name", "none");
 });
 
 test("a server that is dragged takes its arc along, and the others keep theirs", async ({ page }) => {
@@ -82,7 +121,7 @@ test("a server that is dragged takes its arc along, and the others keep theirs",
   await page.mouse.move(...from);
   await page.mouse.down();
   for (let step = 1; step <= 8; step += 1) await page.mouse.move(...turned(from, around, (step / 8) * 0.06));
-  await expect(middle(page)).toContainText("would move");
+  await expect(description(page)).toContainText("would move");
   const preview = await share(page, "n1");
   expect(preview).not.toBe(before[0]);
   // Nothing has happened yet.
@@ -114,9 +153,9 @@ test("a virtual node moves by keyboard alone, and Escape leaves it where it was"
   expect(second).not.toBe(first);
   await page.keyboard.press("ArrowRight");
   await page.keyboard.press("ArrowRight");
-  await expect(slider(page)).toHaveAttribute("aria-valuetext", /would move/);
+  await expect(description(page)).toContainText("would move");
   await page.keyboard.press("Escape");
-  await expect(middle(page)).toHaveText("24 keys");
+  await expect(description(page)).not.toContainText("would move");
   expect(await commands(page)).toEqual([]);
   await page.keyboard.press("PageDown");
   const [, owner, index] = (await slider(page).getAttribute("aria-valuetext")).match(/^(n\d)#(\d+) at/);
@@ -125,7 +164,7 @@ test("a virtual node moves by keyboard alone, and Escape leaves it where it was"
   const [given] = await commands(page);
   expect(given.op.token.slice(0, 2)).toEqual([owner, Number(index)]);
   await expect(slider(page)).toBeFocused();
-  // A server's own keys do the same to the end of its largest arc.
+  // A server's own keys do the same to its first virtual node.
   await server(page, "n3").focus();
   await page.keyboard.press("ArrowRight");
   await expect(page.getByRole("group", { name: "Virtual node" })).toContainText("n3#");
@@ -134,7 +173,7 @@ test("a virtual node moves by keyboard alone, and Escape leaves it where it was"
 });
 
 test("a virtual node moves by clicks alone", async ({ page }) => {
-  await openWithPanes(page, "?lab=hash-ring&paused=1&t=1.5s");
+  await openWithPanes(page, "?lab=hash-ring&paused=1&t=1.5s&set.vnodes=8");
   // Where the first virtual node is.
   const at = await slider(page).boundingBox();
   await page.mouse.click(at.x + at.width / 2, at.y + at.height / 2);
@@ -150,7 +189,7 @@ test("a virtual node moves by clicks alone", async ({ page }) => {
 
 test("servers join, get weight, crash and leave", async ({ page }) => {
   await openWithPanes(page, "?lab=hash-ring&paused=1&t=1.5s");
-  await page.getByRole("button", { name: "Add a server" }).click();
+  await page.getByRole("toolbar").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 2_500_000);
   await expect(shares(page).getByRole("rowheader", { name: "n6" })).toBeVisible();
   await server(page, "n6").click();
@@ -161,15 +200,15 @@ test("servers join, get weight, crash and leave", async ({ page }) => {
   expect((await state(page)).nodes.find((node) => node.id === "n6").detail.weight).toBe(2);
   await tools.getByRole("button", { name: "Crash" }).click();
   await expect(server(page, "n6")).toHaveAccessibleName(/^n6, Server, crashed/);
-  await expect(page.locator(".arc.down").first()).toBeAttached();
+  await expect(page.locator(".ring-names")).toContainText("Crashed");
   await tools.getByRole("button", { name: "Restart" }).click();
-  await expect(page.locator(".arc.down")).toHaveCount(0);
+  await expect(page.locator(".ring-names")).not.toContainText("Crashed");
   await tools.getByRole("button", { name: "Remove from ring" }).click();
-  await expect(page.locator(".ring-about")).toHaveText("old and new ring both apply");
+  await expect(description(page)).toContainText(/Keys that move as n\d leaves/);
   await seek(page, 5_500_000);
   await expect(shares(page).getByRole("rowheader", { name: "n6" })).toHaveCount(0);
   // The machine is still there, and may come back.
-  await page.getByRole("button", { name: "Add a server" }).click();
+  await page.getByRole("toolbar").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 6_500_000);
   await expect(shares(page).getByRole("rowheader", { name: "n6" })).toBeVisible();
 });
@@ -179,16 +218,16 @@ test("while a server is cut off its keys wait, and healing lets them go", async 
   await server(page, "n2").click();
   const tools = page.getByRole("toolbar", { name: "Actions" });
   await tools.getByRole("button", { name: "Cut off" }).click();
-  await expect(page.locator(".ringed .link.cut .cut-mark").first()).toBeVisible();
+  await expect(page.locator(".ring-names")).toContainText("Cut off");
   await tools.getByRole("button", { name: "Remove from ring" }).click();
   await seek(page, 2_600_000);
-  await expect(page.locator(".ring-about")).toHaveText("old and new ring both apply");
+  await expect(description(page)).toContainText(/Keys that move as n\d leaves/);
   await tools.getByRole("button", { name: "Heal its links" }).click();
   await seek(page, 4_500_000);
-  await expect(page.locator(".ring-about")).toHaveText("4 virtual nodes · 4 servers");
+  await expect(description(page)).toContainText("4 servers, 4 virtual nodes");
   // What has moved can still be read seconds later.
   await seek(page, 9_000_000);
-  await expect(page.locator(".ring-remark")).toContainText(/\d+ of 24 keys got a new owner/);
+  await expect(description(page)).toContainText("Keys that moved when n2 left: 10 of 24");
 });
 
 test("a stroke beside the ring cuts nothing that is not drawn", async ({ page }) => {
@@ -206,7 +245,7 @@ test("a stroke beside the ring cuts nothing that is not drawn", async ({ page })
 test("a key is looked up: hash, walk, owner, replicas", async ({ page }) => {
   await openWithPanes(page, "?lab=hash-ring&paused=1&t=1.5s");
   const panel = shares(page);
-  await panel.getByRole("textbox", { name: "Key" }).fill("abc");
+  await keyField(page).fill("abc");
   // FIPS 180-4 has this hash.
   await expect(panel).toContainText("sha1 = a9993e36");
   const { nodes } = await state(page);
@@ -216,25 +255,24 @@ test("a key is looked up: hash, walk, owner, replicas", async ({ page }) => {
   const walk = [...tokens.slice(start), ...tokens.slice(0, start)].map(([, id]) => id);
   const [owner, ...others] = [...new Set(walk)].slice(0, 3);
   await expect(panel.locator("dl")).toContainText(`Owner${owner}Replicas${others.join(", ")}`);
-  await expect(page.locator(".ring-art .replica")).toHaveCount(3);
-  await expect(page.locator(".stop-number")).toHaveText(["1", "2", "3"]);
+  await expect(page.locator(".ring-hub")).toContainText(`Next server clockwise: ${owner}Copies on ${others.join(", ")}`);
   await panel.getByRole("button", { name: "Read" }).click();
   expect((await commands(page)).at(-1)).toMatchObject({ node: "c1", op: { get: "abc" } });
   await panel.getByRole("button", { name: "Clear" }).click();
-  await expect(page.locator(".ring-art .replica")).toHaveCount(0);
+  await expect(keyField(page)).toHaveValue("");
 });
 
 test("a picture shows what the stage shows", async ({ page }) => {
   await openWithPanes(page, "?lab=hash-ring&paused=1&t=1.5s");
   const picture = () => page.evaluate(() => window.netsplit.exportSvg());
-  const place = await server(page, "n1").getAttribute("transform");
+  const place = await page.locator(".scene-node path").first().getAttribute("d");
   const ring = await picture();
-  expect(ring).toContain(">24 keys</text>");
-  expect(ring).toContain(`<g transform="${place.replace(", ", " ")}">`);
+  expect(ring).toContain("per server</text>");
+  expect(ring).toContain(place);
   await use(page, "Network");
   await expect(page.locator(".ring-art")).toHaveCount(0);
   const network = await picture();
-  expect(network).not.toContain("24 keys</text>");
+  expect(network).not.toContain("per server</text>");
   expect(network).not.toContain(place);
 });
 
@@ -250,14 +288,14 @@ test("virtual nodes even the shares out", async ({ page }) => {
   expect((await commands(page)).at(-1).op).toEqual({ "virtual-nodes": 200 });
   await seek(page, 3_000_000);
   expect(await spread()).toBeLessThan(1.2);
-  await expect(page.locator(".ring-about")).toHaveText("1,000 virtual nodes · 5 servers");
+  await expect(description(page)).toContainText("5 servers, 1,000 virtual nodes");
 });
 
 test("ten servers, one more: the ring moves what it has to, modulo nearly everything", async ({ page }) => {
   await openWithPanes(page, "?lab=hash-ring&paused=1&t=0.5s&set.nodes=9&set.vnodes=100");
-  await page.getByRole("button", { name: "Add a server" }).click();
+  await page.getByRole("toolbar").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 1_500_000);
-  await page.getByRole("button", { name: "Add a server" }).click();
+  await page.getByRole("toolbar").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 2_500_000);
   const table = region(page, "Same keys, other schemes");
   await expect(table).toContainText("n11 joins the ring: keys that move, of 10,000. A balanced placement moves 909");
@@ -272,27 +310,18 @@ test("ten servers, one more: the ring moves what it has to, modulo nearly everyt
   expect(ring).toBeLessThan(909 * 1.3);
 });
 
-for (const [query, keys, owners] of [
-  // A newcomer among eleven holds three replicas of each eleventh key.
-  ["", (10_000 * 3) / 11, 10_000 / 11],
-  ["&set.replicas=1", 10_000 / 11, 10_000 / 11],
-  ["&variant=modulo-called-consistent&set.replicas=1", (10_000 * 10) / 11, (10_000 * 10) / 11],
+for (const [query, owners] of [
+  ["", 10_000 / 11],
+  ["&variant=modulo-called-consistent&set.replicas=1", (10_000 * 10) / 11],
 ]) {
   test(`ten thousand keys, and one more server${query}: what moves is what is due, and it ends`, async ({ page }) => {
     await openWithPanes(page, `?lab=hash-ring&paused=1&t=0.5s&set.nodes=10&set.vnodes=100&set.keys=10000${query}`);
-    await expect(middle(page)).toHaveText("10,000 keys");
-    await page.getByRole("button", { name: "Add a server" }).click();
-    const number = async (locator) => Number((await locator.textContent()).match(/^[\d,]+/)[0].replace(",", ""));
-    // In small steps, until keys move: the newcomer has to answer first.
-    for (let us = 510_000; us < 800_000; us += 10_000) {
-      await seek(page, us);
-      if (/move$/.test(await middle(page).textContent())) break;
-    }
-    await expect(middle(page)).toHaveText(/keys move$/);
-    expect(Math.abs((await number(middle(page))) / keys - 1)).toBeLessThan(0.3);
-    expect(Math.abs((await number(page.locator(".ring-remark"))) / owners - 1)).toBeLessThan(0.3);
+    await expect(description(page)).toContainText("10,000 keys");
+    await page.getByRole("toolbar").getByRole("button", { name: "Add a server" }).click();
     await seek(page, 2_500_000);
-    await expect(page.locator(".ring-about")).toContainText("11 servers");
+    await expect(description(page)).toContainText("11 servers");
+    const moved = Number((await description(page).textContent()).match(/n11 joined: ([\d,]+) of/)[1].replace(",", ""));
+    expect(Math.abs(moved / owners - 1)).toBeLessThan(0.3);
     const { verdicts } = await state(page);
     expect(verdicts.find(({ property }) => property === "hand-off-completes").status).toBe("met");
   });
@@ -300,19 +329,19 @@ for (const [query, keys, owners] of [
 
 test("a hundred servers, twenty thousand virtual nodes and ten thousand keys are at hand", async ({ page }) => {
   await openWithPanes(page, "?lab=hash-ring&paused=1&t=1s&set.nodes=100&set.vnodes=200&set.keys=10000");
-  await expect(middle(page)).toHaveText("10,000 keys");
-  await expect(page.locator(".ring-about")).toHaveText("20,000 virtual nodes · 100 servers");
+  await expect(description(page)).toContainText("10,000 keys");
+  await expect(description(page)).toContainText("100 servers, 20,000 virtual nodes");
   await expect(shares(page).getByRole("row")).toHaveCount(101);
   const before = new Map((await state(page)).nodes.filter((node) => node.id.startsWith("n")).map((node) => [node.id, node.detail.ring]));
   const from = await centre(server(page, "n50"));
   const around = await ringCentre(page);
   await page.mouse.move(...from);
   // One of a crowd is named large under the pointer.
-  await expect(page.locator(".crowd-name")).toHaveText(/^n50 · \d+ stored$/);
+  await expect(page.locator(".node-details")).toContainText("Server n50");
   await page.mouse.down();
   for (let step = 1; step <= 8; step += 1) await page.mouse.move(...turned(from, around, (step / 8) * 0.3));
-  await expect(middle(page)).toContainText("would move");
-  const would = Number((await middle(page).textContent()).match(/^([\d,]+) keys? would move$/)[1].replace(",", ""));
+  await expect(description(page)).toContainText("would move");
+  const would = Number((await description(page).textContent()).match(/would move: ([\d,]+) of/)[1].replace(",", ""));
   await page.mouse.up();
   const [given] = await commands(page);
   const [name, , token] = given.op.token;
@@ -334,37 +363,34 @@ test("a hundred servers, twenty thousand virtual nodes and ten thousand keys are
   expect(after.get("n50").tokens).toContain(token);
   const [was, is] = [ringOf(before), ringOf(after)];
   expect(was.length).toBe(20_000);
-  const servers = (ring, position) => {
+  const owner = (ring, position) => {
     let [low, high] = [0, ring.length];
     while (low < high) {
       const half = (low + high) >> 1;
       if (ring[half][0] < position) low = half + 1;
       else high = half;
     }
-    const found = new Set();
-    for (let step = 0; found.size < 3; step += 1) found.add(ring[(low + step) % ring.length][1]);
-    const all = [...found];
-    return `${all[0]} of ${all.sort()}`;
+    return ring[low % ring.length][1];
   };
-  expect(positions.filter((position) => servers(was, position) !== servers(is, position)).length).toBe(would);
+  expect(positions.filter((position) => owner(was, position) !== owner(is, position)).length).toBe(would);
   // By keyboard as well.
   await server(page, "n7").focus();
-  await expect(page.locator(".crowd-name")).toHaveText(/^n7 · /);
+  await expect(page.locator(".node-details")).toContainText("Server n7");
   await page.keyboard.press("ArrowRight");
-  await expect(middle(page)).toContainText("would move");
+  await expect(description(page)).toContainText("would move");
   await expectAccessible(page);
   await page.keyboard.press("Escape");
   // Whoever is added stands beside the others, and shows up in the table.
-  await page.getByRole("button", { name: "Add a server" }).click();
+  await page.getByRole("toolbar").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 5_000_000);
-  await expect(page.locator(".ring-about")).toHaveText("20,200 virtual nodes · 101 servers");
+  await expect(description(page)).toContainText("101 servers, 20,200 virtual nodes");
   await expect(shares(page).getByRole("rowheader", { name: "n101" })).toHaveCount(1);
 });
 
-test("without arcs there is nothing to drag, and the ring says so", async ({ page }) => {
-  for (const [query, word] of [["set.rendezvous=1", "Rendezvous"], ["variant=modulo-called-consistent", "Modulo"]]) {
+test("without arcs there is nothing to drag, and the lookup names its rule", async ({ page }) => {
+  for (const [query, word] of [["set.rendezvous=1", "Highest score"], ["variant=modulo-called-consistent", "Hash mod 5"]]) {
     await openWithPanes(page, `?lab=hash-ring&paused=1&t=1.5s&${query}`);
-    await expect(page.locator(".ring-remark")).toHaveText(`${word} has no arcs to drag`);
+    await expect(page.locator(".ring-hub")).toContainText(word);
     const place = await server(page, "n1").getAttribute("transform");
     const from = await centre(server(page, "n1"));
     await page.mouse.move(...from);
@@ -404,7 +430,7 @@ test("dragging stays smooth with nine servers and two hundred virtual nodes", as
   const first = await yardstick();
   const before = await spent("ScriptDuration");
   for (let step = 1; step <= 60; step += 1) await page.mouse.move(...turned(from, around, step * 0.002));
-  await expect(middle(page)).toContainText("would move");
+  await expect(description(page)).toContainText("would move");
   // Time of our own code: the rest is the browser's, and tells more about the machine.
   const move = ((await spent("ScriptDuration")) - before) / 60;
   const machine = (first + (await yardstick())) / 2;
@@ -442,7 +468,7 @@ test.describe("on a phone", () => {
       client.send("Input.dispatchTouchEvent", { type, touchPoints: spots.map(([x, y]) => ({ x, y })) });
     await touch("touchStart", [from]);
     for (let step = 1; step <= 6; step += 1) await touch("touchMove", [turned(from, around, step * 0.01)]);
-    await expect(middle(page)).toContainText("would move");
+    await expect(description(page)).toContainText("would move");
     // Nothing comes up that would push the ring away from the finger.
     await expect(page.getByRole("group", { name: "Virtual node" })).toHaveCount(0);
     await touch("touchEnd", []);
@@ -453,9 +479,9 @@ test.describe("on a phone", () => {
     // A key is looked up without scrolling, and the ring stays in sight.
     await shares(page).getByRole("textbox", { name: "Key" }).fill("k7");
     await expect(shares(page).getByText("Stored by")).toBeInViewport({ ratio: 1 });
-    await expect(page.locator(".ring-art .replica")).toHaveCount(3);
+    await expect(description(page)).toContainText("The key k7 hashes");
     await settled(page);
-    const ring = await page.locator(".ring-art .edge").nth(1).boundingBox();
+    const ring = await page.locator(".ring-base").boundingBox();
     const sheet = await shares(page).boundingBox();
     expect(ring.width).toBeGreaterThan(90);
     expect(ring.y + ring.height).toBeLessThan(sheet.y);

@@ -24,7 +24,7 @@ export async function nodeCenter(page, id) {
 /** Returns a handle to a function in the page, which gives the point at a share of the way along a link. */
 export const linkPointer = (page) =>
   page.evaluateHandle(() => (from, to, share) => {
-    const find = (a, b) => document.querySelector(`.link[aria-label="Link ${a}–${b}"] :is(.route, .wire-line)`);
+    const find = (a, b) => document.querySelector(`.link[aria-label="Link ${a}–${b}"] .route`);
     const [line, along] = find(from, to) ? [find(from, to), share] : [find(to, from), 1 - share];
     const { x, y } = line.getPointAtLength(line.getTotalLength() * along);
     const point = new DOMPoint(x, y).matrixTransform(line.getScreenCTM());

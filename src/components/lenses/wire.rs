@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 use view::lens::LensKind;
-use view::{Stage, shapes};
+use view::Stage;
+use render::{draw, svg};
 
 use crate::components::list::For;
 use crate::platform::{events, focus};

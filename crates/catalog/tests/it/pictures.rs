@@ -11,15 +11,11 @@ fn a_lab_with_a_ring_shows_it_unless_somebody_looks_at_the_network() {
     session.seek(700_000);
     for theme in [Theme::Light, Theme::Dark] {
         let ring = stage(&session, 700_000.0, theme);
-        assert!(ring.contains(">24 keys</text>") && ring.contains(">40 virtual nodes · 5 servers</text>"));
-        assert!(ring.contains("<desc>a hash ring: 24 keys, "));
-        let network = seated(&session, 700_000.0, theme, &[]);
-        assert!(!network.contains("24 keys</text>") && network.contains(">Busiest server’s share</text>"));
-        // The ring draws a link only once it is cut.
-        assert!(!ring.contains("<line class=\"wire"));
+        assert!(ring.contains(">Keys owned per server</text>") && ring.contains(">k1</text>"));
+        assert!(ring.contains("<desc>A hash ring with 5 servers, 40 virtual nodes and 24 keys."));
+        let network = network(&session, 700_000.0, theme);
+        assert!(!network.contains("per server</text>") && network.contains(">Busiest server’s share</text>"));
     }
-    session.apply(&serde_json::json!({"do": "cut", "from": "n1", "to": "n2"})).unwrap();
-    assert_eq!(stage(&session, 700_000.0, Theme::Light).matches("<line class=\"wire").count(), 1);
 }
 
 #[test]

@@ -56,8 +56,6 @@ fn check(session: &Session) -> Ring {
     for circle in [Some(&ring.now), ring.next.as_ref()].into_iter().flatten() {
         assert!(circle.share_ppm.iter().sum::<u32>().abs_diff(1_000_000) < 1_000);
     }
-    let seats = ring.seats(&ring.anchors(ring.newest(), &[], None));
-    assert_eq!(seats.len(), ring.servers.len(), "everybody has a seat");
     ring
 }
 
@@ -168,7 +166,7 @@ fn the_ring_is_there_while_machines_are_down() {
     check(&session);
     session.apply(&json!({"do": "remove-node", "node": "n3"})).unwrap();
     let ring = self::ring(&session);
-    assert_eq!(ring.servers.len(), 4);
+    assert_eq!(ring.server("n3").unwrap().condition, view::Condition::Crashed);
     // It is still on the ring, which nobody could tell anything.
     let shown = pane(&session, "ring", &[]);
     assert_eq!((table(&shown).rows.len(), row(table(&shown), "n3")[3]), (5, "down"));

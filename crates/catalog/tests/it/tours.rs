@@ -353,28 +353,27 @@ fn one_server_leaves_says_what_is_so() {
     // Hundredths of the ring, rounded.
     let share =
         |session: &Session, node: &str| (detail(session, node)["ring"]["share_ppm"].as_u64().unwrap() + 5_000) / 10_000;
-    let session = follow(&mut player, 0);
-    assert_eq!(["n2", "n4", "n5"].map(|node| share(&session, node)), [29, 56, 4]);
     let session = follow(&mut player, 2);
-    assert_eq!(["n1", "n3", "n4", "n5"].map(|node| share(&session, node)), [6, 6, 56, 33]);
-    // What the ring moves, and what modulo would, of 10,000 keys: n2's, and four of five.
+    let picture = session::picture::ring(&session, session.time_us() as f64, view::Theme::Light);
+    assert!(picture.contains("Keys that moved when n1 left: 5 of 24. With hash mod N: 18 of 24."));
+    // Of 10,000 keys, the ring moves n1's, and modulo four of five.
     let moved = |way: &str| moved(&session, way);
-    assert!(moved("Ring").abs_diff(2_900) < 200, "{}", moved("Ring"));
+    assert!(moved("Ring").abs_diff(2_000) < 200, "{}", moved("Ring"));
     assert!(moved("Modulo").abs_diff(8_000) < 100, "{}", moved("Modulo"));
     let session = follow(&mut player, 3);
-    assert_eq!(detail(&session, "a1")["members"]["n1"], 2);
+    assert_eq!(detail(&session, "a1")["members"]["n3"], 2);
     let session = follow(&mut player, 5);
     assert!(session.verdicts().iter().all(|verdict| verdict.status != "violated"));
     // What a step says is so at its beginning; servers hear of a change a little later than the administrator.
     let mut session = show(player.enter(4));
     session.seek(session.time_us() + 40_000);
-    assert_eq!(["n1", "n4"].map(|node| share(&session, node)), [29, 56]);
+    assert_eq!(["n2", "n3"].map(|node| share(&session, node)), [27, 21]);
     let mut session = show(player.enter(5));
     session.seek(session.time_us() + 40_000);
-    assert_eq!(["n1", "n3", "n4", "n5"].map(|node| share(&session, node)), [44, 19, 20, 16]);
+    assert_eq!(["n2", "n3", "n4", "n5"].map(|node| share(&session, node)), [21, 40, 20, 18]);
     let mut session = show(player.enter(6));
     session.seek(session.time_us() + 40_000);
-    assert_eq!(["n1", "n3", "n5"].map(|node| share(&session, node)), [55, 23, 22]);
+    assert_eq!(["n2", "n3", "n5"].map(|node| share(&session, node)), [28, 48, 24]);
     let ring = session.ask(&view::lens::ring::Ask::default()).unwrap();
     assert_eq!(ring.newest().of.servers.len(), 3);
 }
@@ -391,9 +390,9 @@ fn what_a_ring_cannot_do_says_what_is_so() {
         servers.into_iter().sum::<u64>()
     };
     let session = show(player.enter(0));
-    assert_eq!(stored(&session), 21, "so many have been written");
+    assert_eq!(stored(&session), 24);
     let moved = follow(&mut player, 0).metrics()["keys-moved"].as_u64().unwrap();
-    assert!(moved.abs_diff(21 * 4 / 5) <= 2, "{moved}");
+    assert!(moved.abs_diff(24 * 4 / 5) <= 2, "{moved}");
     let session = show(player.enter(1));
     assert_eq!(["n4", "n5"].map(|node| (share(&session, node) + 5_000) / 10_000), [56, 4]);
     let session = follow(&mut player, 1);
@@ -403,7 +402,7 @@ fn what_a_ring_cannot_do_says_what_is_so() {
     let ring = session.ask(&view::lens::ring::Ask::default()).unwrap();
     assert_eq!(ring.newest().tokens.len(), 1_000);
     let session = follow(&mut player, 3);
-    assert!(detail(&session, "n6")["map"].get("k7").is_none(), "the hot key is where it was");
+    assert!(detail(&session, "n6")["map"].get("mango").is_none(), "the hot key is where it was");
     assert!(session.verdicts().iter().all(|verdict| verdict.status != "violated"));
 }
 
@@ -651,7 +650,7 @@ const LEARNED: &[(&str, &str, &str)] = &[
     ("whether a retry is safe", "ask-again", "x was 1. What is it in the end?"),
     ("why one membership change at a time", "ask-again", "Which side can commit?"),
     ("what a removed server does to a healthy leader", "the-server-that-was-removed", "What does n3 do?"),
-    ("who receives data when a server leaves", "one-server-leaves", "Which server needs a copy of n2's keys?"),
+    ("who receives data when a server leaves", "one-server-leaves", "Which server needs a copy of n1's keys?"),
     ("why not 10,000 virtual nodes", "what-a-ring-cannot-do", "What will the busiest server own?"),
     ("whether a ring cures a hot key", "what-a-ring-cannot-do", "Will the new server share the load"),
     ("what stays with modulo", "what-a-ring-cannot-do", "How many of these keys stay"),

@@ -805,9 +805,9 @@ fn render_draws_a_ring_where_the_lab_has_one() {
     let commands = file("ring-commands.json", add);
     let line = format!("render hash-ring --set nodes=10 --set vnodes=100 --set keys=10000 --commands {commands}");
     let before = good(&format!("{line} --at 400ms")).out;
-    assert!(before.contains(">10,000 keys</text>") && before.contains(">1,000 virtual nodes · 10 servers</text>"));
+    assert!(before.contains("10 servers, 1,000 virtual nodes and 10,000 keys"));
     let after = good(&format!("{line} --at 2s")).out;
-    assert!(after.contains(">1,100 virtual nodes · 11 servers</text>"));
+    assert!(after.contains("11 servers, 1,100 virtual nodes") && after.contains(" of 10,000</text>"));
 }
 
 #[test]

@@ -162,7 +162,7 @@ impl Session {
     pub fn goal(&self) -> Goal {
         let [old, new] = self.core.spans().in_charge();
         let now = Cast { old, new, ..Cast::default() };
-        let existing = self.names.first(self.core.net().nodes() as usize);
+        let existing = self.names.first(self.core.net().machine_count());
         let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
         // The text uses display names, and the buttons' commands use ids.
         Goal { actions: goal(&existing).actions, ..goal(self.sentence_names()) }

@@ -75,10 +75,13 @@ pub fn Tools() -> impl IntoView {
 fn GestureHint() -> impl IntoView {
     let playground = use_playground();
     let one_machine = Memo::new(move |_| playground.is_one_machine());
+    let ring = use_ring().ring;
+    let has_arcs = Memo::new(move |_| ring.get().is_some_and(|ring| !ring.now.tokens.is_empty()));
     let text = move || match playground.picture.get() {
         Picture::Network if one_machine.get() => "Click the machine for its actions.",
         Picture::Network => "Click a node for its actions. Drag across a link to cut it.",
-        Picture::Ring => "Click a server for its actions, or drag it along the ring.",
+        Picture::Ring if has_arcs.get() => "Drag a server along the ring.",
+        Picture::Ring => "Click a server for its actions.",
         Picture::SpaceTime => "Click two events to compare them.",
     };
     view! { <p class="gesture-hint"><span>{text}</span></p> }.into_any()

@@ -1,5 +1,8 @@
 //! The hash ring as the page draws it: tokens, servers, keys, and the last change.
 
+#[cfg(test)]
+mod tests;
+
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;

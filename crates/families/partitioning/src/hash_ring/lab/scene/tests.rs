@@ -29,8 +29,8 @@ fn callout_text(session: &Session) -> String {
 #[test]
 fn opens_with_an_overloaded_server() {
     let mut session = opening();
-    assert_eq!(callout_title(&session), "n4 owns 56% of the ring.");
-    assert_eq!(headline_values(&session), ["56%", "–"]);
+    assert_eq!(callout_title(&session), "n2 owns 54% of the ring.");
+    assert_eq!(headline_values(&session), ["54%", "–"]);
     assert!(scene(&session).headlines[0].warning);
     save(&session, "opening");
     check(&mut session, 600_000);
@@ -45,8 +45,8 @@ fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
     assert!(scene(&session).key_moment);
     play_ms(&mut session, 200);
     assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
-    assert_eq!(callout_text(&session), "10 of 24 keys moved, all to n5.");
-    assert_eq!(headline_values(&session), ["56%", "42%"]);
+    assert_eq!(callout_text(&session), "13 of 24 keys moved, all to n3.");
+    assert_eq!(headline_values(&session), ["60%", "54%"]);
 
     change(&mut session, json!({"virtual-nodes": 32}));
     play_ms(&mut session, 200);
@@ -59,10 +59,10 @@ fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
 #[test]
 fn the_showcase_ends_on_the_keys_that_moved() {
     let mut session = still(&ENTRY);
-    assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
+    assert_eq!(callout_title(&session), "Only n5 took over keys.");
     save(&session, "key");
     check(&mut session, ENTRY.info.showcase.until_us);
-    assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
+    assert_eq!(callout_title(&session), "Only n5 took over keys.");
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn crashes_move_no_keys_and_can_block_clients() {
     }
     play_ms(&mut session, 1_000);
     assert_eq!(callout_title(&session), "Client c1 is still waiting.");
-    assert_eq!(headline_values(&session), ["56%", "–"]);
+    assert_eq!(headline_values(&session), ["54%", "–"]);
 }
 
 #[test]
