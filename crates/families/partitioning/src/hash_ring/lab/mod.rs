@@ -11,7 +11,7 @@ use std::any::Any;
 
 use crate::hash_ring::oracles::HashRingMetrics;
 use crate::hash_ring::{
-    Bugs, Change, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Msg, Op, Server, Timer, VNODES_MAX, WEIGHT_MAX,
+    Bugs, Change, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Op, Server, Timer, VNODES_MAX, WEIGHT_MAX,
 };
 use lab::prelude::*;
 use lab::scene::SceneModel;

@@ -32,7 +32,7 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     let rings = rings_of(world, &view).unwrap_or_else(|| Rings::new(config, &view));
     let newest = view.next.as_ref().unwrap_or(&view.now);
     // A crash can undo the start of a change before it reaches the disk.
-    let last_change = oracle.last_change().filter(|(_, after, _)| *after == *newest);
+    let last_change = oracle.last_change().filter(|(_, after, _)| *after == newest);
     let before = last_change.map_or(newest, |(before, ..)| before);
     let previous = Rings::new(config, &View { epoch: 0, now: before.clone(), next: None });
     let change = last_change.map(|(before, after, change)| Change {
