@@ -1,9 +1,9 @@
 //! Messages in flight: a list for those who cannot see them move, and a legend for those who can.
 
 use leptos::prelude::*;
-use view::lens::LensKind;
-use view::Stage;
 use render::{draw, svg};
+use view::Stage;
+use view::lens::LensKind;
 
 use crate::components::list::For;
 use crate::platform::{events, focus};

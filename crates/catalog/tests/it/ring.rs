@@ -108,7 +108,7 @@ fn every_variant_and_scheme_has_a_picture() {
         session.seek(1_600_000);
         let change = check(&session).change.expect("there was a change");
         assert_eq!(change.what, "n4 leaves the ring");
-        assert_eq!((change.before.servers.len(), change.after.servers.len()), (5, 4));
+        assert_eq!((change.before.of.servers.len(), change.after.servers.len()), (5, 4));
     }
     assert!(open(json!({"lab": "raft-log"})).ask(&Ask::default()).is_none());
 }

@@ -402,7 +402,7 @@ fn what_a_ring_cannot_do_says_what_is_so() {
     let ring = session.ask(&view::lens::ring::Ask::default()).unwrap();
     assert_eq!(ring.newest().tokens.len(), 1_000);
     let session = follow(&mut player, 3);
-    assert!(detail(&session, "n6")["map"].get("mango").is_none(), "the hot key is where it was");
+    assert!(detail(&session, "n6")["map"].get("kiwi").is_none(), "the hot key is where it was");
     assert!(session.verdicts().iter().all(|verdict| verdict.status != "violated"));
 }
 

@@ -13,14 +13,14 @@ use crate::figure::{Drawing, fill, stroke};
 use crate::rect::Rect;
 use crate::text::Font;
 
-/// A lower card than this has no frame and a small title.
-const FRAMED_HEIGHT_MIN: f64 = 118.0;
+/// A smaller card than this has no frame and a small title.
+const FRAMED_SIZE_MIN: f64 = 118.0;
 /// The height of a line of small text.
 const LINE: f64 = 14.0;
 
 /// Draws a card's frame and the first of its titles that fits. Returns the room for its content.
 fn open(out: &mut Drawing, card: Rect, titles: &[&str]) -> Rect {
-    let (inner, font, title_height) = if card.height >= FRAMED_HEIGHT_MIN {
+    let (inner, font, title_height) = if card.height.min(card.width) >= FRAMED_SIZE_MIN {
         out.rect(card, 12.0, fill(Color::Panel).stroke(Color::Line, 1.0));
         (card.grown(if card.height < 170.0 { -10.0 } else { -16.0 }), Font::NAME, 24.0)
     } else {
@@ -37,7 +37,7 @@ pub fn loads(model: &Model<'_>) -> Drawing {
     let mut out = Drawing::default();
     let Some(card) = model.frame.loads else { return out };
     let title = if model.ring.count > 1 { "Keys owned per server" } else { "Keys per server" };
-    let room = open(&mut out, card, &[title]);
+    let room = open(&mut out, card, &[title, "Keys owned"]);
     let loads = model.tally.loads(model.ring, model.circle);
     let most = loads.iter().map(|it| (it.keys.max(it.keys_before) as f64).max(1.5 * it.fair)).fold(1.0, f64::max);
     let mut bars = Drawing::default();
@@ -60,7 +60,7 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
     let font = if pitch >= 22.0 { Font::NAME } else { Font::SMALL_BOLD };
     let name = |load: &Load| &model.ring.servers[load.server].name;
     let left = room.x + loads.iter().map(|load| font.width(name(load))).fold(0.0, f64::max) + 9.0;
-    let unit = (room.right() - font.width(&grouped(model.ring.keys.len())) - 12.0 - left) / most;
+    let unit = (room.right() - font.width(&grouped(model.ring.keys.len())) - 8.0 - left) / most;
     let mut fair_x = left;
     for (row, load) in loads.iter().enumerate() {
         let y = room.y + (row as f64 + 0.5) * pitch;
@@ -118,24 +118,25 @@ fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, 
 
 /// The keys that the latest change moved, above those that `hash mod N` would have moved.
 pub fn moves(model: &Model<'_>) -> Drawing {
-    const MODULO: &str = "hash mod N";
+    const MODULO: [&str; 2] = ["hash mod N", "mod N"];
     let Model { ring, tally, .. } = model;
     let mut out = Drawing::default();
     let Some(card) = model.frame.moves else { return out };
     let heading = tally.heading(ring);
     let short = if heading.is_some() && ring.next.is_none() { "Keys that moved" } else { "Keys that move" };
-    let room = open(&mut out, card, &[heading.as_deref().unwrap_or("Keys that move on a join or leave"), short]);
+    let room =
+        open(&mut out, card, &[heading.as_deref().unwrap_or("Keys that move on a join or leave"), short, "Moved keys"]);
     let upper = Rect { height: (room.height / 2.0).min(100.0), ..room };
     let names = match ring.scheme {
         Scheme::Clockwise | Scheme::Unsorted => ["Consistent hashing", "Ring"],
-        Scheme::Rendezvous => ["Rendezvous hashing", "Rendezvous"],
-        Scheme::Modulo => [MODULO; 2],
+        Scheme::Rendezvous => ["Rendezvous hashing", "HRW"],
+        Scheme::Modulo => MODULO,
     };
     let moved: Vec<_> = tally.keys.iter().map(|key| key.moves().then(|| keys::color(ring, key.after))).collect();
     move_row(&mut out, model, upper, names, heading.map(|_| moved), Color::Ink);
     if ring.scheme != Scheme::Modulo {
         let moved = tally.by_modulo.as_ref().map(|keys| keys.iter().map(|it| it.then_some(Color::Fault)).collect());
-        move_row(&mut out, model, upper.moved((0.0, upper.height)), [MODULO, "mod N"], moved, Color::Fault);
+        move_row(&mut out, model, upper.moved((0.0, upper.height)), MODULO, moved, Color::Fault);
     }
     out
 }
@@ -150,15 +151,15 @@ fn move_row(
     moved: Option<Vec<Option<Color>>>,
     ink: Color,
 ) {
-    let (name_font, count_font, line) = if room.height >= 56.0 {
+    let (name_font, count_font, line) = if room.height >= 56.0 && room.width >= 170.0 {
         (Font { size: 14.0, bold: false }, Font { size: 17.0, bold: true }, 30.0)
     } else {
-        (Font::SMALL, Font::SMALL_BOLD, (0.45 * room.height).max(LINE + 1.0))
+        (Font::SMALL, Font::SMALL_BOLD, (0.45 * room.height).clamp(LINE + 1.0, 20.0))
     };
     let (total, count) = (model.ring.keys.len(), moved.iter().flatten().flatten().count());
     let (figure, ink) =
         if moved.is_some() { (model.tally.fraction(count), ink) } else { ("–".to_owned(), Color::Mute) };
-    let fits = |name: &&str| name_font.width(name) + count_font.width(&figure) + 6.0 <= room.width;
+    let fits = |name: &&str| name_font.width(name) + count_font.width(&figure) + 4.0 <= room.width;
     let y = room.y + line / 2.0;
     out.text((room.x, y), names.into_iter().find(fits).unwrap_or_default(), name_font, Anchor::Start, Color::Ink);
     out.text((room.right(), y), &figure, count_font, Anchor::End, ink);
@@ -168,7 +169,8 @@ fn move_row(
         let columns = total.div_ceil(rows).max(1);
         (columns, (room.width / columns as f64).min(room.height / rows as f64).min(24.0))
     };
-    let (columns, pitch) = (2..=4).map(grid).fold(grid(1), |best, next| if next.1 > best.1 { next } else { best });
+    let (columns, pitch) =
+        (2..=4).map(grid).fold(grid(1), |best, next| if next.1 > 1.25 * best.1 { next } else { best });
     if pitch < 6.0 {
         let bar = Rect { height: (room.height - 2.0).clamp(2.0, 18.0), ..room };
         out.rect(bar, 3.0, fill(Color::Chip));

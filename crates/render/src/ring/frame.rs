@@ -48,13 +48,15 @@ impl Frame {
         let mut frame = Self { bounds, scale, area: bounds, ..Self::default() };
         if bounds.width >= 520.0 && bounds.width >= 1.25 * bounds.height && bounds.height >= 200.0 {
             frame.put_cards_beside();
-        } else if bounds.height >= 270.0 {
+        } else if bounds.height >= 360.0 {
             frame.put_cards_below();
+        } else if bounds.height >= 190.0 && bounds.width >= 340.0 {
+            frame.put_cards_in_margin();
         }
         let Rect { width, height, .. } = frame.area;
         frame.center = frame.area.center();
         // The margins are for the keys' names.
-        frame.radius = (0.47 * width - 42.0).min(0.47 * height - 18.0).max(24.0).floor();
+        frame.radius = (0.44 * width - 25.0).min(0.47 * height - 18.0).max(24.0).floor();
         frame.band = (0.1 * frame.radius).clamp(12.0, 22.0).round();
         if frame.radius >= FIELD_RADIUS_MIN {
             let center = (frame.center.0, frame.center.1 - (0.1 * frame.radius).max(16.0));
@@ -71,7 +73,8 @@ impl Frame {
         let side = ((width - height - 110.0) / columns).clamp(230.0, 312.0);
         let used = (width - 24.0).min(height + 190.0 + columns * side);
         let mut rest = Rect::around(self.bounds.center(), used, height);
-        let column = |x: f64| Rect::around((x + side / 2.0, height / 2.0), side, (height - 12.0).min(580.0));
+        let column_height = (height - 12.0).min(if columns > 1.0 { 320.0 } else { 580.0 });
+        let column = |x: f64| Rect::around((x + side / 2.0, height / 2.0), side, column_height);
         let mut right = column(rest.right() - side);
         rest.width -= side + GAP;
         if columns > 1.0 {
@@ -85,6 +88,19 @@ impl Frame {
             self.moves = Some(take_bottom(&mut right, moves_height));
         }
         (self.loads, self.area) = (Some(right), rest);
+    }
+
+    /// Puts the cards in a narrow column on the right, for a small phone.
+    fn put_cards_in_margin(&mut self) {
+        const WIDTH: f64 = 104.0;
+        let mut rest = Rect::new(4.0, 0.0, self.bounds.width - 8.0, self.bounds.height - 2.0);
+        if rest.height >= 260.0 {
+            self.callout = Some(take_bottom(&mut rest, 24.0));
+        }
+        let mut column = Rect::new(rest.right() - WIDTH, 4.0, WIDTH, rest.height - 4.0);
+        let moves_height = (0.45 * column.height).floor();
+        self.moves = Some(take_bottom(&mut column, moves_height));
+        (self.loads, self.area) = (Some(column), Rect { width: rest.width - WIDTH, ..rest });
     }
 
     /// Puts the cards side by side below the ring.

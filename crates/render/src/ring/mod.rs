@@ -160,6 +160,8 @@ impl RingArranger {
         let transfers = transfers::draw(&model, &bodies, &mut taken);
         taken.extend([frame.loads, frame.moves, frame.callout].into_iter().flatten());
 
+        // The callout describes the run, which a preview contradicts.
+        let callout = if dragged.is_some() || input.trial.is_some() { None } else { callout.as_ref() };
         let drawings: [Drawing; LAYERS.len()] = [
             drag,
             transfers,
@@ -168,7 +170,7 @@ impl RingArranger {
             hub,
             cards::loads(&model),
             cards::moves(&model),
-            cards::callout(&frame, callout.as_ref()),
+            cards::callout(&frame, callout),
         ];
         let mut layers = vec![(BASE_LAYER, base)];
         layers.extend(LAYERS.into_iter().zip(drawings.map(|drawing| drawing.0.into())));

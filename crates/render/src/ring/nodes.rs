@@ -18,19 +18,14 @@ const BORDER_GAP: f64 = 5.0;
 pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) -> Drawing {
     let (mut out, node) = (Drawing::default(), &model.stage.nodes[index]);
     let corner = 0.22 * body.height;
-    if let Some(anchor) = position.map(|it| model.frame.point(it, 0.0)).filter(|anchor| !body.contains(*anchor)) {
-        let (position, offset) = model.frame.locate(body.center());
-        let edge = model.frame.point(position, (model.frame.band / 2.0).copysign(offset));
-        out.line(&[body.nearest(anchor), edge], stroke(Color::Frame, 1.5));
-    }
     if model.sides[index] > 0 {
         let border = fill(Color::FaultGround).stroke(Color::Fault, 2.0).dashed_if(true);
         out.rect(body.grown(BORDER_GAP), corner + BORDER_GAP, border);
     }
-    let (style, ink) = match (node.condition, node.hue, position) {
+    let (style, ink) = match (node.condition, node.hue, model.circle.member(&node.id)) {
         (Condition::Crashed, ..) => (fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(true), Color::Fault),
         (_, Some(hue), Some(_)) => (fill(Color::Hue(hue)).stroke(Color::Ink, 1.6), Color::OnHue),
-        (_, Some(hue), None) => (fill(Color::Wash(hue)).stroke(Color::Frame, 1.2).dashed_if(true), Color::Ink),
+        (_, Some(hue), None) => (fill(Color::Ground).stroke(Color::Hue(hue), 2.0).dashed_if(true), Color::Ink),
         (_, None, _) => (fill(Color::Panel).stroke(Color::Frame, 1.2), Color::Ink),
     };
     out.rect(body, corner, style);
@@ -55,15 +50,24 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
 fn id(out: &mut Drawing, node: &Node, room: Rect, ink: Color) {
     let font = Font { size: (0.42 * room.height).round().max(12.0), bold: true };
     let number = node.id.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
-    let fits = |text: &&str| font.width(text) <= room.width - 3.0 && room.height >= 15.0;
+    let fits = |text: &&str| font.width(text) <= room.width - 2.0 && room.height >= 15.0;
     if let Some(text) = [&*node.id, number].into_iter().find(fits) {
         out.text(room.center(), text, font, Anchor::Middle, ink);
     }
 }
 
-/// Names each node's fault beside it, where there is room.
+/// Ties each displaced server to its position, and names each node's fault beside it where there is room.
 pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -> Drawing {
     let mut out = Drawing::default();
+    for (node, Seat { body, position }) in model.stage.nodes.iter().zip(seats) {
+        if let Some(position) = *position
+            && model.circle.member(&node.id).is_some()
+            && !body.contains(model.frame.point(position, 0.0))
+        {
+            let edge = (model.frame.band / 2.0).copysign(model.frame.locate(body.center()).1);
+            out.line(&[body.center(), model.frame.point(position, edge)], stroke(Color::Frame, 1.5));
+        }
+    }
     let has_many_sides = model.sides.iter().any(|side| *side > 1);
     for ((node, Seat { body, position }), side) in model.stage.nodes.iter().zip(seats).zip(&model.sides) {
         let (text, color) = match node.condition {
@@ -71,7 +75,9 @@ pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -
             _ if *side > 0 && has_many_sides => (format!("Side {}", side + 1), Color::Fault),
             _ if *side > 0 => ("Cut off".to_owned(), Color::Fault),
             Condition::Paused => ("Paused".to_owned(), Color::Ink),
-            _ if position.is_some() && model.circle.member(&node.id).is_none() => ("Leaving".to_owned(), Color::Ink),
+            _ if position.is_some() && model.circle.member(&node.id).is_none() => {
+                (if model.ring.next.is_some() { "Leaving" } else { "Left" }.to_owned(), Color::Ink)
+            }
             Condition::Up => continue,
         };
         let (width, (x, y)) = (Font::SMALL_BOLD.width(&text), body.center());

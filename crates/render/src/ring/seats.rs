@@ -15,28 +15,30 @@ const ROUTED_MAX: usize = 16;
 /// The number of segments in a route.
 const SEGMENTS: u32 = 16;
 
+/// The distances from the band at which a tile may sit, in tile sizes, the best first.
+const LANES: [f64; 8] = [0.0, 0.3, -0.3, 1.15, -1.15, 1.5, -1.5, -2.3];
+const LANES_OFF_BAND: [f64; 2] = [-1.15, -1.5];
+
 /// The place of a node.
 #[derive(Clone, Copy)]
 pub struct Seat {
     pub body: Rect,
-    /// Its position, if it is on the ring.
+    /// Its position, if it is on the ring or has just left.
     pub position: Option<u32>,
 }
 
 /// The side of a server's tile.
 pub fn tile_size(Model { frame, circle, .. }: &Model<'_>) -> f64 {
     let crowded = (0.45 * TAU * frame.radius / circle.of.servers.len().max(1) as f64).max(frame.radius / 10.0);
-    (0.2 * frame.radius).clamp(26.0, 46.0).min(crowded).round()
+    (0.2 * frame.radius).clamp(24.0, 46.0).min(crowded).round()
 }
 
 /// Places all nodes, in the order of the stage.
 pub fn place(model: &Model<'_>) -> Vec<Seat> {
     let Model { frame, stage, ring, circle, input, .. } = model;
     let mut positions = first_positions(circle);
-    if ring.next.is_some() {
-        // A leaving server stays until it has handed its keys over.
-        positions.extend(first_positions(&ring.now));
-    }
+    // A server that leaves steps off the band, and stays beside it until the next change.
+    positions.extend(ring.change.iter().flat_map(|change| first_positions(&change.before)));
     let seat =
         |id: &str| Seat { body: Rect::default(), position: positions.iter().find(|it| it.0 == id).map(|it| it.1) };
     let mut seats: Vec<Seat> = stage.nodes.iter().map(|node| seat(&node.id)).collect();
@@ -55,10 +57,12 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
         input.held.as_ref().is_some_and(|held| held.server == id && held.index == 0)
             || circle.of.moved.iter().any(|&(member, index, _)| index == 0 && circle.name(member) == id)
     };
-    view::order::by_key(&mut on_ring, |&index| !is_placed(&stage.nodes[index].id));
+    let has_left = |index: usize| circle.member(&stage.nodes[index].id).is_none();
+    view::order::by_key(&mut on_ring, |&index| (has_left(index), !is_placed(&stage.nodes[index].id)));
     for index in on_ring {
         let seat = &mut seats[index];
-        seat.body = tile(frame, seat.position.unwrap_or_default(), tile_size(model), &taken);
+        let lanes = if has_left(index) { &LANES_OFF_BAND[..] } else { &LANES };
+        seat.body = tile(frame, seat.position.unwrap_or_default(), tile_size(model), lanes, &taken);
         taken.push(seat.body.grown(1.0));
     }
     seats
@@ -74,19 +78,20 @@ fn first_positions(circle: &Circle) -> Vec<(&str, u32)> {
 }
 
 /// The free tile nearest to a position. It leaves the band before it changes its angle.
-fn tile(frame: &Frame, position: u32, size: f64, taken: &[Rect]) -> Rect {
+fn tile(frame: &Frame, position: u32, size: f64, lanes: &[f64], taken: &[Rect]) -> Rect {
     let at = |slide: f64, lane: f64| {
         let (x, y) = frame.point(frame.advance(position, slide * size), lane * size);
         Rect::around((x.round(), y.round()), size, size)
     };
     let slides = (0..60).flat_map(|step| [0.5, -0.5].map(|pitch| pitch * f64::from(step))).skip(1);
-    let mut tiles = slides.flat_map(|slide| [0.0, 1.15, -1.15, 1.5, -1.5, -2.3].map(|lane| at(slide, lane)));
+    let mut tiles = slides.flat_map(|slide| lanes.iter().map(move |lane| at(slide, *lane)));
     tiles.find(|tile| frame.is_free(*tile, taken)).unwrap_or(at(0.0, 0.0))
 }
 
 /// Places for `count` nodes beside the ring, the farthest from it first.
 fn corners(frame: &Frame, count: usize) -> Vec<Rect> {
-    let (width, height) = if count <= 8 && frame.radius >= 70.0 { (50.0, 40.0) } else { (26.0, 24.0) };
+    let (width, height) =
+        if count <= 8 && frame.radius >= 70.0 && frame.area.width >= 340.0 { (50.0, 40.0) } else { (26.0, 24.0) };
     let room =
         Rect::around(frame.center, frame.area.width.min(2.0 * frame.radius + 220.0), frame.area.height).grown(-6.0);
     let steps = |room: f64, size: f64| {

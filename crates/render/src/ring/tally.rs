@@ -51,9 +51,12 @@ impl Tally {
         }
         let actual =
             |key: &Key| Ownership { before: key.previous, now: ring.owner(key), after: key.newest().first().copied() };
-        let resize = ring.change.as_ref().filter(|change| change.before.servers.len() != change.after.servers.len());
+        let resize = ring.change.as_ref().filter(|change| change.before.of.servers.len() != change.after.servers.len());
         let by_modulo = resize.map(|change| {
-            ring.keys.iter().map(|key| modulo_owner(&change.before, key) != modulo_owner(&change.after, key)).collect()
+            ring.keys
+                .iter()
+                .map(|key| modulo_owner(&change.before.of, key) != modulo_owner(&change.after, key))
+                .collect()
         });
         Self { keys: ring.keys.iter().map(actual).collect(), is_preview: false, by_modulo }
     }
@@ -88,7 +91,7 @@ impl Tally {
         let only_in = |a: &Membership, b: &Membership| {
             a.servers.iter().map(|(name, _)| name).find(|name| b.servers.iter().all(|it| it.0 != **name)).cloned()
         };
-        let (joined, left) = (only_in(&change.after, &change.before), only_in(&change.before, &change.after));
+        let (joined, left) = (only_in(&change.after, &change.before.of), only_in(&change.before.of, &change.after));
         Some(match (joined, left, ring.next.is_some()) {
             (Some(name), _, true) => format!("Keys that move as {name} joins"),
             (Some(name), _, false) => format!("Keys that moved when {name} joined"),

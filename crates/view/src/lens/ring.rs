@@ -302,8 +302,8 @@ impl Key {
 pub struct Change {
     /// What it was, such as "n2 leaves the ring".
     pub what: String,
-    /// The members before.
-    pub before: Membership,
+    /// The ring before.
+    pub before: Arc<Circle>,
     /// The members after.
     pub after: Membership,
 }

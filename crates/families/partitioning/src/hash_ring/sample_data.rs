@@ -6,8 +6,8 @@ use super::{Config, Kept, Origin, Rings, Stored, Version, View};
 
 /// Short words, chosen so that their Murmur3 hashes leave room for a label each.
 const NAMES: [&str; 24] = [
-    "mango", "tart", "rye", "plum", "brie", "date", "fig", "lime", "taco", "ham", "egg", "apple", "corn", "nut",
-    "kiwi", "pear", "kale", "rice", "oat", "mint", "gum", "herb", "cod", "pita",
+    "kiwi", "tart", "rye", "plum", "brie", "date", "fig", "lime", "taco", "ham", "egg", "apple", "corn", "nut",
+    "mango", "pear", "kale", "rice", "oat", "mint", "gum", "herb", "cod", "pita",
 ];
 
 impl Config {

@@ -32,14 +32,14 @@ static INFO: LabInfo = LabInfo {
     topics: &["hash ring", "Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],
     prompt: (
         "Which keys move when a server joins?",
-        "Each key belongs to the next server clockwise. Add a server, or drag one along the ring.",
+        "Each key belongs to the next server clockwise. Add one, or drag one.",
     ),
     actions: &[action("Add a server", add_server)],
     hints: &[
         hint(
             Trigger::Note("change-ended"),
             "Only keys on the changed arcs moved.",
-            "With few positions per server, the shares are uneven. Virtual nodes even them out.",
+            "Virtual nodes give each server many arcs, to even out the load.",
         )
         .with_actions(&[action("Use 32 each", || vec![change_ring(Change::Vnodes(32))])]),
         hint(

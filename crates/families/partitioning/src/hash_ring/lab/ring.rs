@@ -37,7 +37,7 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     let previous = Rings::new(config, &View { epoch: 0, now: before.clone(), next: None });
     let change = last_change.map(|(before, after, change)| Change {
         what: words::change(change, names),
-        before: membership(config, before),
+        before: circle(config, before),
         after: membership(config, after),
     });
     let machines = world.node_ids().filter(|&id| config.is_server(id));

@@ -15,8 +15,12 @@ use crate::hash_ring::ENTRY;
 
 const DESKTOP: Viewport = audit::VIEWPORTS[0];
 /// The stage on a 390 × 664 phone and a 1366 × 650 laptop, each without and with a tour.
-const SMALL_STAGES: [Viewport; 4] =
-    [Viewport::new(390.0, 330.0), Viewport::new(390.0, 240.0), Viewport::new(1058.0, 410.0), Viewport::new(1058.0, 300.0)];
+const SMALL_STAGES: [Viewport; 4] = [
+    Viewport::new(390.0, 304.0),
+    Viewport::new(390.0, 240.0),
+    Viewport::new(1058.0, 409.0),
+    Viewport::new(1058.0, 300.0),
+];
 
 /// Opens the lab as the page does, with more settings.
 fn open(variant: &str, settings: &str) -> Session {
@@ -120,7 +124,8 @@ fn changes() -> [Value; 5] {
 
 #[test]
 fn every_count_agrees_with_the_dots_and_the_servers() {
-    let runs = [("correct", ""), ("correct", "replicas=3"), ("correct", "rendezvous=on"), ("modulo-called-consistent", "")];
+    let runs =
+        [("correct", ""), ("correct", "replicas=3"), ("correct", "rendezvous=on"), ("modulo-called-consistent", "")];
     for (variant, settings) in runs {
         let mut session = open(variant, settings);
         for change in changes() {
@@ -169,7 +174,9 @@ fn keys_count_for_their_new_owner_once_they_arrive() {
 
 #[test]
 fn a_server_stays_where_it_is_dropped_and_the_preview_comes_true() {
-    for (settings, position) in ["vnodes=1", "vnodes=8"].into_iter().flat_map(|it| (0..16).map(move |at| (it, at << 28))) {
+    for (settings, position) in
+        ["vnodes=1", "vnodes=8"].into_iter().flat_map(|it| (0..16).map(move |at| (it, at << 28)))
+    {
         let mut session = open("correct", settings);
         let preview = Drawn::new(&session, &holding("n3", position), DESKTOP);
         preview.assert_sits_at("n3", position);
@@ -210,7 +217,8 @@ fn a_lookup_names_the_servers_that_a_write_reaches() {
     settle(&mut session);
     let holders = session.state().nodes.into_iter().filter(|node| node.detail["map"]["pizza"] == 7);
     assert_eq!(holders.map(|node| node.id).collect::<Vec<_>>(), ["n2", "n4"]);
-    let hub = |key: &str| Drawn::new(&session, &Input { key: key.into(), ..Input::default() }, DESKTOP).texts("ring-hub");
+    let hub =
+        |key: &str| Drawn::new(&session, &Input { key: key.into(), ..Input::default() }, DESKTOP).texts("ring-hub");
     assert_eq!(hub("pizza")[2..], ["hashes to 83% of the ring", "Next server clockwise: n4", "Copies on n2"]);
     assert_eq!(hub(&"é".repeat(17))[2..], ["This key is too long"]);
 }
@@ -245,7 +253,9 @@ fn crashes_cuts_and_partitions_are_visible() {
 #[test]
 fn the_ring_fits_every_stage() {
     let mut problems = Vec::new();
-    for settings in ["", "hash=sha-1 nodes=9 clients=3 replicas=3", "hash=crc-32 keys=70", "rendezvous=on", "nodes=40 keys=1000"] {
+    for settings in
+        ["", "hash=sha-1 nodes=9 clients=3 replicas=3", "hash=crc-32 keys=70", "rendezvous=on", "nodes=40 keys=1000"]
+    {
         let mut session = open("correct", settings);
         for change in changes() {
             request(&mut session, change);

@@ -56,13 +56,13 @@ impl RingScene {
                 return Some(at(anchor, "The handoff is still waiting.", text));
             }
             if self.is_moving() {
-                let keys = fraction(rebalance, config);
+                let keys = fraction(rebalance);
                 let text = format!("The owner changes for {keys}. Both rings apply during the handoff.");
                 return Some(at(anchor, change_title(rebalance.change, names), text));
             }
             // A crash can undo the start of a change before it reaches the disk.
             if is_recent && self.epoch > self.change_epoch {
-                return Some(finished(anchor, rebalance, config, names));
+                return Some(finished(anchor, rebalance, names));
             }
         }
         // At time 0, servers have yet to boot.
@@ -100,8 +100,8 @@ impl RingScene {
 }
 
 /// Formats the keys that get a new owner: `5 of 24 keys`.
-fn fraction(rebalance: Rebalance, config: &Config) -> String {
-    format!("{} of {}", rebalance.moved, words::count(config.keys, "key"))
+fn fraction(rebalance: Rebalance) -> String {
+    format!("{} of {}", rebalance.moved, words::count(rebalance.keys, "key"))
 }
 
 fn change_title(change: Change, names: &Names) -> String {
@@ -115,11 +115,11 @@ fn change_title(change: Change, names: &Names) -> String {
 }
 
 /// The result of a finished change.
-fn finished(anchor: NodeId, rebalance: Rebalance, config: &Config, names: &Names) -> Callout {
+fn finished(anchor: NodeId, rebalance: Rebalance, names: &Names) -> Callout {
     let Some(receiver) = rebalance.receiver else {
         return at(anchor, "No key moved to a new owner.", "The change affected only hashes that no key in use has.");
     };
-    let keys = fraction(rebalance, config);
+    let keys = fraction(rebalance);
     if rebalance.needless > 0 {
         let text = format!("{keys} changed owner, {} of them between servers that did not change.", rebalance.needless);
         return at(anchor, "Keys moved that could have stayed.", text);

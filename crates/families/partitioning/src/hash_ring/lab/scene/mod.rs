@@ -45,6 +45,8 @@ impl Busiest {
 #[derive(Clone, Copy)]
 struct Rebalance {
     change: Change,
+    /// The number of keys on the ring.
+    keys: u32,
     /// The number of keys that get a new owner.
     moved: u32,
     /// The number of those that move between two servers that the change does not name.
@@ -56,10 +58,14 @@ struct Rebalance {
 }
 
 impl Rebalance {
-    fn of(config: &Config, before: &Members, after: &Members, change: Change) -> Self {
+    fn of(world: &World<HashRing>, before: &Members, after: &Members, change: Change) -> Self {
+        let config = world.config();
+        let stored = world.node_ids().filter_map(|id| world.node(id)?.server()).flat_map(|it| it.kept.keys.keys());
+        let others: sim::Set<String> = stored.filter(|key| !config.uses_key(key)).cloned().collect();
+        let keys = config.keys + others.len() as u32;
         let rings = Rings::new(config, &View { epoch: 1, now: before.clone(), next: Some(after.clone()) });
         let (mut moved, mut needless, mut receivers) = (0, 0, Vec::new());
-        for key in config.key_names() {
+        for key in config.key_names().chain(others.iter().cloned()) {
             let replicas = rings.replicas(&key);
             let (old, new) = (replicas.now.first().copied(), replicas.next.first().copied());
             if old == new {
@@ -73,7 +79,7 @@ impl Rebalance {
                 receivers.push(new);
             }
         }
-        Self { change, moved, needless, receivers: receivers.len(), receiver: receivers.first().copied() }
+        Self { change, keys, moved, needless, receivers: receivers.len(), receiver: receivers.first().copied() }
     }
 }
 
@@ -137,7 +143,7 @@ impl RingScene {
     fn headlines(&self, now_us: u64) -> Vec<Headline> {
         vec![
             Headline {
-                label: "Busiest server’s share",
+                label: "Largest ring share",
                 value: format!("{}%", self.busiest_percent.get()),
                 history: self.busiest_percent.history(now_us),
                 warning: self.busiest.is_some_and(Busiest::is_overloaded),
@@ -177,8 +183,8 @@ impl SceneModel<HashRingLab> for RingScene {
                 Note::ChangeStarted { epoch, .. } => {
                     self.change_epoch = *epoch;
                     let Some((before, after, change)) = oracle.last_change() else { continue };
-                    let rebalance = Rebalance::of(config, before, after, *change);
-                    self.moved_percent.set(time_us, percent(rebalance.moved.into(), config.keys.into()));
+                    let rebalance = Rebalance::of(world, before, after, *change);
+                    self.moved_percent.set(time_us, percent(rebalance.moved.into(), rebalance.keys.into()));
                     (self.rebalance, self.refusal) = (Some(rebalance), None);
                 }
                 _ => {}

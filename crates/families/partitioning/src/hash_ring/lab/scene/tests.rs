@@ -29,8 +29,8 @@ fn callout_text(session: &Session) -> String {
 #[test]
 fn opens_with_an_overloaded_server() {
     let mut session = opening();
-    assert_eq!(callout_title(&session), "n2 owns 54% of the ring.");
-    assert_eq!(headline_values(&session), ["54%", "–"]);
+    assert_eq!(callout_title(&session), "n2 owns 55% of the ring.");
+    assert_eq!(headline_values(&session), ["55%", "–"]);
     assert!(scene(&session).headlines[0].warning);
     save(&session, "opening");
     check(&mut session, 600_000);
@@ -46,7 +46,7 @@ fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
     play_ms(&mut session, 200);
     assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
     assert_eq!(callout_text(&session), "13 of 24 keys moved, all to n3.");
-    assert_eq!(headline_values(&session), ["60%", "54%"]);
+    assert_eq!(headline_values(&session), ["59%", "54%"]);
 
     change(&mut session, json!({"virtual-nodes": 32}));
     play_ms(&mut session, 200);
@@ -75,7 +75,7 @@ fn crashes_move_no_keys_and_can_block_clients() {
     }
     play_ms(&mut session, 1_000);
     assert_eq!(callout_title(&session), "Client c1 is still waiting.");
-    assert_eq!(headline_values(&session), ["54%", "–"]);
+    assert_eq!(headline_values(&session), ["55%", "–"]);
 }
 
 #[test]
