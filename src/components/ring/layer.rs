@@ -32,10 +32,12 @@ pub fn RingLayer() -> impl IntoView {
     on_cleanup(move || playground.arrange_with(None));
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
+    let layers =
+        LAYERS.into_iter().map(|layer| if layer == WALK_LAYER { walk(state).into_any() } else { group(layer) });
     // The base is an element of its own, so that the browser does not paint it again during a drag.
     view! {
         <svg class="layer ring-below" viewBox=view_box aria-hidden="true">{group(BASE_LAYER)}</svg>
-        <svg class="layer ring-art" viewBox=view_box aria-hidden="true">{LAYERS.into_iter().map(group).collect_view()}{walk(state)}</svg>
+        <svg class="layer ring-art" viewBox=view_box aria-hidden="true">{layers.collect_view()}</svg>
     }
     .into_any()
 }

@@ -49,7 +49,7 @@ impl Band {
     pub fn draw(&self) -> Drawing {
         let mut out = Drawing::default();
         if self.circle.tokens.is_empty() {
-            out.circle(self.frame.center, self.frame.radius, stroke(Color::Chip, self.frame.band));
+            sector(&mut out, &self.frame, Piece { member: 0, from: 0, to: 0 }, fill(Color::Chip));
         }
         self.arcs(&mut out, &visible_pieces(&self.circle));
         keys::draw_specks(&mut out, &self.frame, self.specks.len(), self.specks.iter().copied().enumerate());

@@ -133,8 +133,9 @@ pub fn moves(model: &Model<'_>) -> Drawing {
         Scheme::Modulo => MODULO,
     };
     let moved: Vec<_> = tally.keys.iter().map(|key| key.moves().then(|| keys::color(ring, key.after))).collect();
-    move_row(&mut out, model, upper, names, heading.map(|_| moved), Color::Ink);
-    if ring.scheme != Scheme::Modulo {
+    move_row(&mut out, model, upper, names, heading.is_some().then_some(moved), Color::Ink);
+    // Only a join or a leave has a counterpart under modulo hashing.
+    if ring.scheme != Scheme::Modulo && (heading.is_none() || tally.by_modulo.is_some()) {
         let moved = tally.by_modulo.as_ref().map(|keys| keys.iter().map(|it| it.then_some(Color::Fault)).collect());
         move_row(&mut out, model, upper.moved((0.0, upper.height)), MODULO, moved, Color::Fault);
     }

@@ -85,6 +85,10 @@ pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Spot], taken: &m
     let mut label = |name: &str, dot: Spot, bold: bool| {
         let font = Font { size, bold };
         if let Some(rect) = frame.place_label(dot, 1.5 * dot_radius(frame), font.width(name), taken) {
+            if frame.locate(rect.center()).1 < 0.0 {
+                // Arrows pass behind a name inside the ring.
+                out.rect(rect, 6.0, fill(Color::Ground));
+            }
             out.text(rect.center(), name, font, Anchor::Middle, if bold { Color::Ink } else { Color::Mute });
             taken.push(rect);
         }

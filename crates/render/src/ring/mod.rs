@@ -34,9 +34,18 @@ use tally::Tally;
 pub const BASE_LAYER: &str = "ring-base";
 /// The name of the layer with the lookup's way to its owner. Its first figure is the line.
 pub const WALK_LAYER: &str = "ring-walk";
-/// The names of the layers between those two, from the bottom up.
-pub const LAYERS: [&str; 8] =
-    ["ring-drag", "ring-transfers", "ring-keys", "ring-names", "ring-hub", "ring-loads", "ring-moves", "ring-callout"];
+/// The names of the layers above the base, from the bottom up.
+pub const LAYERS: [&str; 9] = [
+    "ring-drag",
+    WALK_LAYER,
+    "ring-transfers",
+    "ring-keys",
+    "ring-names",
+    "ring-hub",
+    "ring-loads",
+    "ring-moves",
+    "ring-callout",
+];
 
 /// The user's input that is not part of the run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -164,6 +173,7 @@ impl RingArranger {
         let callout = if dragged.is_some() || input.trial.is_some() { None } else { callout.as_ref() };
         let drawings: [Drawing; LAYERS.len()] = [
             drag,
+            lookup::draw_walk(&model, &bodies),
             transfers,
             keys::draw_dots(&model, &dots),
             names,
@@ -174,7 +184,6 @@ impl RingArranger {
         ];
         let mut layers = vec![(BASE_LAYER, base)];
         layers.extend(LAYERS.into_iter().zip(drawings.map(|drawing| drawing.0.into())));
-        layers.push((WALK_LAYER, lookup::draw_walk(&model, &bodies).0.into()));
         let picture = CustomPicture {
             layers,
             description: format!("{} {}", model.tally.describe(ring, circle), lookup::describe(&model)),

@@ -76,7 +76,7 @@ pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -
             _ if *side > 0 => ("Cut off".to_owned(), Color::Fault),
             Condition::Paused => ("Paused".to_owned(), Color::Ink),
             _ if position.is_some() && model.circle.member(&node.id).is_none() => {
-                (if model.ring.next.is_some() { "Leaving" } else { "Left" }.to_owned(), Color::Ink)
+                (if model.ring.next.is_some() { "Leaving" } else { "Removed" }.to_owned(), Color::Ink)
             }
             Condition::Up => continue,
         };

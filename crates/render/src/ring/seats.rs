@@ -125,7 +125,7 @@ pub fn route(frame: &Frame, from: Rect, to: Rect) -> Vec<Spot> {
     let is_chord = [a, b].iter().all(|end| frame.locate(*end).1 < frame.band);
     let is_bent = is_chord || view::geometry::distance_to_segment(frame.center, [a, b]) < 0.5 * frame.radius;
     let wanted = distance.abs().clamp(0.52 * frame.radius, 0.72 * frame.radius).copysign(distance);
-    let bend = if is_bent { 2.0 * (wanted - distance) } else { 0.0 };
+    let bend = if is_bent { 2.0 * (wanted - distance).clamp(-0.8 * length, 0.8 * length) } else { 0.0 };
     let control = (middle.0 + bend * normal.0, middle.1 + bend * normal.1);
     let rim = |body: Rect| {
         let (x, y) = body.center();

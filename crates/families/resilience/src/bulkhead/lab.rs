@@ -11,7 +11,6 @@ use view::stage;
 use super::oracle::{BulkheadMetrics, BulkheadOracle};
 use super::panes::{self, POOLS, hue_of};
 use super::scene::BulkheadScene;
-use super::workload::SERVICE_US;
 use super::{
     Bugs, CALLER, CLIENTS, Caller, Capacity, Config, Kind, Msg, Node, Op, SERVERS, SERVICES, SHIPPING_SERVICE, Timer,
     words,

@@ -12,7 +12,7 @@ use view::stage::Pool;
 use super::oracle::{RetryMetrics, RetryOracle};
 use super::panes::{self, LOAD};
 use super::scene::RetryScene;
-use super::{Bugs, Caller, Config, Msg, Node, Op, SERVICE, Scenario, Timer, words};
+use super::{Bugs, Config, Msg, Node, Op, SERVICE, Scenario, Timer, words};
 use crate::common::{self, CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
 

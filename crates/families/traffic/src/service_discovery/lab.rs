@@ -9,7 +9,7 @@ use lab::scene::SceneModel;
 use super::oracle::{DiscoveryMetrics, DiscoveryOracle};
 use super::scene::DiscoveryScene;
 use super::words::{narrate_event, narrate_note};
-use super::{Bugs, CLIENTS, Config, Msg, Node, Op, Phase, REGISTRY, Timer, panes};
+use super::{Bugs, CLIENTS, Config, Node, Op, Phase, REGISTRY, Timer, panes};
 use crate::serving::lab as serving;
 
 /// The lab's catalog entry.

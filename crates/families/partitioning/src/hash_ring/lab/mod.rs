@@ -30,10 +30,7 @@ static INFO: LabInfo = LabInfo {
     family: "Partitioning",
     summary: "Each key belongs to the next server clockwise on a hash ring, so adding or removing a server moves only a fraction of the keys.",
     topics: &["hash ring", "Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],
-    prompt: (
-        "Which keys move when a server joins?",
-        "Each key belongs to the next server clockwise. Add one, or drag one.",
-    ),
+    prompt: ("Which keys move when a server joins?", "Each key belongs to the next server clockwise."),
     actions: &[action("Add a server", add_server)],
     hints: &[
         hint(
@@ -150,9 +147,17 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// A ring that is easy to count: each server has one position, and each key one copy.
-const OPENING: &[(&str, &str)] =
-    &[("nodes", "4"), ("clients", "1"), ("replicas", "1"), ("vnodes", "1"), ("hash", "murmur3"), ("sample-data", "on")];
+/// A ring that is easy to count: each server has one position, and each key one copy. Its links are slow enough to follow a key.
+const OPENING: &[(&str, &str)] = &[
+    ("nodes", "4"),
+    ("clients", "1"),
+    ("replicas", "1"),
+    ("vnodes", "1"),
+    ("hash", "murmur3"),
+    ("sample-data", "on"),
+    ("latency-ms", "15..20"),
+    ("retry-ms", "300"),
+];
 
 /// The server that the hints remove.
 const N2: NodeId = NodeId(1);

@@ -43,16 +43,16 @@ fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
     play_ms(&mut session, 1);
     assert_eq!(callout_title(&session), "n2 is leaving.");
     assert!(scene(&session).key_moment);
-    play_ms(&mut session, 200);
+    play_ms(&mut session, 400);
     assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
     assert_eq!(callout_text(&session), "13 of 24 keys moved, all to n3.");
     assert_eq!(headline_values(&session), ["59%", "54%"]);
 
     change(&mut session, json!({"virtual-nodes": 32}));
-    play_ms(&mut session, 200);
+    play_ms(&mut session, 400);
     assert!(!scene(&session).headlines[0].warning, "{:?}", headline_values(&session));
     change(&mut session, json!({"remove-server": "n4"}));
-    play_ms(&mut session, 200);
+    play_ms(&mut session, 400);
     assert!(callout_text(&session).contains("spread over"), "{}", callout_text(&session));
 }
 
