@@ -485,7 +485,7 @@ test.describe("on a phone", () => {
     const sheet = await shares(page).boundingBox();
     expect(ring.width).toBeGreaterThan(90);
     expect(ring.y + ring.height).toBeLessThan(sheet.y);
-    await expect(shares(page).getByRole("rowheader", { name: "n5" })).toBeVisible();
+    await expect(shares(page).getByRole("rowheader", { name: "n4" })).toBeVisible();
     for (const control of await shares(page).locator("button, input[type=text]").all()) {
       const box = await control.boundingBox();
       if (box) expect(Math.min(box.width, box.height), await control.innerText()).toBeGreaterThanOrEqual(44);

@@ -6,6 +6,7 @@ use view::geometry::Spot;
 use view::shapes::route;
 
 use crate::components::list::For;
+use crate::components::ring::use_ring;
 use crate::platform::renderer::renderer;
 use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::Memo;
@@ -16,9 +17,15 @@ use super::gesture::{Gestures, LINK_REACH};
 #[component]
 pub fn Links() -> impl IntoView {
     let playground = use_playground();
+    let (gestures, ring) = (expect_context::<Gestures>(), use_ring());
     // Pairs of positions stay the same for the life of a run; what changes is inside each link.
     let pairs = Memo::new(move |_| {
-        playground.stage.with(|stage| stage.links.iter().map(|link| (link.a, link.b)).collect::<Vec<_>>())
+        // The ring draws no working link, and their hit areas would be rebuilt on each move of a dragged server.
+        let only_faults = gestures.dragging.get() && ring.shown.get();
+        let is_listed = |link: &&view::Link| !only_faults || !link.up() || link.held;
+        playground
+            .stage
+            .with(|stage| stage.links.iter().filter(is_listed).map(|link| (link.a, link.b)).collect::<Vec<_>>())
     });
     view! {
         <For each=move || pairs.get() key=|pair| *pair let:pair>

@@ -4,7 +4,7 @@ use algorithms::traffic::Outcome;
 use testkit::{Scenario, replace_sent};
 
 use super::*;
-use crate::service_discovery::Note;
+use crate::service_discovery::{Msg, Note};
 
 fn scenario() -> Scenario<DiscoveryLab> {
     Scenario::new(&ENTRY)
