@@ -102,16 +102,13 @@ pub fn command_problems(entry: &'static Entry) -> Vec<String> {
         let json = run.commands.iter().map(|stamped| write_stamped(stamped, &names, info, Value::clone)).collect();
         run.set_commands(&json)
     };
+    let initial = Run::of_entry(entry).names();
     let cast = Cast { who: Some(NodeId(0)), old: Some((NodeId(0), 1)), new: Some((NodeId(1), 2)), ..Cast::default() };
+    let resolver = Resolver { params: info.params, names: &initial, cast };
     let mut results = vec![("the showcase", Run::of_showcase(entry).and_then(validate))];
     for action in info.actions.iter().chain(info.hints.iter().flat_map(|hint| hint.actions)) {
-        let resolve = |added: u32| -> Result<Vec<Stamped<Value>>, InputError> {
-            let names = Run::of_entry(entry).names().with_added(added);
-            let resolver = Resolver { params: info.params, names: &names, cast };
-            (action.commands)().into_iter().map(|command| command.at_us(0).resolve(&resolver)).collect()
-        };
-        // A button may name a node that it adds.
-        let commands = resolve(0).or_else(|_| resolve(ADDED_MAX));
+        let commands: Result<Vec<Stamped<Value>>, InputError> =
+            (action.commands)().into_iter().map(|command| command.at_us(0).resolve(&resolver)).collect();
         let mut run = Run::of_entry(entry);
         results.push((action.label, commands.map(|commands| run.commands = commands).and_then(|()| validate(run))));
     }

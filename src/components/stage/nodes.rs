@@ -2,10 +2,9 @@
 
 use lab::command::NamedCommand;
 use leptos::prelude::*;
-use view::layout::WIDTH;
 use view::pane::Id;
 use view::placement::Outline;
-use view::shapes::{self, Shape};
+use view::shapes;
 use view::{Condition, Node, Work};
 
 use crate::components::list::For;
@@ -14,9 +13,9 @@ use crate::playground::{Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::super::ring::use_ring;
+use super::PICKED_ID;
 use super::causes::Broken;
 use super::gesture::Gestures;
-use super::{Fit, PICKED_ID, shape_view};
 
 /// How far an arrow key moves a node, in units of the stage.
 const NUDGE: i32 = 16;
@@ -32,47 +31,6 @@ pub fn Nodes() -> impl IntoView {
         </For>
     }
     .into_any()
-}
-
-/// The name of one of a crowd, large enough to be read: of the one in somebody's hand, under the pointer, with
-/// the focus, or picked.
-#[component]
-pub fn Named() -> impl IntoView {
-    let playground = use_playground();
-    let gestures = expect_context::<Gestures>();
-    let ring = use_ring();
-    let fit = expect_context::<Fit>();
-    let named = Memo::new(move |_| {
-        let grown = fit.grown();
-        let (pointed, picked) = (gestures.pointed.get(), playground.selected.get());
-        // What somebody drags comes first: others pass below the pointer.
-        let held = ring.hand.with(|hand| hand.as_ref().map(|hand| hand.server.clone()));
-        playground.stage.with(|stage| {
-            let called = |id: &String| stage.nodes.iter().find(|node| node.id == *id);
-            let picked = || match &picked {
-                Some(Selection::Node(id)) => called(id),
-                _ => None,
-            };
-            let pointed = || pointed.and_then(|index| stage.nodes.get(index));
-            let node = held.as_ref().and_then(called).or_else(pointed).or_else(picked)?;
-            let r = f64::from(node.crowd.filter(|_| node.outline.is_none())?);
-            let text = if node.label.is_empty() { node.id.clone() } else { format!("{} · {}", node.id, node.label) };
-            // Half the plate below the text; it stays on the stage.
-            let half = (4.6 * text.chars().count() as f64 + 8.0) * grown;
-            let x = f64::from(node.position.x).clamp(half, f64::from(WIDTH) - half);
-            // Above the node; at the top below it.
-            let y = f64::from(node.position.y);
-            Some((x, if y < 60.0 { y + r + 22.0 * grown } else { y - r - 12.0 }, half, grown, text))
-        })
-    });
-    move || {
-        named.get().map(|(x, y, half, grown, text)| {
-            view! {
-                <rect class="crowd-plate" x=x - half y=y - 16.0 * grown width=2.0 * half height=22.0 * grown rx="6"></rect>
-                <text class="crowd-name" x=x y=y text-anchor="middle" aria-hidden="true">{text}</text>
-            }
-        })
-    }
 }
 
 /// The command for a double click: crashes a running node, and brings any other back.
@@ -107,29 +65,9 @@ fn NodeView(index: usize) -> impl IntoView {
     // The timer runs on the canvas; a node is drawn anew only when something else about it changes.
     let node = Memo::new(move |_| {
         playground.stage.with(|stage| {
-            stage.nodes.get(index).map(|node| Node { timer_us: None, work: node.work.still(), ..node.clone() })
+            stage.nodes.get(index).map(|node| Node { timer_us: None, work: Work::default(), ..node.clone() })
         })
     });
-    // What is drawn around the centre does not depend on where that is, except for the side that remarks are on.
-    let remark_side = Memo::new(move |_| {
-        playground.stage.with(|stage| {
-            stage
-                .nodes
-                .get(index)
-                .filter(|node| node.outline.is_none())
-                .map(|node| shapes::remark_side(node, &stage.nodes))
-        })
-    });
-    let drawn = Memo::new(move |_| {
-        let side = remark_side.get().unwrap_or_default();
-        let draw = |node: &Node| shapes::node_with_remark_on(node, side);
-        node.with(|node| node.as_ref().filter(|node| node.outline.is_none()).map(draw)).unwrap_or_default()
-    });
-    // In a scene, `scene::Cards` draws the node.
-    let in_scene = Memo::new(move |_| node.with(|node| node.as_ref().is_some_and(|node| node.outline.is_some())));
-    // The crown is an element of its own, which stays while anything else about the node changes: it drops in once.
-    let is_crown = |shape: &Shape| matches!(shape, Shape::Polygon { .. });
-    let crown = Memo::new(move |_| drawn.with(|shapes| shapes.iter().find(|shape| is_crown(shape)).cloned()));
     let is_picked = move |node: &Node| {
         playground.selected.with(|picked| matches!(picked, Some(Selection::Node(id)) if *id == node.id))
     };
@@ -147,7 +85,6 @@ fn NodeView(index: usize) -> impl IntoView {
         let is_blamed = |node: &Node| broken.blames(playground, &node.id);
         node.with(|node| node.as_ref().is_some_and(is_blamed))
     });
-    let open = Memo::new(move |_| node.with(|node| node.as_ref().is_some_and(shapes::is_open)));
     // Beside another run the eye goes to what is not as it is there.
     let differs = Memo::new(move |_| {
         playground.differing.with(|names| node.with(|node| node.as_ref().is_some_and(|node| names.contains(&node.id))))
@@ -155,13 +92,8 @@ fn NodeView(index: usize) -> impl IntoView {
     // What it works on is told as it is when somebody comes to it, and when the run stands still: a name that never stays
     // the same would be read out again and again.
     let called = Memo::new(move |_| {
-        if node.with(|node| node.as_ref().is_some_and(|node| node.work != Work::default())) {
-            gestures.pointed.track();
-            if !playground.playing.get() {
-                playground.time_us.track();
-            }
-        }
-        if in_scene.get() && !(playground.playing.get() && gestures.pointed.get() == Some(index)) {
+        node.with(|_| ());
+        if !(playground.playing.get() && gestures.pointed.get() == Some(index)) {
             playground.stage.track();
         }
         playground.stage.with_untracked(|stage| (index < stage.nodes.len()).then(|| stage.spoken_node(index)))
@@ -216,18 +148,8 @@ fn NodeView(index: usize) -> impl IntoView {
         }
         event.prevent_default();
     };
-    let picture = move || {
-        view! {
-            <g class="picture" class:open=move || open.get() aria-hidden="true" transform=move || place.get()>
-                {move || drawn.with(|shapes| shapes.iter().filter(|shape| !is_crown(shape)).map(shape_view).collect_view())}
-                {move || crown.with(|crown| crown.as_ref().map(shape_view))}
-            </g>
-        }
-    };
     view! {
         <path class="glow" class:lit=move || lit.get() class:differs=move || differs.get() class:blamed=move || blamed.get() transform=move || place.get() d=outline(2)></path>
-        // The picture is apart from the button, whose name says more than the words in the picture.
-        {move || (!in_scene.get()).then(picture)}
         <g
             class="node"
             class:picked=move || picked.get()

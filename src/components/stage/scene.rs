@@ -28,10 +28,14 @@ fn figures(class: &'static str, draw: Box<Draw>) -> AnyView {
 /// The sides of a partition, groups, shelves and board, below the links.
 #[component]
 pub fn Backdrop() -> impl IntoView {
-    (
-        figures("sides", in_step_with_board(renderer().sides)),
-        figures("backdrop", in_step_with_board(renderer().backdrop)),
-    )
+    // A custom picture has a component of its own for its layers.
+    let backdrop = figures(
+        "backdrop",
+        in_step_with_board(
+            |stage, layout| if layout.custom.is_some() { Vec::new() } else { (renderer().backdrop)(stage, layout) },
+        ),
+    );
+    (figures("sides", in_step_with_board(renderer().sides)), backdrop)
 }
 
 /// Makes a part follow each step that changes the board or the callout's target.
@@ -85,14 +89,14 @@ pub fn Annotations() -> impl IntoView {
     .into_any()
 }
 
-/// The callout as a strip below a lab's own ring or diagram. The strip keeps its height while it is empty, so the picture
+/// The callout as a strip below a lab's own diagram. The strip keeps its height while it is empty, so the picture
 /// stays in place. [`Description`] announces the same text.
 #[component]
 pub fn CalloutStrip() -> impl IntoView {
     let playground = use_playground();
     let shown = Memo::new(move |_| {
         let is_special =
-            playground.lab.get().picture != Picture::Network && playground.picture.get() != Picture::Network;
+            playground.lab.get().picture != Picture::Network && playground.picture.get() == Picture::SpaceTime;
         is_special && playground.with_scene(|_| ()).is_some()
     });
     let words = Memo::new(move |_| {

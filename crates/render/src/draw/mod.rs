@@ -15,7 +15,7 @@ mod sides;
 use view::{Link, Stage};
 
 pub use headline::{HEADLINE_HEIGHT, headline};
-pub use legend::{message_legend, outcome_legend};
+pub use legend::{NodeSign, message_legend, message_sign, node_sign, outcome_legend};
 pub(crate) use motion::{label_boxes, message_places};
 
 use crate::board::Surroundings;
@@ -33,6 +33,9 @@ pub fn sides(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// Groups, shelves and the board.
 #[must_use]
 pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
+    if let Some(custom) = &layout.custom {
+        return custom.backdrop();
+    }
     layer(stage, layout, &|out, scene| {
         group::draw(out, scene, layout);
         shelf::draw_all(out, stage, scene, layout);
@@ -47,12 +50,18 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// A link, or nothing if it is not in use.
 #[must_use]
 pub fn link(stage: &Stage, layout: &Layout, link: &Link) -> Vec<Figure> {
+    if layout.custom.as_ref().is_some_and(|custom| custom.hides(link)) {
+        return Vec::new();
+    }
     layer(stage, layout, &|out, scene| link::draw(out, stage, scene, layout, link))
 }
 
 /// A node with its token and status.
 #[must_use]
 pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
+    if let Some(custom) = &layout.custom {
+        return custom.nodes.get(index).cloned().unwrap_or_default();
+    }
     layer(stage, layout, &|out, scene| {
         let (Some(node), Some(card), Some(seat)) =
             (stage.nodes.get(index), scene.card(index), layout.plan.seats.get(index))

@@ -23,7 +23,7 @@ use lab::erased::{InFlightMessage, NodeSnapshot};
 use lab::goal::Goal;
 use lab::plain::PlainRecord;
 use lab::state::{
-    BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, WorkState, branch_name,
+    BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, branch_name,
 };
 
 /// The maximum number of steps that a summary breaks down by topic.
@@ -59,7 +59,7 @@ impl Session {
                     y: node.position.y,
                     label: node.label,
                     detail: self.detail(id),
-                    work: WorkState::of(&node.work),
+                    work: (node.work != view::Work::default()).then_some(node.work),
                     id: node.id,
                 })
                 .collect(),
@@ -163,9 +163,10 @@ impl Session {
     pub fn goal(&self) -> Goal {
         let [old, new] = self.core.spans().in_charge();
         let now = Cast { old, new, ..Cast::default() };
+        let existing = self.names.first(self.core.net().machine_count());
         let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
         // The text uses display names, and the buttons' commands use ids.
-        Goal { actions: goal(&self.names).actions, ..goal(self.sentence_names()) }
+        Goal { actions: goal(&existing).actions, ..goal(self.sentence_names()) }
     }
 
     /// The time from which a goal that [can stall](Goal::can_stall) counts as missed, in µs.

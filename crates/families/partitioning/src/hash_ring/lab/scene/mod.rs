@@ -14,6 +14,8 @@ use crate::hash_ring::{Change, Config, HashRing, Members, Msg, Note, Rings, View
 
 /// The window of the headlines' sparklines.
 const WINDOW_US: u64 = 400_000;
+/// The longest label of a message, in characters.
+const LABEL_MAX: usize = 18;
 
 /// The member that owns the most, relative to its weight.
 #[derive(Clone, Copy)]
@@ -43,6 +45,8 @@ impl Busiest {
 #[derive(Clone, Copy)]
 struct Rebalance {
     change: Change,
+    /// The number of keys on the ring.
+    keys: u32,
     /// The number of keys that get a new owner.
     moved: u32,
     /// The number of those that move between two servers that the change does not name.
@@ -54,10 +58,14 @@ struct Rebalance {
 }
 
 impl Rebalance {
-    fn of(config: &Config, before: &Members, after: &Members, change: Change) -> Self {
+    fn of(world: &World<HashRing>, before: &Members, after: &Members, change: Change) -> Self {
+        let config = world.config();
+        let stored = world.node_ids().filter_map(|id| world.node(id)?.server()).flat_map(|it| it.kept.keys.keys());
+        let others: sim::Set<String> = stored.filter(|key| !config.uses_key(key)).cloned().collect();
+        let keys = config.keys + others.len() as u32;
         let rings = Rings::new(config, &View { epoch: 1, now: before.clone(), next: Some(after.clone()) });
         let (mut moved, mut needless, mut receivers) = (0, 0, Vec::new());
-        for key in (1..=config.keys).map(Config::key) {
+        for key in config.key_names().chain(others.iter().cloned()) {
             let replicas = rings.replicas(&key);
             let (old, new) = (replicas.now.first().copied(), replicas.next.first().copied());
             if old == new {
@@ -71,7 +79,7 @@ impl Rebalance {
                 receivers.push(new);
             }
         }
-        Self { change, moved, needless, receivers: receivers.len(), receiver: receivers.first().copied() }
+        Self { change, keys, moved, needless, receivers: receivers.len(), receiver: receivers.first().copied() }
     }
 }
 
@@ -135,7 +143,7 @@ impl RingScene {
     fn headlines(&self, now_us: u64) -> Vec<Headline> {
         vec![
             Headline {
-                label: "Busiest server’s share",
+                label: "Largest ring share",
                 value: format!("{}%", self.busiest_percent.get()),
                 history: self.busiest_percent.history(now_us),
                 warning: self.busiest.is_some_and(Busiest::is_overloaded),
@@ -175,8 +183,8 @@ impl SceneModel<HashRingLab> for RingScene {
                 Note::ChangeStarted { epoch, .. } => {
                     self.change_epoch = *epoch;
                     let Some((before, after, change)) = oracle.last_change() else { continue };
-                    let rebalance = Rebalance::of(config, before, after, *change);
-                    self.moved_percent.set(time_us, percent(rebalance.moved.into(), config.keys.into()));
+                    let rebalance = Rebalance::of(world, before, after, *change);
+                    self.moved_percent.set(time_us, percent(rebalance.moved.into(), rebalance.keys.into()));
                     (self.rebalance, self.refusal) = (Some(rebalance), None);
                 }
                 _ => {}
@@ -206,7 +214,7 @@ impl SceneModel<HashRingLab> for RingScene {
             cards: world.node_ids().map(|id| card(world, id)).collect(),
             callout: self.callout(context),
             headlines: self.headlines(world.time_us()),
-            controls: vec![Control::slider("vnodes", "Initial virtual nodes", (1, 64), 1)],
+            controls: vec![Control::slider("replicas", "Replicas", (1, 5), 1)],
             key_moment: self.is_moving(),
             ..Scene::default()
         }
@@ -217,7 +225,10 @@ impl SceneModel<HashRingLab> for RingScene {
             Msg::Read { key, .. } => format!("read {key:.12}"),
             Msg::Write { key, .. } => format!("write {key:.12}"),
             Msg::Hint { key, .. } => format!("hint {key:.12}"),
-            Msg::Batch { keys, .. } => words::count(keys.len() as u32, "key"),
+            Msg::Batch { keys, .. } => {
+                let names = keys.iter().map(|(key, _)| &**key).collect::<Vec<_>>().join(" ");
+                if names.len() <= LABEL_MAX { names } else { words::count(keys.len() as u32, "key") }
+            }
             _ => return None,
         };
         Some(MessageLabel::new(text))

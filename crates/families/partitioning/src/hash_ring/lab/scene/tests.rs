@@ -29,8 +29,8 @@ fn callout_text(session: &Session) -> String {
 #[test]
 fn opens_with_an_overloaded_server() {
     let mut session = opening();
-    assert_eq!(callout_title(&session), "n4 owns 56% of the ring.");
-    assert_eq!(headline_values(&session), ["56%", "–"]);
+    assert_eq!(callout_title(&session), "n2 owns 55% of the ring.");
+    assert_eq!(headline_values(&session), ["55%", "–"]);
     assert!(scene(&session).headlines[0].warning);
     save(&session, "opening");
     check(&mut session, 600_000);
@@ -43,26 +43,26 @@ fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
     play_ms(&mut session, 1);
     assert_eq!(callout_title(&session), "n2 is leaving.");
     assert!(scene(&session).key_moment);
-    play_ms(&mut session, 200);
+    play_ms(&mut session, 400);
     assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
-    assert_eq!(callout_text(&session), "10 of 24 keys moved, all to n5.");
-    assert_eq!(headline_values(&session), ["56%", "42%"]);
+    assert_eq!(callout_text(&session), "13 of 24 keys moved, all to n3.");
+    assert_eq!(headline_values(&session), ["59%", "54%"]);
 
     change(&mut session, json!({"virtual-nodes": 32}));
-    play_ms(&mut session, 200);
+    play_ms(&mut session, 400);
     assert!(!scene(&session).headlines[0].warning, "{:?}", headline_values(&session));
     change(&mut session, json!({"remove-server": "n4"}));
-    play_ms(&mut session, 200);
+    play_ms(&mut session, 400);
     assert!(callout_text(&session).contains("spread over"), "{}", callout_text(&session));
 }
 
 #[test]
 fn the_showcase_ends_on_the_keys_that_moved() {
     let mut session = still(&ENTRY);
-    assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
+    assert_eq!(callout_title(&session), "Only n5 took over keys.");
     save(&session, "key");
     check(&mut session, ENTRY.info.showcase.until_us);
-    assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
+    assert_eq!(callout_title(&session), "Only n5 took over keys.");
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn crashes_move_no_keys_and_can_block_clients() {
     }
     play_ms(&mut session, 1_000);
     assert_eq!(callout_title(&session), "Client c1 is still waiting.");
-    assert_eq!(headline_values(&session), ["56%", "–"]);
+    assert_eq!(headline_values(&session), ["55%", "–"]);
 }
 
 #[test]
