@@ -17,7 +17,7 @@ const count = async (page, name) => ((await shape(page, name).getAttribute("d"))
 
 /** n1 asks n2 and is answered; n3 has something of its own in between. n1's wall clock is ahead, n2's behind. */
 async function small(page, query = "") {
-  await open(page, `?lab=clocks&set.act-every-ms=0&set.latency-ms=20..20&paused=1&t=0s${query}`);
+  await open(page, `?lab=clocks&variant=correct&set.act-every-ms=0&set.latency-ms=20..20&paused=1&t=0s${query}`);
   // On a phone the panel would take the diagram's room.
   if (page.viewportSize().width > 760) await openTab(page, "Inspect");
   await seek(page, 100_000);
@@ -46,10 +46,10 @@ async function spot(page) {
 test("lines, events and messages are those of the run", async ({ page }) => {
   await small(page);
   await expect(area(page)).toBeVisible();
-  // Three starts; ask, question with its answer, answer; and n3's own event.
-  await expect.poll(() => count(page, "Up")).toBe(3);
-  expect((await count(page, "Dot")) + (await count(page, "Major"))).toBe(4);
-  expect(await count(page, "Line")).toBe(3);
+  // The question, its answer and n3's own event have their authors' colors. The answer's receipt is hollow.
+  await expect(area(page).locator(".st-dots [class*=fill-hue]")).toHaveCount(3);
+  expect(await count(page, "Receipt")).toBe(1);
+  await expect(area(page).locator(".st-lines path")).toHaveCount(3);
   // Two arrows: each a line and a head.
   expect(await count(page, "Arrow")).toBe(4);
   // A message on its way is drawn as far as it has come, and the rest as what is expected.
@@ -72,7 +72,7 @@ test("by mouse: a cone on hover, two clicks compare, a click on the ground lets 
   await small(page);
   // n1's question; from there everything at n2 and n1's answer comes after.
   await go(page, "Home", "ArrowRight");
-  await expect(said(page)).toContainText("n1 asks n2");
+  await expect(said(page)).toContainText("Alice asks Bob");
   const [x, y] = await spot(page);
   await page.keyboard.press("Escape");
   await page.mouse.move(x + 60, y + 40);
@@ -101,24 +101,24 @@ test("by mouse: a cone on hover, two clicks compare, a click on the ground lets 
 test("by keyboard: along a process, after a message, and two events compared; the wall clock lies", async ({ page }) => {
   await small(page);
   await go(page, "Home", "ArrowRight");
-  await expect(said(page)).toContainText("n1 asks n2");
+  await expect(said(page)).toContainText("Alice asks Bob");
   await page.keyboard.press("Enter");
   await page.keyboard.press("m");
-  await expect(said(page)).toContainText("n2 receives n1’s question");
+  await expect(said(page)).toContainText("Bob receives Alice’s question");
   await expect(said(page)).toContainText("1 happened before it");
   await page.keyboard.press("Enter");
   await expect(comparison(page).locator(".relation")).toHaveText("1 happened before 2");
   // n1 is 60 ms ahead and n2 as much behind: by their clocks the question arrives before it is sent.
-  await expect(comparison(page).getByRole("row", { name: /^wall/ })).toContainText("lies: n2 is 120 ms behind n1");
+  await expect(comparison(page).getByRole("row", { name: /^wall/ })).toContainText("lies: Bob is 120 ms behind Alice");
   await expect(comparison(page).getByRole("row", { name: /^vector/ })).toContainText("before");
-  await expect(comparison(page)).toContainText("by way of n1 → n2");
+  await expect(comparison(page)).toContainText("by way of Alice → Bob");
   expect(await count(page, "Chain")).toBe(2);
   await page.keyboard.press("M");
-  await expect(said(page)).toContainText("n1 asks n2");
+  await expect(said(page)).toContainText("Alice asks Bob");
   await page.keyboard.press("Escape");
   await expect(comparison(page)).toContainText("Pick two events");
   // Zooming by keys changes what is seen, and 0 shows everything again.
-  const ticks = () => page.locator(".stage .st-time").allTextContents();
+  const ticks = () => page.locator(".stage .st-time text").allTextContents();
   const before = await ticks();
   for (let step = 0; step < 8; step += 1) await page.keyboard.press("+");
   await expect.poll(async () => (await ticks()).join()).not.toBe(before.join());
@@ -135,7 +135,7 @@ test("the lab shows a pair that the wall clocks get wrong", async ({ page }) => 
 test("a message that is dragged arrives at another time, in a branch, and can be taken back", async ({ page }) => {
   await small(page);
   await go(page, "ArrowDown", "Home", "ArrowRight");
-  await expect(said(page)).toContainText("n2 receives n1’s question");
+  await expect(said(page)).toContainText("Bob receives Alice’s question");
   const [x, y] = await spot(page);
   await page.keyboard.press("Escape");
   const before = (await state(page)).branches.length;
@@ -154,12 +154,12 @@ test("a message that is dragged arrives at another time, in a branch, and can be
   await go(page, "Home");
   const [sx, sy] = await spot(page);
   await page.keyboard.press("Escape");
-  const moments = await page.locator(".stage .st-time").first().getAttribute("x");
+  const moments = await page.locator(".stage .st-time text").first().getAttribute("x");
   await page.mouse.move(sx, sy);
   await page.mouse.down();
   await page.mouse.move(sx + 40, sy, { steps: 4 });
   await page.mouse.up();
-  expect(await page.locator(".stage .st-time").first().getAttribute("x")).not.toBe(moments);
+  expect(await page.locator(".stage .st-time text").first().getAttribute("x")).not.toBe(moments);
   expect((await state(page)).branches).toHaveLength(before + 1);
 });
 
@@ -167,11 +167,15 @@ test.describe("by touch", () => {
   const { defaultBrowserType: _, ...phone } = devices["Pixel 7"];
   test.use(phone);
 
-  test("time goes down, a tap picks, two fingers look closer, and machines have their tools", async ({ page }) => {
-    await small(page);
+  test("time goes down in a cluster's diagram", async ({ page }) => {
+    await open(page, "?lab=raft-election&stage=space-time&paused=1&t=1s");
     await expect(page.locator(".stage .st.upright")).toBeVisible();
-    await go(page, "ArrowLeft", "ArrowLeft", "Home", "ArrowDown");
-    await expect(said(page)).toContainText("n1 asks n2");
+  });
+
+  test("a tap picks, two fingers look closer, and machines have their tools", async ({ page }) => {
+    await small(page);
+    await go(page, "ArrowUp", "ArrowUp", "Home", "ArrowRight");
+    await expect(said(page)).toContainText("Alice asks Bob");
     const [x, y] = await spot(page);
     await page.keyboard.press("Escape");
     await page.touchscreen.tap(x, y);
@@ -181,14 +185,14 @@ test.describe("by touch", () => {
       client.send("Input.dispatchTouchEvent", { type, touchPoints: spots.map(([x, y]) => ({ x, y })) });
     const box = await area(page).boundingBox();
     const [cx, cy] = [box.x + box.width / 2 + 40, box.y + box.height / 2];
-    const ticks = () => page.locator(".stage .st-time").allTextContents();
+    const ticks = () => page.locator(".stage .st-time text").allTextContents();
     const before = (await ticks()).join();
-    await touch("touchStart", [[cx, cy - 30], [cx, cy + 30]]);
-    for (let step = 1; step <= 6; step += 1) await touch("touchMove", [[cx, cy - 30 - step * 12], [cx, cy + 30 + step * 12]]);
+    await touch("touchStart", [[cx - 30, cy], [cx + 30, cy]]);
+    for (let step = 1; step <= 6; step += 1) await touch("touchMove", [[cx - 30 - step * 12, cy], [cx + 30 + step * 12, cy]]);
     await touch("touchEnd", []);
     await expect.poll(async () => (await ticks()).join()).not.toBe(before);
     await openLens(page, "Clocks", (control) => control.tap());
-    await expect(comparison(page)).toContainText("n1");
+    await expect(comparison(page)).toContainText("Alice");
     await page.getByRole("button", { name: "Close the panel" }).tap();
     await page.locator(".stage .st-badge").first().tap();
     await page.getByRole("button", { name: "Crash", exact: true }).tap();
@@ -288,7 +292,7 @@ test("every lab has it: in the panel, on the stage, with its routine folded, and
   await comparison(page).getByTitle("Go to this moment").click();
   expect((await state(page)).time_us).toBeLessThanOrEqual(before);
   // A process that is put aside takes little room.
-  const place = () => page.locator(".stage .st-badge").nth(4).getAttribute("transform");
+  const place = () => page.locator(".stage .st-header").nth(4).getAttribute("transform");
   const was = await place();
   await page.getByRole("button", { name: "Processes" }).click();
   await page.getByRole("checkbox", { name: "n1" }).uncheck();
@@ -296,15 +300,15 @@ test("every lab has it: in the panel, on the stage, with its routine folded, and
   await page.keyboard.press("Escape");
   // Logical steps instead of time.
   await page.getByRole("group", { name: "Axis" }).getByRole("button", { name: "Steps", exact: true }).click();
-  await expect(page.locator(".stage .st-time").first()).toHaveText(/^\d+$/);
+  await expect(page.locator(".stage .st-time text").first()).toHaveText(/^\d+$/);
 });
 
 test("it follows the run while it plays", async ({ page }) => {
-  await open(page, "?lab=clocks&paused=1&t=0.5s&speed=1");
-  const first = () => page.locator(".stage .st-time").first().textContent();
-  const before = [await first(), await page.locator(".stage .st-time").first().getAttribute("x")].join();
+  await open(page, "?lab=clocks&variant=correct&paused=1&t=0.5s&speed=1");
+  const first = () => page.locator(".stage .st-time text").first().textContent();
+  const before = [await first(), await page.locator(".stage .st-time text").first().getAttribute("x")].join();
   await page.evaluate(() => window.netsplit.play());
-  await expect.poll(async () => [await first(), await page.locator(".stage .st-time").first().getAttribute("x")].join()).not.toBe(before);
+  await expect.poll(async () => [await first(), await page.locator(".stage .st-time text").first().getAttribute("x")].join()).not.toBe(before);
   await page.evaluate(() => window.netsplit.pause());
 });
 

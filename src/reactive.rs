@@ -206,6 +206,11 @@ impl<T: PartialEq + Send + Sync + 'static> Memo<T> {
         let work_out = move |before: Option<&Held>| Held::comparable(work_out(before.map(Held::get)));
         Self(memo(Box::new(work_out)), PhantomData)
     }
+
+    /// Subscribes without reading.
+    pub fn track(&self) {
+        self.with(|_| ());
+    }
 }
 
 type WorkOut = Box<dyn Fn(Option<&Held>) -> Held + Send + Sync>;

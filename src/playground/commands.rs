@@ -4,7 +4,7 @@ use lab::InputError;
 use lab::command::NamedCommand;
 use lab::params::distance_on_us;
 use serde_json::Value;
-use session::retime::retime;
+
 use session::{Contrast, Edit, Run, Session, picture};
 use view::layout::Point;
 
@@ -61,16 +61,6 @@ impl Playground {
         }
         this.publish();
         this.update_crash_link();
-    }
-
-    /// Lets the event of a step happen at another time instead, in a branch.
-    pub fn retime(self, step: u64, at_us: u64) {
-        self.settle();
-        let done = self.stop_and(|session| retime(session, step, at_us));
-        self.update_crash_link();
-        if let Err(error) = done {
-            self.report(error.to_string());
-        }
     }
 
     /// Makes distance count as latency, or not any more.

@@ -22,6 +22,7 @@ mod board;
 mod catch_up;
 mod clock;
 mod commands;
+mod diagram;
 mod explain;
 mod ghost;
 mod hand;

@@ -8,6 +8,7 @@ pub mod audit;
 pub mod board;
 mod color;
 pub mod details;
+mod dial;
 pub mod draw;
 pub mod emphasis;
 mod figure;
@@ -17,6 +18,7 @@ mod layout;
 mod marks;
 pub mod pace;
 mod rect;
+pub mod space_time;
 pub mod svg;
 mod text;
 

@@ -81,21 +81,8 @@ pub fn picture(mut stage: Stage, viewport: Viewport, time_us: f64, theme: Theme,
     let Some(layout) = Arranger::default().arrange(&mut stage, below_headlines) else {
         return view::svg::stage(&stage, time_us, theme, title);
     };
-    let (name, width, height) = (theme.name(), viewport.width.round(), viewport.height.round());
-    let mut out = format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
-         width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n<style>\n",
-        Escaped(title),
-        Escaped(&view::svg::describe(&stage)),
-    );
-    for (color, value) in Color::palette(theme).into_iter().chain([("none", "none".to_owned())]) {
-        let _ = writeln!(
-            out,
-            ".netsplit-{name} .fill-{color}{{fill:{value}}}.netsplit-{name} .stroke-{color}{{stroke:{value}}}"
-        );
-    }
-    let _ = writeln!(out, ".netsplit-{name} text{{font-family:{}}}\n</style>", FONTS.replace('"', "'"));
-    let _ = writeln!(out, "<rect class=\"fill-ground\" width=\"{width}\" height=\"{height}\"/>");
+    let (width, height) = (viewport.width.round(), viewport.height.round());
+    let mut out = open_document((width, height), theme, title, &view::svg::describe(&stage));
     let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
         let place = format!("translate({x} {y}) scale({scale:.3})");
         let round = "stroke-linecap=\"round\" stroke-linejoin=\"round\"";
@@ -107,4 +94,24 @@ pub fn picture(mut stage: Stage, viewport: Viewport, time_us: f64, theme: Theme,
     }
     group(0.0, top, layout.scale, &draw::all(&stage, &layout, time_us));
     out + "</svg>\n"
+}
+
+/// Starts a standalone picture: its title, description, colors and background.
+pub(crate) fn open_document((width, height): (f64, f64), theme: Theme, title: &str, description: &str) -> String {
+    let name = theme.name();
+    let mut out = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
+         width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n<style>\n",
+        Escaped(title),
+        Escaped(description),
+    );
+    for (color, value) in Color::palette(theme).into_iter().chain([("none", "none".to_owned())]) {
+        let _ = writeln!(
+            out,
+            ".netsplit-{name} .fill-{color}{{fill:{value}}}.netsplit-{name} .stroke-{color}{{stroke:{value}}}"
+        );
+    }
+    let _ = writeln!(out, ".netsplit-{name} text{{font-family:{}}}\n</style>", FONTS.replace('"', "'"));
+    let _ = writeln!(out, "<rect class=\"fill-ground\" width=\"{width}\" height=\"{height}\"/>");
+    out
 }

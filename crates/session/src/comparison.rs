@@ -20,7 +20,7 @@ pub fn compare(diagram: &SpaceTime, first: u32, second: u32) -> Option<Compariso
     let name = |event: &Event| diagram.processes.get(event.process as usize).cloned().unwrap_or_default();
     let picked =
         |number: u32, event: &Event| Picked { event: number, process: name(event), label: event.label.clone() };
-    let components = components(&diagram.processes, &stamp_a, &stamp_b);
+    let components = components(&diagram.processes, &stamp_a, &stamp_b, has_own_clocks);
     let mut clocks = Vec::new();
     if let (Some(wall_a), Some(wall_b)) = (stamp_a.wall_us, stamp_b.wall_us) {
         clocks.push(compare_wall((a, wall_a, &name(a)), (b, wall_b, &name(b)), relation));
@@ -108,7 +108,7 @@ fn hybrid_readings(diagram: &SpaceTime) -> Vec<Hybrid> {
     readings
 }
 
-fn components(processes: &[String], a: &Stamp, b: &Stamp) -> Vec<Component> {
+fn components(processes: &[String], a: &Stamp, b: &Stamp, in_line_order: bool) -> Vec<Component> {
     let mut all: Vec<Component> = Vec::new();
     for (process, count) in &a.vector {
         all.push(Component { process: process.clone(), first: *count, second: 0 });
@@ -128,6 +128,10 @@ fn components(processes: &[String], a: &Stamp, b: &Stamp) -> Vec<Component> {
         }
     }
     view::order::by(&mut all, |a, b| a.process.len().cmp(&b.process.len()).then_with(|| a.process.cmp(&b.process)));
+    // A process's own vectors read as they do beside its events, in the order of the diagram's lines.
+    if in_line_order {
+        view::order::by_key(&mut all, |it| processes.iter().position(|name| *name == it.process).unwrap_or(usize::MAX));
+    }
     all
 }
 

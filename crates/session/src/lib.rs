@@ -7,6 +7,7 @@ pub mod catalog;
 pub mod causes;
 pub mod comparison;
 mod contrast;
+pub mod diagram_sheet;
 pub mod explanation;
 mod inspector;
 pub mod link;
@@ -15,6 +16,7 @@ pub mod picture;
 pub mod retime;
 pub mod run;
 mod session;
+pub mod sorting;
 pub mod space_time;
 pub mod story_log;
 

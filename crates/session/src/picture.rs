@@ -2,9 +2,6 @@
 
 use view::layout::Point;
 use view::lens::ring;
-use view::lens::space_time;
-use view::lens::space_time::Window;
-use view::lens::space_time::plan::{Badge, Lit, Scene, Viewport};
 use view::{Pane, PaneInfo, Picture, Stage, Theme};
 
 use crate::run::Run;
@@ -12,9 +9,6 @@ use crate::session::Session;
 use lab::entry::Entry;
 use lab::error::InputError;
 use lab::info::VariantKind;
-
-/// The width and minimum height of a space-time diagram, in pixels.
-const DIAGRAM_SIZE: (f64, f64) = (960.0, 420.0);
 
 /// The size of a picture of a scene, in pixels.
 const SCENE_SIZE: render::Viewport = render::Viewport::new(960.0, 600.0);
@@ -70,28 +64,7 @@ pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
 /// Renders the run so far as a space-time diagram. A long run shows only its latest steps.
 #[must_use]
 pub fn diagram(session: &Session, time_us: f64, theme: Theme) -> String {
-    let diagram = session.space_time(Window { from_us: 0, until_us: u64::MAX });
-    let index = diagram.index();
-    let aside = vec![false; diagram.processes.len()];
-    let height = DIAGRAM_SIZE.1.max(Viewport::across_min(false, aside.len()));
-    let badge = Badge::of(&diagram.processes, false, height);
-    let viewport =
-        Viewport { along: DIAGRAM_SIZE.0, across: height, upright: false, badge, from: 0.0, until: time_us.max(1.0) };
-    let lanes = viewport.lanes(&aside);
-    let folded = diagram.folded(3);
-    let scene = Scene {
-        diagram: &diagram,
-        index: &index,
-        columns: &[],
-        folded: Some(&folded),
-        lanes: &lanes,
-        aside: &aside,
-        now: (time_us, session.step_count()),
-    };
-    let (from, until) = scene.extent();
-    let margin = (until - from) * 0.04;
-    let viewport = Viewport { from: from - margin, until: until + margin, ..viewport };
-    space_time::picture::picture(&scene, &viewport, &Lit::default(), theme, &title(session, time_us))
+    crate::diagram_sheet::whole_run(session, time_us).svg(theme, &title(session, time_us))
 }
 
 /// Renders one of the lab's panes at the current time.

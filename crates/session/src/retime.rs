@@ -69,6 +69,8 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
         }
         if message.is_none() && moved.is_none() && command_us == original_us && is_event_of(&bare, &event) {
             moved = Some(bare);
+        } else if at_us < original_us && message.as_deref().is_some_and(|id| bare["id"] == id) {
+            // The message has already arrived, so an earlier delay of it no longer applies.
         } else {
             timed.push((command_us, bare));
         }

@@ -3,7 +3,8 @@
 //! The diagram is built from [moments](crate::moment), so happened-before follows the causes that
 //! the simulator recorded.
 
-use sim::Map;
+use lab::names::Names;
+use sim::{Map, NodeId};
 use view::lens::space_time::{self, Message, SpaceTime, Window};
 
 use crate::moment::{MessageRef, Moment};
@@ -18,11 +19,21 @@ impl Session {
     /// [`STEPS_MAX`] steps of the window.
     #[must_use]
     pub fn space_time(&self, window: Window) -> SpaceTime {
-        of_window(self, window)
+        of_window(self, window, false)
+    }
+
+    /// Returns the latest [`STEPS_MAX`] steps as the page draws them, with people's names.
+    #[must_use]
+    pub fn displayed_space_time(&self) -> SpaceTime {
+        of_window(self, Window { from_us: 0, until_us: u64::MAX }, true)
     }
 }
 
-fn of_window(session: &Session, window: Window) -> SpaceTime {
+fn list(names: &Names) -> Vec<String> {
+    (0..names.len() as u32).map(|index| names.of(NodeId(index)).to_owned()).collect()
+}
+
+fn of_window(session: &Session, window: Window, for_display: bool) -> SpaceTime {
     let steps = session.step_count();
     // Binary search for the first step after a time. Steps are ordered by time.
     let first_after = |limit_us: u64| {
@@ -37,8 +48,12 @@ fn of_window(session: &Session, window: Window) -> SpaceTime {
     let end = if window.until_us >= session.time_us() { steps + 1 } else { first_after(window.until_us) };
     let begin = window.from_us.checked_sub(1).map_or(1, first_after).min(end);
     let first = begin.max(end.saturating_sub(STEPS_MAX));
-    let mut builder = DiagramBuilder::new(session.processes());
-    (first..end).filter_map(|step| session.moment(step)).for_each(|moment| builder.add_moment(moment));
+    let names = session.line_names(for_display);
+    let mut builder = DiagramBuilder::new(list(&names));
+    if for_display {
+        builder.diagram.outages = session.outages();
+    }
+    (first..end).filter_map(|step| session.moment_with(step, &names)).for_each(|moment| builder.add_moment(moment));
     builder.annotate_in_flight(session);
     SpaceTime { left_out: first - begin, ..builder.diagram }
 }
@@ -59,11 +74,21 @@ pub struct DiagramBuilder {
     in_flight: Map<String, u32>,
     /// The first step that has not been added yet.
     next: u64,
+    /// Whether the diagram has people's names and outages.
+    for_display: bool,
+    /// The number of commands that the outages cover.
+    applied: usize,
 }
 
 impl DiagramBuilder {
     fn new(processes: Vec<String>) -> Self {
         Self { diagram: SpaceTime { processes, ..SpaceTime::default() }, ..Self::default() }
+    }
+
+    /// Creates a builder for the diagram that the page draws, with people's names and outages.
+    #[must_use]
+    pub fn for_display() -> Self {
+        Self { for_display: true, ..Self::default() }
     }
 
     /// Returns the diagram built so far.
@@ -90,9 +115,13 @@ impl DiagramBuilder {
         if steps < self.next {
             return false;
         }
-        self.diagram.processes = session.processes();
+        let names = session.line_names(self.for_display);
+        self.diagram.processes = list(&names);
+        if self.for_display && self.applied != session.applied() {
+            (self.applied, self.diagram.outages) = (session.applied(), session.outages());
+        }
         for step in self.next..=steps {
-            if let Some(moment) = session.moment(step) {
+            if let Some(moment) = session.moment_with(step, &names) {
                 self.add_moment(moment);
             }
         }

@@ -1,7 +1,7 @@
 //! What is done to the diagram as a whole: what its axis means, which processes and events are in it, search, logs.
 
 use leptos::prelude::*;
-use view::lens::space_time::plan::Axis;
+use render::space_time::Axis;
 
 use crate::app::use_app;
 use crate::reactive::{Memo, RwSignal};

@@ -9,7 +9,7 @@ use view::lens::space_time::Relation;
 use view::lens::{Comparison, LensKind};
 use view::seconds;
 
-use crate::reactive::{Effect, Memo, StoredValue};
+use crate::reactive::Memo;
 
 use super::super::lenses::Frame;
 use super::{SpaceTimeState, use_space_time};
@@ -26,17 +26,6 @@ pub fn ComparisonLens() -> impl IntoView {
         (None, [Some(step), _]) => one(state, step),
         (None, _) => nothing(state),
     };
-    // Where a run opens behind a message that the wall clocks are wrong about, those two events are picked for a start.
-    let opened = StoredValue::new(false);
-    Effect::new(move |_| {
-        state.version.track();
-        let Some((pair, at_us)) = reversal(state).filter(|_| !opened.get_value()) else { return };
-        opened.set_value(true);
-        let opens_behind = state.playground.read(|session| at_us <= session.opening_us());
-        if opens_behind && state.picked.with_untracked(|picked| picked[0].is_none()) {
-            state.picked.set(pair);
-        }
-    });
     view! {
         <Frame kind=LensKind::Comparison>
             <div class="comparison">{body}</div>
@@ -45,18 +34,17 @@ pub fn ComparisonLens() -> impl IntoView {
     .into_any()
 }
 
-/// The steps of a message that the wall clocks are wrong about, and when it arrived, in µs.
-fn reversal(state: SpaceTimeState) -> Option<([Option<u64>; 2], u64)> {
+/// The steps of a message that the wall clocks are wrong about.
+fn reversal(state: SpaceTimeState) -> Option<[Option<u64>; 2]> {
     let (first, second) = state.with(wall_reversal)?;
-    let at_us = state.with(|diagram| diagram.events.get(second as usize).map(|event| event.time_us))?;
-    Some(([Some(state.step(first)?), Some(state.step(second)?)], at_us))
+    Some([Some(state.step(first)?), Some(state.step(second)?)])
 }
 
 /// Nothing is picked: how to, and, where the wall clocks were wrong about a message, where.
 fn nothing(state: SpaceTimeState) -> AnyView {
     let reversed = Memo::new(move |_| {
         state.version.track();
-        Some(reversal(state)?.0)
+        reversal(state)
     });
     let there = Memo::new(move |_| reversed.with(Option::is_some));
     let show = move |_| {

@@ -10,10 +10,11 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::reactive::owner::WeakOwner;
+use render::space_time::{Axis, Plot, TimeScale, Viewport};
 use session::comparison::compare;
 use session::space_time::DiagramBuilder;
 use view::Picture;
-use view::lens::space_time::plan::{Axis, Scene, Viewport};
+use view::lens::comparison::Clock;
 use view::lens::space_time::{Folded, Index, Relation, SpaceTime};
 use view::lens::{Comparison, LensKind};
 
@@ -54,23 +55,28 @@ pub struct OpenLog {
 /// What is drawn, and what was worked out for it.
 #[derive(Default)]
 struct Kept {
-    gathering: DiagramBuilder,
+    builder: DiagramBuilder,
     /// The executions of a log, and the one that is shown in place of the run.
     recorded: Vec<Recorded>,
     shown: usize,
     index: Index,
     columns: Vec<u32>,
     folded: Option<Folded>,
-    /// What the gathering was made of: it is made anew when the story is.
+    /// What the builder was made of: it is made anew when the story is.
     retelling: u32,
     has_routine: bool,
+    /// The diagram that a dragged clock would lead to. It is shown until the drag ends.
+    preview: Option<SpaceTime>,
+    /// The longest pause that is drawn to scale, if the run is a conversation.
+    pause_us: Option<u64>,
+    scale: TimeScale,
 }
 
 impl Kept {
     fn diagram(&self) -> &SpaceTime {
         match self.recorded.get(self.shown) {
             Some(recorded) => &recorded.diagram,
-            None => self.gathering.diagram(),
+            None => self.preview.as_ref().unwrap_or_else(|| self.builder.diagram()),
         }
     }
 
@@ -81,6 +87,10 @@ impl Kept {
         let folded = diagram.folded(FOLD_LEAST);
         let has_routine = folded.marks.len() < diagram.events.len();
         let folded = (fold && has_routine).then_some(folded);
+        self.scale = match self.pause_us {
+            Some(pause_us) if columns.is_empty() => TimeScale::with_short_pauses(diagram, pause_us),
+            _ => TimeScale::default(),
+        };
         (self.index, self.columns, self.folded, self.has_routine) = (index, columns, folded, has_routine);
     }
 }
@@ -164,6 +174,10 @@ pub struct SpaceTimeState {
     pub log: RwSignal<Option<OpenLog>>,
     /// What the long axis means.
     pub axis: RwSignal<Axis>,
+    /// Whether the lines are people, with clocks to drag.
+    pub is_conversation: Memo<bool>,
+    /// The clock whose timestamps a conversation shows.
+    pub clock: RwSignal<Clock>,
     /// Whether routine events are folded.
     pub fold: RwSignal<bool>,
     /// Which processes are put aside, by name.
@@ -190,7 +204,9 @@ impl SpaceTimeState {
     /// The diagram of a playground.
     fn new(place: Place) -> Self {
         let Place { playground, shown, log, .. } = place;
-        let kept = StoredValue::new(Kept::default());
+        let kept = StoredValue::new(Kept { builder: DiagramBuilder::for_display(), ..Kept::default() });
+        let pause_us =
+            Memo::new(move |_| playground.with_scene(|scene| Some(scene.conversation.as_ref()?.pause_us)).flatten());
         let version = RwSignal::new(0);
         let (picked, hovered) = (RwSignal::new([None; 2]), RwSignal::new(None));
         let wanted = RwSignal::new(String::new());
@@ -244,6 +260,8 @@ impl SpaceTimeState {
             readers: RwSignal::new(0),
             log,
             axis: RwSignal::new(Axis::Time),
+            is_conversation: Memo::new(move |_| pause_us.get().is_some() && log.with(Option::is_none)),
+            clock: RwSignal::new(Clock::Vector),
             fold: RwSignal::new(true),
             aside: RwSignal::new(Vec::new()),
             picked,
@@ -262,6 +280,10 @@ impl SpaceTimeState {
                 this.close_log();
             }
             loads
+        });
+        Effect::new(move |_| {
+            let pause_us = pause_us.get();
+            this.work_out(|kept| kept.pause_us = pause_us);
         });
         // The comparison asks for the diagram as well.
         let wanted = Memo::new(move |_| {
@@ -289,6 +311,10 @@ impl SpaceTimeState {
     /// Says that a picture of the diagram is there, for as long as what is around the call lives.
     pub fn attend(self) {
         self.readers.update(|count| *count += 1);
+        // A picture may have been removed in the middle of a drag.
+        if self.kept.with_value(|kept| kept.preview.is_some()) {
+            self.preview_clock(None);
+        }
         on_cleanup(move || {
             self.readers.update(|count| *count -= 1);
         });
@@ -317,9 +343,10 @@ impl SpaceTimeState {
             .try_update_value(|kept| {
                 let anew = kept.retelling != retelling;
                 if anew {
-                    (kept.gathering, kept.retelling) = (DiagramBuilder::default(), retelling);
+                    (kept.builder, kept.retelling) = (DiagramBuilder::for_display(), retelling);
+                    kept.preview = None;
                 }
-                let more = self.playground.read(|session| kept.gathering.follow_to(session, ahead));
+                let more = self.playground.read(|session| kept.builder.follow_to(session, ahead));
                 if anew || more {
                     kept.work_out(fold, axis);
                 }
@@ -378,6 +405,15 @@ impl SpaceTimeState {
         self.show(None);
     }
 
+    /// Shows the run as it would be with a node's clock shifted by so many µs, or as it is.
+    pub fn preview_clock(self, shift: Option<(&str, i64)>) {
+        let shifted =
+            shift.and_then(|(node, by_us)| self.playground.read(|session| session.with_shifted_clock(node, by_us)));
+        self.picked.set([None; 2]);
+        self.hovered.set(None);
+        self.work_out(|kept| kept.preview = shifted.map(|session| session.displayed_space_time()));
+    }
+
     /// Changes what the diagram is made of.
     fn work_out(self, act: impl FnOnce(&mut Kept)) {
         let (fold, axis) = (self.fold.get_untracked(), self.axis.get_untracked());
@@ -404,23 +440,29 @@ impl SpaceTimeState {
     }
 
     /// Looks at the diagram as it is drawn in a box.
-    pub fn with_scene<T>(self, viewport: &Viewport, look: impl FnOnce(&Scene<'_>) -> T) -> T {
+    pub fn with_plot<T>(self, viewport: &Viewport, look: impl FnOnce(&Plot<'_>) -> T) -> T {
         let steps = self.playground.read(|session| session.step_count());
         let logged = self.log.with_untracked(Option::is_some);
         let aside = self.aside_by_number();
         let lanes = viewport.lanes(&aside);
         let now_us = self.now_us.get_untracked();
+        let is_conversation = self.is_conversation.get_untracked();
         self.kept.with_value(|kept| {
             let last = kept.columns.iter().max().map_or(0.0, |&column| f64::from(column));
+            let steps =
+                kept.preview.as_ref().and_then(|preview| preview.events.last()).map_or(steps, |event| event.step);
             let now = match (logged, kept.columns.is_empty()) {
                 (true, _) => (last, u64::MAX),
-                (false, true) => (now_us, steps),
+                (false, true) => (kept.scale.moment(now_us), steps),
                 (false, false) => (last, steps),
             };
-            look(&Scene {
+            look(&Plot {
                 diagram: kept.diagram(),
                 index: &kept.index,
                 columns: &kept.columns,
+                scale: &kept.scale,
+                is_conversation,
+                clock: if is_conversation { self.clock.get_untracked() } else { Clock::Vector },
                 folded: kept.folded.as_ref(),
                 lanes: &lanes,
                 aside: &aside,

@@ -86,11 +86,12 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "diagrams",
-        suite: Suite::Specs(&["space-time", "physical-clocks"]),
+        suite: Suite::Specs(&["space-time", "conversation", "physical-clocks"]),
         sources: &[
             "src/components/space_time/",
             "style/space-time",
             "crates/view/src/lens/space_time",
+            "crates/render/src/space_time/",
             "crates/session/src/space_time",
             "crates/formats/src/shiviz/",
             "crates/families/time/src/",

@@ -406,7 +406,7 @@ impl Imported {
             processes: processes.clone(),
             events: events.collect(),
             messages: messages.collect(),
-            left_out: 0,
+            ..SpaceTime::default()
         };
         for (event, step) in diagram.logical_steps().into_iter().enumerate() {
             diagram.events[event].time_us = u64::from(step);

@@ -11,6 +11,7 @@ mod histogram;
 mod lanes;
 mod listing;
 mod ranges;
+mod ruler;
 mod strips;
 
 use view::geometry::Spot;
@@ -79,6 +80,7 @@ pub(crate) fn size(part: &BoardPart) -> Size {
         Content::Histogram(_) => histogram::SIZE,
         Content::Curve(_) => curve::SIZE,
         Content::Graph(it) => graph::size(it),
+        Content::Ruler(it) => ruler::size(it),
     };
     let heading = heading_height(part);
     Size { height: size.height + heading, height_min: size.height_min + heading, ..size }
@@ -94,6 +96,7 @@ fn picture(part: &BoardPart, rect: Rect) -> Box<dyn Picture + '_> {
         Content::Histogram(it) => Box::new(histogram::HistogramPicture::new(it, body)),
         Content::Curve(it) => Box::new(curve::CurvePicture::new(it, body)),
         Content::Graph(it) => Box::new(graph::GraphPicture::new(it, body)),
+        Content::Ruler(it) => Box::new(ruler::RulerPicture::new(it, body)),
     }
 }
 

@@ -46,7 +46,7 @@ pub enum Edit {
 }
 
 /// Inserts commands at `at_us`, after any that already have that time.
-fn insert_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>, bool)>, at_us: u64) {
+pub(super) fn insert_at(list: &mut Vec<(Stamped<Value>, bool)>, mut moved: Vec<(Stamped<Value>, bool)>, at_us: u64) {
     let at_us = at_us.min(TIME_US_MAX);
     for (stamped, _) in &mut moved {
         (stamped.at_us, stamped.after) = (at_us, 0);
@@ -134,13 +134,25 @@ impl Session {
     }
 
     /// Starts a branch with these commands, some of them muted, as an edit that can be undone.
-    fn branch_with(&mut self, list: Vec<(Stamped<Value>, bool)>) -> Result<(), InputError> {
+    pub(super) fn branch_with(&mut self, list: Vec<(Stamped<Value>, bool)>) -> Result<(), InputError> {
         let (muted, left): (Vec<_>, Vec<_>) = list.into_iter().partition(|(_, muted)| *muted);
         let [muted, left] = [muted, left].map(|list| list.into_iter().map(|(stamped, _)| stamped).collect::<Vec<_>>());
         let (before, count) = (self.core.position().branch, left.len());
         self.revise(left, self.time_us())?;
         self.edits.push(EditedBranch { branch: self.core.position().branch, before, count, muted });
         Ok(())
+    }
+
+    /// Runs a change that starts a branch, so that one undo reverts all of it.
+    pub fn as_one_edit<T>(&mut self, change: impl FnOnce(&mut Self) -> T) -> T {
+        let before = self.core.position().branch;
+        let result = change(self);
+        let branch = self.core.position().branch;
+        if branch != before {
+            let muted = self.listed().into_iter().filter(|(_, muted)| *muted).map(|(stamped, _)| stamped).collect();
+            self.edits.push(EditedBranch { branch, before, count: self.core.command_times_us().len(), muted });
+        }
+        result
     }
 
     /// Whether there is anything to undo.
@@ -166,7 +178,7 @@ impl Session {
     }
 
     /// Returns this branch's commands, each with its muted flag.
-    fn listed(&self) -> Vec<(Stamped<Value>, bool)> {
+    pub(super) fn listed(&self) -> Vec<(Stamped<Value>, bool)> {
         let mut here = self.core.position().branch;
         let (commands, _) = self.core.course(here, &self.names);
         let mut listed: Vec<_> = commands.into_iter().map(|stamped| (stamped, false)).collect();

@@ -6,6 +6,7 @@
 mod board;
 mod challenge;
 pub mod compare;
+mod diagram;
 #[cfg(not(target_family = "wasm"))]
 pub mod diff;
 mod display_names;

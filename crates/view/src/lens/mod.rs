@@ -7,6 +7,7 @@ pub mod comparison;
 pub mod inspector;
 pub mod ring;
 pub mod script;
+pub mod sorting;
 pub mod space_time;
 
 pub use comparison::Comparison;

@@ -6,6 +6,7 @@
 
 mod board;
 mod card;
+mod conversation;
 mod headline;
 mod link;
 mod shelf;
@@ -13,6 +14,7 @@ mod spoken;
 
 pub use board::*;
 pub use card::{CallOutcome, Card, Identity, Mark, NodeKind, Row, Status, StatusKind, Token, TokenKind};
+pub use conversation::Conversation;
 pub use headline::{Control, Headline};
 pub use link::{Bounce, Gate, GateState, MessageLabel, Slot, Wire};
 pub use shelf::{Cell, CellState, Cursor, Shelf, ShelfKind};
@@ -38,6 +40,9 @@ pub struct Scene {
     /// The values that are traveling between places on the board.
     #[serde(skip)]
     pub moves: Vec<Move>,
+    /// Makes the lab's space-time diagram a conversation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub conversation: Option<Conversation>,
     /// The explanation of the current situation.
     pub callout: Option<Callout>,
     /// At most two figures over a recent window.

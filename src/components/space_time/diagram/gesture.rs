@@ -1,33 +1,24 @@
 //! What pointers do on a picture of the diagram: point, click, drag the ground or an event, pinch.
 
-use leptos::prelude::*;
-use view::lens::space_time::plan::{Axis, SPAN_MIN, Viewport};
+use render::space_time::{SPAN_MIN, Viewport};
 
 use crate::playground::Selection;
 
 use super::DiagramView;
+use super::drag::{Drag, Intent};
 
 /// How near a pointer has to come to an event, in pixels: of a mouse, and of a finger.
 const REACH: [f64; 2] = [13.0, 22.0];
 /// How near it has to come to an arrow, in pixels.
 const ARROW_REACH: f64 = 6.0;
 /// A pointer that has moved less has not dragged, in pixels.
-const SLIP: f64 = 6.0;
-
-/// What a pointer does.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Hand {
-    /// It has gone down on the ground, or on an event that cannot be moved.
-    Ground { from: (f64, f64), event: Option<u64>, moved: bool },
-    /// It holds an event, which goes along its line.
-    Event { step: u64, process: u32, from: (f64, f64), at: f64, moved: bool },
-}
+const SLIP: f64 = 9.0;
 
 impl DiagramView {
     fn event_at(self, spot: (f64, f64), finger: bool) -> Option<u64> {
         let viewport = self.viewport_now();
         let event =
-            self.state.with_scene(&viewport, |scene| scene.nearest(&viewport, spot, REACH[usize::from(finger)]))?;
+            self.state.with_plot(&viewport, |plot| plot.nearest(&viewport, spot, REACH[usize::from(finger)]))?;
         self.state.step(event)
     }
 
@@ -37,30 +28,7 @@ impl DiagramView {
             self.hand.set(None);
             return;
         }
-        let event = self.event_at(spot, finger);
-        let movable = event.filter(|&step| self.is_movable(step));
-        self.hand.set(Some(match movable {
-            Some(step) => {
-                let process = self
-                    .state
-                    .number(step)
-                    .map_or(0, |event| self.state.with(|diagram| diagram.events[event as usize].process));
-                let at = self.viewport_now().along_across(spot).0;
-                Hand::Event { step, process, from: spot, at, moved: false }
-            }
-            None => Hand::Ground { from: spot, event, moved: false },
-        }));
-    }
-
-    /// Whether an event is a receipt or was asked for, so that it could have been at another time.
-    fn is_movable(self, step: u64) -> bool {
-        if self.state.log.with_untracked(Option::is_some) {
-            return false;
-        }
-        // In logical time there is nowhere to put it.
-        let timed = self.state.axis.get_untracked() == Axis::Time;
-        let what = self.state.playground.read(|session| session.event(step)).map(|event| event["what"].clone());
-        timed && what.is_some_and(|what| what == "deliver" || what == "command")
+        self.hand.set(Some(Drag { from: spot, to: spot, intent: Intent::Click(self.event_at(spot, finger)) }));
     }
 
     pub(super) fn moved(self, id: i32, spot: (f64, f64), finger: bool) {
@@ -79,20 +47,18 @@ impl DiagramView {
             return;
         }
         match self.hand.get_untracked() {
-            Some(Hand::Ground { from, event, moved }) => {
-                let far = (spot.0 - from.0).hypot(spot.1 - from.1);
-                if moved || far > SLIP {
-                    let viewport = self.viewport_now();
-                    let by = viewport.along_across(from).0 - viewport.along_across(spot).0;
-                    self.set(viewport.moved(by));
-                    self.hand.set(Some(Hand::Ground { from: spot, event, moved: true }));
+            Some(Drag { from, to, mut intent }) => {
+                if matches!(intent, Intent::Click(_)) {
+                    if (spot.0 - from.0).hypot(spot.1 - from.1) <= SLIP {
+                        return;
+                    }
+                    intent = self.intent(from, spot);
                 }
-            }
-            Some(Hand::Event { step, process, from, moved, .. }) => {
-                let viewport = self.viewport_now();
-                let far = (viewport.along_across(spot).0 - viewport.along_across(from).0).abs();
-                let at = viewport.along_across(spot).0;
-                self.hand.set(Some(Hand::Event { step, process, from, at, moved: moved || far > SLIP }));
+                if intent == Intent::Pan {
+                    let viewport = self.viewport_now();
+                    self.set(viewport.moved(viewport.along_across(to).0 - viewport.along_across(spot).0));
+                }
+                self.hand.set(Some(Drag { from, to: spot, intent }));
             }
             None => {
                 let event = self.event_at(spot, finger);
@@ -103,7 +69,7 @@ impl DiagramView {
                 let message = if event.is_some() {
                     None
                 } else {
-                    self.state.with_scene(&viewport, |scene| scene.message_at(&viewport, spot, ARROW_REACH))
+                    self.state.with_plot(&viewport, |plot| plot.message_at(&viewport, spot, ARROW_REACH))
                 };
                 if self.message.get_untracked() != message {
                     self.message.set(message);
@@ -128,16 +94,15 @@ impl DiagramView {
         self.fingers.update(|fingers| fingers.retain(|(known, _)| *known != id));
         let Some(hand) = self.hand.get_untracked() else { return };
         self.hand.set(None);
-        match hand {
-            Hand::Ground { moved: true, .. } => {}
-            Hand::Ground { event: Some(step), .. } | Hand::Event { step, moved: false, .. } => self.click(step),
-            Hand::Ground { event: None, .. } => {
+        match hand.intent {
+            Intent::Click(Some(step)) => self.click(step),
+            Intent::Click(None) => {
                 let viewport = self.viewport_now();
                 let reach = if finger { 2.0 * ARROW_REACH } else { ARROW_REACH };
-                let message = self.state.with_scene(&viewport, |scene| scene.message_at(&viewport, spot, reach));
+                let message = self.state.with_plot(&viewport, |plot| plot.message_at(&viewport, spot, reach));
                 self.click_message(message);
             }
-            Hand::Event { step, at, moved: true, .. } => self.drop_event(step, at),
+            _ => drop(self.release(hand)),
         }
         if finger {
             self.state.hovered.set(None);
@@ -148,14 +113,14 @@ impl DiagramView {
     fn click(self, step: u64) {
         let viewport = self.viewport_now();
         let fold = self.state.number(step).and_then(|event| {
-            self.state.with_scene(&viewport, |scene| {
-                let folded = scene.folded?;
+            self.state.with_plot(&viewport, |plot| {
+                let folded = plot.folded?;
                 let mark = &folded.marks[*folded.mark_of.get(event as usize)? as usize];
                 let (first, last) = (*mark.events.first()?, *mark.events.last()?);
                 (mark.events.len() > 1
                     && self.state.playground.explanation.with_untracked(Option::is_none)
                     && self.state.picked.get_untracked()[0].is_none())
-                .then(|| (scene.moment(first), scene.moment(last)))
+                .then(|| (plot.moment(first), plot.moment(last)))
             })
         });
         match fold {
@@ -190,10 +155,5 @@ impl DiagramView {
                 self.state.playground.select(None);
             }
         }
-    }
-
-    fn drop_event(self, step: u64, at: f64) {
-        let at_us = self.viewport_now().moment(at).max(0.0) as u64;
-        self.state.playground.retime(step, at_us);
     }
 }

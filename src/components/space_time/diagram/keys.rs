@@ -1,10 +1,24 @@
 //! Keys on a picture of the diagram: from event to event, along messages, nearer and further.
 
-use leptos::prelude::*;
-
 use super::{DiagramView, ZOOM};
 
+/// The distance by which a key moves an event, in pixels.
+const NUDGE: f64 = 40.0;
+
 impl DiagramView {
+    /// Moves an event along its line, and returns its index in the new branch.
+    fn nudge(self, event: u32, pixels: f64) -> Option<u32> {
+        let step = self.state.step(event).filter(|&step| self.is_movable(step))?;
+        let at_us = self.moved_time_us(step, pixels)?;
+        let process = self.state.with(|diagram| diagram.events[event as usize].process);
+        self.state.playground.retime(step, at_us);
+        self.state.follow();
+        let moved = self
+            .state
+            .with(|diagram| diagram.events.iter().rposition(|it| (it.process, it.time_us) == (process, at_us)));
+        moved.map(|event| event as u32)
+    }
+
     pub(super) fn key(self, event: &leptos::ev::KeyboardEvent) {
         if event.ctrl_key() || event.alt_key() || event.meta_key() {
             return;
@@ -19,13 +33,13 @@ impl DiagramView {
         let here = here.and_then(|step| self.state.number(step));
         let viewport = self.viewport_now();
         let next = |event: u32, forth: bool| {
-            self.state.with_scene(&viewport, |scene| {
-                let line = &scene.index.lines[scene.diagram.events[event as usize].process as usize];
+            self.state.with_plot(&viewport, |plot| {
+                let line = &plot.index.lines[plot.diagram.events[event as usize].process as usize];
                 let place = line.binary_search(&event).ok()?;
                 if forth { line.get(place + 1) } else { line.get(place.checked_sub(1)?) }.copied()
             })
         };
-        let beside = |event: u32, forth: bool| self.state.with_scene(&viewport, |scene| scene.beside(event, forth));
+        let beside = |event: u32, forth: bool| self.state.with_plot(&viewport, |plot| plot.beside(event, forth));
         let messages = |event: u32, forth: bool| {
             self.state.with(|diagram| {
                 let mut ends = diagram.messages.iter().filter_map(|message| message.from.zip(message.to));
@@ -37,6 +51,13 @@ impl DiagramView {
             })
         };
         let goal = match (key.as_str(), here) {
+            ("Escape", _) if self.hand.get_untracked().is_some() => {
+                self.hand.set(None);
+                None
+            }
+            (key, Some(here)) if event.shift_key() && forth_keys[..2].contains(&key) => {
+                self.nudge(here, if key == forth_keys[0] { -NUDGE } else { NUDGE })
+            }
             ("Escape", _) => {
                 let nothing =
                     self.state.hovered.get_untracked().is_none() && self.state.picked.get_untracked() == [None; 2];
@@ -72,11 +93,11 @@ impl DiagramView {
             }
             (key, None) if forth_keys.contains(&key) || key == "Home" || key == "End" => {
                 // From nowhere one comes to the newest event in sight.
-                self.state.with_scene(&viewport, |scene| {
-                    let last = (0..scene.diagram.events.len() as u32)
+                self.state.with_plot(&viewport, |plot| {
+                    let last = (0..plot.diagram.events.len() as u32)
                         .rev()
-                        .find(|&event| scene.moment(event) <= viewport.until.min(scene.now.0));
-                    last.or((!scene.diagram.events.is_empty()).then_some(0))
+                        .find(|&event| plot.moment(event) <= viewport.until.min(plot.now.0));
+                    last.or((!plot.diagram.events.is_empty()).then_some(0))
                 })
             }
             (key, Some(here)) if key == forth_keys[0] => next(here, false),
@@ -89,11 +110,11 @@ impl DiagramView {
             }
             ("m", Some(here)) => messages(here, true),
             ("M", Some(here)) => messages(here, false),
-            ("Home", Some(here)) => self.state.with_scene(&viewport, |scene| {
-                scene.index.lines[scene.diagram.events[here as usize].process as usize].first().copied()
+            ("Home", Some(here)) => self.state.with_plot(&viewport, |plot| {
+                plot.index.lines[plot.diagram.events[here as usize].process as usize].first().copied()
             }),
-            ("End", Some(here)) => self.state.with_scene(&viewport, |scene| {
-                scene.index.lines[scene.diagram.events[here as usize].process as usize].last().copied()
+            ("End", Some(here)) => self.state.with_plot(&viewport, |plot| {
+                plot.index.lines[plot.diagram.events[here as usize].process as usize].last().copied()
             }),
             _ => return,
         };

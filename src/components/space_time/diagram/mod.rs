@@ -1,19 +1,22 @@
 //! One picture of the diagram: what is seen of it, and what is said below.
 //!
 //! `window.rs` says which piece of the diagram that is, `gesture.rs` what pointers do, `keys.rs` what keys do, and
-//! `drawing.rs` draws what is no path. `story.rs` marks the explanation of a violation.
+//! `drag.rs` what a drag means. `story.rs` marks the explanation of a violation.
 
-mod drawing;
+mod drag;
 mod gesture;
+mod headers;
 mod keys;
+mod layers;
 mod overview;
+mod panel;
 pub mod story;
 mod window;
 
 use leptos::html::Div;
 use leptos::prelude::*;
-use view::lens::space_time::picture::picture as svg_of;
-use view::lens::space_time::plan::{Axis, Class, Lit};
+
+use render::space_time::{Axis, Header, Highlight, Sheet};
 
 use crate::app::use_router;
 use crate::components::parts::Part;
@@ -22,8 +25,7 @@ use crate::platform::{events, measure};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::{SpaceTimeState, use_space_time};
-use drawing::{Badges, Ghost, Labels, Ticks};
-use gesture::Hand;
+use drag::{Drag, Intent};
 
 /// How much more or less one turn of the wheel or one key shows.
 const ZOOM: f64 = 1.25;
@@ -34,7 +36,7 @@ struct DiagramView {
     state: SpaceTimeState,
     /// The box, in pixels.
     size: RwSignal<(f64, f64)>,
-    upright: Signal<bool>,
+    upright: Memo<bool>,
     /// How much larger than on a desk everything is.
     scale: Signal<f64>,
     /// The beginning and the length of what is seen, in units of the axis.
@@ -45,7 +47,8 @@ struct DiagramView {
     seen_now: StoredValue<f64>,
     /// Whether nobody has chosen how much is seen: a short run is seen whole.
     whole: RwSignal<bool>,
-    hand: RwSignal<Option<Hand>>,
+    hand: RwSignal<Option<Drag>>,
+    headers: Memo<Vec<Header>>,
     /// Fingers that are down: which, and where.
     fingers: RwSignal<Vec<(i32, (f64, f64))>>,
     /// The message under the pointer, by number.
@@ -65,6 +68,8 @@ pub fn Diagram(
     let state = use_space_time();
     state.attend();
     let router = use_router();
+    // Speech bubbles need the stage's width, even on a phone.
+    let upright = Memo::new(move |_| upright.get() && (within || !state.is_conversation.get()));
     let picture = DiagramView {
         state,
         size: RwSignal::new((0.0, 0.0)),
@@ -75,6 +80,7 @@ pub fn Diagram(
         seen_now: StoredValue::new(0.0),
         whole: RwSignal::new(true),
         hand: RwSignal::new(None),
+        headers: Memo::new(move |_| headers::current(state)),
         fingers: RwSignal::new(Vec::new()),
         message: RwSignal::new(None),
     };
@@ -89,10 +95,35 @@ pub fn Diagram(
                 picture.size.set(size);
                 if first {
                     picture.open();
+                } else {
+                    picture.catch_up();
                 }
             })
             .keep();
         }
+    });
+    // The room that the diagram shares with its panel.
+    let (body, room) = (NodeRef::<Div>::new(), RwSignal::new((0.0, 0.0)));
+    Effect::new(move |_| {
+        if let Some(body) = body.get()
+            && !within
+        {
+            let measured = body.clone();
+            let measure = move || {
+                let scale = picture.scale.get_untracked();
+                room.set((f64::from(measured.client_width()) / scale, f64::from(measured.client_height()) / scale));
+            };
+            measure();
+            events::on_resize(&body, measure).keep();
+        }
+    });
+    let panel = panel::layout(picture, room);
+    // The present on the axis. It stands still in a shortened pause, and then nothing is drawn again.
+    let now = Memo::new(move |_| {
+        state.version.track();
+        state.now_us.track();
+        state.playground.revision.track();
+        state.with_plot(&picture.viewport_now(), |plot| plot.now)
     });
     // While it plays, the present moment goes on with every frame.
     let frames = FrameLoop::new(move |_| state.follow());
@@ -104,8 +135,11 @@ pub fn Diagram(
     events::Guard::new(move || frames.end()).keep();
     Effect::new(move |_| {
         state.version.track();
-        state.now_us.track();
-        picture.catch_up();
+        now.track();
+        // The diagram does not scroll away under a drag.
+        if picture.hand.with(Option::is_none) {
+            picture.catch_up();
+        }
     });
     Effect::new(move |before: Option<(u32, bool)>| {
         let (shows, upright) = (state.shows.get(), upright.get());
@@ -142,7 +176,8 @@ pub fn Diagram(
     });
     let drawing = Memo::new(move |_| {
         state.version.track();
-        state.now_us.track();
+        now.track();
+        state.clock.track();
         state.aside.track();
         let viewport = picture.viewport();
         let cone = state.cone.get();
@@ -150,13 +185,13 @@ pub fn Diagram(
         let comparison = state.comparison.get();
         let chain = comparison.as_ref().map_or(&[][..], |comparison| &comparison.chain);
         state.found.with(|found| {
-            let lit = Lit {
+            let lit = Highlight {
                 focus: cone.as_ref().map(|cone| (cone.event, &cone.past[..], &cone.future[..])),
                 picked,
                 chain,
                 found,
             };
-            state.with_scene(&viewport, |scene| scene.draw(&viewport, &lit))
+            state.with_plot(&viewport, |plot| plot.draw(&viewport, &lit))
         })
     });
     if !within {
@@ -169,8 +204,12 @@ pub fn Diagram(
             let chain = comparison.as_ref().map_or(&[][..], |comparison| &comparison.chain);
             let cone = state.cone.get_untracked();
             let focus = cone.as_ref().map(|cone| (cone.event, &cone.past[..], &cone.future[..]));
-            let lit = Lit { focus, picked, chain, found: &[] };
-            state.with_scene(&viewport, |scene| svg_of(scene, &viewport, &lit, theme, &title))
+            let lit = Highlight { focus, picked, chain, found: &[] };
+            let (panel, headers) = (panel.get_untracked(), picture.headers.get_untracked());
+            let content = panel.map(|panel| panel::content(picture, panel));
+            state.with_plot(&viewport, |plot| {
+                Sheet::new(plot, &viewport, &lit, &headers, panel.zip(content.as_ref())).svg(theme, &title)
+            })
         })));
         on_cleanup(move || state.playground.draw_stage_with(None));
     }
@@ -204,9 +243,13 @@ pub fn Diagram(
         let viewport = picture.viewport();
         if viewport.upright { (viewport.across, viewport.along) } else { (viewport.along, viewport.across) }
     };
-    let hand = move || match picture.hand.get() {
-        Some(Hand::Ground { moved: true, .. }) => "grabbing",
-        Some(Hand::Event { .. }) => "moving",
+    let ghost = move || {
+        let figures = picture.preview(picture.hand.get()?)?.draw(&picture.viewport());
+        Some(view! { <g class="st-ghost" aria-hidden="true" inner_html=render::svg::markup(&figures)></g> })
+    };
+    let hand = move || match picture.hand.get().map(|drag| drag.intent) {
+        Some(Intent::Pan) => "grabbing",
+        Some(Intent::Retime(_)) => "moving",
         _ if state.hovered.get().is_some() => "event",
         _ => "ground",
     };
@@ -215,67 +258,50 @@ pub fn Diagram(
         state.playground.explanation.with(Option::is_some).then(|| Part::StoryMarks.show())
     };
     view! {
-        <div class="st" class:upright=move || upright.get() class:within=within>
-            <div
-                class="st-area"
-                node_ref=area
-                role="application"
-                aria-roledescription="space-time diagram"
-                aria-label="Space-time diagram. Arrow keys move along a process and to another one, M follows a message, Enter compares."
-                tabindex="0"
-                data-hand=hand
-                on:keydown=move |event| picture.key(&event)
-                on:wheel=wheel
-                on:pointerdown=move |event| {
-                    if event.button() == 0 && !events::target_matches(&event, ".st-badge") {
-                        events::capture_pointer(&event);
-                        picture.down(event.pointer_id(), spot_of(&event), finger(&event));
+        <div class="st" class:upright=move || upright.get() class:within=within class:conversation=move || state.is_conversation.get()>
+            <div class="st-body" node_ref=body>
+                <div
+                    class="st-area"
+                    node_ref=area
+                    role="application"
+                    aria-roledescription="space-time diagram"
+                    aria-label="Space-time diagram. Arrow keys move along a process and to another one, M follows a message, Enter compares, Shift with an arrow key moves a receipt."
+                    tabindex="0"
+                    data-hand=hand
+                    on:keydown=move |event| picture.key(&event)
+                    on:wheel=wheel
+                    on:pointerdown=move |event| {
+                        if event.button() == 0 && !events::target_matches(&event, ".st-header") {
+                            events::capture_pointer(&event);
+                            picture.down(event.pointer_id(), spot_of(&event), finger(&event));
+                        }
                     }
-                }
-                on:pointermove=move |event| picture.moved(event.pointer_id(), spot_of(&event), finger(&event))
-                on:pointerup=move |event| picture.up(event.pointer_id(), spot_of(&event), finger(&event))
-                on:pointercancel=move |event| {
-                    picture.hand.set(None);
-                    picture.fingers.update(|fingers| fingers.retain(|(known, _)| *known != event.pointer_id()));
-                }
-                on:pointerleave=move |_| {
-                    if picture.hand.get_untracked().is_none() {
-                        state.hovered.set(None);
-                        picture.message.set(None);
+                    on:pointermove=move |event| picture.moved(event.pointer_id(), spot_of(&event), finger(&event))
+                    on:pointerup=move |event| picture.up(event.pointer_id(), spot_of(&event), finger(&event))
+                    on:pointercancel=move |event| {
+                        picture.hand.set(None);
+                        picture.fingers.update(|fingers| fingers.retain(|(known, _)| *known != event.pointer_id()));
                     }
-                }
-            >
-                <svg
-                    class="st-art"
-                    width=move || size().0 * picture.scale.get()
-                    height=move || size().1 * picture.scale.get()
-                    viewBox=move || format!("0 0 {} {}", size().0, size().1)
+                    on:pointerleave=move |_| {
+                        if picture.hand.get_untracked().is_none() {
+                            state.hovered.set(None);
+                            picture.message.set(None);
+                        }
+                    }
                 >
-                    <Ticks picture=picture drawing=drawing />
-                    {Class::ALL
-                        .iter()
-                        .map(|&class| {
-                            let path = move || {
-                                drawing.with(|drawing| drawing.paths.get(class as usize).cloned().unwrap_or_default())
-                            };
-                            let ink = class.ink();
-                            let dash = (!ink.dash.is_empty()).then_some(ink.dash);
-                            view! {
-                                <path
-                                    class=format!("fill-{} stroke-{}", ink.fill, ink.stroke)
-                                    data-shows=format!("{class:?}")
-                                    stroke-width=ink.width
-                                    stroke-dasharray=dash
-                                    d=path
-                                ></path>
-                            }
-                        })
-                        .collect_view()}
-                    <Labels picture=picture drawing=drawing />
-                    {story}
-                    <Ghost picture=picture />
-                    <Badges picture=picture />
-                </svg>
+                    <svg
+                        class="st-art"
+                        width=move || size().0 * picture.scale.get()
+                        height=move || size().1 * picture.scale.get()
+                        viewBox=move || format!("0 0 {} {}", size().0, size().1)
+                    >
+                        {layers::layers(drawing)}
+                        {story}
+                        {headers::headers(picture)}
+                        {ghost}
+                    </svg>
+                </div>
+                {move || panel.get().map(|panel| panel::view(picture, panel))}
             </div>
             <Said picture=picture />
             {move || (!within && state.log.with(Option::is_some)).then(|| view! { <overview::Overview picture=picture /> })}
@@ -291,9 +317,11 @@ fn Zoom(picture: DiagramView) -> impl IntoView {
         (!picture.state.log.with(Option::is_some)).then(|| {
             view! {
                 <button
+                    class="st-follow"
                     aria-pressed=move || picture.follows.get().to_string()
                     on:click=move |_| {
                         picture.follows.update(|follows| *follows = !*follows);
+                        picture.whole.update(|whole| *whole |= picture.state.is_conversation.get_untracked());
                         picture.catch_up();
                     }
                 >

@@ -23,11 +23,11 @@ pub(super) fn Overview(picture: DiagramView) -> impl IntoView {
     // The same for as long as this execution is shown.
     let extent = Memo::new(move |_| {
         state.version.track();
-        state.with_scene(&picture.viewport_now(), |scene| scene.extent())
+        state.with_plot(&picture.viewport_now(), |plot| plot.extent())
     });
     let events = Memo::new(move |_| {
         state.version.track();
-        state.with_scene(&picture.viewport_now(), |scene| scene.overview(width.get(), HEIGHT))
+        state.with_plot(&picture.viewport_now(), |plot| plot.overview(width.get(), HEIGHT))
     });
     let seen = move |side: fn(f64, f64) -> f64| {
         move || {

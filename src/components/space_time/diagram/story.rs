@@ -1,7 +1,7 @@
 //! An explanation on top of the diagram: its sentences' numbers, the violation, and the arrow that a click would drop.
 
 use leptos::prelude::*;
-use view::lens::space_time::plan::{SPAN_MIN, Viewport};
+use render::space_time::{SPAN_MIN, Viewport};
 
 use crate::reactive::{Effect, Memo};
 
@@ -26,8 +26,8 @@ pub fn StoryMarks() -> impl IntoView {
     let extent = Memo::new(move |_| {
         state.version.track();
         let events = steps.get().into_iter().filter_map(|step| state.number(step));
-        state.with_scene(&picture.viewport_now(), |scene| {
-            let moments = events.map(|event| scene.moment(event));
+        state.with_plot(&picture.viewport_now(), |plot| {
+            let moments = events.map(|event| plot.moment(event));
             moments.clone().reduce(f64::min).zip(moments.reduce(f64::max))
         })
     });
@@ -39,7 +39,7 @@ pub fn StoryMarks() -> impl IntoView {
     });
     let spot = move |event: u32| {
         let viewport = picture.viewport();
-        state.with_scene(&viewport, |scene| scene.spot(&viewport, event))
+        state.with_plot(&viewport, |plot| plot.spot(&viewport, event))
     };
     let marks = move || {
         state.version.track();

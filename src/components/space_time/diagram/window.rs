@@ -1,7 +1,7 @@
 //! Which piece of the diagram a picture shows: the window moves on with the run, or stays where somebody wants it.
 
 use leptos::prelude::*;
-use view::lens::space_time::plan::{Badge, SPAN_MIN, Viewport};
+use render::space_time::{SPAN_MIN, Viewport};
 
 use super::DiagramView;
 
@@ -12,6 +12,7 @@ const BEHIND: f64 = 0.86;
 
 impl DiagramView {
     pub(super) fn viewport(self) -> Viewport {
+        self.upright.track();
         let (width, height) = self.size.get();
         let (from, span) = self.window.get();
         self.box_of(width, height, from, span)
@@ -25,15 +26,15 @@ impl DiagramView {
 
     pub(super) fn box_of(self, width: f64, height: f64, from: f64, span: f64) -> Viewport {
         let upright = self.upright.get_untracked();
-        let (along, across) = if upright { (height, width) } else { (width, height) };
-        let (across, badge) = self.state.with(|diagram| {
-            let across = across.max(Viewport::across_min(upright, diagram.processes.len()));
-            (across, Badge::of(&diagram.processes, upright, across))
-        });
-        Viewport { along, across, upright, badge, from, until: from + span }
+        let is_conversation = self.state.is_conversation.get_untracked();
+        let empty =
+            self.state.with(|diagram| Viewport::new((width, height), upright, &diagram.processes, is_conversation));
+        Viewport { from, until: from + span, ..empty }
     }
 
+    /// Shows a window of the user's choice, but never one beside the run.
     pub(super) fn set(self, viewport: Viewport) {
+        let viewport = viewport.clamped(self.state.with_plot(&viewport, |plot| plot.extent()));
         self.follows.set(false);
         self.whole.set(false);
         self.window.set((viewport.from, (viewport.until - viewport.from).max(SPAN_MIN)));
@@ -60,7 +61,7 @@ impl DiagramView {
     /// Shows everything.
     pub(super) fn fit(self) {
         let viewport = self.viewport_now();
-        let (from, until) = self.state.with_scene(&viewport, |scene| scene.extent());
+        let (from, until) = self.state.with_plot(&viewport, |plot| plot.extent());
         let margin = ((until - from) * 0.03).max(1.0);
         self.set(Viewport { from: from - margin, until: until + margin, ..viewport });
     }
@@ -77,11 +78,11 @@ impl DiagramView {
         }
         let viewport = self.viewport_now();
         let logged = self.state.log.with_untracked(Option::is_some);
-        let (extent, recent) = self.state.with_scene(&viewport, |scene| {
-            let count = scene.diagram.events.len();
-            let recent = count.checked_sub(EVENTS_AT_FIRST).map(|event| scene.moment(event as u32));
-            let early = scene.moment((EVENTS_AT_FIRST.min(count.saturating_sub(1))) as u32);
-            (scene.extent(), if logged { Some(early) } else { recent })
+        let (extent, recent) = self.state.with_plot(&viewport, |plot| {
+            let count = plot.diagram.events.len();
+            let recent = count.checked_sub(EVENTS_AT_FIRST).map(|event| plot.moment(event as u32));
+            let early = plot.moment((EVENTS_AT_FIRST.min(count.saturating_sub(1))) as u32);
+            (plot.extent(), if logged { Some(early) } else { recent })
         });
         let span = match recent {
             Some(early) if logged => early - extent.0,
@@ -101,8 +102,16 @@ impl DiagramView {
             return;
         }
         let viewport = self.viewport_now();
+        if self.whole.get_untracked()
+            && let Some(window) = self.state.with_plot(&viewport, |plot| plot.conversation_window(&viewport))
+        {
+            if window != self.window.get_untracked() {
+                self.window.set(window);
+            }
+            return;
+        }
         let (extent, now, count) =
-            self.state.with_scene(&viewport, |scene| (scene.extent(), scene.now.0, scene.diagram.events.len()));
+            self.state.with_plot(&viewport, |plot| (plot.extent(), plot.now.0, plot.diagram.events.len()));
         let span = viewport.until - viewport.from;
         let all = (now - extent.0) / BEHIND * 1.02;
         let span = if self.whole.get_untracked() && count <= EVENTS_AT_FIRST { span.max(all) } else { span };
@@ -115,7 +124,7 @@ impl DiagramView {
     /// Brings the present moment into view, unless it has been where it is for a while.
     pub(super) fn see_now(self) {
         let viewport = self.viewport_now();
-        let now = self.state.with_scene(&viewport, |scene| scene.now.0);
+        let now = self.state.with_plot(&viewport, |plot| plot.now.0);
         let before = self.seen_now.get_value();
         self.seen_now.set_value(now);
         if before != now
@@ -132,7 +141,7 @@ impl DiagramView {
     pub(super) fn reveal(self, step: u64) {
         let viewport = self.viewport_now();
         let Some(moment) =
-            self.state.number(step).map(|event| self.state.with_scene(&viewport, |scene| scene.moment(event)))
+            self.state.number(step).map(|event| self.state.with_plot(&viewport, |plot| plot.moment(event)))
         else {
             return;
         };

@@ -6,7 +6,8 @@ mod words;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
-use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process, WALL_AT_START_US};
+use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process, WALL_AT_START_US, chat};
+use crate::common::People;
 use scene::ClocksScene;
 use words::{event_name, process_name, vector};
 
@@ -29,20 +30,28 @@ static INFO: LabInfo = LabInfo {
     summary: "Clock skew can put an answer before its question. See what Lamport, vector and hybrid logical clocks do instead.",
     topics: &["causality", "happened before", "Lamport timestamp", "HLC", "CockroachDB", "clock skew", "wall clock"],
     prompt: (
-        "Can you sort events by their timestamps?",
-        "Each event shows its own machine’s wall clock, in ms, after the @. Send a question.",
+        "Can you sort a chat by its timestamps?",
+        "Drag a clock to skew it, or drag between lines to send a message.",
     ),
-    actions: &[action("Let n1 ask n2", || vec![cmd::request("n1", Op::Send(N2))])],
+    actions: &[action("Fix Bob’s clock, ask again", || {
+        vec![cmd::set(Config::LAG_MS, 0), cmd::request("n1", Op::Say(N2, "Coffee?".into())), cmd::clock("n2", 0, 0)]
+    })],
     hints: &[
         hint(
-            Trigger::Given("send"),
-            "Follow the arrow from {who}.",
-            "Compare the @ times at its two ends. Each end reads a different wall clock.",
-        ),
+            Trigger::Given("clock"),
+            "You set {who}’s clock.",
+            "That can change the wall-clock order, but never the Lamport or vector order.",
+        )
+        .with_actions(&[action("Let both talk at once", || {
+            vec![
+                cmd::request("n1", Op::Say(N2, "On my way".into())),
+                cmd::request("n2", Op::Say(NodeId(0), "I’m late".into())),
+            ]
+        })]),
         hint(
-            Trigger::Note("said-before"),
-            "Logical clocks count events, not time.",
-            "Clock skew cannot fool them. Pick any two dots to see how each clock orders them.",
+            Trigger::Given("say"),
+            "Did one message cause the other?",
+            "Only vector clocks can always tell. Click two dots to compare them.",
         )
         .leads_to("the-answer-came-first"),
     ],
@@ -76,10 +85,15 @@ static INFO: LabInfo = LabInfo {
         param(Config::ACT_EVERY_MS),
         LATENCY.by_default_range(5, 60),
         DISTANCE,
+        param(Config::CHAT),
+        param(Config::LAG_MS),
     ],
+    opens_with: &[("chat", "on"), ("act-every-ms", "0"), ("skew-ms", "0"), ("lag-ms", "90"), ("latency-ms", "40")],
     ops: &[
         op("local", "Local event", "The process does some work without sending a message."),
         op("send", "Send a question", "The process asks another process, which answers.").with(&[node("To", "n2")]),
+        op("say", "Say something", "The process sends a chat message. A question gets a reply.")
+            .with(&[node("To", "n2"), text("Text", "Ready?", 14)]),
     ],
     metrics: ClocksMetrics::IDS,
     speed: 0.05,
@@ -89,14 +103,15 @@ static INFO: LabInfo = LabInfo {
         commands: || {
             vec![
                 cmd::set(Config::ACT_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 40..=50).at_ms(0),
-                cmd::request("n1", Op::Send(N2)).at_ms(20),
-                cmd::request("n3", Op::Local).at_ms(50),
+                cmd::set(LATENCY, 40).at_ms(0),
+                cmd::set(Config::CHAT, true).at_ms(0),
+                cmd::set(Config::SKEW_MS, 0).at_ms(0),
+                cmd::set(Config::LAG_MS, 90).at_ms(0),
             ]
         },
-        from_us: 0,
-        until_us: 170_000,
-        still_us: 150_000,
+        from_us: chat::START_US,
+        until_us: OPENING_US,
+        still_us: OPENING_US,
         speed: 0.05,
     },
     lenses: lab::lenses![LensKind::Comparison],
@@ -105,7 +120,7 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// The opening time under background load, in µs. By then the wall clocks have misordered a message.
+/// The opening time with a chat or background load, in µs. By then the wall clocks have misordered a message.
 const OPENING_US: u64 = 450_000;
 
 /// The length of a sweep's fault phase and of the calm after it, in µs.
@@ -150,8 +165,8 @@ impl Lab for ClocksLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(ClocksScene::new()))
+    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
+        Some(Box::new(ClocksScene::new(People::new(run, &NODES))))
     }
 
     fn decorate_stage(world: &World<Process>, _: &Names, stage: &mut Stage) {
@@ -169,7 +184,9 @@ impl Lab for ClocksLab {
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
-            Msg::Question { stamp } => (MessageShape::Triangle, Some(stamp.event.machine().0.0 % shapes::HUES)),
+            Msg::Question { stamp } | Msg::Chat { stamp, .. } => {
+                (MessageShape::Triangle, Some(stamp.event.machine().0.0 % shapes::HUES))
+            }
             Msg::Answer { stamp, .. } => (MessageShape::Diamond, Some(stamp.event.machine().0.0 % shapes::HUES)),
         }
     }
@@ -201,7 +218,7 @@ impl Lab for ClocksLab {
     }
 
     fn opening_us(world: &World<Process>) -> u64 {
-        if world.config().act_us > 0 { OPENING_US } else { 0 }
+        if world.config().act_us > 0 || world.config().chat { OPENING_US } else { 0 }
     }
 }
 

@@ -12,11 +12,14 @@
 //! assumed maximum offset. Left out: storing clocks on disk, clock synchronization, and rejecting timestamps that are
 //! too far in the future.
 
+mod chat;
 mod lab;
 mod oracle;
 mod workload;
 
 pub use lab::{ENTRY, PANES};
+use std::hash::{Hash, Hasher};
+
 use sim::{Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, RequestId, bug};
 
 use algorithms::clocks::{Hybrid, HybridClock, LamportClock, Order, VectorClock};
@@ -44,17 +47,24 @@ pub struct Config {
     /// The mean time between a process's background events, in µs; 0 turns them off.
     #[param("act-every-ms", title = "Event interval (0 = off)", default = 150, bounds = 0..=60_000, live)]
     pub act_us: u64,
+    /// Whether the run starts with a short chat.
+    #[param(title = "Start with a chat", default = false)]
+    pub chat: bool,
+    /// The amount by which n2's wall clock is slow, on top of the initial skew, in µs.
+    #[param("lag-ms", title = "Extra lag of Bob’s clock (n2)", default = 0, bounds = 0..=10_000, live)]
+    pub lag_us: u64,
     /// The enabled bugs.
     pub bugs: Bugs,
 }
 
 impl Config {
-    /// The initial error of a machine's wall clock: n1 is ahead, n2 is behind by as much, and each later pair is off
+    /// The configured error of a machine's wall clock: n1 is ahead, n2 is behind by as much, and each later pair is off
     /// by less.
     #[must_use]
     pub const fn offset_us(&self, node: NodeId) -> i64 {
         let magnitude = (self.skew_us / (1 + node.0 as u64 / 2)) as i64;
-        if node.0.is_multiple_of(2) { magnitude } else { -magnitude }
+        let lag = if node.0 == 1 { self.lag_us as i64 } else { 0 };
+        if node.0.is_multiple_of(2) { magnitude } else { -magnitude - lag }
     }
 }
 
@@ -137,22 +147,55 @@ pub enum Msg {
         /// The question's send event.
         question: Stamp,
     },
+    /// A line of a chat.
+    Chat {
+        /// The send event.
+        stamp: Stamp,
+        /// The words.
+        text: String,
+        /// The send event of the line that it replies to.
+        question: Option<Stamp>,
+    },
+}
+
+impl Msg {
+    /// The timestamps of the send event.
+    #[must_use]
+    pub const fn stamp(&self) -> &Stamp {
+        let (Self::Question { stamp } | Self::Answer { stamp, .. } | Self::Chat { stamp, .. }) = self;
+        stamp
+    }
 }
 
 /// The timer of a process.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Named)]
 pub enum Timer {
     /// Time to do something.
     Act,
+    /// The process's first line of the opening chat is due.
+    Greet,
+    /// The process has typed its replies.
+    Reply,
+}
+
+/// `Act` adds nothing to a digest, as in the runs that were recorded when it was the only timer.
+impl Hash for Timer {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if *self != Self::Act {
+            state.write_u8(*self as u8);
+        }
+    }
 }
 
 /// A user's request to a process.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Operation)]
 pub enum Op {
     /// A local event.
     Local,
     /// A question to another process.
     Send(NodeId),
+    /// A line of a chat. The receiver replies if it ends with a question mark.
+    Say(NodeId, String),
 }
 
 /// The answer to an [`Op`].
@@ -219,6 +262,13 @@ pub enum Note {
         /// Whether these are a question and its answer.
         answer: bool,
     },
+    /// It has sent a line of a chat.
+    Chatted {
+        /// The words.
+        text: String,
+        /// The send event of the line that it replies to.
+        question: Option<Stamp>,
+    },
 }
 
 /// A process.
@@ -240,6 +290,8 @@ pub struct Process {
     pub newest: Option<Stamp>,
     /// The number of messages that were concurrent with `newest`.
     pub conflicts: u64,
+    /// The replies that it is typing.
+    drafts: chat::Drafts,
 }
 
 impl Process {
@@ -341,6 +393,7 @@ impl Protocol for Process {
     fn boot(_: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
         let me = process(fx);
         Self::schedule_next_action(fx);
+        Self::schedule_greeting(fx);
         Self {
             me,
             events: 0,
@@ -350,6 +403,7 @@ impl Protocol for Process {
             wall_us: Self::wall_us(fx),
             newest: None,
             conflicts: 0,
+            drafts: chat::Drafts::default(),
         }
     }
 
@@ -358,7 +412,7 @@ impl Protocol for Process {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
-        let (Msg::Question { stamp } | Msg::Answer { stamp, .. }) = &msg;
+        let stamp = msg.stamp();
         self.record_event(EventKind::Received(stamp.event), Some(stamp), fx);
         self.track_newest(stamp, fx);
         match msg {
@@ -366,31 +420,37 @@ impl Protocol for Process {
                 let stamp = self.record_event(EventKind::Sent(from), None, fx);
                 fx.send(from, Msg::Answer { stamp, question });
             }
-            Msg::Answer { stamp, question } => {
+            Msg::Answer { stamp, question } | Msg::Chat { stamp, question: Some(question), .. } => {
                 Self::compare(&question, &stamp, true, fx);
             }
+            Msg::Chat { stamp, text, question: None } => self.draft_reply(stamp, &text, fx),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
             Timer::Act => self.on_workload_timer(fx),
+            Timer::Greet => self.greet(fx),
+            Timer::Reply => self.send_reply(fx),
         }
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Self>) {
         let ret = match op {
             Op::Local => Ret::Done(self.record_event(EventKind::Local, None, fx).event),
-            Op::Send(peer) if peer == fx.me() => Ret::ToItself,
+            Op::Send(peer) | Op::Say(peer, _) if peer == fx.me() => Ret::ToItself,
             Op::Send(peer) => Ret::Done(self.ask(peer, fx).event),
+            Op::Say(peer, text) => Ret::Done(self.say(peer, text, None, fx)),
         };
         fx.reply(id, ret);
     }
 
     fn size_bytes(msg: &Msg) -> u64 {
         let entries = match msg {
-            Msg::Question { stamp } => stamp.vector.len(),
-            Msg::Answer { stamp, question } => stamp.vector.len() + question.vector.len(),
+            Msg::Question { stamp } | Msg::Chat { stamp, question: None, .. } => stamp.vector.len(),
+            Msg::Answer { stamp, question } | Msg::Chat { stamp, question: Some(question), .. } => {
+                stamp.vector.len() + question.vector.len()
+            }
         };
         64 + 12 * entries as u64
     }

@@ -331,8 +331,10 @@ impl ClocksOracle {
         let mut needed: Set<EventId> = Set::new();
         for flight in world.flights() {
             match &flight.msg {
-                Msg::Question { stamp } => drop(needed.insert(stamp.event)),
-                Msg::Answer { stamp, question } => needed.extend([stamp.event, question.event]),
+                Msg::Question { stamp } | Msg::Chat { stamp, question: None, .. } => drop(needed.insert(stamp.event)),
+                Msg::Answer { stamp, question } | Msg::Chat { stamp, question: Some(question), .. } => {
+                    needed.extend([stamp.event, question.event])
+                }
             }
         }
         for node in world.node_ids() {
@@ -349,9 +351,7 @@ impl Observer<Process> for ClocksOracle {
         self.board.observe(at);
         // A delivery is a receipt of that message, whatever the process calls it.
         let mut receipt = match &record.event {
-            Event::Deliver { msg: Msg::Question { stamp } | Msg::Answer { stamp, .. }, .. } => {
-                Some(EventKind::Received(stamp.event))
-            }
+            Event::Deliver { msg, .. } => Some(EventKind::Received(msg.stamp().event)),
             _ => None,
         };
         for (node, note) in record.noted() {
@@ -360,6 +360,7 @@ impl Observer<Process> for ClocksOracle {
                 Note::Compared { first, second, said, by, answer: _ } => {
                     self.compared(at, node, first.event, second.event, *said, *by);
                 }
+                Note::Chatted { .. } => {}
             }
         }
         if self.known.len() > 2 * KEPT_MAX {

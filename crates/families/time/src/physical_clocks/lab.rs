@@ -33,14 +33,14 @@ static INFO: LabInfo = LabInfo {
     topics: &["TrueTime", "Spanner", "clock skew", "clock drift", "IEEE 1588", "slewing", "chrony", "asymmetric delay"],
     prompt: (
         "Can a synchronized clock be wrong?",
-        "Clients set their clocks by the time server. Slow down only the path to it.",
+        "Drag a clock along the ruler and watch it sync. Then slow only the path to the server.",
     ),
     actions: &[action("Slow one direction", || vec![cmd::set(TOWARDS.id(), 50)])],
     hints: &[
         hint(
             Trigger::Given("towards-ms"),
-            "The network is now asymmetric.",
-            "Compare each client’s true error with its own estimate.",
+            "You slowed one direction.",
+            "On the ruler, compare each clock with true time and with its own error bound.",
         ),
         hint(
             Trigger::Note("slewing"),

@@ -1,5 +1,6 @@
 //! The stage: each clock's true error next to its own estimate, and the latency in each direction.
 
+mod ruler;
 #[cfg(test)]
 mod tests;
 
@@ -314,6 +315,7 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
         Scene {
             cards,
             wires,
+            board: vec![ruler::part(world)],
             callout: self.fault_callout(world).or_else(|| clock_callout(world, &clients)),
             headlines: vec![
                 headline("Worst true error", actual_us, &self.true_error, now_us),
@@ -326,6 +328,10 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
             key_moment: key_us.is_some_and(|key_us| now_us < key_us + KEY_US),
             ..Scene::default()
         }
+    }
+
+    fn act(&self, node: u32, position_ms: u64, context: LabContext<'_, PhysicalClocksLab>) -> Reaction {
+        Reaction::Commands(ruler::set_clock(context.world, NodeId(node), position_ms).into_iter().collect())
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

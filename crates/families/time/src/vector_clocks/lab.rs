@@ -12,6 +12,7 @@ use super::{
     Bugs, Config, FeedMetrics, FeedOracle, Msg, Op, PATH_MAX, Post, Process, TEXT_CHARS_MAX, Timer, VALUE_MAX,
 };
 use crate::clocks::WALL_AT_START_US;
+use crate::common::People;
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
 
@@ -67,9 +68,9 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "Two writes at once: which one wins?",
-        "Each line is a process and each arrow a message. Let n1 and n2 write the same key.",
+        "Click two dots to compare their vectors, or let Alice and Bob write the same key.",
     ),
-    actions: &[action("Write on n1 and n2", || {
+    actions: &[action("Write at the same time", || {
         let write = |node: &'static str, value| cmd::request(node, Op::Write("balance".into(), value));
         vec![cmd::set(Config::ACT_EVERY_MS, 0), write("n1", 120), write("n2", 70)]
     })],
@@ -79,7 +80,7 @@ static INFO: LabInfo = LabInfo {
             "Neither wins: {who} keeps both values.",
             "The vectors show that neither write saw the other. They can also put a feed in order.",
         )
-        .with_actions(&[action("Post a photo on n1", || {
+        .with_actions(&[action("Let Alice post a photo", || {
             vec![
                 cmd::hold("n1", "n3").one_way(),
                 // Otherwise anti-entropy would fetch the photo from n2 while the user reads.
@@ -87,14 +88,10 @@ static INFO: LabInfo = LabInfo {
                 cmd::request("n1", Op::Post("photo".into())),
             ]
         })]),
-        hint(
-            Trigger::Note("shown"),
-            "{who} shows the post.",
-            "The copy for n3 is stuck in the network. What if a reply gets there first?",
-        )
-        .with_actions(&[action("Reply on n2", || {
-            vec![cmd::set(Config::CAUSAL_DELIVERY, true), cmd::request("n2", Op::Reply("nice".into()))]
-        })]),
+        hint(Trigger::Note("shown"), "{who} shows the post.", "What if a reply reaches Carol before the post does?")
+            .with_actions(&[action("Let Bob reply", || {
+                vec![cmd::set(Config::CAUSAL_DELIVERY, true), cmd::request("n2", Op::Reply("nice".into()))]
+            })]),
         hint(
             Trigger::Note("waits"),
             "{who} holds the reply back.",
@@ -138,8 +135,15 @@ static INFO: LabInfo = LabInfo {
         param(Config::ASK_EVERY_MS),
         LATENCY.by_default_range(5, 60),
         DISTANCE,
+        param(Config::CHAT),
     ],
-    opens_with: &[("latency-ms", "100..130")],
+    opens_with: &[
+        ("chat", "on"),
+        ("act-every-ms", "0"),
+        ("ask-every-ms", "0"),
+        ("skew-ms", "0"),
+        ("latency-ms", "100"),
+    ],
     ops: &[POST, REPLY, TELL, WRITE, GET, PUT, LOCAL],
     metrics: FeedMetrics::IDS,
     speed: 0.1,
@@ -150,6 +154,7 @@ static INFO: LabInfo = LabInfo {
             vec![
                 cmd::set(Config::ACT_EVERY_MS, 0).at_ms(0),
                 cmd::set(LATENCY, 50..=60).at_ms(0),
+                cmd::set(Config::SKEW_MS, 0).at_ms(0),
                 cmd::delay("n1", "n3", 280).one_way().at_ms(0),
                 cmd::request("n1", Op::Post("photo".into())).at_ms(40),
                 cmd::request("n2", Op::Reply("nice".into())).at_ms(160),
@@ -168,6 +173,9 @@ static INFO: LabInfo = LabInfo {
 
 /// The time from the opening to the first event, in µs.
 const OPENING_LEAD_US: u64 = 10_000;
+
+/// The opening time of a run that starts with a chat, in µs.
+const AFTER_CHAT_US: u64 = 600_000;
 
 /// The time in which sweeps inject faults, in µs.
 const CHAOS_US: u64 = 4_000_000;
@@ -227,8 +235,8 @@ impl Lab for VectorClocksLab {
         }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
-        Some(Box::new(FeedScene::new()))
+    fn scene_model(run: RunConfig<'_>) -> Option<Box<dyn SceneModel<Self>>> {
+        Some(Box::new(FeedScene::new(People::new(run, &NODES))))
     }
 
     fn is_sound(run: RunConfig<'_>) -> bool {
@@ -304,6 +312,9 @@ impl Lab for VectorClocksLab {
     }
 
     fn opening_us(world: &World<Process>) -> u64 {
+        if world.config().chat {
+            return AFTER_CHAT_US;
+        }
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Act)
     }
 }

@@ -91,6 +91,9 @@ pub struct Config {
     /// The mean time between a process's anti-entropy requests, in µs; 0 for never.
     #[param("ask-every-ms", title = "Anti-entropy interval (0 = off)", default = 1_000, bounds = 0..=60_000)]
     pub ask_us: u64,
+    /// Whether the run starts with a short chat.
+    #[param(title = "Start with a chat", default = false)]
+    pub chat: bool,
     /// The enabled bugs.
     pub bugs: Bugs,
 }
@@ -251,6 +254,8 @@ pub enum Timer {
     Act,
     /// The next anti-entropy request.
     Ask,
+    /// The process's line in the opening chat.
+    Chat,
 }
 
 /// The operations that a user can request.
@@ -682,6 +687,9 @@ impl Protocol for Process {
         if !first && !peers.is_empty() {
             process.ask(&peers, fx);
         }
+        if first {
+            Self::schedule_chat(fx);
+        }
         Self::set_ask(fx);
         process.settle(fx);
         process
@@ -742,6 +750,7 @@ impl Protocol for Process {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
             Timer::Act => self.on_workload_timer(fx),
+            Timer::Chat => self.chat(fx),
             Timer::Ask => {
                 let peers: Vec<NodeId> = fx.peers().collect();
                 if !peers.is_empty() {

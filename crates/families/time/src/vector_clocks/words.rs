@@ -22,8 +22,7 @@ pub(super) fn label(record: &Record<Process>, names: &Names) -> Option<String> {
     let kind = happened(record)?.1;
     Some(match kind {
         EventKind::Local => "local".to_owned(),
-        EventKind::Posted(post) if post.answers.is_some() => format!("reply {}", post.text),
-        EventKind::Posted(post) => format!("post {}", post.text),
+        EventKind::Posted(post) => post.text.clone(),
         EventKind::Told(peer) => format!("send to {}", names.of(*peer)),
         EventKind::Wrote { value, .. } if took(record).is_some_and(|taken| !taken.kept) => format!("{value} is lost"),
         EventKind::Wrote { key, value } => format!("{key} = {value}"),

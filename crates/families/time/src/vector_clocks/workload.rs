@@ -2,14 +2,38 @@
 
 use sim::{Fx, NodeId};
 
-use super::{DRAW_KIND, DRAW_PAUSE, DRAW_PEER, DRAW_WORD, EventKind, Process, Timer};
+use super::{Answered, DRAW_KIND, DRAW_PAUSE, DRAW_PEER, DRAW_WORD, EventKind, Process, Timer};
 
 /// The texts of posts and replies, and the keys of registers.
 const TEXTS: [&str; 6] = ["photo", "news", "hello", "lunch?", "rain", "a song"];
 const ANSWERS: [&str; 4] = ["nice", "yes", "why?", "thanks"];
 const KEYS: [&str; 2] = ["account", "plan"];
 
+/// The times at which the first three processes speak in the opening chat, in µs.
+const CHAT_US: [u64; 3] = [300_000, 480_000, 330_000];
+
 impl Process {
+    pub(super) fn schedule_chat(fx: &mut Fx<'_, Self>) {
+        if let Some(&at_us) = CHAT_US.get(fx.me().index())
+            && fx.config().chat
+        {
+            fx.set_timer(Timer::Chat, at_us);
+        }
+    }
+
+    /// Alice asks, Carol posts before she has heard of that, and Bob replies if the question has reached him.
+    pub(super) fn chat(&mut self, fx: &mut Fx<'_, Self>) {
+        let question = self.feed.posts().iter().find(|post| post.id.author == NodeId(0));
+        let question = question.map(|post| Answered { id: post.id, text: post.text.clone() });
+        let (text, answered) = match fx.me().0 {
+            0 => ("Lunch?", None),
+            1 if question.is_some() => ("Yes, at noon", question),
+            1 => return,
+            _ => ("I’m out", None),
+        };
+        self.post(text.to_owned(), answered, fx);
+    }
+
     /// Sets the timer for the next event, unless it is running or the load is off.
     pub(super) fn schedule_next_action(&mut self, fx: &mut Fx<'_, Self>) {
         let act_us = fx.config().act_us;

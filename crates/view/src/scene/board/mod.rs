@@ -6,11 +6,13 @@
 
 mod charts;
 mod graph;
+mod ruler;
 mod spoken;
 mod strips;
 
 pub use charts::{Bar, BarRow, Column, Curve, Lane, Lanes, Marker, Ranges, Series, Span, SpanState};
 pub use graph::{Arrangement, Arrow, Graph, Tile};
+pub use ruler::{Ruler, RulerRow};
 pub use strips::{Strip, StripCursor, Strips};
 
 use serde::Serialize;
@@ -96,6 +98,8 @@ pub enum Content {
     Curve(Curve),
     /// Tiles joined by arrows: stages, trees, a wait-for graph. A place's row is a tile.
     Graph(Graph),
+    /// Clocks on one scale, with their error bounds. A place's row is a clock.
+    Ruler(Ruler),
 }
 
 /// Code with a program counter, above labeled values. Without code it is a box of values, such as shared memory.

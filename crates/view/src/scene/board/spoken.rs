@@ -21,6 +21,9 @@ impl BoardPart {
             Content::Histogram(columns) => columns.iter().map(|it| format!("{}: {}", it.label, it.count)).collect(),
             Content::Curve(Curve { current, .. }) => current.iter().map(|(_, label)| label.clone()).collect(),
             Content::Graph(graph) => graph.spoken(),
+            Content::Ruler(ruler) => {
+                ruler.rows.iter().map(|it| format!("{}: {} {}", it.label, it.text, it.note)).collect()
+            }
         };
         format!("{}{}{}", self.title, if self.title.is_empty() { "" } else { ": " }, items.join("; "))
     }

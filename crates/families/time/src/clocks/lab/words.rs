@@ -23,7 +23,7 @@ fn topic(record: &Record<Process>) -> Topic {
 pub fn first_event(record: &Record<Process>) -> Option<(&Stamp, EventKind)> {
     record.notes().find_map(|note| match note {
         Note::Happened { stamp, kind } => Some((stamp, *kind)),
-        Note::Compared { .. } => None,
+        Note::Compared { .. } | Note::Chatted { .. } => None,
     })
 }
 
@@ -32,9 +32,23 @@ pub const fn wall_ms(wall_us: u64) -> i64 {
     (wall_us / 1_000) as i64 - (WALL_AT_START_US / 1_000) as i64
 }
 
+/// The line of a chat that a step sends or receives.
+fn chat_line(record: &Record<Process>) -> Option<&str> {
+    if let Event::Deliver { msg: Msg::Chat { text, .. }, .. } = &record.event {
+        return Some(text);
+    }
+    record.notes().find_map(|note| match note {
+        Note::Chatted { text, .. } => Some(text.as_str()),
+        _ => None,
+    })
+}
+
 /// The text above a dot in the diagram: `ask @160`.
 fn label(record: &Record<Process>) -> Option<String> {
     let (stamp, kind) = first_event(record)?;
+    if let Some(text) = chat_line(record) {
+        return Some(if matches!(kind, EventKind::Sent(_)) { text } else { "reads it" }.to_owned());
+    }
     let action = match kind {
         EventKind::Local => "local",
         EventKind::Sent(_) => "ask",
@@ -88,6 +102,7 @@ fn describe(record: &Record<Process>, names: &Names) -> Narration {
             // One sentence covers a receive and its immediate answer.
             Note::Happened { stamp, kind } => drop(happened.get_or_insert((stamp, *kind))),
             Note::Compared { first, second, said, answer, by } => verdict = Some((first, second, *said, *answer, *by)),
+            Note::Chatted { .. } => {}
         }
     }
     let Some((stamp, kind)) = happened else {
@@ -101,10 +116,15 @@ fn describe(record: &Record<Process>, names: &Names) -> Narration {
     let clocks = clocks_text(stamp, names);
     let action = match kind {
         EventKind::Local => "has a local event".to_owned(),
-        EventKind::Sent(peer) => format!("asks {}", names.of(peer)),
+        EventKind::Sent(peer) => match chat_line(record) {
+            Some(text) => format!("says “{text}” to {}", names.of(peer)),
+            None => format!("asks {}", names.of(peer)),
+        },
         EventKind::Received(sent) => {
             let from = process_name(sent.process, names);
-            if matches!(record.event, Event::Deliver { msg: Msg::Answer { .. }, .. }) {
+            if let Some(text) = chat_line(record) {
+                format!("reads {from}’s “{text}”")
+            } else if matches!(record.event, Event::Deliver { msg: Msg::Answer { .. }, .. }) {
                 format!("receives {from}’s answer")
             } else {
                 format!("receives {from}’s question and answers")

@@ -96,3 +96,31 @@ fn the_smallest_and_largest_settings_fit() {
         check(&mut Scenario::<PhysicalClocksLab>::new(&ENTRY).set(settings).session_at_ms(0), 1_000_000);
     }
 }
+
+fn ruler_of(session: &Session) -> Ruler {
+    let Content::Ruler(ruler) = testkit::scene::scene(session).board.remove(0).content else { panic!("no ruler") };
+    ruler
+}
+
+#[test]
+fn a_misled_clock_is_off_true_time_but_its_bound_covers_it() {
+    let row = ruler_of(&exact().at_ms(2_500, cmd::set(TOWARDS.id(), 50)).session_at_ms(8_000)).rows.remove(1);
+    assert_eq!((row.error_us, row.is_wrong), (Some(25_000), true));
+    assert_eq!(row.bounds_us.map(|(low_us, high_us)| (low_us / 1_000, high_us / 1_000)), Some((-10, 60)));
+}
+
+#[test]
+fn a_dragged_clock_lands_where_it_is_dropped_and_syncs_again() {
+    for error_ms in [-80, 70] {
+        let mut session = exact().set("scheme=cristian serve-us=0").session_at_ms(3_000);
+        let position = ruler_of(&session).reach_ms.saturating_add_signed(error_ms);
+        let session::BoardEffect::Commands(commands) = session.board_effect(2, position).unwrap() else {
+            panic!("a restart")
+        };
+        session.execute(&commands[0]).unwrap();
+        assert_eq!(ruler_of(&session).rows[2].error_us, Some(error_ms * 1_000));
+        session.seek(8_000_000);
+        assert_eq!(ruler_of(&session).rows[2].text, "0.0 ms");
+        assert!(session.violation().is_none());
+    }
+}

@@ -314,7 +314,15 @@ mod tests {
     pub(super) const C: NodeId = NodeId(2);
 
     pub(super) fn config() -> Config {
-        Config { causal_delivery: true, skew_us: 0, prune_after: 0, act_us: 0, ask_us: 100_000, bugs: Bugs::default() }
+        Config {
+            chat: false,
+            causal_delivery: true,
+            skew_us: 0,
+            prune_after: 0,
+            act_us: 0,
+            ask_us: 100_000,
+            bugs: Bugs::default(),
+        }
     }
 
     pub(super) const fn at(step: u64) -> At {

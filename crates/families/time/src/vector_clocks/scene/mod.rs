@@ -7,15 +7,16 @@ mod tests;
 use std::collections::VecDeque;
 
 use algorithms::clocks::Order;
-use lab::prelude::{LabContext, Names, Record};
+use lab::prelude::{LabContext, Names, Record, cmd};
 use lab::scene::*;
 use sim::{NodeId, Set, World};
 
 use self::callout::Notices;
 use super::lab::VectorClocksLab;
 use super::words::{counts, list, values_of};
-use super::{Msg, Note, Process, Taken, Version, delivers_causally};
+use super::{Msg, Note, Op, Process, Taken, Version, delivers_causally};
 use crate::clocks::EventId;
+use crate::common::People;
 
 /// The time that the headlines cover, and for which a callout stays.
 const WINDOW_US: u64 = 3_000_000;
@@ -28,6 +29,7 @@ const LABEL_CHARS: usize = 18;
 
 #[derive(Clone, Debug)]
 pub(super) struct FeedScene {
+    people: People,
     notices: Notices,
     /// The key of the latest write. The cards show its values.
     key: String,
@@ -84,8 +86,9 @@ fn controls(world: &World<Process>) -> Vec<Control> {
 }
 
 impl FeedScene {
-    pub fn new() -> Self {
+    pub fn new(people: People) -> Self {
         Self {
+            people,
             notices: Notices::default(),
             key: String::new(),
             held_back: Level::new(WINDOW_US),
@@ -172,16 +175,20 @@ impl SceneModel<VectorClocksLab> for FeedScene {
         self.notices.observe(record, oracle);
     }
 
-    /// Processes go by their ids, as on the diagram's lanes.
-    fn identity(&self, _: NodeId, _: &Names) -> Identity {
-        Identity::new("", NodeKind::Service)
+    fn identity(&self, node: NodeId, _: &Names) -> Identity {
+        self.people.identity(node)
+    }
+
+    fn act(&self, sender: u32, receiver: u64, _: LabContext<'_, VectorClocksLab>) -> Reaction {
+        Reaction::Commands(vec![cmd::request(NodeId(sender), Op::Tell(vec![NodeId(receiver as u32)]))])
     }
 
     fn scene(&self, LabContext { world, names, .. }: LabContext<'_, VectorClocksLab>) -> Scene {
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| self.card(world, node)).collect(),
-            callout: self.notices.callout(world, names),
+            callout: self.notices.callout(world, &self.people.names(names)),
+            conversation: Some(self.people.conversation(world, |node| world.config().offset_us(node))),
             headlines: self.headlines(world),
             controls: controls(world),
             key_moment: is_reply_overtaking(world),

@@ -22,11 +22,11 @@ fn conflict() -> Scenario<VectorClocksLab> {
 #[test]
 fn the_showcase_holds_a_reply_back_until_its_photo_arrives() {
     let mut session = still(&ENTRY);
-    assert_eq!(callout_title(&session), "n3 holds “nice” back.");
+    assert_eq!(callout_title(&session), "Carol holds “nice” back.");
     assert_eq!(headline_values(&session), ["1", "0"]);
     save(&session, "key");
     check(&mut session, 500_000);
-    assert_eq!(callout_title(&session), "n3 showed “nice” in causal order.");
+    assert_eq!(callout_title(&session), "Carol showed “nice” in causal order.");
     assert_eq!(headline_values(&session), ["0", "0"]);
 }
 
@@ -38,7 +38,7 @@ fn without_causal_delivery_the_reply_is_shown_too_early() {
         .at_ms(10, cmd::request("n1", Op::Post("photo".into())))
         .at_ms(100, cmd::request("n2", Op::Reply("nice".into())))
         .session_at_ms(200);
-    assert_eq!(callout_title(&session), "n3 showed “nice” too early.");
+    assert_eq!(callout_title(&session), "Carol showed “nice” too early.");
     assert_eq!(headline_values(&session), ["1", "0"]);
 }
 
@@ -87,7 +87,8 @@ fn each_bug_ends_with_its_callout() {
 #[test]
 fn the_scene_fits_with_any_number_of_processes_and_after_a_restart() {
     for nodes in ["nodes=2", "nodes=3", "nodes=8"] {
-        let scenario = Scenario::<VectorClocksLab>::opening(&ENTRY).set(nodes);
+        let scenario =
+            Scenario::<VectorClocksLab>::opening(&ENTRY).set("act-every-ms=400 ask-every-ms=1000").set(nodes);
         let scenario = scenario.at_ms(400, cmd::crash("n2")).at_ms(700, cmd::restart("n2"));
         check(&mut scenario.session_at_ms(0), 1_200_000);
     }
@@ -97,7 +98,7 @@ fn the_scene_fits_with_any_number_of_processes_and_after_a_restart() {
 fn the_guide_reaches_its_end_at_a_readers_pace() {
     for seed in 1..=6 {
         let mut session = Scenario::<VectorClocksLab>::opening(&ENTRY).seed(seed).session_at_ms(700 * seed);
-        for words in ["kept both 120 and 70.", "", "n3 holds “nice” back.", "n3 showed “nice” in causal order."]
+        for words in ["kept both 120 and 70.", "", "Carol holds “nice” back.", "Carol showed “nice” in causal order."]
         {
             let goal = session.goal();
             for command in &goal.actions[0].1 {

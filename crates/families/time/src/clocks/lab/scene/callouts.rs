@@ -1,5 +1,7 @@
 //! The events worth a callout, and their text. The text is in the past tense, so it stays true while it is shown.
 
+use std::cmp::Ordering;
+
 use lab::prelude::*;
 use lab::scene::{Callout, Target};
 
@@ -28,6 +30,8 @@ pub enum Finding {
     InOrder { sent: Reading, received: Reading },
     /// The wall clocks put a receive before its send.
     Reversed { sent: Reading, received: Reading },
+    /// A person has replied to a question.
+    Replied { question: Reading, reply: Reading },
     /// Neither of two events happened before the other.
     Concurrent(Reading, Reading),
     /// A wall clock has caught up with its hybrid clock.
@@ -52,7 +56,7 @@ impl Finding {
         match self {
             Self::InOrder { .. } => 0,
             Self::Concurrent(..) | Self::CaughtUp(_) => 1,
-            Self::Reversed { .. } => 2,
+            Self::Reversed { .. } | Self::Replied { .. } => 2,
             Self::NotAdvanced { .. }
             | Self::Forgot(_)
             | Self::EffectFirst { .. }
@@ -89,6 +93,19 @@ impl Finding {
                     received.lamport
                 ),
             ),
+            Self::Replied { question, reply } => {
+                let (asker, replier) = (names.of(question.node), names.of(reply.node));
+                let (title, clock) = match reply.wall_ms.cmp(&question.wall_ms) {
+                    Ordering::Less => ("sorts before", "slower clock"),
+                    Ordering::Equal => ("ties with", "slower clock"),
+                    Ordering::Greater => ("sorts after", "clock"),
+                };
+                let text = format!(
+                    "{asker} asked at {} ms, and {replier}’s {clock} stamped the reply {} ms.",
+                    question.wall_ms, reply.wall_ms
+                );
+                at(reply.node, &format!("{replier}’s reply {title} the question."), text)
+            }
             Self::Concurrent(first, second) => at(
                 second.node,
                 "Two concurrent events.",

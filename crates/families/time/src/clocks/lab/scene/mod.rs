@@ -8,7 +8,9 @@ use lab::scene::*;
 
 use super::ClocksLab;
 use super::words::{first_event, wall_ms};
-use crate::clocks::{Bugs, EventId, EventKind, Msg, Note, Process, Stamp};
+use crate::clocks::chat::SMALL_TALK;
+use crate::clocks::{Bugs, EventId, EventKind, Msg, Note, Op, Process, Stamp};
+use crate::common::People;
 use callouts::{Finding, Reading};
 
 /// The window of the headlines.
@@ -17,7 +19,7 @@ const WINDOW_US: u64 = 1_000_000;
 const HOLD_US: u64 = 200_000;
 /// After this time, any finding replaces a callout.
 const STALE_US: u64 = 400_000;
-/// After this time, a callout disappears.
+/// A callout disappears when a message arrives this long after it.
 const EXPIRY_US: u64 = 1_000_000;
 
 /// The finding in the callout.
@@ -43,11 +45,16 @@ pub struct ClocksScene {
     /// The send event of the user's latest question.
     question: Option<EventId>,
     shown: Option<Shown>,
+    people: People,
+    /// The number of chat lines that were not replies. It selects the next question.
+    chats: usize,
+    /// The time of the latest receive. The headlines stand still while nobody talks.
+    received_us: u64,
 }
 
 impl ClocksScene {
     /// Creates the model for the start of a run.
-    pub fn new() -> Self {
+    pub fn new(people: People) -> Self {
         Self {
             wall_errors: Events::new(WINDOW_US),
             lamport_errors: Events::new(WINDOW_US),
@@ -55,6 +62,9 @@ impl ClocksScene {
             last_dot: None,
             question: None,
             shown: None,
+            people,
+            chats: 0,
+            received_us: 0,
         }
     }
 
@@ -65,6 +75,7 @@ impl ClocksScene {
 
     /// Counts a receive in the headlines, and classifies it.
     fn on_receive(&mut self, now_us: u64, sent: &Stamp, received: &Stamp, bugs: &Bugs) -> Finding {
+        self.received_us = now_us;
         let previous = self.previous(received);
         let cause = previous.map_or(sent.lamport, |previous| previous.lamport.max(sent.lamport));
         let forgot = bugs.merge_without_max && previous.is_some_and(|previous| !previous.vector.at_most(&sent.vector));
@@ -151,12 +162,14 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let Some((stamp, kind)) = first_event(record) else { return };
         let (now_us, bugs) = (record.time_us, &context.world.config().bugs);
         let is_command = matches!(record.event, Event::Command(_));
-        if let Event::Deliver { msg: Msg::Question { stamp: sent } | Msg::Answer { stamp: sent, .. }, .. } =
-            &record.event
-        {
+        if let Event::Deliver { msg, .. } = &record.event {
+            let sent = msg.stamp();
             let finding = self.on_receive(now_us, sent, stamp, bugs);
             let requested = self.question.take_if(|question| *question == sent.event).is_some();
-            self.offer(finding, now_us, requested);
+            // In a chat, the callout is about the replies.
+            if finding.is_bug() || !matches!(msg, Msg::Chat { .. }) {
+                self.offer(finding, now_us, requested);
+            }
         } else if kind == EventKind::Local {
             if let Some(finding) = self.on_local_event(stamp, bugs) {
                 self.offer(finding, now_us, is_command);
@@ -168,31 +181,45 @@ impl SceneModel<ClocksLab> for ClocksScene {
         for (node, note) in record.noted() {
             if let Note::Happened { stamp, .. } = note {
                 self.latest.insert(node, stamp.clone());
+            } else if let Note::Chatted { question, .. } = note {
+                match question {
+                    Some(question) => self.offer(
+                        Finding::Replied { question: Reading::of(question), reply: Reading::of(stamp) },
+                        now_us,
+                        true,
+                    ),
+                    None => self.chats += 1,
+                }
             } else if let Some(finding) = wrong_comparison(node, note) {
                 self.offer(finding, now_us, false);
             }
         }
     }
 
-    /// The processes are peers, and go by the ids on the diagram's lanes.
-    fn identity(&self, _: NodeId, _: &Names) -> Identity {
-        Identity::new("", NodeKind::Service)
+    fn identity(&self, node: NodeId, _: &Names) -> Identity {
+        self.people.identity(node)
+    }
+
+    fn act(&self, sender: u32, receiver: u64, _: LabContext<'_, ClocksLab>) -> Reaction {
+        let (question, _) = SMALL_TALK[self.chats % SMALL_TALK.len()];
+        Reaction::Commands(vec![cmd::request(NodeId(sender), Op::Say(NodeId(receiver as u32), question.to_owned()))])
     }
 
     fn scene(&self, context: LabContext<'_, ClocksLab>) -> Scene {
         let world = context.world;
-        let now_us = world.time_us();
-        let shown = self.shown.as_ref().filter(|shown| now_us < shown.since_us + EXPIRY_US);
+
+        let shown = self.shown.as_ref().filter(|shown| self.received_us < shown.since_us + EXPIRY_US);
         let is_users = |msg: &Msg| matches!(msg, Msg::Question { stamp } if Some(stamp.event) == self.question);
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| card(node, world.node(node))).collect(),
-            callout: shown.map(|shown| shown.finding.callout(context.names)),
+            callout: shown.map(|shown| shown.finding.callout(&self.people.names(context.names))),
+            conversation: Some(self.people.conversation(world, |node| world.config().offset_us(node))),
             headlines: vec![
-                headline("Misordered by wall clock", &self.wall_errors, now_us),
-                headline("Misordered by Lamport", &self.lamport_errors, now_us),
+                headline("Misordered by wall clock", &self.wall_errors, self.received_us),
+                headline("Misordered by Lamport", &self.lamport_errors, self.received_us),
             ],
-            controls: vec![Control::slider("skew-ms", "Clock skew (±)", (0, 200), 10)],
+            controls: vec![Control::slider(LATENCY.key, "Network delay", (10, 150), 10)],
             key_moment: self.question.is_some() && world.flights().iter().any(|flight| is_users(flight.msg)),
             ..Scene::default()
         }
@@ -202,6 +229,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let (kind, stamp) = match msg {
             Msg::Question { stamp } => ("ask", stamp),
             Msg::Answer { stamp, .. } => ("answer", stamp),
+            Msg::Chat { text, .. } => return Some(MessageLabel::new(text.as_str())),
         };
         Some(MessageLabel::new(format!("{kind} @{}", wall_ms(stamp.wall_us))))
     }

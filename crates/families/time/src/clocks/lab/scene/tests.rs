@@ -7,6 +7,7 @@ use testkit::scene::{bug_run, callout_title, card, check, headline_values, save,
 use crate::clocks::Op;
 use crate::clocks::lab::{ClocksLab, ENTRY, N2};
 
+const REPLY_FIRST: &str = "Bob’s reply sorts before the question.";
 const REVERSED: &str = "By wall clock, received before it was sent.";
 
 /// n1 asks n2 at 100 ms, without background load.
@@ -20,7 +21,7 @@ fn skew_misorders_the_question_but_not_the_answer() {
     let session = question().session_at_ms(150);
     let callout = scene(&session).callout.unwrap();
     assert_eq!(callout.title, REVERSED);
-    assert_eq!(callout.text, "n1 sent @160, n2 received @60. Lamport clocks had it right: 1 < 2.");
+    assert_eq!(callout.text, "Alice sent @160, Bob received @60. Lamport clocks had it right: 1 < 2.");
     assert_eq!(headline_values(&session), ["50 %", "0 %"]);
     assert!(!scene(&session).key_moment);
     let diagram = session::picture::stage(&session, 150_000.0, view::Theme::Light);
@@ -29,8 +30,8 @@ fn skew_misorders_the_question_but_not_the_answer() {
     save(&session, "key");
 
     let later = question().session_at_ms(2_000);
-    assert_eq!(scene(&later).callout, None);
-    assert_eq!(headline_values(&later), ["–", "–"]);
+    assert_eq!(callout_title(&later), REVERSED, "the diagram still shows this message");
+    assert_eq!(headline_values(&later), ["50 %", "0 %"]);
 }
 
 #[test]
@@ -45,7 +46,7 @@ fn local_events_show_concurrency_and_the_hybrid_clock() {
     let concurrent = question().at_ms(160, cmd::request("n1", Op::Local)).at_ms(165, cmd::request("n3", Op::Local));
     assert_eq!(
         scene(&concurrent.session_at_ms(170)).callout.unwrap().text,
-        "No chain of messages links n1 @220 (Lamport 5) and n3 @195 (Lamport 1)."
+        "No chain of messages links Alice @220 (Lamport 5) and Carol @195 (Lamport 1)."
     );
     let caught_up = question().at_ms(300, cmd::request("n2", Op::Local)).session_at_ms(310);
     assert_eq!(callout_title(&caught_up), "A wall clock caught up with its hybrid clock.");
@@ -53,16 +54,16 @@ fn local_events_show_concurrency_and_the_hybrid_clock() {
 
 #[test]
 fn the_opening_and_the_showcase_show_a_reversal() {
-    assert_eq!(callout_title(&Scenario::<ClocksLab>::opening(&ENTRY).session_at_ms(450)), REVERSED);
-    assert_eq!(callout_title(&still(&ENTRY)), REVERSED);
+    assert_eq!(callout_title(&Scenario::<ClocksLab>::opening(&ENTRY).session_at_ms(450)), REPLY_FIRST);
+    assert_eq!(callout_title(&still(&ENTRY)), REPLY_FIRST);
 }
 
 #[test]
 fn the_users_question_gets_the_callout_under_load() {
     for at_ms in (450..2_000).step_by(170) {
-        let scenario = Scenario::<ClocksLab>::opening(&ENTRY).at_ms(at_ms, cmd::request("n1", Op::Send(N2)));
+        let scenario = Scenario::<ClocksLab>::new(&ENTRY).at_ms(at_ms, cmd::request("n1", Op::Send(N2)));
         let text = scene(&scenario.session_at_ms(at_ms + 100)).callout.unwrap().text;
-        assert!(text.starts_with(&format!("n1 sent @{}, n2 received", at_ms + 60)), "{text}");
+        assert!(text.starts_with(&format!("Alice sent @{}, Bob received", at_ms + 60)), "{text}");
     }
 }
 

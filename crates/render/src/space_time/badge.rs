@@ -12,7 +12,7 @@ const LETTERS: usize = 4;
 /// Names that begin with so many equal letters are told apart by the rest.
 const COMMON_MIN: usize = 4;
 
-/// What badges of a diagram have in common.
+/// The size and style that a diagram's badges share.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Badge {
     /// In pixels.
@@ -21,15 +21,23 @@ pub struct Badge {
     pub height: f64,
     /// How many letters all names begin with.
     common: usize,
+    /// Whether it is a card with room for a clock.
+    pub(super) is_card: bool,
 }
 
 impl Default for Badge {
     fn default() -> Self {
-        Self { width: CIRCLE, height: CIRCLE, common: 0 }
+        Self { width: CIRCLE, height: CIRCLE, common: 0, is_card: false }
     }
 }
 
 impl Badge {
+    /// The card of a person, in a diagram of this width whose lines are `gap` apart.
+    pub(super) fn card(width: f64, gap: f64) -> Self {
+        let (width, height_max) = if width < 560.0 { (92.0, 42.0) } else { (140.0, 54.0) };
+        Self { width, height: (gap - 3.0).clamp(LANE_MIN - 4.0, height_max), common: 0, is_card: true }
+    }
+
     /// Room for these names, in a box that reaches so far across: short names stand in a circle, upright they have no more room
     /// than there is between two processes, and many processes have flat ones.
     #[must_use]
@@ -46,7 +54,7 @@ impl Badge {
             }
             _ => 0,
         };
-        Self { width, height, common }
+        Self { width, height, common, is_card: false }
     }
 
     /// A name as far as it fits: what all begin with goes first, and then the middle, as beginnings and ends tell names apart.

@@ -1,10 +1,16 @@
-//! What is at a spot of a diagram, and what is beside it.
+//! Hit testing, and the neighbors of an event.
 
-use super::Scene;
+use super::Plot;
 use super::viewport::Viewport;
-use crate::geometry::{Spot, distance_to_segment};
+use view::geometry::{Spot, distance_to_segment};
 
-impl Scene<'_> {
+impl Plot<'_> {
+    /// The process whose line is nearest to a position across the axis, and its distance in pixels.
+    #[must_use]
+    pub fn nearest_lane(&self, across: f64) -> Option<(u32, f64)> {
+        (0..).zip(self.lanes.iter().map(|lane| (lane - across).abs())).min_by(|a, b| a.1.total_cmp(&b.1))
+    }
+
     /// The event nearest to a spot, at most `reach` pixels away.
     #[must_use]
     pub fn nearest(&self, viewport: &Viewport, spot: Spot, reach: f64) -> Option<u32> {
@@ -46,8 +52,8 @@ impl Scene<'_> {
     pub fn message_at(&self, viewport: &Viewport, spot: Spot, reach: f64) -> Option<u32> {
         let mut best: Option<(f64, u32)> = None;
         for (number, message) in (0u32..).zip(&self.diagram.messages) {
-            let Some(way) = self.way(viewport, message) else { continue };
-            let far = distance_to_segment(spot, [way.from, way.until]);
+            let Some(route) = self.route(viewport, message) else { continue };
+            let far = distance_to_segment(spot, [route.from, route.until]);
             if far <= reach && best.is_none_or(|(known, _)| far < known) {
                 best = Some((far, number));
             }

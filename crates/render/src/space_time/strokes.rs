@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::ink::Class;
 use super::viewport::Viewport;
-use crate::geometry::Spot;
+use view::geometry::Spot;
 
 /// A line, with a head at its end unless it is too short for one.
 pub(super) fn arrow(path: &mut String, (x, y): Spot, (x2, y2): Spot, head: bool) {

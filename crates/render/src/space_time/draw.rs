@@ -1,64 +1,42 @@
-//! From what can be seen to paths: lines, arrows, events. Whatever looks alike is one path, and of what would lie on
-//! each other only one is drawn.
+//! Draws the visible arrows and events.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 
 use super::ink::Class;
-use super::labels::{LABELLED, LETTER};
+use super::labels::{LabelRequest, Labeler};
 use super::strokes::{arrow, capsule, cross, dot, fine_arrow, ring};
 use super::viewport::Viewport;
-use super::{Drawing, Label, Lit, Message, ProcessChange, Scene, Way};
-use crate::geometry::Spot;
-use crate::narration::Weight;
+use super::{Highlight, Layers, Message, Plot, ProcessChange, Route};
+use crate::color::Color;
+use crate::figure::{Drawing, fill};
+use crate::rect::Rect;
+use crate::text::Font;
+use view::narration::Weight;
+use view::shapes::Anchor;
 
 /// With more arrows than this in sight, those that nearly coincide are drawn as one.
 const ARROWS_MANY: usize = 1_200;
 /// With more than this they are drawn finely.
 const ARROWS_SOME: usize = 160;
 
-impl Scene<'_> {
+impl Plot<'_> {
     /// Draws what can be seen.
     #[must_use]
-    pub fn draw(&self, viewport: &Viewport, lit: &Lit<'_>) -> Drawing {
+    pub fn draw(&self, viewport: &Viewport, highlight: &Highlight<'_>) -> Layers {
         let mut paths = vec![String::new(); Class::ALL.len()];
-        self.draw_lines(viewport, &mut paths);
-        self.draw_arrows(viewport, lit, &mut paths);
-        let (labels, numbers) = self.draw_events(viewport, lit, &mut paths);
-        self.draw_chain(viewport, lit, &mut paths);
-        Drawing { paths, labels, numbers, ticks: self.ticks(viewport) }
-    }
+        let routes = self.draw_arrows(viewport, highlight, &mut paths);
+        let mut dots = Drawing::default();
+        let requests = self.draw_events(viewport, highlight, &mut paths, &mut dots);
+        self.draw_chain(viewport, highlight, &mut paths);
+        // Arrows and dots scroll out of sight behind the headers.
+        let (width, height) = viewport.spot(viewport.head() - 17.0, viewport.across);
+        dots.rect(Rect::new(0.0, 0.0, width, height), 0.0, fill(Color::Ground));
 
-    /// A line for each process, with gaps where it is down.
-    fn draw_lines(&self, viewport: &Viewport, paths: &mut [String]) {
-        let (begin, end) = (viewport.head() - 8.0, viewport.along - 8.0);
-        let now = viewport.place(self.now.0).max(begin).min(end);
-        for (process, turns) in self.index.turns.iter().enumerate() {
-            let lane = self.lane(process as u32);
-            // Downs and ups are few; where there are none the line is one piece.
-            let mut from = Some(begin);
-            let mut piece = |from: f64, until: f64| {
-                if until > from {
-                    let ((x, y), (x2, y2)) = (viewport.spot(from, lane), viewport.spot(until, lane));
-                    let _ = write!(paths[Class::Line as usize], "M{x:.1} {y:.1}L{x2:.1} {y2:.1}");
-                }
-            };
-            for &event in turns {
-                let place = viewport.place(self.moment(event)).max(begin).min(end);
-                match self.event(event).standing {
-                    ProcessChange::Same => {}
-                    ProcessChange::Down => {
-                        if let Some(from) = from.take() {
-                            piece(from, place);
-                        }
-                    }
-                    ProcessChange::Up | ProcessChange::Anew => from = from.or(Some(place)),
-                }
-            }
-            if let Some(from) = from {
-                piece(from, now);
-            }
-        }
+        let mut labeler = Labeler::new(self, viewport, &routes);
+        let cuts = self.draw_cuts(viewport, &mut labeler);
+        let [labels, dim_labels] = labeler.finish(highlight, requests);
+        let (axis, now, lines) = (self.draw_axis(viewport), self.draw_now(viewport), self.draw_lines(viewport));
+        Layers { axis, now, cuts, lines, paths, dots: dots.0, dim_labels, labels }
     }
 
     fn folded_mark(&self, event: u32) -> Option<u32> {
@@ -67,55 +45,57 @@ impl Scene<'_> {
         (folded.marks[mark as usize].events.len() > 1).then_some(mark)
     }
 
-    fn draw_arrows(&self, viewport: &Viewport, lit: &Lit<'_>, paths: &mut [String]) {
-        let mut ways: Vec<(u32, Way)> = Vec::new();
+    /// Draws the visible messages, and returns their indices and routes.
+    fn draw_arrows(&self, viewport: &Viewport, highlight: &Highlight<'_>, paths: &mut [String]) -> Vec<(u32, Route)> {
+        let mut routes: Vec<(u32, Route)> = Vec::new();
         for (number, message) in (0u32..).zip(&self.diagram.messages) {
-            if let Some(way) = self.way(viewport, message) {
-                ways.push((number, way));
+            if let Some(route) = self.route(viewport, message) {
+                routes.push((number, route));
             }
         }
-        let apart = if ways.len() > ARROWS_MANY { 4.0 } else { 0.8 };
+        let apart = if routes.len() > ARROWS_MANY { 4.0 } else { 0.8 };
         // By pair of processes: where the last arrow was.
         let mut last: BTreeMap<(u32, u32), (f64, f64)> = BTreeMap::new();
-        let crowded = ways.len() > ARROWS_MANY / 3;
-        for (number, way) in &ways {
+        let crowded = routes.len() > ARROWS_MANY / 3;
+        for (number, route) in &routes {
             let message = &self.diagram.messages[*number as usize];
-            let class = self.arrow_class(message, lit);
+            let class = self.arrow_class(message, highlight);
             if class < Class::PastArrow {
-                let (from, until) = (viewport.along_across(way.from).0, viewport.along_across(way.until).0);
+                let (from, until) = (viewport.along_across(route.from).0, viewport.along_across(route.until).0);
                 let known = last.entry((message.sender, message.receiver)).or_insert((f64::MIN, f64::MIN));
                 if (from - known.0).abs() < apart && (until - known.1).abs() < apart {
                     continue;
                 }
                 *known = (from, until);
             }
-            if class == Class::Arrow && ways.len() > ARROWS_SOME {
-                fine_arrow(&mut paths[Class::Quiet as usize], way.from, way.until, ways.len() < ARROWS_MANY);
+            if class == Class::Arrow && routes.len() > ARROWS_SOME {
+                fine_arrow(&mut paths[Class::Quiet as usize], route.from, route.until, routes.len() < ARROWS_MANY);
                 continue;
             }
             let path = &mut paths[class as usize];
             let head = class != Class::Quiet && class != Class::Lost && !(class == Class::Dim && crowded);
-            arrow(path, way.from, way.until, head && message.to.is_some());
+            arrow(path, route.from, route.until, head && message.to.is_some());
             if class == Class::Lost {
-                cross(path, way.until, 4.0);
+                cross(path, route.until, 4.0);
             }
-            if let Some(goal) = way.expected {
-                arrow(&mut paths[Class::Expected as usize], way.until, goal, true);
+            if let Some(goal) = route.expected {
+                arrow(&mut paths[Class::Expected as usize], route.until, goal, true);
             }
         }
+        routes
     }
 
-    fn arrow_class(&self, message: &Message, lit: &Lit<'_>) -> Class {
+    fn arrow_class(&self, message: &Message, highlight: &Highlight<'_>) -> Class {
         let ends = (message.from, message.to);
         if let (Some(from), Some(to)) = ends
-            && lit.chain.windows(2).any(|pair| pair == [from, to])
+            && highlight.chain.windows(2).any(|pair| pair == [from, to])
         {
             return Class::Chain;
         }
         if message.lost {
             return Class::Lost;
         }
-        if let Some((focus, past, future)) = lit.focus {
+        if let Some((focus, past, future)) = highlight.focus {
             let (from, to) = match ends {
                 (Some(from), Some(to)) => (from, to),
                 (Some(from), None) if from == focus || future[from as usize] => return Class::FutureArrow,
@@ -142,16 +122,16 @@ impl Scene<'_> {
         }
     }
 
-    /// The class of an event, and how large it is.
-    fn event_class(&self, number: u32, lit: &Lit<'_>) -> Class {
+    /// The class of an event.
+    fn event_class(&self, number: u32, highlight: &Highlight<'_>) -> Class {
         let event = self.event(number);
-        if lit.picked.contains(&Some(number)) {
+        if highlight.picked.contains(&Some(number)) {
             return Class::Picked;
         }
         if event.step > self.now.1 {
             return Class::ToCome;
         }
-        if let Some((focus, past, future)) = lit.focus {
+        if let Some((focus, past, future)) = highlight.focus {
             return if number == focus {
                 Class::Focus
             } else if past[number as usize] {
@@ -165,19 +145,27 @@ impl Scene<'_> {
         match (event.standing, event.weight) {
             (ProcessChange::Down, _) => Class::Down,
             (ProcessChange::Up | ProcessChange::Anew, _) => Class::Up,
+            (ProcessChange::Same, Weight::Event | Weight::Milestone)
+                if self.is_conversation && self.index.only_receives[number as usize] =>
+            {
+                Class::Receipt
+            }
             (ProcessChange::Same, Weight::Milestone) => Class::Major,
             (ProcessChange::Same, Weight::Event) => Class::Dot,
             (ProcessChange::Same, Weight::Routine) => Class::Routine,
         }
     }
 
-    fn draw_events(&self, viewport: &Viewport, lit: &Lit<'_>, paths: &mut [String]) -> (Vec<Label>, Vec<(Spot, u8)>) {
-        let (mut labels, mut numbers) = (Vec::new(), Vec::new());
+    fn draw_events(
+        &self,
+        viewport: &Viewport,
+        highlight: &Highlight<'_>,
+        paths: &mut [String],
+        dots: &mut Drawing,
+    ) -> Vec<LabelRequest> {
         let margin = 12.0;
         let (low, high) = (viewport.moment(viewport.head() - margin), viewport.moment(viewport.along + margin));
-        let gap = self.gap(viewport);
-        // What wants a label: how urgent, which event, where, and the words of a fold.
-        let mut wishes: Vec<(u8, u32, f64, String)> = Vec::new();
+        let mut requests = Vec::new();
         for process in 0..self.index.lines.len() {
             let lane = self.lane(process as u32);
             let aside = self.aside.get(process).copied().unwrap_or(false);
@@ -197,7 +185,7 @@ impl Scene<'_> {
                     continue;
                 }
                 let at = viewport.place(self.moment(event));
-                if let Some(mark) = self.folded_mark(event).filter(|_| lit.focus.is_none()) {
+                if let Some(mark) = self.folded_mark(event).filter(|_| highlight.focus.is_none()) {
                     let events = &self.folded.expect("a mark is of a fold").marks[mark as usize].events;
                     let after = *events.last().expect("a mark has events");
                     skip_to = place + shown[place..].partition_point(|&event| event <= after);
@@ -206,53 +194,66 @@ impl Scene<'_> {
                     // What they are, where there is room for it; elsewhere how many.
                     let (from, until) = (at.max(viewport.head()), end.min(viewport.along));
                     let words = self.diagram.label(&self.folded.expect("a mark is of a fold").marks[mark as usize]);
-                    let fits = !viewport.upright && words.chars().count() as f64 * LETTER < until - from;
+                    let fits = !viewport.upright && Font::SMALL.width(&words) < until - from;
                     let words = if fits { words } else { format!("×{}", events.len()) };
                     if until - from > 30.0 {
-                        wishes.push((3, event, (from + until) / 2.0, words));
+                        requests.push(LabelRequest { rank: 3, event, at: (from + until) / 2.0, summary: Some(words) });
                     }
                     last = None;
                     continue;
                 }
-                let class = self.event_class(event, lit);
+                let class = self.event_class(event, highlight);
                 // Of what would lie on each other one is enough.
                 if class < Class::Found && last.is_some_and(|(known, same)| same == class && at - known < 1.6) {
                     continue;
                 }
                 last = Some((at, class));
                 let spot = viewport.spot(at, lane);
-                dot(&mut paths[class as usize], class, spot, size);
-                let urgency = match class {
+                let has_bubble = self.is_conversation && self.index.is_authored(self.diagram, event);
+                // The cards already show that people are there from the start, and how their clocks are set.
+                let is_setup = self.is_conversation && !has_bubble && self.event(event).time_us == 0;
+                if is_setup && matches!(class, Class::Up | Class::Dot | Class::Major | Class::Routine) {
+                    continue;
+                }
+                if has_bubble && size == 1.0 && matches!(class, Class::Dot | Class::Major) {
+                    dots.circle(spot, 8.0, fill(Color::Hue(process as u32)).stroke(Color::Ink, 1.6));
+                } else {
+                    dot(&mut paths[class as usize], class, spot, size);
+                }
+                let rank = match class {
+                    // A conversation's labels stay in place while the pointer moves over it.
+                    _ if has_bubble => 0,
+                    _ if self.is_conversation => match self.event(event).weight {
+                        Weight::Milestone => 1,
+                        Weight::Event => 2,
+                        Weight::Routine => 4,
+                    },
                     Class::Picked | Class::Focus => 0,
                     Class::Major | Class::Down | Class::Up | Class::Past | Class::Future => 1,
                     Class::Routine => 4,
                     _ => 2,
                 };
-                if !aside && (urgency < 4 || spacing > 90.0) {
-                    wishes.push((urgency, event, at, String::new()));
+                if !aside && !is_setup && (rank < 4 || spacing > 90.0) {
+                    requests.push(LabelRequest { rank: rank, event, at, summary: None });
                 }
                 if class == Class::Picked {
-                    let which = if lit.picked[0] == Some(event) { 1 } else { 2 };
-                    numbers.push((spot, which));
+                    let which = if highlight.picked[0] == Some(event) { "1" } else { "2" };
+                    dots.text(spot, which, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
                 }
             }
         }
-        for &event in lit.found {
+        for &event in highlight.found {
             let at = viewport.place(self.moment(event));
             if (0.0..=viewport.along).contains(&at) {
                 ring(&mut paths[Class::Found as usize], viewport.spot(at, self.lane(self.event(event).process)), 10.0);
             }
         }
-        if gap >= LABELLED || viewport.upright {
-            crate::order::by(&mut wishes, |a, b| a.0.cmp(&b.0).then(a.2.total_cmp(&b.2)));
-            self.put_labels(viewport, lit, wishes, &mut labels);
-        }
-        (labels, numbers)
+        requests
     }
 
-    /// The way of knowledge, along lines and arrows.
-    fn draw_chain(&self, viewport: &Viewport, lit: &Lit<'_>, paths: &mut [String]) {
-        for pair in lit.chain.windows(2) {
+    /// Draws the parts of the causal chain that follow a line.
+    fn draw_chain(&self, viewport: &Viewport, highlight: &Highlight<'_>, paths: &mut [String]) {
+        for pair in highlight.chain.windows(2) {
             if self.event(pair[0]).process == self.event(pair[1]).process {
                 let (from, until) = (self.spot(viewport, pair[0]), self.spot(viewport, pair[1]));
                 arrow(&mut paths[Class::Chain as usize], from, until, false);

@@ -6,9 +6,6 @@
 //! Only what is in the diagram counts: a path of messages that leaves a window on one side and comes back is not
 //! seen. Where events before the window were left out, `left_out` says how many.
 
-pub mod picture;
-pub mod plan;
-
 use crate::narration::Weight;
 
 /// A piece of a run.
@@ -22,6 +19,27 @@ pub struct SpaceTime {
     pub messages: Vec<Message>,
     /// How many steps of the window are not in here, because there are too many; they are the earlier ones.
     pub left_out: u64,
+    /// The periods in which links were cut, in time order.
+    pub outages: Vec<Outage>,
+}
+
+/// A period in which the same links are cut.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outage {
+    /// The start, in µs.
+    pub from_us: u64,
+    /// The end, in µs, or `None` while it lasts.
+    pub until_us: Option<u64>,
+    /// The sender and receiver of each cut link, sorted.
+    pub links: Vec<(u32, u32)>,
+}
+
+impl Outage {
+    /// Whether messages from one process to another are lost.
+    #[must_use]
+    pub fn cuts(&self, sender: u32, receiver: u32) -> bool {
+        self.links.binary_search(&(sender, receiver)).is_ok()
+    }
 }
 
 /// Something that happened at a process.
@@ -143,7 +161,9 @@ pub struct Index {
     /// The events of each process, in their order.
     pub lines: Vec<Vec<u32>>,
     /// Those of them at which it goes down or comes up, so that drawing its line takes no look at the others.
-    turns: Vec<Vec<u32>>,
+    pub turns: Vec<Vec<u32>>,
+    /// For each event, whether it receives a message and sends none.
+    pub only_receives: Vec<bool>,
     /// Where the causes of each event begin in `causes`; one more at the end.
     begins: Vec<u32>,
     causes: Vec<u32>,
@@ -155,6 +175,16 @@ impl Index {
     pub fn causes(&self, event: u32) -> &[u32] {
         let at = |place: usize| self.begins.get(place).map_or(self.causes.len(), |&at| at as usize);
         &self.causes[at(event as usize)..at(event as usize + 1)]
+    }
+
+    /// Whether an event is a process's own contribution, stamped by its clocks: a send or a local event, but not routine.
+    #[must_use]
+    pub fn is_authored(&self, diagram: &SpaceTime, event: u32) -> bool {
+        let Event { stamp, weight, standing, .. } = &diagram.events[event as usize];
+        stamp.lamport.is_some()
+            && *weight != Weight::Routine
+            && *standing == ProcessChange::Same
+            && !self.only_receives[event as usize]
     }
 
     /// How many events there are.
@@ -261,7 +291,14 @@ impl SpaceTime {
                 *place += 1;
             }
         }
-        Index { lines, turns, begins, causes }
+        let mut only_receives = vec![false; self.events.len()];
+        let receipts = self.messages.iter().filter_map(|message| Some((message.to?, true)));
+        for (event, value) in receipts.chain(self.messages.iter().filter_map(|message| Some((message.from?, false)))) {
+            if let Some(slot) = only_receives.get_mut(event as usize) {
+                *slot = value;
+            }
+        }
+        Index { lines, turns, only_receives, begins, causes }
     }
 
     /// What directly precedes an event.
@@ -397,11 +434,11 @@ impl SpaceTime {
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     use super::*;
 
     /// A1 sends to B; B2 receives; A3; C4; C5 receives from B2.
-    pub(crate) fn five() -> SpaceTime {
+    fn five() -> SpaceTime {
         let event = |process: u32, step: u64, weight: Weight| Event {
             process,
             step,
@@ -431,7 +468,7 @@ pub(crate) mod tests {
                 .map(|(&process, step)| event(process, step, Weight::Event))
                 .collect(),
             messages: vec![message(0, 1, 0, 1, "question"), message(1, 4, 1, 2, "answer")],
-            left_out: 0,
+            ..SpaceTime::default()
         }
     }
 

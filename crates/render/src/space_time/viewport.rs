@@ -1,6 +1,6 @@
-//! The piece of a diagram that can be seen: from moments and processes to pixels, and back.
+//! The visible part of a diagram: from moments and processes to pixels, and back.
 
-use crate::geometry::Spot;
+use view::geometry::Spot;
 
 use super::badge::Badge;
 
@@ -15,7 +15,7 @@ pub(super) const LANE_MIN: f64 = 30.0;
 /// The shortest piece that can be looked at, in µs or steps.
 pub const SPAN_MIN: f64 = 4.0;
 
-/// What the long axis means.
+/// The unit of the long axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Axis {
     /// Simulated time, in µs.
@@ -25,7 +25,7 @@ pub enum Axis {
     Steps,
 }
 
-/// The piece of a diagram that can be seen, and the box that it is seen in.
+/// The visible part of a diagram, and the box that it is seen in.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Viewport {
     /// The box along the axis, in pixels.
@@ -43,6 +43,19 @@ pub struct Viewport {
 }
 
 impl Viewport {
+    /// Creates a viewport of a size in pixels, with an empty window. It grows across if the processes need more room.
+    #[must_use]
+    pub fn new((width, height): (f64, f64), upright: bool, processes: &[String], is_conversation: bool) -> Self {
+        let (along, across) = if upright { (height, width) } else { (width, height) };
+        let across = across.max(Self::across_min(upright, processes.len()));
+        let badge = if is_conversation && !upright {
+            Badge::card(along, (across - GUTTER[0] - 6.0) / processes.len().max(1) as f64)
+        } else {
+            Badge::of(processes, upright, across)
+        };
+        Self { along, across, upright, badge, from: 0.0, until: 0.0 }
+    }
+
     /// Room before the first moment, in pixels.
     pub(super) const fn head(&self) -> f64 {
         if self.upright { HEAD[1] + self.badge.height } else { HEAD[0] + self.badge.width }
@@ -79,6 +92,14 @@ impl Viewport {
     pub fn moved(&self, pixels: f64) -> Self {
         let by = pixels / self.room() * (self.until - self.from);
         Self { from: self.from + by, until: self.until + by, ..*self }
+    }
+
+    /// Moves the window as little as possible to show a part of the run, which covers `first..=last`.
+    #[must_use]
+    pub fn clamped(&self, (first, last): (f64, f64)) -> Self {
+        let span = self.until - self.from;
+        let from = self.from.min(last - span / 2.0).max(first - span * 0.05);
+        Self { from, until: self.until + (from - self.from), ..*self }
     }
 
     /// A place along and across, as x and y.

@@ -1,0 +1,94 @@
+//! A chat between people. Unlike an automatic answer, a reply takes a moment to type, so it is a step of its own.
+
+use std::collections::VecDeque;
+use std::hash::{Hash, Hasher};
+
+use sim::{Fx, NodeId};
+
+use super::{EventId, EventKind, Msg, Note, Process, Stamp, Timer};
+
+/// The questions that have a reply of their own.
+pub const SMALL_TALK: [(&str, &str); 5] = [
+    ("Lunch?", "Yes, at noon"),
+    ("Coffee?", "Yes, please"),
+    ("Ready?", "Almost"),
+    ("Movie?", "Tonight"),
+    ("Pizza?", "Always"),
+];
+/// The start of the opening chat. It is late enough that a slow clock does not read less than zero.
+pub const START_US: u64 = 300_000;
+const TYPING_US: u64 = 30_000;
+/// Further questions get no reply.
+const DRAFTS_MAX: usize = 8;
+
+/// The replies to send, each with its question.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Drafts(VecDeque<(Stamp, &'static str)>);
+
+/// It adds nothing to the digest of a run without a chat.
+impl Hash for Drafts {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.iter().for_each(|draft| draft.hash(state));
+    }
+}
+
+/// The time and text of a person's opening line to Bob.
+const fn greeting(node: NodeId) -> Option<(u64, &'static str)> {
+    match node.0 {
+        0 => Some((START_US, SMALL_TALK[0].0)),
+        2 => Some((START_US + 100_000, "I’m out today")),
+        _ => None,
+    }
+}
+
+impl Process {
+    pub(super) fn schedule_greeting(fx: &mut Fx<'_, Self>) {
+        if let Some((at_us, _)) = greeting(fx.me())
+            && fx.config().chat
+            && fx.incarnation() == 0
+        {
+            fx.set_timer(Timer::Greet, at_us);
+        }
+    }
+
+    pub(super) fn greet(&mut self, fx: &mut Fx<'_, Self>) {
+        if let Some((_, text)) = greeting(fx.me()) {
+            self.say(NodeId(1), text.to_owned(), None, fx);
+        }
+    }
+
+    pub(super) fn say(
+        &mut self,
+        peer: NodeId,
+        text: String,
+        question: Option<Stamp>,
+        fx: &mut Fx<'_, Self>,
+    ) -> EventId {
+        let stamp = self.record_event(EventKind::Sent(peer), None, fx);
+        let event = stamp.event;
+        fx.note(Note::Chatted { text: text.clone(), question: question.clone() });
+        fx.send(peer, Msg::Chat { stamp, text, question });
+        event
+    }
+
+    /// Starts to type a reply, if the line is a question.
+    pub(super) fn draft_reply(&mut self, question: Stamp, text: &str, fx: &mut Fx<'_, Self>) {
+        if !text.ends_with('?') || self.drafts.0.len() == DRAFTS_MAX {
+            return;
+        }
+        if self.drafts.0.is_empty() {
+            fx.set_timer(Timer::Reply, TYPING_US);
+        }
+        let reply = SMALL_TALK.iter().find(|(asked, _)| *asked == text).map_or("Sure", |(_, reply)| reply);
+        self.drafts.0.push_back((question, reply));
+    }
+
+    pub(super) fn send_reply(&mut self, fx: &mut Fx<'_, Self>) {
+        if let Some((question, text)) = self.drafts.0.pop_front() {
+            self.say(question.event.machine().0, text.to_owned(), Some(question), fx);
+        }
+        if !self.drafts.0.is_empty() {
+            fx.set_timer(Timer::Reply, TYPING_US);
+        }
+    }
+}

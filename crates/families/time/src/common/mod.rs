@@ -1,0 +1,47 @@
+//! The people in the conversations of the logical and vector clock labs.
+
+use lab::prelude::*;
+use lab::scene::{Conversation, Identity, NodeKind};
+
+const NAMES: [&str; 8] = ["Alice", "Bob", "Carol", "Dave", "Erin", "Frank", "Grace", "Heidi"];
+
+/// The cast of a run.
+#[derive(Clone, Copy, Debug)]
+pub struct People {
+    /// The initial number of nodes. Those that are added later go by their ids.
+    count: usize,
+    pause_us: u64,
+}
+
+impl People {
+    pub fn new(run: RunConfig<'_>, nodes: &ParamInfo) -> Self {
+        // A pause gets a little more room than a message.
+        Self { count: run.count(nodes) as usize, pause_us: (run.range_us(&LATENCY).1 * 5 / 4).max(25_000) }
+    }
+
+    pub fn identity(self, node: NodeId) -> Identity {
+        Identity::new(self.name(node).unwrap_or_default(), NodeKind::Client)
+    }
+
+    /// Replaces ids by first names.
+    pub fn names(self, ids: &Names) -> Names {
+        let nodes = (0..ids.len() as u32).map(NodeId);
+        check::Names::new(nodes.map(|node| self.name(node).unwrap_or_else(|| ids.of(node)).to_owned())).into()
+    }
+
+    /// Describes the clocks. `offset_us` is the error that the lab's settings add to a machine's own.
+    pub fn conversation<P: sim::Protocol>(self, world: &World<P>, offset_us: impl Fn(NodeId) -> i64) -> Conversation {
+        let skew_ms = |node: NodeId| {
+            let (clock, now_us) = (world.clock(node), world.time_us());
+            (clock.monotonic_us(now_us) as i64 - now_us as i64 + clock.offset_us() + offset_us(node)) / 1_000
+        };
+        Conversation { skews_ms: world.node_ids().map(skew_ms).collect(), pause_us: self.pause_us }
+    }
+
+    fn name<'a>(self, node: NodeId) -> Option<&'a str> {
+        NAMES.into_iter().take(self.count).nth(node.index())
+    }
+}
+
+#[cfg(test)]
+mod tests;

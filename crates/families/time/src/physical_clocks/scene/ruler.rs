@@ -1,0 +1,61 @@
+//! All clocks on one ruler, each client with the interval in which it believes the server's time to be.
+
+use lab::prelude::*;
+use lab::scene::*;
+
+use super::super::Node;
+use super::super::lab::error_and_estimate;
+use super::super::words::{plain_ms, short_ms};
+use super::{SERVER, WRONG_US, name};
+
+/// The distance from the middle of the ruler to its ends. It grows in large steps, so that the scale rarely changes.
+fn reach_ms(world: &World<Node>) -> u64 {
+    // A bound is about half a round trip, so its room is there before the first poll.
+    let mut needed_us = world.config().skew_us.max(world.cluster().link.latency_us.1 * 3 / 2);
+    for (error_us, claim) in world.node_ids().filter_map(|node| error_and_estimate(world, node)) {
+        let bar_us = claim.map_or(0, |claim| error_us.abs_diff(claim.error_us).saturating_add(claim.bound_us));
+        needed_us = needed_us.max(error_us.unsigned_abs()).max(bar_us);
+    }
+    [20, 100, 200, 400, 1_000, 4_000, 20_000].into_iter().find(|ms| ms * 1_000 >= needed_us).unwrap_or(100_000)
+}
+
+fn row(world: &World<Node>, node: NodeId, reach_ms: u64) -> RulerRow {
+    let label = name(node);
+    let Some((error_us, claim)) = error_and_estimate(world, node) else {
+        return RulerRow { label, text: "down".to_owned(), ..RulerRow::default() };
+    };
+    let text = short_ms(error_us);
+    let note = match claim {
+        Some(claim) => format!("believes {} ± {}", short_ms(claim.error_us), plain_ms(claim.bound_us)),
+        None if node == SERVER => String::new(),
+        None => "has no estimate yet".to_owned(),
+    };
+    let bounds_us = claim.map(|claim| {
+        let middle_us = error_us.saturating_sub(claim.error_us);
+        (middle_us.saturating_sub_unsigned(claim.bound_us), middle_us.saturating_add_unsigned(claim.bound_us))
+    });
+    let drag = Drag { id: node.0, label: format!("Clock of {label}"), min: 0, max: 2 * reach_ms, step: reach_ms / 20 };
+    RulerRow {
+        label,
+        error_us: Some(error_us),
+        text,
+        is_wrong: error_us.unsigned_abs() >= WRONG_US,
+        bounds_us,
+        note,
+        drag: Some(drag),
+    }
+}
+
+pub fn part(world: &World<Node>) -> BoardPart {
+    let reach_ms = reach_ms(world);
+    let rows = world.node_ids().map(|node| row(world, node, reach_ms)).collect();
+    BoardPart::new("", Content::Ruler(Ruler { reach_ms, legend: "where a client thinks the right time is", rows }))
+}
+
+/// Sets a clock to a position on the ruler.
+pub fn set_clock(world: &World<Node>, node: NodeId, position_ms: u64) -> Option<cmd::LabCommand> {
+    let (error_us, _) = error_and_estimate(world, node)?;
+    let (clock, reach_ms) = (world.clock(node), reach_ms(world));
+    let wanted_us = (position_ms.min(2 * reach_ms) as i64 - reach_ms as i64) * 1_000;
+    Some(cmd::clock(node, clock.offset_us() + wanted_us - error_us, clock.drift_ppm()))
+}

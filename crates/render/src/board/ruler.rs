@@ -1,0 +1,128 @@
+//! Clocks on one scale, each with a bar for its error bound.
+
+use view::scene::{Ruler, RulerRow};
+use view::shapes::Anchor;
+
+use super::{Hotspot, Picture, Size};
+use crate::color::Color;
+use crate::dial::dial;
+use crate::figure::{Drawing, fill, stroke};
+use crate::rect::Rect;
+use crate::text::Font;
+
+const ROW_HEIGHT: f64 = 36.0;
+/// The lowest row in which a clock is large enough to drag.
+const DRAGGABLE_HEIGHT: f64 = 24.0;
+/// The lowest row of a ruler with many clocks.
+const CROWDED_HEIGHT: f64 = 16.0;
+const SCALE_HEIGHT: f64 = 22.0;
+const LEGEND_HEIGHT: f64 = 18.0;
+const LABEL_WIDTH: f64 = 86.0;
+const ERROR_WIDTH: f64 = 70.0;
+const NOTE_WIDTH: f64 = 186.0;
+/// The least width at which notes are shown.
+const WIDE: f64 = 620.0;
+
+pub fn size(ruler: &Ruler) -> Size {
+    let height = |row_height: f64| SCALE_HEIGHT + LEGEND_HEIGHT + ruler.rows.len() as f64 * row_height;
+    let (full, least) =
+        if ruler.rows.len() > 4 { (DRAGGABLE_HEIGHT, CROWDED_HEIGHT) } else { (ROW_HEIGHT, DRAGGABLE_HEIGHT) };
+    Size { width: 760.0, width_min: 330.0, height: height(full), height_min: height(least) }
+}
+
+pub struct RulerPicture<'a> {
+    ruler: &'a Ruler,
+    body: Rect,
+    /// The room for the clocks and their bars.
+    area: Rect,
+    pitch: f64,
+}
+
+impl<'a> RulerPicture<'a> {
+    pub fn new(ruler: &'a Ruler, body: Rect) -> Self {
+        let columns = LABEL_WIDTH + ERROR_WIDTH + if body.width >= WIDE { NOTE_WIDTH } else { 0.0 };
+        let area = Rect::new(
+            body.x + LABEL_WIDTH,
+            body.y + SCALE_HEIGHT,
+            body.width - columns,
+            body.height - SCALE_HEIGHT - LEGEND_HEIGHT,
+        );
+        Self { ruler, body, area, pitch: area.height / ruler.rows.len().max(1) as f64 }
+    }
+
+    /// An error's position on the scale, from −1 to 1.
+    fn share(&self, error_us: i64) -> f64 {
+        (error_us as f64 / 1_000.0 / self.ruler.reach_ms.max(1) as f64).clamp(-1.0, 1.0)
+    }
+
+    fn x(&self, error_us: i64) -> f64 {
+        self.area.center().0 + self.share(error_us) * self.area.width / 2.0
+    }
+
+    fn scale(&self, out: &mut Drawing) {
+        let Self { area, body, .. } = *self;
+        out.rect(area, 0.0, fill(Color::Panel).stroke(Color::Line, 1.0));
+        out.line(&[(area.x, area.y), (area.right(), area.y)], stroke(Color::Frame, 1.4));
+        for tick in -10..=10_i32 {
+            let x = area.center().0 + f64::from(tick) * area.width / 20.0;
+            out.line(&[(x, area.y), (x, area.y - if tick % 5 == 0 { 6.0 } else { 3.0 })], stroke(Color::Frame, 1.0));
+            if tick.abs() == 10 || tick.abs() == 5 && area.width > 340.0 {
+                let ms = self.ruler.reach_ms / 10 * u64::from(tick.unsigned_abs());
+                let amount = if ms < 5_000 { format!("{ms} ms") } else { format!("{} s", ms / 1_000) };
+                let text = format!("{}{amount}", if tick < 0 { '−' } else { '+' });
+                out.text((x, body.y + 7.0), &text, Font::SMALL, Anchor::Middle, Color::Mute);
+            }
+        }
+        out.text((area.center().0, body.y + 7.0), "True time", Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+        let (x, y) = (area.center().0 - Font::SMALL.width(self.ruler.legend) / 2.0 + 10.0, body.bottom() - 6.0);
+        bar(out, Rect::around((x - 18.0, y), 24.0, 8.0));
+        out.text((x, y), self.ruler.legend, Font::SMALL, Anchor::Start, Color::Mute);
+    }
+
+    fn row(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, row: &RulerRow, clock: Rect) {
+        let ((x, y), right) = (clock.center(), self.area.right() + ERROR_WIDTH);
+        let (face, ink) = if row.is_wrong { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Ink) };
+        out.text((self.body.x, y), &row.label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        out.text((right, y), &row.text, Font::SMALL_BOLD, Anchor::End, ink);
+        if self.body.width >= WIDE {
+            out.text((right + 12.0, y), &row.note, Font::SMALL, Anchor::Start, Color::Mute);
+        }
+        let Some(error_us) = row.error_us else { return };
+        out.line(&[(self.x(0), y), (x, y)], stroke(ink, 2.5));
+        dial(out, (x, y), clock.width / 2.0, self.share(error_us), face, ink);
+        if let Some(drag) = &row.drag
+            && self.pitch >= DRAGGABLE_HEIGHT
+        {
+            let reach = self.ruler.reach_ms.max(1) as f64;
+            let value = ((self.share(error_us) + 1.0) * reach).round() as u64;
+            hotspots.push(Hotspot::drag(drag, clock, value, (self.area.x, self.area.width / 2.0 / reach)));
+        }
+    }
+}
+
+fn bar(out: &mut Drawing, rect: Rect) {
+    out.rect(rect, 3.0, fill(Color::Tint(0)).stroke(Color::Hue(6), 1.0));
+}
+
+impl Picture for RulerPicture<'_> {
+    fn draw(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>) {
+        self.scale(out);
+        for (index, row) in self.ruler.rows.iter().enumerate() {
+            if let Some((low_us, high_us)) = row.bounds_us {
+                let (left, y) = (self.x(low_us), self.locate(index, 0).center().1);
+                bar(out, Rect::new(left, y - 6.0, (self.x(high_us) - left).max(2.0), 12.0));
+            }
+        }
+        out.line(&[(self.x(0), self.area.y - 6.0), (self.x(0), self.area.bottom())], stroke(Color::Ink, 1.8));
+        for (index, row) in self.ruler.rows.iter().enumerate() {
+            self.row(out, hotspots, row, self.locate(index, 0));
+        }
+    }
+
+    fn locate(&self, row: usize, _: u64) -> Rect {
+        let row = row.min(self.ruler.rows.len().saturating_sub(1));
+        let x = self.x(self.ruler.rows.get(row).and_then(|row| row.error_us).unwrap_or(0));
+        let size = (self.pitch - 4.0).min(24.0);
+        Rect::around((x, self.area.y + (row as f64 + 0.5) * self.pitch), size, size)
+    }
+}

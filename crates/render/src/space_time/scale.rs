@@ -1,0 +1,102 @@
+//! A time axis that shortens pauses, so that idle time does not squeeze the events.
+
+use view::lens::space_time::SpaceTime;
+
+/// A wait for a message is drawn to scale up to this many pauses.
+const FLIGHT_PAUSES: u64 = 6;
+
+/// A shortened pause: its start and end as times, and as moments.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Break {
+    times_us: [f64; 2],
+    moments: [f64; 2],
+}
+
+/// A piecewise linear mapping from times to moments. Outside pauses, a unit is one µs.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct TimeScale {
+    breaks: Vec<Break>,
+    pause_us: Option<f64>,
+    /// The time at which the axis stops and waits for the next event.
+    end_us: Option<f64>,
+}
+
+/// Maps a value from one interval to another, and continues at a slope of 1 after them.
+fn interpolate(value: f64, from: [f64; 2], to: [f64; 2]) -> f64 {
+    if value >= from[1] {
+        to[1] + (value - from[1])
+    } else {
+        to[0] + (value - from[0]) / (from[1] - from[0]) * (to[1] - to[0])
+    }
+}
+
+impl TimeScale {
+    /// The scale that shortens nothing.
+    pub const LINEAR: &Self = &Self { breaks: Vec::new(), pause_us: None, end_us: None };
+
+    /// Creates a scale on which no pause is longer than `pause_us`.
+    #[must_use]
+    pub fn with_short_pauses(diagram: &SpaceTime, pause_us: u64) -> Self {
+        let arrival_us = |to: Option<u32>| to.map(|event| diagram.events[event as usize].time_us);
+        let mut arrivals: Vec<u64> = diagram.messages.iter().filter_map(|it| arrival_us(it.to).or(it.due_us)).collect();
+        arrivals.sort_unstable();
+        let mut times: Vec<u64> = diagram.events.iter().map(|event| event.time_us).collect();
+        times.extend(diagram.messages.iter().filter_map(|message| message.due_us));
+        times.extend(diagram.outages.iter().flat_map(|it| [it.from_us, it.until_us.unwrap_or(0)]));
+        times.sort_unstable();
+
+        let (mut breaks, mut previous_us, mut moment) = (Vec::new(), 0, 0);
+        for time_us in times {
+            let mut length = time_us - previous_us;
+            if length > pause_us {
+                length =
+                    length.min(pause_us * if arrivals.binary_search(&time_us).is_ok() { FLIGHT_PAUSES } else { 1 });
+            }
+            if length < time_us - previous_us {
+                breaks.push(Break {
+                    times_us: [previous_us as f64, time_us as f64],
+                    moments: [moment as f64, (moment + length) as f64],
+                });
+            }
+            (previous_us, moment) = (time_us, moment + length);
+        }
+        Self { breaks, pause_us: Some(pause_us as f64), end_us: Some((previous_us + pause_us) as f64) }
+    }
+
+    /// The moment of a time.
+    #[must_use]
+    pub fn moment(&self, time_us: f64) -> f64 {
+        let Some(end_us) = self.end_us else { return time_us };
+        let time_us = time_us.min(end_us);
+        self.break_before(time_us).map_or(time_us, |it| interpolate(time_us, it.times_us, it.moments))
+    }
+
+    /// The earliest time of a moment.
+    #[must_use]
+    pub fn time_us(&self, moment: f64) -> f64 {
+        let begun = &self.breaks[..self.breaks.partition_point(|it| it.moments[0] < moment)];
+        begun.last().map_or(moment, |it| interpolate(moment, it.moments, it.times_us))
+    }
+
+    fn break_before(&self, time_us: f64) -> Option<&Break> {
+        self.breaks[..self.breaks.partition_point(|it| it.times_us[0] < time_us)].last()
+    }
+
+    pub(super) const fn pause(&self) -> Option<f64> {
+        self.pause_us
+    }
+
+    /// The moment at which the shortened pause around a time ends, or `None` if that time is drawn to scale.
+    pub(super) fn end_of_pause(&self, time_us: f64) -> Option<f64> {
+        if self.end_us.is_some_and(|end_us| time_us >= end_us) {
+            return Some(f64::INFINITY);
+        }
+        self.break_before(time_us).filter(|it| time_us < it.times_us[1]).map(|it| it.moments[1])
+    }
+
+    /// The middle of each shortened pause between two moments.
+    pub(super) fn breaks_within(&self, from: f64, until: f64) -> impl Iterator<Item = f64> {
+        let middles = self.breaks.iter().map(|it| f64::midpoint(it.moments[0], it.moments[1]));
+        middles.filter(move |middle| (from..until).contains(middle))
+    }
+}

@@ -1,0 +1,70 @@
+//! Draws a session's space-time diagram without a page, for exports, thumbnails and layout tests.
+
+use render::space_time::panel::{Content, Panel};
+use render::space_time::{Header, Highlight, Plot, Sheet, TimeScale, Viewport};
+use view::lens::comparison::Clock;
+
+use crate::comparison::compare;
+use crate::session::Session;
+use crate::sorting::sortings;
+
+/// The width and minimum height of an exported diagram, and of a conversation with its panel, in pixels.
+const SIZE: (f64, f64) = (960.0, 420.0);
+const CONVERSATION_SIZE: (f64, f64) = (960.0, 520.0);
+
+/// Draws the run so far.
+#[must_use]
+pub fn whole_run(session: &Session, time_us: f64) -> Sheet {
+    draw(session, time_us, None, None)
+}
+
+/// Draws a conversation as it appears on a stage of this size, with two events selected or none.
+#[must_use]
+pub fn on_stage(session: &Session, size: (f64, f64), picked: Option<[u32; 2]>) -> Sheet {
+    draw(session, session.time_us() as f64, Some(size), picked)
+}
+
+fn draw(session: &Session, time_us: f64, stage_size: Option<(f64, f64)>, picked: Option<[u32; 2]>) -> Sheet {
+    let (diagram, stage) = (session.displayed_space_time(), session.stage());
+    let conversation = stage.scene.as_ref().and_then(|scene| scene.conversation.as_ref());
+    let is_conversation = conversation.is_some();
+    let (width, height) = stage_size.unwrap_or(if is_conversation { CONVERSATION_SIZE } else { SIZE });
+    let panel = conversation.and_then(|_| Panel::within((width, height), diagram.processes.len()));
+    let viewport = Viewport::new(
+        (width, height - panel.map_or(0.0, |panel| panel.bounds.height)),
+        false,
+        &diagram.processes,
+        is_conversation,
+    );
+    let scale = conversation.map(|it| TimeScale::with_short_pauses(&diagram, it.pause_us)).unwrap_or_default();
+    let aside = vec![false; diagram.processes.len()];
+    let plot = Plot {
+        diagram: &diagram,
+        index: &diagram.index(),
+        columns: &[],
+        scale: &scale,
+        is_conversation,
+        clock: Clock::Vector,
+        folded: Some(&diagram.folded(3)),
+        lanes: &viewport.lanes(&aside),
+        aside: &aside,
+        now: (scale.moment(time_us), session.step_count()),
+    };
+    let (first, last) = plot.extent();
+    let whole = (first - (last - first) * 0.04, (last - first).max(1.0) * 1.08);
+    let (from, span) = stage_size.and_then(|_| plot.conversation_window(&viewport)).unwrap_or(whole);
+
+    let content = panel.map(|panel| match picked.and_then(|[first, second]| compare(&diagram, first, second)) {
+        Some(comparison) => Content::Comparison(comparison),
+        None => Content::Sortings(sortings(&diagram, plot.index, plot.now.1, panel.capacity())),
+    });
+    let highlight = Highlight { picked: picked.map_or([None; 2], |pair| pair.map(Some)), ..Highlight::default() };
+    let headers = Header::all(&diagram.processes, &session.processes(), &stage);
+    Sheet::new(
+        &plot,
+        &Viewport { from, until: from + span, ..viewport },
+        &highlight,
+        &headers,
+        panel.zip(content.as_ref()),
+    )
+}

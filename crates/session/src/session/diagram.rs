@@ -1,0 +1,123 @@
+//! The queries and edits behind the space-time diagram: people's names, cut links, and changes to the past.
+
+use lab::command::NamedCommand;
+use lab::error::InputError;
+use lab::names::Names;
+use serde_json::Value;
+use sim::{Command, NodeId, Stamped};
+use view::Picture;
+use view::lens::space_time::Outage;
+
+use super::Session;
+use super::edits::insert_at;
+use crate::moment::{Moment, moment};
+use crate::run::Run;
+
+/// A longer run is not replayed for each position of a dragged clock.
+const PREVIEW_STEPS_MAX: u64 = 1_500;
+/// The number of recent outages that a diagram shows.
+const OUTAGES_MAX: usize = 64;
+
+impl Session {
+    /// The names on a diagram's lines. With `for_display`, a lab that opens with the diagram uses its display names.
+    pub(crate) fn line_names(&self, for_display: bool) -> Names {
+        let is_named = for_display && self.run.entry.info.picture == Picture::SpaceTime;
+        let names = if is_named { self.unique_names() } else { None };
+        names.map_or_else(|| self.names.clone(), |names| names.first(self.names.len()))
+    }
+
+    /// Like [`Session::moment`], with these names in its texts and vectors. Message ids stay as commands need them.
+    pub(crate) fn moment_with(&self, step: u64, names: &Names) -> Option<Moment> {
+        let info = self.run.entry.info;
+        Some(moment(self.core.look(step, names, info)?, &self.names, info, self.core.forgets()))
+    }
+
+    /// The latest periods in which links were cut, up to now.
+    pub(crate) fn outages(&self) -> Vec<Outage> {
+        let (commands, _) = self.core.course(self.core.position().branch, &self.names);
+        let count = self.names.len();
+        let (mut is_cut, mut outages) = (vec![false; count * count], Vec::<Outage>::new());
+        for Stamped { at_us, command, .. } in commands.iter().take(self.applied()) {
+            let mut set = |from: NodeId, to: NodeId, both: bool, value: bool| {
+                is_cut[from.index() * count + to.index()] = value;
+                if both {
+                    is_cut[to.index() * count + from.index()] = value;
+                }
+            };
+            match command {
+                Command::Cut { from, to, both } => set(*from, *to, *both, true),
+                Command::Heal { from, to, both } => set(*from, *to, *both, false),
+                Command::Partition(groups) => {
+                    for (index, group) in groups.iter().enumerate() {
+                        for &other in groups[..index].iter().flatten() {
+                            group.iter().for_each(|&node| set(node, other, true, true));
+                        }
+                    }
+                }
+                Command::HealAll => is_cut.fill(false),
+                _ => continue,
+            }
+            let links: Vec<_> = (0..is_cut.len())
+                .filter(|&link| is_cut[link])
+                .map(|link| ((link / count) as u32, (link % count) as u32))
+                .collect();
+            if let Some(last) = outages.last_mut() {
+                last.until_us.get_or_insert(*at_us);
+            }
+            if !links.is_empty() {
+                outages.push(Outage { from_us: *at_us, until_us: None, links });
+            }
+            if outages.len() > OUTAGES_MAX {
+                outages.remove(0);
+            }
+        }
+        outages
+    }
+
+    /// Adds commands at an earlier time, as one edit. Later commands stay, and so does the present time.
+    pub fn insert(&mut self, commands: &[NamedCommand], at_us: u64) -> Result<(), InputError> {
+        let stamped = commands.iter().map(|command| Ok((Stamped::at(at_us, self.resolve(command)?), false)));
+        let mut list = self.listed();
+        insert_at(&mut list, stamped.collect::<Result<_, InputError>>()?, at_us);
+        self.branch_with(list)
+    }
+
+    /// Shifts a node's wall clock from the time when it was last set, or from the start, as one edit.
+    pub fn shift_clock(&mut self, node: &str, by_us: i64) -> Result<(), InputError> {
+        self.branch_with(self.commands_with_shifted_clock(node, by_us)?)
+    }
+
+    /// The session that [`Session::shift_clock`] would lead to, or `None` if the run is too long to replay at once.
+    #[must_use]
+    pub fn with_shifted_clock(&self, node: &str, by_us: i64) -> Option<Self> {
+        if self.step_count() > PREVIEW_STEPS_MAX {
+            return None;
+        }
+        let list = self.commands_with_shifted_clock(node, by_us).ok()?;
+        let commands = list.into_iter().filter(|(_, muted)| !muted).map(|(stamped, _)| stamped).collect();
+        let mut session = Run { commands, end: None, ..self.run() }.open().ok()?;
+        session.seek(self.time_us());
+        Some(session)
+    }
+
+    fn commands_with_shifted_clock(&self, node: &str, by_us: i64) -> Result<Vec<(Stamped<Value>, bool)>, InputError> {
+        let (node, mut list) = (self.names.find(node)?, self.listed());
+        let mut from_us = 0;
+        for (stamped, _) in list.iter_mut().rev().filter(|(stamped, muted)| !muted && stamped.at_us <= self.time_us()) {
+            match &mut stamped.command {
+                Command::Clock { node: other, offset_us, .. } if *other == node => {
+                    *offset_us = offset_us.saturating_add(by_us);
+                    return Ok(list);
+                }
+                Command::AddNode(added) if *added == node => from_us = stamped.at_us,
+                _ => {}
+            }
+        }
+        insert_at(
+            &mut list,
+            vec![(Stamped::at(from_us, Command::Clock { node, offset_us: by_us, drift_ppm: 0 }), false)],
+            from_us,
+        );
+        Ok(list)
+    }
+}

@@ -1,0 +1,83 @@
+//! Sorts a diagram's latest events by each kind of clock, and checks each order against happened-before.
+
+use view::lens::comparison::Clock;
+use view::lens::sorting::{SortedEvent, Sorting};
+use view::lens::space_time::{Index, SpaceTime, Stamp};
+
+/// The clocks, in the order of their sortings.
+pub const CLOCKS: [Clock; 4] = [Clock::Wall, Clock::Lamport, Clock::Hybrid, Clock::Vector];
+
+/// An event to sort.
+struct Entry<'a> {
+    event: u32,
+    stamp: &'a Stamp,
+    /// For each event of the diagram, whether this one happened before it.
+    future: Vec<bool>,
+}
+
+impl Entry<'_> {
+    /// A key whose order extends the clock's. A vector's is its sum.
+    fn key(&self, clock: Clock) -> (u64, u64) {
+        match clock {
+            Clock::Wall => (self.stamp.wall_us.unwrap_or(0), 0),
+            Clock::Lamport => (self.stamp.lamport.unwrap_or(0), 0),
+            Clock::Hybrid => self.stamp.hybrid.unwrap_or_default(),
+            Clock::Vector => (self.stamp.vector.iter().map(|(_, count)| count).sum(), 0),
+        }
+    }
+
+    /// Whether the clock puts this event strictly before another.
+    fn precedes(&self, other: &Self, clock: Clock) -> bool {
+        let is_covered =
+            |(name, count): &(String, u64)| other.stamp.vector.iter().any(|it| it.0 == *name && it.1 >= *count);
+        self.key(clock) < other.key(clock) && (clock != Clock::Vector || self.stamp.vector.iter().all(is_covered))
+    }
+
+    /// Whether the clock says that neither event precedes the other. Only vectors can.
+    fn is_concurrent(&self, other: &Self, clock: Clock) -> bool {
+        clock == Clock::Vector && !self.precedes(other, clock) && !other.precedes(self, clock)
+    }
+}
+
+/// Sorts the last `count` sends and local events up to `step` by the timestamps that their processes gave them.
+#[must_use]
+pub fn sortings(diagram: &SpaceTime, index: &Index, step: u64, count: usize) -> Vec<Sorting> {
+    let happened = diagram.events.partition_point(|event| event.step <= step) as u32;
+    let latest = (0..happened).rev().filter(|&event| index.is_authored(diagram, event)).take(count);
+    let entries: Vec<_> = latest
+        .map(|event| Entry { event, stamp: &diagram.events[event as usize].stamp, future: index.future(event) })
+        .collect();
+    CLOCKS.iter().map(|&clock| sort(&entries, clock)).collect()
+}
+
+fn sort(entries: &[Entry<'_>], clock: Clock) -> Sorting {
+    let mut sorted: Vec<&Entry<'_>> = entries.iter().collect();
+    // An event that is concurrent with all others goes last, so that it splits no chain.
+    view::order::by_key(&mut sorted, |it| {
+        (entries.iter().all(|other| it.is_concurrent(other, clock)), it.key(clock), it.event)
+    });
+    let listed = |(place, it): (usize, &&Entry<'_>)| SortedEvent {
+        event: it.event,
+        concurrent_with: sorted[..place].iter().rev().take_while(|other| it.is_concurrent(other, clock)).count(),
+    };
+    let pairs = entries.iter().flat_map(|a| entries.iter().map(move |b| (a, b)));
+    let fault = pairs.filter_map(|(a, b)| fault(a, b, clock)).min();
+    let verdict = fault.unwrap_or(match clock {
+        _ if entries.len() < 2 => "Nothing to sort yet",
+        Clock::Wall => "Right, this time",
+        Clock::Lamport => "Causes come first",
+        Clock::Hybrid => "Causal, near real time",
+        Clock::Vector => "Shows concurrency",
+    });
+    Sorting { clock, events: sorted.iter().enumerate().map(listed).collect(), is_wrong: fault.is_some(), verdict }
+}
+
+/// The clock's mistake, if any, about whether `a` happened before `b`.
+fn fault(a: &Entry<'_>, b: &Entry<'_>, clock: Clock) -> Option<&'static str> {
+    match (a.future[b.event as usize], a.precedes(b, clock)) {
+        (true, false) if b.precedes(a, clock) => Some("Effect before its cause"),
+        (true, false) => Some("Misses a cause"),
+        (false, true) if clock == Clock::Vector => Some("Invents a cause"),
+        _ => None,
+    }
+}

@@ -1,0 +1,14 @@
+//! The data that turns a space-time diagram into a conversation between people with clocks.
+
+use serde::Serialize;
+
+/// A diagram whose lines are people. The user can skew their clocks, and send a message by dragging from one line to
+/// another. That calls the scene model's `act` with the sender's node index as the id and the receiver's as the value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Conversation {
+    /// The lead of each node's wall clock over true time, in ms, in the order of the stage's nodes.
+    pub skews_ms: Vec<i64>,
+    /// The longest pause that is drawn to scale, in µs. It stays the same throughout a run.
+    #[serde(skip)]
+    pub pause_us: u64,
+}

@@ -1,0 +1,70 @@
+//! The panel below the diagram on the stage, and its buttons that choose a clock.
+
+use leptos::prelude::*;
+use render::Rect;
+use render::space_time::panel::{Content, Panel, clock_name};
+use render::svg::markup;
+use session::sorting::{CLOCKS, sortings};
+use view::lens::comparison::Clock;
+
+use super::DiagramView;
+use crate::reactive::{Memo, RwSignal};
+
+/// The panel's layout, if the diagram has something for it and `room` suffices for both.
+pub(super) fn layout(picture: DiagramView, room: RwSignal<(f64, f64)>) -> Memo<Option<Panel>> {
+    let state = picture.state;
+    Memo::new(move |_| {
+        let is_explaining = state.playground.explanation.with(Option::is_some);
+        let is_wanted = state.is_conversation.get() && !is_explaining || state.comparison.with(Option::is_some);
+        if is_wanted { Panel::within(room.get(), picture.headers.with(Vec::len)) } else { None }
+    })
+}
+
+/// The verdict on two selected events, or else the sorted events.
+pub(super) fn content(picture: DiagramView, panel: Panel) -> Content {
+    match picture.state.comparison.get_untracked() {
+        Some(comparison) => Content::Comparison(comparison),
+        None => picture.state.with_plot(&picture.viewport_now(), |plot| {
+            Content::Sortings(sortings(plot.diagram, plot.index, plot.now.1, panel.capacity()))
+        }),
+    }
+}
+
+pub(super) fn view(picture: DiagramView, panel: Panel) -> AnyView {
+    let state = picture.state;
+    let step = Memo::new(move |_| {
+        state.playground.revision.track();
+        state.playground.read(session::Session::step_count)
+    });
+    let drawn = Memo::new(move |_| {
+        state.version.track();
+        state.comparison.track();
+        step.track();
+        let content = content(picture, panel);
+        state.with(|diagram| (markup(&panel.draw(diagram, &content, state.clock.get())), content.spoken(diagram)))
+    });
+    let Rect { width, height, .. } = panel.bounds;
+    let is_verdict = Memo::new(move |_| state.comparison.with(Option::is_some));
+    let button = move |(index, clock): (usize, Clock)| {
+        let slot = panel.slot(index);
+        let shares = [slot.y / height, 1.0 - slot.right() / width, 1.0 - slot.bottom() / height, slot.x / width];
+        let label = format!("{} timestamps", clock_name(clock));
+        view! {
+            <button
+                aria-label=label.clone()
+                title=label
+                aria-pressed=move || (state.clock.get() == clock).to_string()
+                style:inset=shares.map(|share| format!("{:.3}%", 100.0 * share)).join(" ")
+                on:click=move |_| state.clock.set(clock)
+            ></button>
+        }
+    };
+    view! {
+        <div class="st-panel" role="group" aria-label="Order of events" style:height=move || format!("{}px", height * picture.scale.get())>
+            <svg aria-hidden="true" viewBox=format!("0 0 {width} {height}") inner_html=move || drawn.get().0></svg>
+            <p class="unseen" aria-live=move || if is_verdict.get() { "polite" } else { "off" }>{move || drawn.get().1}</p>
+            {move || (!is_verdict.get()).then(|| CLOCKS.into_iter().enumerate().map(button).collect_view())}
+        </div>
+    }
+.into_any()
+}
