@@ -414,6 +414,12 @@ impl SpaceTimeState {
         self.work_out(|kept| kept.preview = shifted.map(|session| session.displayed_space_time()));
     }
 
+    /// Whether a dragged clock is being previewed. Tracked.
+    pub fn is_previewing(self) -> bool {
+        self.version.track();
+        self.kept.with_value(|kept| kept.preview.is_some())
+    }
+
     /// Changes what the diagram is made of.
     fn work_out(self, act: impl FnOnce(&mut Kept)) {
         let (fold, axis) = (self.fold.get_untracked(), self.axis.get_untracked());

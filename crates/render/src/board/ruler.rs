@@ -109,8 +109,10 @@ impl Picture for RulerPicture<'_> {
         self.scale(out);
         for (index, row) in self.ruler.rows.iter().enumerate() {
             if let Some((low_us, high_us)) = row.bounds_us {
+                // It is taller than the clock, so that a tight bound still shows.
+                let height = (self.pitch - 3.0).min(32.0);
                 let (left, y) = (self.x(low_us), self.locate(index, 0).center().1);
-                bar(out, Rect::new(left, y - 6.0, (self.x(high_us) - left).max(2.0), 12.0));
+                bar(out, Rect::new(left - 2.0, y - height / 2.0, self.x(high_us) - left + 4.0, height));
             }
         }
         out.line(&[(self.x(0), self.area.y - 6.0), (self.x(0), self.area.bottom())], stroke(Color::Ink, 1.8));
@@ -122,7 +124,7 @@ impl Picture for RulerPicture<'_> {
     fn locate(&self, row: usize, _: u64) -> Rect {
         let row = row.min(self.ruler.rows.len().saturating_sub(1));
         let x = self.x(self.ruler.rows.get(row).and_then(|row| row.error_us).unwrap_or(0));
-        let size = (self.pitch - 4.0).min(24.0);
+        let size = (self.pitch * 0.7).min(22.0);
         Rect::around((x, self.area.y + (row as f64 + 0.5) * self.pitch), size, size)
     }
 }

@@ -13,6 +13,8 @@ use crate::text::Font;
 
 /// The least distance between lines that have labels, in pixels.
 const LABELED_GAP: f64 = 36.0;
+/// The same for the labels of ordinary receipts in a conversation.
+const MINOR_GAP: f64 = 64.0;
 /// The most events that get labels.
 pub(super) const LABELS_MAX: usize = 90;
 /// With more events or arrows in view, a label tries only one place.
@@ -99,11 +101,11 @@ impl<'a> Labeler<'a> {
                 break;
             }
             let is_dim = self.is_dim(highlight, request.event);
-            if self.label(request, is_dim) || !self.is_crowded {
+            if self.is_minor(request) || self.label(request, is_dim) || !self.is_crowded {
                 labeled.push((request, is_dim));
             }
         }
-        for (request, is_dim) in labeled {
+        for &(request, is_dim) in &labeled {
             if request.summary.is_none() && !self.viewport.upright {
                 let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
                 let (font, ink) = if self.has_bubble(request) && !is_dim {
@@ -114,7 +116,17 @@ impl<'a> Labeler<'a> {
                 self.text(request, &text, (font, ink), 1.0, is_dim);
             }
         }
+        for (request, is_dim) in labeled {
+            if self.is_minor(request) && self.gap >= MINOR_GAP {
+                self.label(request, is_dim);
+            }
+        }
         self.layers.map(|layer| layer.0)
+    }
+
+    /// Whether it is an ordinary receipt in a conversation. Its texts get only the room that is left, and never cover an arrow.
+    fn is_minor(&self, request: &LabelRequest) -> bool {
+        self.plot.is_conversation && request.rank > 1 && self.plot.index.only_receives[request.event as usize]
     }
 
     fn is_dim(&self, highlight: &Highlight<'_>, event: u32) -> bool {
@@ -190,7 +202,7 @@ impl<'a> Labeler<'a> {
             let center = if self.viewport.upright {
                 (lane + CLEARANCE + width / 2.0, request.at)
             } else {
-                (request.at + shift * (width / 2.0 - 2.0), lane + side * (CLEARANCE + height / 2.0))
+                (request.at + shift * (width / 2.0 + 2.0), lane + side * (CLEARANCE + height / 2.0))
             };
             let rect = Rect::around(center, width, height);
             Rect { y: rect.y, ..rect.within(&self.bounds) }
@@ -199,6 +211,9 @@ impl<'a> Labeler<'a> {
         let count = if self.is_crowded { 1 } else { places.len() };
         let mut free = places[..count].iter().map(candidate).filter(|rect| self.is_free(rect));
         let rect = if self.is_crowded { free.next() } else { free.min_by_key(|rect| self.arrows_under(rect)) }?;
+        if self.is_minor(request) && (self.is_crowded || self.arrows_under(&rect) > 0) {
+            return None;
+        }
         self.taken.push(rect);
         Some(rect)
     }
@@ -213,7 +228,7 @@ impl<'a> Labeler<'a> {
             let ends = [route.from, route.expected.unwrap_or(route.until)];
             let mut samples = (0..6).map(|step| (rect.x + rect.width * (f64::from(step) + 0.5) / 6.0, rect.center().1));
             let reach = Rect::around(ends[0], 8.0, 8.0).union(&Rect::around(ends[1], 8.0, 8.0));
-            reach.intersects(rect) && samples.any(|spot| distance_to_segment(spot, ends) < rect.height / 2.0 + 3.0)
+            reach.intersects(rect) && samples.any(|spot| distance_to_segment(spot, ends) < rect.height / 2.0 + 1.0)
         };
         self.routes.iter().filter(|(_, route)| is_under(route)).count()
     }
@@ -255,7 +270,8 @@ pub(super) fn timestamp(diagram: &SpaceTime, event: u32, clock: Clock) -> String
             let count = |name: &String| stamp.vector.iter().find(|it| it.0 == *name).map_or(0, |it| it.1).to_string();
             let others =
                 stamp.vector.iter().filter(|it| !names.contains(&it.0)).map(|(name, count)| format!("{name}:{count}"));
-            Some(format!("[{}]", names.iter().map(count).chain(others).collect::<Vec<_>>().join(" ")))
+            // One space is too narrow to tell the entries apart.
+            Some(format!("[{}]", names.iter().map(count).chain(others).collect::<Vec<_>>().join(" \u{a0}")))
         }
     };
     text.unwrap_or_default()

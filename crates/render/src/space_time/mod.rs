@@ -148,7 +148,7 @@ impl Plot<'_> {
         }
         let pause = self.scale.pause()?;
         let until = (self.now.0 + 0.2 * pause).max(3.0 * pause);
-        let span = until.min(pause * (viewport.room() / 90.0).max(4.4));
+        let span = until.min(pause * (viewport.room() / 112.0).max(4.4));
         Some((until - span, span))
     }
 
@@ -195,7 +195,7 @@ impl Plot<'_> {
             (Some(to), _) => (self.moment(to), None),
             (None, true) => {
                 let begin = viewport.place(sent);
-                let far = begin + (high - low).abs() * 0.35;
+                let far = begin + (high - low).abs() * if self.is_conversation { 1.0 } else { 0.35 };
                 if far < 0.0 || begin > viewport.along {
                     return None;
                 }
@@ -213,8 +213,13 @@ impl Plot<'_> {
         if sent > viewport.until || last < viewport.from {
             return None;
         }
-        let share =
-            if message.to.is_some() { 1.0 } else { expected.map_or(0.5, |due| (until - sent) / (due - sent).max(1.0)) };
+        // A held message stops just short of its receiver, and not on a line in between.
+        let held = || (1.0 - self.gap(viewport) / 2.0 / (high - low).abs()).max(0.5);
+        let share = if message.to.is_some() {
+            1.0
+        } else {
+            expected.map_or_else(held, |due| (until - sent) / (due - sent).max(1.0))
+        };
         let end = viewport.spot(viewport.place(until), low + (high - low) * share);
         let goal = expected.map(|due| viewport.spot(viewport.place(due), high));
         Some(Route { from: viewport.spot(viewport.place(sent), low), until: end, expected: goal })

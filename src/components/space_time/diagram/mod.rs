@@ -30,6 +30,9 @@ use drag::{Drag, Intent};
 /// How much more or less one turn of the wheel or one key shows.
 const ZOOM: f64 = 1.25;
 
+/// The gestures of a conversation that its guide does not name.
+const TIP: &str = "Drag an arrowhead to delay it, or along a gap to cut the network. Double-click a name to crash it.";
+
 /// A picture of the diagram, and what is at hand in it.
 #[derive(Clone, Copy)]
 struct DiagramView {
@@ -258,7 +261,13 @@ pub fn Diagram(
         state.playground.explanation.with(Option::is_some).then(|| Part::StoryMarks.show())
     };
     view! {
-        <div class="st" class:upright=move || upright.get() class:within=within class:conversation=move || state.is_conversation.get()>
+        <div
+            class="st"
+            class:upright=move || upright.get()
+            class:within=within
+            class:conversation=move || state.is_conversation.get()
+            class:hides-callout=move || state.is_previewing() || state.comparison.with(Option::is_some)
+        >
             <div class="st-body" node_ref=body>
                 <div
                     class="st-area"
@@ -362,6 +371,12 @@ fn Said(picture: DiagramView) -> impl IntoView {
             Some(format!("{}: {} → {}{end}", message.kind, name(message.sender), name(message.receiver)))
         })
     });
+    let is_idle = move || {
+        state.is_conversation.get()
+            && !picture.upright.get()
+            && words.with(Option::is_none)
+            && state.cone.with(Option::is_none)
+    };
     let hint = move || {
         let counts = state.counts()?;
         Some(view! {
@@ -373,6 +388,7 @@ fn Said(picture: DiagramView) -> impl IntoView {
     view! {
         <div class="st-said">
             <p aria-live="polite">{move || words.get()}</p>
+            {move || is_idle().then(|| view! { <span class="st-tip">{TIP}</span> })}
             <div class="st-key">{hint}</div>
             <Zoom picture=picture />
         </div>

@@ -1,6 +1,5 @@
 //! Which piece of the diagram a picture shows: the window moves on with the run, or stays where somebody wants it.
 
-use leptos::prelude::*;
 use render::space_time::{SPAN_MIN, Viewport};
 
 use super::DiagramView;

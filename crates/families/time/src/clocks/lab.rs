@@ -40,7 +40,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Given("clock"),
             "You set {who}’s clock.",
-            "That can change the wall-clock order, but never the Lamport or vector order.",
+            "Skew can fool the wall clock, but never a Lamport or vector clock.",
         )
         .with_actions(&[action("Let both talk at once", || {
             vec![

@@ -12,7 +12,7 @@ use crate::{clocks, vector_clocks};
 
 /// The room for a diagram and its panel in windows of 1280 × 800, 1366 × 650 and 390 × 664.
 // float-ok: pixels
-const SIZES: [(f64, f64); 3] = [(972.0, 460.0), (1_058.0, 340.0), (390.0, 270.0)];
+const SIZES: [(f64, f64); 3] = [(972.0, 473.0), (1_058.0, 359.0), (390.0, 304.0)];
 
 fn opening(entry: &'static Entry, variant: &str) -> Session {
     let mut session =

@@ -37,7 +37,7 @@ pub fn spoken(diagram: &SpaceTime, sorting: &Sorting) -> String {
 pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, sortings: &[Sorting], shown: Clock) {
     if panel.has_cards() {
         let Rect { x, y, .. } = panel.inner();
-        out.text((x, y + 8.0), "The latest messages, sorted by each clock", Font::NAME, Anchor::Start, Color::Ink);
+        out.text((x, y + 10.0), "The latest messages, sorted by each clock", Font::NAME, Anchor::Start, Color::Ink);
     }
     for (index, sorting) in sortings.iter().enumerate() {
         let (slot, is_shown) = (panel.slot(index), sorting.clock == shown);
@@ -70,7 +70,7 @@ fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, i
                 2 if index == 2 => "concurrent with both:",
                 3 => "concurrent with all three:",
                 2 => "concurrent with the last two:",
-                _ => "concurrent with that:",
+                _ => "is concurrent with",
             };
             out.text((x, y + (NOTE_HEIGHT - pitch) / 2.0), note, Font::SMALL, Anchor::Start, Color::Mute);
             y += NOTE_HEIGHT;
@@ -111,9 +111,10 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, is
         if it.concurrent_with > 0 {
             parallel_sign(out, (between, y));
         } else if index > 0 {
+            let (tail, tip) = (between - gap * 0.27, between + gap * 0.27);
             out.line(
-                &[(between - 1.5, y - 3.5), (between + 1.5, y), (between - 1.5, y + 3.5)],
-                stroke(Color::Mute, 1.3),
+                &[(tail, y), (tip, y), (tip - 2.5, y - 2.5), (tip, y), (tip - 2.5, y + 2.5)],
+                stroke(Color::Mute, 1.2),
             );
         }
         let width = text_width(it.event) * (room / texts).min(1.0);

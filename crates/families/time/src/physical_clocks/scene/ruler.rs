@@ -10,8 +10,7 @@ use super::{SERVER, WRONG_US, name};
 
 /// The distance from the middle of the ruler to its ends. It grows in large steps, so that the scale rarely changes.
 fn reach_ms(world: &World<Node>) -> u64 {
-    // A bound is about half a round trip, so its room is there before the first poll.
-    let mut needed_us = world.config().skew_us.max(world.cluster().link.latency_us.1 * 3 / 2);
+    let mut needed_us = world.config().skew_us;
     for (error_us, claim) in world.node_ids().filter_map(|node| error_and_estimate(world, node)) {
         let bar_us = claim.map_or(0, |claim| error_us.abs_diff(claim.error_us).saturating_add(claim.bound_us));
         needed_us = needed_us.max(error_us.unsigned_abs()).max(bar_us);

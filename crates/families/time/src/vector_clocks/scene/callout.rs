@@ -26,6 +26,8 @@ struct Notice {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Notices {
     latest: Option<Notice>,
+    /// The time of the last event at any process. A notice does not expire while nothing happens.
+    active_us: u64,
     /// The first violation. It comes back whenever there is nothing newer to report.
     violation: Option<Notice>,
 }
@@ -125,6 +127,7 @@ fn introduction(world: &World<Process>) -> Option<Callout> {
 impl Notices {
     pub fn observe(&mut self, record: &Record<Process>, oracle: &FeedOracle) {
         let Some(node) = record.event.node() else { return };
+        self.active_us = record.time_us;
         let notice = |(action, text): (String, String)| Notice { node, time_us: record.time_us, action, text };
         for note in record.notes() {
             let words = match note {
@@ -147,7 +150,7 @@ impl Notices {
     }
 
     pub fn callout(&self, world: &World<Process>, names: &Names) -> Option<Callout> {
-        let recent = self.latest.as_ref().filter(|notice| world.time_us() < notice.time_us + WINDOW_US);
+        let recent = self.latest.as_ref().filter(|notice| self.active_us < notice.time_us + WINDOW_US);
         let notice = recent.or(self.violation.as_ref()).map(|Notice { node, action, text, .. }| {
             Callout::new(Target::Node(node.index()), format!("{} {action}.", names.of(*node)), text.as_str())
         });
