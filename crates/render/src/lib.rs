@@ -8,6 +8,7 @@ pub mod audit;
 pub mod board;
 mod color;
 pub mod details;
+mod dial;
 pub mod draw;
 pub mod emphasis;
 mod figure;
@@ -18,6 +19,7 @@ mod marks;
 pub mod pace;
 mod rect;
 pub mod ring;
+pub mod space_time;
 pub mod svg;
 mod text;
 

@@ -31,16 +31,13 @@ static INFO: LabInfo = LabInfo {
     family: "Time and order",
     summary: "NTP, PTP, Cristian and Berkeley correct drifting clocks, but none can detect an asymmetric network delay.",
     topics: &["TrueTime", "Spanner", "clock skew", "clock drift", "IEEE 1588", "slewing", "chrony", "asymmetric delay"],
-    prompt: (
-        "Can a synchronized clock be wrong?",
-        "Clients set their clocks by the time server. Slow down only the path to it.",
-    ),
+    prompt: ("Can a synchronized clock be wrong?", "Drag a clock off true time, or slow only the path to the server."),
     actions: &[action("Slow one direction", || vec![cmd::set(TOWARDS.id(), 50)])],
     hints: &[
         hint(
             Trigger::Given("towards-ms"),
-            "The network is now asymmetric.",
-            "Compare each client’s true error with its own estimate.",
+            "You slowed one direction.",
+            "On the ruler, compare each clock with true time and with its own error bound.",
         ),
         hint(
             Trigger::Note("slewing"),
