@@ -96,7 +96,7 @@ fn node_problems(stage: &Stage, layout: &Layout) -> Vec<String> {
         if seat.shelf.is_some_and(|shelf| !layout.plan.bounds.grown(1.0).encloses(&shelf.cells)) {
             problems.push(format!("the shelf of {} is clipped", node.id));
         }
-        if layout.side_at(seat.body.center()) != stage.sides.of(index) {
+        if layout.custom.is_none() && layout.side_at(seat.body.center()) != stage.sides.of(index) {
             problems.push(format!("{} is drawn on the wrong side of the partition", node.id));
         }
         for (other, other_seat) in stage.nodes.iter().zip(seats).take(index) {

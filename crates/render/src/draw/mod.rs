@@ -50,7 +50,8 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// A link, or nothing if it is not in use.
 #[must_use]
 pub fn link(stage: &Stage, layout: &Layout, link: &Link) -> Vec<Figure> {
-    if layout.custom.as_ref().is_some_and(|custom| custom.hides(link)) {
+    // A custom picture has no border for such a link to cross.
+    if layout.custom.is_some() && stage.sides.separate(link.a, link.b) {
         return Vec::new();
     }
     layer(stage, layout, &|out, scene| link::draw(out, stage, scene, layout, link))

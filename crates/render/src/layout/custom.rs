@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
+use view::Stage;
 use view::geometry::Spot;
 use view::layout::Point;
 use view::placement::{Outline, Placement};
 use view::scene::Flow;
-use view::{Link, Stage};
 
 use super::Layout;
 use super::detail::Detail;
@@ -26,8 +26,6 @@ pub struct CustomPicture {
     pub(crate) nodes: Vec<Vec<Figure>>,
     /// The rectangles that a message's label must not cover.
     pub(crate) taken: Vec<Rect>,
-    /// Each node's side of a partition. The picture marks the sides, so the links between them are not drawn.
-    pub(crate) sides: Vec<usize>,
 }
 
 impl CustomPicture {
@@ -39,10 +37,6 @@ impl CustomPicture {
 
     pub(crate) fn backdrop(&self) -> Vec<Figure> {
         self.layers.iter().flat_map(|(_, figures)| figures.iter().cloned()).collect()
-    }
-
-    pub(crate) fn hides(&self, link: &Link) -> bool {
-        self.sides.get(link.a) != self.sides.get(link.b)
     }
 }
 

@@ -20,7 +20,8 @@ use std::sync::Arc;
 
 use view::lens::ring::{Circle, Ring};
 use view::scene::Callout;
-use view::{Condition, Link, Stage};
+use view::sides::Sides;
+use view::{Condition, Stage};
 
 use crate::figure::{Drawing, Figure};
 use crate::layout::custom::CustomPicture;
@@ -104,7 +105,7 @@ struct CacheKey {
     input: Input,
     ring: Arc<Ring>,
     nodes: Vec<(String, Condition)>,
-    cuts: Vec<Link>,
+    sides: Sides,
     callout: Option<Callout>,
 }
 
@@ -129,7 +130,7 @@ impl RingArranger {
             input: input.clone(),
             ring: Arc::new(ring),
             nodes: stage.nodes.iter().map(|node| (node.id.clone(), node.condition)).collect(),
-            cuts: stage.links.iter().filter(|link| !link.up()).copied().collect(),
+            sides: stage.sides.clone(),
             callout: stage.scene.as_ref().and_then(|scene| scene.callout.clone()),
         };
         let layout = match self.layout.take() {
@@ -189,7 +190,6 @@ impl RingArranger {
             description: format!("{} {}", model.tally.describe(ring, circle), lookup::describe(&model)),
             nodes: seats.iter().enumerate().map(|(index, seat)| nodes::draw(&model, index, seat).0).collect(),
             taken,
-            sides: model.sides,
         };
         Layout::of_custom(picture, frame.bounds, frame.scale, &bodies, seats::routes(&frame, &bodies))
     }

@@ -2,7 +2,7 @@
 
 use lab::command::{DiskMode, LinkRef, NamedCommand};
 use leptos::prelude::*;
-use view::Condition;
+use view::{Condition, Picture};
 
 use crate::playground::use_playground;
 use crate::reactive::Memo;
@@ -115,7 +115,9 @@ pub fn NodeTools(id: String) -> impl IntoView {
 #[component]
 fn ChangeSide(id: String) -> impl IntoView {
     let playground = use_playground();
-    let is_split = Memo::new(move |_| playground.stage.with(|stage| stage.sides.count() > 0));
+    let is_split = Memo::new(move |_| {
+        playground.picture.get() == Picture::Network && playground.stage.with(|stage| stage.sides.count() > 0)
+    });
     move || {
         let id = id.clone();
         is_split.get().then(|| view! { <button on:click=move |_| playground.change_side(&id)>"Change side"</button> })
