@@ -52,7 +52,7 @@ jobs:
           cd packages/embed
           npm pkg set repository.type=git "$repository" repository.directory=packages/embed
           npm pack --pack-destination ../../release
-      # The tests and size budgets are for a page without addresses. Adding them compiles nothing again.
+      # The tests and size limits are for a page without addresses. Adding them compiles nothing again.
       - name: Add the site's addresses and archive it
         env:
           NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}

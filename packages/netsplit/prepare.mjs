@@ -28,7 +28,6 @@ function buildEnvironment() {
 }
 
 function build() {
-  // Unlike `build`, `pack` does not fail on the size budgets, which are no concern of an install.
   const { error, status } = spawnSync("cargo", ["xtask", "pack"], { cwd: ROOT, env: buildEnvironment(), stdio: "inherit" });
   if (status === 0) return;
   process.exitCode = 1;
