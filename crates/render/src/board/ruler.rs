@@ -10,7 +10,7 @@ use crate::figure::{Drawing, fill, stroke};
 use crate::rect::Rect;
 use crate::text::Font;
 
-const ROW_HEIGHT: f64 = 36.0;
+const ROW_HEIGHT: f64 = 28.0;
 /// The lowest row in which a clock is large enough to drag.
 const DRAGGABLE_HEIGHT: f64 = 24.0;
 /// The lowest row of a ruler with many clocks.

@@ -34,7 +34,11 @@ static INFO: LabInfo = LabInfo {
         "Drag a clock to skew it, or drag between lines to send a message.",
     ),
     actions: &[action("Fix Bob’s clock, ask again", || {
-        vec![cmd::set(Config::LAG_MS, 0), cmd::request("n1", Op::Say(N2, "Coffee?".into())), cmd::clock("n2", 0, 0)]
+        vec![
+            cmd::set(Config::SYNCHRONIZED, true),
+            cmd::request("n1", Op::Say(N2, "Coffee?".into())),
+            cmd::clock("n2", 0, 0),
+        ]
     })],
     hints: &[
         hint(
@@ -87,6 +91,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::CHAT),
         param(Config::LAG_MS),
+        param(Config::SYNCHRONIZED),
     ],
     opens_with: &[("chat", "on"), ("act-every-ms", "0"), ("skew-ms", "0"), ("lag-ms", "90"), ("latency-ms", "40")],
     ops: &[

@@ -51,8 +51,11 @@ pub struct Config {
     #[param(title = "Start with a chat", default = false)]
     pub chat: bool,
     /// The amount by which n2's wall clock is slow, on top of the initial skew, in µs.
-    #[param("lag-ms", title = "Extra lag of Bob’s clock (n2)", default = 0, bounds = 0..=10_000, live)]
+    #[param("lag-ms", title = "Extra lag of Bob’s clock (n2)", default = 0, bounds = 0..=10_000)]
     pub lag_us: u64,
+    /// Whether n2's wall clock is rid of its initial skew and its lag.
+    #[param(title = "Bob’s clock is synchronized", default = false, live)]
+    pub synchronized: bool,
     /// The enabled bugs.
     pub bugs: Bugs,
 }
@@ -62,6 +65,9 @@ impl Config {
     /// by less.
     #[must_use]
     pub const fn offset_us(&self, node: NodeId) -> i64 {
+        if node.0 == 1 && self.synchronized {
+            return 0;
+        }
         let magnitude = (self.skew_us / (1 + node.0 as u64 / 2)) as i64;
         let lag = if node.0 == 1 { self.lag_us as i64 } else { 0 };
         if node.0.is_multiple_of(2) { magnitude } else { -magnitude - lag }

@@ -70,7 +70,7 @@ fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, i
                 2 if index == 2 => "concurrent with both:",
                 3 => "concurrent with all three:",
                 2 => "concurrent with the last two:",
-                _ => "is concurrent with",
+                _ => "these two are concurrent",
             };
             out.text((x, y + (NOTE_HEIGHT - pitch) / 2.0), note, Font::SMALL, Anchor::Start, Color::Mute);
             y += NOTE_HEIGHT;

@@ -11,7 +11,15 @@ const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 
 fn oracle() -> ClocksOracle {
-    let config = Config { chat: false, lag_us: 0, skew_us: 0, offset_max_us: 1_000, act_us: 0, bugs: Bugs::default() };
+    let config = Config {
+        chat: false,
+        synchronized: false,
+        lag_us: 0,
+        skew_us: 0,
+        offset_max_us: 1_000,
+        act_us: 0,
+        bugs: Bugs::default(),
+    };
     ClocksOracle::new(&config)
 }
 
