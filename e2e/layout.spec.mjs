@@ -84,7 +84,7 @@ function faults(stageMin) {
 /** Runs in the page. Names the visible controls. The picture and the story's lines are content, and the tabs are one control. */
 function visibleControls() {
   const controls = document.querySelectorAll('a[href], button:not([role="tab"]), input, select, textarea, summary, [role="tablist"]');
-  const counts = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest('.layers, .unseen, [role="log"]');
+  const counts = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest('.layers, .st-body, .unseen, [role="log"]');
   return [...controls].filter(counts).map((element) => element.ariaLabel ?? element.textContent.trim().slice(0, 30));
 }
 
