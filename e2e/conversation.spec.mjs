@@ -84,7 +84,8 @@ for (const [device, drag, options] of [
     test("panning stops at the start, and Follow leads back", async ({ page }) => {
       await openChat(page);
       const [x, y] = await center(dots(page).first());
-      await drag(page, [x, y], [x + 200, y]);
+      // Beside the dot: pointing at it would replace the colors by its causal cone.
+      await drag(page, [x + 40, y], [x + 240, y]);
       expect((await center(dots(page).first()))[0]).toBeLessThan(x + 100);
       await page.getByRole("button", { name: "Follow", pressed: false }).click();
       await expect.poll(() => center(dots(page).first())).toEqual([x, y]);

@@ -234,7 +234,7 @@ impl Plot<'_> {
                     _ => 2,
                 };
                 if !aside && !is_setup && (rank < 4 || spacing > 90.0) {
-                    requests.push(LabelRequest { rank: rank, event, at, summary: None });
+                    requests.push(LabelRequest { rank, event, at, summary: None });
                 }
                 if class == Class::Picked {
                     let which = if highlight.picked[0] == Some(event) { "1" } else { "2" };
