@@ -2,10 +2,11 @@
 //! It keeps no state, so the worker can measure while the page draws.
 
 use lab::{InputError, json};
+use render::pane::{Draw, inline_svg};
 use search::distribution::Distribution;
 use search::experiment::{self, SEEDS_MAX};
 use serde_json::Value;
-use view::pane::{self, Block, Cdf, CdfCurve, Histogram, Scale};
+use view::pane::{Block, Cdf, CdfCurve, Histogram, Scale};
 
 /// Answers a request; both are JSON.
 pub fn answer(request: &str) -> Result<String, InputError> {
@@ -66,7 +67,7 @@ fn draw(plot: &Value) -> Value {
         });
     }
     let width = count(&plot["width"]) as f64;
-    let mut answer = vec![Value::Array(summaries), pane::inline_svg(&cdf.draw(width)).into()];
+    let mut answer = vec![Value::Array(summaries), inline_svg(&cdf.draw(width)).into()];
     if let [only] = &cdf.curves[..] {
         let histogram = Histogram {
             caption: format!("Seeds by value: {}", cdf.axis),
@@ -74,7 +75,7 @@ fn draw(plot: &Value) -> Value {
             buckets: only.counts.iter().map(|&(value, count)| (value, value.saturating_add(1), count)).collect(),
             ..Histogram::default()
         };
-        answer.push(pane::inline_svg(&Block::Histogram(histogram).draw(width)).into());
+        answer.push(inline_svg(&Block::Histogram(histogram).draw(width)).into());
     }
     Value::Array(answer)
 }

@@ -17,6 +17,7 @@ mod icons;
 mod layout;
 mod marks;
 pub mod pace;
+pub mod pane;
 mod rect;
 pub mod ring;
 pub mod space_time;

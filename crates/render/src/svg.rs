@@ -4,7 +4,6 @@ use std::fmt::Write as _;
 
 use view::scene::Headline;
 use view::shapes::Anchor;
-use view::svg::Escaped;
 use view::theme::FONTS;
 use view::{Stage, Theme};
 
@@ -102,7 +101,7 @@ fn document(
     title: &str,
 ) -> String {
     let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
-    let description = custom.unwrap_or_default() + &view::svg::describe(stage);
+    let description = custom.unwrap_or_default() + &view::description::describe(stage);
     let (width, height) = (viewport.width.round(), viewport.height.round());
     let mut out = open_document((width, height), theme, title, &description);
     let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
@@ -121,12 +120,7 @@ fn document(
 /// Starts a standalone picture: its title, description, colors and background.
 pub(crate) fn open_document((width, height): (f64, f64), theme: Theme, title: &str, description: &str) -> String {
     let name = theme.name();
-    let mut out = format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
-         width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n<style>\n",
-        Escaped(title),
-        Escaped(description),
-    );
+    let mut out = document_head((width, height), theme, title, description) + "<style>\n";
     for (color, value) in Color::palette(theme).into_iter().chain([("none", "none".to_owned())]) {
         let _ = writeln!(
             out,
@@ -136,4 +130,34 @@ pub(crate) fn open_document((width, height): (f64, f64), theme: Theme, title: &s
     let _ = writeln!(out, ".netsplit-{name} text{{font-family:{}}}\n</style>", FONTS.replace('"', "'"));
     let _ = writeln!(out, "<rect class=\"fill-ground\" width=\"{width}\" height=\"{height}\"/>");
     out
+}
+
+/// Returns the opening tag, title and description of a standalone picture.
+pub(crate) fn document_head((width, height): (f64, f64), theme: Theme, title: &str, description: &str) -> String {
+    let name = theme.name();
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
+         width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n",
+        Escaped(title),
+        Escaped(description),
+    )
+}
+
+/// Text escaped for use inside an element. Characters that XML forbids are replaced.
+pub struct Escaped<'a>(pub &'a str);
+
+impl std::fmt::Display for Escaped<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        for character in self.0.chars() {
+            match character {
+                '&' => f.write_str("&amp;")?,
+                '<' => f.write_str("&lt;")?,
+                '>' => f.write_str("&gt;")?,
+                '\t' | '\n' | '\r' => f.write_char(' ')?,
+                '\u{0}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}' => f.write_char('\u{fffd}')?,
+                other => f.write_char(other)?,
+            }
+        }
+        Ok(())
+    }
 }

@@ -1,9 +1,10 @@
-//! Plain data that gets drawn, and how it is drawn: the stage, its geometry, narration, lenses.
+//! Plain data that gets drawn: the stage and its geometry, scenes, panes, lenses and narration.
 //!
 //! This crate knows no algorithm and no browser. A lab fills in a [`Stage`], and the `render` crate draws it.
 
 pub mod axis;
 pub mod cut;
+pub mod description;
 pub mod geometry;
 pub mod hand;
 pub mod layout;
@@ -17,7 +18,6 @@ pub mod shapes;
 pub mod side_summary;
 pub mod sides;
 pub mod stage;
-pub mod svg;
 pub mod theme;
 pub mod timeline;
 pub mod zoom;

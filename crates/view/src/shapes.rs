@@ -1,4 +1,4 @@
-//! The shapes and paints that panes are drawn with, and the geometry of nodes and links.
+//! The geometry of nodes, links and messages on the stage, plus text anchors and the number of hues.
 
 use std::f64::consts::{FRAC_PI_2, TAU};
 
@@ -12,68 +12,6 @@ pub const SMALL_RADIUS: f64 = 24.0;
 /// Hues repeat after this many terms: the Okabe–Ito palette without black and grey.
 pub const HUES: u32 = 7;
 
-/// A colour by meaning; the theme decides what it is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Paint {
-    /// No paint.
-    None,
-    /// Text, outlines.
-    Ink,
-    /// Secondary text, timers, what is down.
-    Mute,
-    /// The ground that nodes are cut out of.
-    Panel,
-    /// The ground of the stage.
-    Ground,
-    /// Diagonal stripes: crashed.
-    Hatch,
-    /// A fault.
-    Fault,
-    /// Dark ink on a hue, in both themes.
-    OnHue,
-    /// The colour of a term, ballot or shard; index below [`HUES`].
-    Hue(u32),
-}
-
-impl Paint {
-    /// The hue of a term; consecutive terms differ, and grey stands for none.
-    #[must_use]
-    pub const fn hue(of: Option<u32>) -> Self {
-        match of {
-            Some(number) => Self::Hue(number % HUES),
-            None => Self::Mute,
-        }
-    }
-
-    /// The name that themes use.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        const NAMES: [&str; HUES as usize] = ["hue-0", "hue-1", "hue-2", "hue-3", "hue-4", "hue-5", "hue-6"];
-        match self {
-            Self::None => "none",
-            Self::Ink => "ink",
-            Self::Mute => "mute",
-            Self::Panel => "panel",
-            Self::Ground => "ground",
-            Self::Hatch => "hatch",
-            Self::Fault => "fault",
-            Self::OnHue => "on-hue",
-            Self::Hue(index) => NAMES[(index % HUES) as usize],
-        }
-    }
-}
-
-/// How a text is set.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TextStyle {
-    /// Plain text.
-    Label,
-    /// Bold text.
-    Badge,
-    /// Text with a halo.
-    Remark,
-}
-
 /// Where a text stands against its point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Anchor {
@@ -83,39 +21,6 @@ pub enum Anchor {
     Middle,
     /// It ends there.
     End,
-}
-
-/// The largest radius at the corners of a [`Shape::Pill`].
-pub const ROUND: f64 = 14.0;
-
-/// Something to draw, in units of the stage, relative to an origin that the caller chooses.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Shape {
-    /// A disk with an outline.
-    Circle { x: f64, y: f64, r: f64, fill: Paint, stroke: Paint, width: f64, dashed: bool },
-    /// A closed polygon with an outline.
-    Polygon { points: Vec<(f64, f64)>, fill: Paint, stroke: Paint, width: f64 },
-    /// Strokes between pairs of points.
-    Strokes { lines: Vec<[(f64, f64); 2]>, stroke: Paint, width: f64 },
-    /// A line through these points; a number other than 0 stands for a pattern of dashes ([`dashes`]).
-    Line { points: Vec<(f64, f64)>, stroke: Paint, width: f64, dash: usize },
-    /// A translucent polygon ([`TRANSLUCENT`]).
-    Area { points: Vec<(f64, f64)>, fill: Paint },
-    /// A rectangle around a text, round at its ends where it holds one line; see [`ROUND`].
-    Pill { x: f64, y: f64, width: f64, height: f64, fill: Paint, stroke: Paint },
-    /// One line of text; `y` is the baseline.
-    Text { x: f64, y: f64, text: String, style: TextStyle, anchor: Anchor, fill: Paint },
-}
-
-/// How opaque an [`Shape::Area`] is.
-pub const TRANSLUCENT: f64 = 0.15;
-
-/// A pattern of dashes by its number, as attributes of SVG take it; none for 0, and patterns repeat.
-#[must_use]
-pub const fn dashes(number: usize) -> Option<&'static str> {
-    const PATTERNS: [Option<&str>; 7] =
-        [None, Some("12 3"), Some("5 3"), Some("2 3"), Some("10 3 2 3"), Some("7 3 2 3 2 3"), Some("2 6")];
-    PATTERNS[number % PATTERNS.len()]
 }
 
 /// The radius of a node, in units of the stage.

@@ -46,7 +46,7 @@ impl Theme {
 /// The fonts of texts: the page brings the first one, and whoever looks at a picture has one of the others.
 pub const FONTS: &str = "Inter, system-ui, \"Segoe UI\", Roboto, sans-serif";
 
-/// Name, light, dark. The names are those of [`crate::shapes::Paint`], two for links, and two for what somebody has picked.
+/// Name, light, dark. The names are those of `render::pane::Paint`, two for links, and two for what somebody has picked.
 const COLOURS: [(&str, &str, &str); 17] = [
     ("ink", "#1d2433", "#e8ebf4"),
     ("mute", "#5c6579", "#99a3bd"),
@@ -70,7 +70,6 @@ const COLOURS: [(&str, &str, &str); 17] = [
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::shapes::{HUES, Paint};
 
     /// What `--name` is in a block of CSS.
     fn variable<'a>(block: &'a str, name: &str) -> Option<&'a str> {
@@ -126,11 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn every_paint_has_a_colour() {
-        let plain = [Paint::Ink, Paint::Mute, Paint::Panel, Paint::Ground, Paint::Fault, Paint::OnHue];
-        for paint in plain.into_iter().chain((0..HUES).map(Paint::Hue)) {
-            assert!(COLOURS.iter().any(|(name, ..)| *name == paint.name()), "{paint:?}");
-        }
+    fn theme_names_round_trip() {
         for theme in [Theme::Light, Theme::Dark] {
             assert_eq!(Theme::parse(theme.name()), Some(theme));
         }

@@ -4,8 +4,8 @@
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
-use view::pane::{Act, Block, Drawing, Item, Part, Times, time};
-use view::shapes::Shape;
+use render::pane::{Draw, Drawing, Part, Shape, TimeAxis};
+use view::pane::{Act, Block, Item, time};
 
 use crate::platform::{events, focus, measure};
 use crate::playground::use_playground;
@@ -61,7 +61,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
         }
     };
     let steps = move |event: KeyboardEvent| {
-        let Some(Times { from, until, now, .. }) = times.get_untracked() else { return };
+        let Some(TimeAxis { from, until, now, .. }) = times.get_untracked() else { return };
         let step = ((until - from) / 100).max(1);
         lead(match event.key().as_str() {
             "ArrowRight" | "ArrowUp" => (now + step).min(until),
@@ -76,8 +76,8 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
     };
     let has_times = Memo::new(move |_| times.with(Option::is_some));
     let moment = move || {
-        let side = move |side: fn(&Times) -> f64| move || times.with(|times| times.as_ref().map(side));
-        let when = move |when: fn(&Times) -> u64| move || times.with(|times| times.as_ref().map(when));
+        let side = move |side: fn(&TimeAxis) -> f64| move || times.with(|times| times.as_ref().map(side));
+        let when = move |when: fn(&TimeAxis) -> u64| move || times.with(|times| times.as_ref().map(when));
         has_times.get().then(|| {
             view! {
                 <rect

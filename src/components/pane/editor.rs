@@ -4,8 +4,8 @@
 use lab::command::{NamedCommand, NamedOp};
 use leptos::html::Input;
 use leptos::prelude::*;
+use render::pane::Paint;
 use view::pane::{Block, Edit, Editor, PaneAsk};
-use view::shapes::Paint;
 
 use crate::platform::timers;
 use crate::playground::use_playground;

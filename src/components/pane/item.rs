@@ -2,8 +2,8 @@
 //! in the other panes and on the stage.
 
 use leptos::prelude::*;
-use view::pane::{Act, Does, Id, Item, Mark, mark_shapes};
-use view::shapes::Paint;
+use render::pane::{Paint, mark_shapes};
+use view::pane::{Act, Does, Id, Item, Mark};
 
 use crate::app::use_app;
 use crate::playground::{Playground, Selection, use_playground};

@@ -3,7 +3,8 @@
 use std::fmt::Write as _;
 
 use leptos::prelude::*;
-use view::shapes::{Anchor, Paint, ROUND, Shape, TRANSLUCENT, TextStyle, dashes};
+use render::pane::{AREA_OPACITY, PILL_RADIUS, Paint, Shape, TextStyle, dash_array};
+use view::shapes::Anchor;
 
 /// The name of a paint as a class, for SVG.
 fn paint_class(prefix: &str, paint: Paint) -> String {
@@ -38,17 +39,17 @@ pub fn shape_view(shape: &Shape) -> AnyView {
             for (place, (x, y)) in points.iter().enumerate() {
                 let _ = write!(d, "{}{x:.1} {y:.1}", if place == 0 { 'M' } else { 'L' });
             }
-            view! { <path class=class d=d stroke-width=*width stroke-linejoin="round" stroke-dasharray=dashes(*dash)></path> }
+            view! { <path class=class d=d stroke-width=*width stroke-linejoin="round" stroke-dasharray=dash_array(*dash)></path> }
                 .into_any()
         }
         Shape::Area { points, fill } => {
             let points = points.iter().map(|(x, y)| format!("{x:.1},{y:.1}")).collect::<Vec<_>>().join(" ");
             let class = format!("area {}", paint_class("fill", *fill));
-            view! { <polygon class=class points=points fill-opacity=TRANSLUCENT></polygon> }.into_any()
+            view! { <polygon class=class points=points fill-opacity=AREA_OPACITY></polygon> }.into_any()
         }
         Shape::Pill { x, y, width, height, fill, stroke } => {
             let class = format!("{} {}", paint_class("fill", *fill), paint_class("stroke", *stroke));
-            view! { <rect class=class x=*x y=*y width=*width height=*height rx=(height / 2.0).min(width / 2.0).min(ROUND) stroke-width="1.5"></rect> }
+            view! { <rect class=class x=*x y=*y width=*width height=*height rx=(height / 2.0).min(width / 2.0).min(PILL_RADIUS) stroke-width="1.5"></rect> }
                 .into_any()
         }
         Shape::Text { x, y, text, style, anchor, fill } => {

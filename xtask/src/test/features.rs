@@ -107,6 +107,7 @@ pub const FEATURES: &[Feature] = &[
             "style/lenses",
             "style/pane",
             "crates/view/src/pane/",
+            "crates/render/src/pane/",
             "crates/view/src/lens/",
             "crates/families/consensus/src/raft",
         ],

@@ -26,7 +26,7 @@ const ARROWS: [(&str, &[&str]); 34] = [
     ("session", &["sim", "check", "algorithms", "view", "render", "lab"]),
     ("search", &["sim", "check", "lab", "session"]),
     ("tours", &["sim", "view", "lab", "session"]),
-    ("formats", &["sim", "check", "checkers", "algorithms", "view", "lab", "session"]),
+    ("formats", &["sim", "check", "checkers", "algorithms", "view", "render", "lab", "session"]),
     ("maelstrom", &["sim", "checkers", "workloads", "formats"]),
     ("testkit", &["sim", "check", "view", "render", "lab", "session", "search"]),
     ("consensus", FAMILY),

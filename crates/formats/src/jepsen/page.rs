@@ -2,9 +2,9 @@
 //! operation, or a drawing of some rows.
 
 use checkers::txn::Isolation;
+use render::pane::{Draw, Shape, write_shape};
 use serde_json::{Value, json};
 use view::pane::{Axis, Block, Item, Lane, Lanes, Mark, Pattern, Span};
-use view::shapes::Shape;
 
 use super::describe::{self, State};
 use super::explain::Explainer;
@@ -157,7 +157,7 @@ fn draw(request: &Value) -> String {
             *text = line.map(Value::to_string).unwrap_or_default();
         }
         svg += &format!("<g data-from=\"{}\">", part.item.and_then(|item| item.full).unwrap_or_default());
-        part.shapes.iter().for_each(|shape| view::svg::draw(&mut svg, shape));
+        part.shapes.iter().for_each(|shape| write_shape(&mut svg, shape));
         svg += "</g>";
     }
     svg + "</svg>"

@@ -1,8 +1,6 @@
-//! Cumulative distributions, with the axes and lines of a chart. They show many runs at once, so they are no block of a pane.
+//! Cumulative distributions. They summarize many runs, so they are not a pane block.
 
-use super::chart::{Scale, cased_line, log_ticks, share, ticks, told};
-use super::drawing::{Drawing, LINE, text, text_width};
-use crate::shapes::{Anchor, Paint, Shape, TextStyle};
+use super::Scale;
 
 /// For each value, the share of samples that do not exceed it. Values are whole numbers as in a [chart](super::Chart).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,94 +30,4 @@ pub struct CdfCurve {
     pub total: u64,
     /// A median to compare with, marked by a diamond.
     pub reference: Option<i64>,
-}
-
-/// The height of the plane, in pixels.
-const HEIGHT: f64 = 180.0;
-/// Room for the percentages, in pixels.
-const LEFT: f64 = 44.0;
-/// The length of a line in the legend, in pixels.
-const SWATCH: f64 = 26.0;
-
-fn label(x: f64, y: f64, what: &str, anchor: Anchor) -> Shape {
-    text(x, y, what, TextStyle::Label, anchor, Paint::Mute)
-}
-
-fn line(points: Vec<(f64, f64)>, index: usize) -> Vec<Shape> {
-    cased_line(points, Paint::hue(Some(index as u32)), index, 2.0)
-}
-
-impl Cdf {
-    /// The ends of the axis, which always differ.
-    fn range(&self) -> (i64, i64) {
-        let values = self.curves.iter().flat_map(|curve| curve.counts.iter().map(|it| it.0).chain(curve.reference));
-        let ends = values.map(|value| (value.saturating_sub(1), value.saturating_add(1))).chain(self.reach);
-        let (low, high) = ends.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default();
-        let low = low.max(i64::from(self.scale == Scale::Log));
-        (low, high.max(low.saturating_add(1)))
-    }
-
-    /// The plot as shapes.
-    #[must_use]
-    pub fn draw(&self, width: f64) -> Drawing {
-        let (width, (low, high)) = (width.max(200.0), self.range());
-        let (right, top) = (width - 12.0, LINE + 10.0);
-        let bottom = top + HEIGHT;
-        let x = |value: i64| LEFT + share(value as f64, low as f64, high as f64, self.scale) * (right - LEFT);
-        let y = |part: f64| bottom - part * HEIGHT;
-        let grid = |from, to| Shape::Strokes { lines: vec![[from, to]], stroke: Paint::Mute, width: 0.3 };
-        let mut shapes = vec![label(0.0, LINE / 2.0, &self.caption, Anchor::Start)];
-        for percent in [0, 25, 50, 75, 100] {
-            let y = y(f64::from(percent) / 100.0);
-            shapes.push(grid((LEFT, y), (right, y)));
-            shapes.push(label(LEFT - 6.0, y, &format!("{percent} %"), Anchor::End));
-        }
-        let marks = match self.scale {
-            Scale::Log => log_ticks(low, high),
-            Scale::Linear => ticks(low, high, ((right - LEFT) / 52.0) as u32),
-        };
-        for value in marks {
-            let name = told(value, self.decimals, false);
-            let middle = x(value).min(width - text_width(&name, false) / 2.0);
-            shapes.push(grid((x(value), top), (x(value), bottom + 4.0)));
-            shapes.push(label(middle, bottom + 14.0, &name, Anchor::Middle));
-        }
-        shapes.push(label(f64::midpoint(LEFT, right), bottom + 32.0, &self.axis, Anchor::Middle));
-        // A curve whose samples all lack a value stays at zero for as far as anything was measured.
-        let furthest = self.curves.iter().filter_map(|curve| Some(curve.counts.last()?.0)).max().unwrap_or(low);
-        for (index, curve) in self.curves.iter().enumerate().filter(|(_, curve)| curve.total > 0) {
-            let (mut points, mut below) = (Vec::new(), 0);
-            for &(value, count) in &curve.counts {
-                points.extend([below, below + count].map(|sum| (x(value), y(sum as f64 / curve.total as f64))));
-                below += count;
-            }
-            shapes.extend(line(if below == 0 { vec![(LEFT, bottom), (x(furthest), bottom)] } else { points }, index));
-        }
-        for (index, curve) in (0..).zip(&self.curves) {
-            let Some(median) = curve.reference else { continue };
-            let (x, y, r) = (x(median), y(0.5), 6.0);
-            let points = vec![(x, y - r), (x + r, y), (x, y + r), (x - r, y)];
-            shapes.push(Shape::Polygon { points, fill: Paint::hue(Some(index)), stroke: Paint::Ink, width: 1.5 });
-        }
-        let mut drawing = Drawing::default();
-        drawing.rule("plot", shapes);
-        drawing.reach(width, bottom + 44.0);
-        if self.curves.len() > 1 {
-            self.add_legend(&mut drawing);
-        }
-        drawing
-    }
-
-    fn add_legend(&self, drawing: &mut Drawing) {
-        let widest = self.curves.iter().map(|curve| text_width(&curve.label, false)).fold(0.0, f64::max);
-        let columns = ((drawing.width / (SWATCH + widest + 12.0)) as usize).clamp(1, 3);
-        let (top, step) = (drawing.height, drawing.width / columns as f64);
-        for (index, curve) in self.curves.iter().enumerate() {
-            let (x, y) = ((index % columns) as f64 * step, top + ((index / columns) as f64 + 0.5) * LINE);
-            let mut shapes = line(vec![(x, y), (x + SWATCH, y)], index);
-            shapes.push(text(x + SWATCH + 6.0, y, &curve.label, TextStyle::Label, Anchor::Start, Paint::Ink));
-            drawing.rule("legend", shapes);
-            drawing.reach(0.0, y + LINE / 2.0);
-        }
-    }
 }

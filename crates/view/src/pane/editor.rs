@@ -18,8 +18,9 @@ pub struct Editor {
 }
 
 impl Editor {
-    /// The same to read only.
-    pub(super) fn facts(&self) -> Facts {
+    /// Returns a read-only version.
+    #[must_use]
+    pub fn facts(&self) -> Facts {
         let value = Item::new(self.text.clone()).hue(self.hue);
         let fact = Fact { name: self.node.clone(), value: vec![value] };
         Facts { groups: vec![Group { title: String::new(), facts: vec![fact] }] }

@@ -1,12 +1,10 @@
 //! Panes: what a lab says beside the stage, as plain data in a small closed vocabulary.
 //!
-//! A lab fills in blocks. How they look and sound is decided here, once for the page, for pictures that stand alone, for
-//! screen readers, and for whoever reads the data: [`Block::draw`] turns a block into shapes, [`Block::spoken`] into
-//! text. If a lab needs another kind of block, all labs get it.
+//! A lab fills in blocks. [`Block::spoken`] turns a block into text for screen readers, and `render::pane` draws it.
+//! A new kind of block is added here, for all labs.
 
 mod cdf;
 mod chart;
-mod drawing;
 mod editor;
 mod facts;
 mod graph;
@@ -14,7 +12,6 @@ mod grid;
 mod histogram;
 mod lanes;
 mod paging;
-mod picture;
 mod table;
 
 use std::collections::BTreeMap;
@@ -22,16 +19,14 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 pub use cdf::{Cdf, CdfCurve};
-pub use chart::{Chart, Limit, Scale, Series, ticks};
-pub use drawing::{Drawing, MARK_SIZE, Part, Times, mark_shapes};
+pub use chart::{Chart, Limit, Pieces, Scale, Series, axis_fraction, format_value, ticks};
 pub use editor::{Edit, Editor};
 pub use facts::{Fact, Facts, Group, Text};
 pub use graph::{Edge, Graph, Layout, Node};
 pub use grid::{Cell, Grid, Line, Sign};
-pub use histogram::Histogram;
+pub use histogram::{Bars, Histogram};
 pub use lanes::{Arrow, Axis, Lane, Lanes, Point, Span, time};
 pub use paging::Page;
-pub use picture::{inline_svg, picture};
 pub use table::{Align, Column, Row, Table};
 
 /// A pane that a lab offers.
@@ -171,10 +166,6 @@ pub enum Pattern {
 impl Pattern {
     fn is_plain(&self) -> bool {
         *self == Self::Plain
-    }
-
-    const fn is_hatched(self) -> bool {
-        matches!(self, Self::Down | Self::Off)
     }
 
     /// The name used in data and in style sheets.
@@ -462,23 +453,6 @@ impl Block {
             Self::Facts(facts) => facts.spoken(),
             Self::Text(text) => text.spoken(),
             Self::Editor(editor) => editor.facts().spoken(),
-        }
-    }
-
-    /// The block as shapes, as wide as it is asked to be where it can: words wrap, axes stretch. What needs more room
-    /// becomes wider.
-    #[must_use]
-    pub fn draw(&self, width: f64) -> Drawing {
-        match self {
-            Self::Table(table) => table.draw(),
-            Self::Grid(grid) => grid.draw(width),
-            Self::Chart(chart) => chart.draw(width),
-            Self::Histogram(histogram) => histogram.draw(width),
-            Self::Lanes(lanes) => lanes.draw(width),
-            Self::Graph(graph) => graph.draw(width),
-            Self::Facts(facts) => facts.draw(width),
-            Self::Text(text) => text.draw(width),
-            Self::Editor(editor) => editor.facts().draw(width),
         }
     }
 }

@@ -2,9 +2,7 @@
 
 use serde::Serialize;
 
-use super::drawing::{Drawing, LINE, cell_width, text, text_width};
 use super::{Item, sentence, spoken_items};
-use crate::shapes::{Anchor, Paint, Shape, TextStyle};
 
 /// A table.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -76,11 +74,6 @@ impl Column {
     }
 }
 
-/// Room between two columns, in pixels.
-const BETWEEN: f64 = 20.0;
-/// How far a row within another is moved to the right, in pixels.
-const INDENT: f64 = 16.0;
-
 impl Row {
     /// A row of these cells, to which no others belong.
     #[must_use]
@@ -114,64 +107,5 @@ impl Table {
         let cells: Vec<String> = self.columns.iter().zip(&row.cells).filter_map(cell).collect();
         let head = format!("{outer}{}", row.head.spoken());
         if cells.is_empty() { sentence(&head) } else { sentence(&format!("{head}: {}", cells.join("; "))) }
-    }
-
-    /// A table is as wide as it has to be.
-    pub(super) fn draw(&self) -> Drawing {
-        let mut drawing = Drawing::default();
-        let head =
-            |(row, inner): (&Row, bool)| cell_width(std::slice::from_ref(&row.head)) + if inner { INDENT } else { 0.0 };
-        let mut widths = vec![self.lines().map(head).fold(text_width(&self.corner, true), f64::max)];
-        for (place, column) in self.columns.iter().enumerate() {
-            let cells = self.lines().filter_map(|(row, _)| row.cells.get(place));
-            widths.push(cells.map(|items| cell_width(items)).fold(text_width(&column.title, true), f64::max));
-        }
-        let mut lefts = Vec::with_capacity(widths.len());
-        let mut right = 0.0;
-        for width in &widths {
-            lefts.push(right);
-            right += width + BETWEEN;
-        }
-        let right = (right - BETWEEN).max(text_width(&self.caption, false));
-        let rule =
-            |y: f64, width: f64| Shape::Strokes { lines: vec![[(0.0, y), (right, y)]], stroke: Paint::Mute, width };
-        let mut y = 0.0;
-        if !self.caption.is_empty() {
-            drawing.rule(
-                "caption",
-                vec![text(0.0, LINE / 2.0, &self.caption, TextStyle::Label, Anchor::Start, Paint::Mute)],
-            );
-            y += LINE;
-        }
-        let titles = std::iter::once((&self.corner, Align::Start));
-        let titles = titles.chain(self.columns.iter().map(|column| (&column.title, column.align)));
-        let mut heads = Vec::new();
-        for ((title, align), (left, width)) in titles.zip(lefts.iter().zip(&widths)) {
-            let (x, anchor) = match align {
-                Align::Start => (*left, Anchor::Start),
-                Align::End => (left + width, Anchor::End),
-            };
-            heads.push(text(x, y + LINE / 2.0, title, TextStyle::Badge, anchor, Paint::Mute));
-        }
-        y += LINE;
-        heads.push(rule(y, 1.0));
-        drawing.rule("heads", heads);
-        for (row, inner) in self.lines() {
-            let (middle, indent) = (y + 2.0 + LINE / 2.0, if inner { INDENT } else { 0.0 });
-            let key = super::drawing::name_of(&row.head);
-            drawing.cell(&format!("{key}/head"), std::slice::from_ref(&row.head), indent, middle);
-            for (place, (column, items)) in self.columns.iter().zip(&row.cells).enumerate() {
-                let (left, width) = (lefts[place + 1], widths[place + 1]);
-                let x = match column.align {
-                    Align::Start => left,
-                    Align::End => left + width - cell_width(items),
-                };
-                drawing.cell(&format!("{key}/{place}"), items, x, middle);
-            }
-            y += LINE + 4.0;
-            drawing.rule("rule", vec![rule(y, 0.5)]);
-        }
-        drawing.reach(right, y + 1.0);
-        drawing
     }
 }

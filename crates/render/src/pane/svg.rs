@@ -1,51 +1,27 @@
-//! The parts of standalone SVG pictures: styles, shapes, escaped text and a stage's description.
+//! Writes a pane's shapes and style sheet as SVG.
 //!
 //! Each style rule begins with the picture's class, so that it affects nothing else in a document.
 
 use std::fmt::Write as _;
 
-use crate::shapes::{self, Anchor, Paint, Shape, TextStyle};
-use crate::stage::{Link, Stage};
-use crate::theme::{FONTS, Theme};
+use view::shapes::Anchor;
+use view::theme::{FONTS, Theme};
 
-/// Describes a stage in words.
-#[must_use]
-pub fn describe(stage: &Stage) -> String {
-    let mut parts: Vec<String> = stage.scene.iter().flat_map(|scene| scene.spoken()).collect();
-    parts.extend((0..stage.nodes.len()).map(|index| stage.spoken_node(index)));
-    let ends = |link: &Link| (stage.nodes[link.a].id.as_str(), stage.nodes[link.b].id.as_str());
-    for link in &stage.links {
-        let (a, b) = ends(link);
-        match (link.forward, link.backward) {
-            (true, true) => {}
-            (false, false) => parts.push(format!("link {a}–{b} cut")),
-            (false, true) => parts.push(format!("link {a}→{b} cut")),
-            (true, false) => parts.push(format!("link {b}→{a} cut")),
-        }
-        if link.held {
-            parts.push(format!("link {a}–{b} held"));
-        }
-    }
-    parts.push(match stage.messages.len() {
-        0 => "no message under way".to_owned(),
-        1 => "1 message under way".to_owned(),
-        count => format!("{count} messages under way"),
-    });
-    parts.join("; ")
-}
+use super::shapes::{self, Paint, Shape, TextStyle};
+use crate::svg::Escaped;
 
-/// The colours and fonts of a picture, as its style element.
-pub(crate) fn style(out: &mut String, theme: Theme) {
+/// Appends the style element with the theme's colors and fonts.
+pub(super) fn style(out: &mut String, theme: Theme) {
     let name = theme.name();
     out.push_str("<style>\n");
     let mut rule = |selector: &str, body: std::fmt::Arguments<'_>| {
         put(out, format_args!(".netsplit-{name} {selector}{{{body}}}\n"));
     };
-    for (colour, value) in theme.colours() {
-        rule(&format!(".fill-{colour}"), format_args!("fill:{value}"));
-        rule(&format!(".stroke-{colour}"), format_args!("stroke:{value}"));
+    for (color, value) in theme.colours() {
+        rule(&format!(".fill-{color}"), format_args!("fill:{value}"));
+        rule(&format!(".stroke-{color}"), format_args!("stroke:{value}"));
     }
-    let colour = |wanted: &str| theme.colours().find(|(name, _)| *name == wanted).map_or("", |(_, value)| value);
+    let color = |wanted: &str| theme.colours().find(|(name, _)| *name == wanted).map_or("", |(_, value)| value);
     rule(".fill-none", format_args!("fill:none"));
     rule(".stroke-none", format_args!("stroke:none"));
     rule(".fill-hatch", format_args!("fill:url(#netsplit-{name}-hatch)"));
@@ -55,12 +31,12 @@ pub(crate) fn style(out: &mut String, theme: Theme) {
         rule(&format!(".text-{style}"), format_args!("font-size:{size}px;font-weight:{weight}"));
     }
     let halo = "paint-order:stroke;stroke-width:4px;stroke-linejoin:round";
-    rule(".text-remark", format_args!("font-size:12px;{halo};stroke:{}", colour("ground")));
+    rule(".text-remark", format_args!("font-size:12px;{halo};stroke:{}", color("ground")));
     out.push_str("</style>\n");
 }
 
-/// The stripes of what is down.
-pub(crate) fn hatch(out: &mut String, theme: Theme) {
+/// Appends the definition of the hatch pattern.
+pub(super) fn hatch(out: &mut String, theme: Theme) {
     let name = theme.name();
     put(
         out,
@@ -73,7 +49,7 @@ pub(crate) fn hatch(out: &mut String, theme: Theme) {
 }
 
 /// Appends a shape as an SVG element, with the classes that the page styles.
-pub fn draw(out: &mut String, shape: &Shape) {
+pub fn write_shape(out: &mut String, shape: &Shape) {
     match shape {
         Shape::Circle { x, y, r, fill, stroke, width, dashed } => {
             let place = Place { x: *x, y: *y, names: ["cx", "cy"] };
@@ -100,7 +76,7 @@ pub fn draw(out: &mut String, shape: &Shape) {
             for (index, (x, y)) in points.iter().enumerate() {
                 put(out, format_args!("{}{} {}", if index == 0 { 'M' } else { 'L' }, Number(*x), Number(*y)));
             }
-            let dashes = shapes::dashes(*dash).map(|dashes| format!("\" stroke-dasharray=\"{dashes}"));
+            let dashes = shapes::dash_array(*dash).map(|dashes| format!("\" stroke-dasharray=\"{dashes}"));
             put(out, format_args!("{}\"/>", dashes.unwrap_or_default()));
         }
         Shape::Area { points, fill } => {
@@ -109,7 +85,7 @@ pub fn draw(out: &mut String, shape: &Shape) {
                 format_args!(
                     "<polygon class=\"fill-{}\" fill-opacity=\"{}\" points=\"",
                     fill.name(),
-                    shapes::TRANSLUCENT
+                    shapes::AREA_OPACITY
                 ),
             );
             for (x, y) in points {
@@ -120,7 +96,7 @@ pub fn draw(out: &mut String, shape: &Shape) {
         Shape::Pill { x, y, width, height, fill, stroke } => {
             let place = Place { x: *x, y: *y, names: ["x", "y"] };
             let (wide, high, rx) =
-                (Number(*width), Number(*height), Number((height / 2.0).min(width / 2.0).min(shapes::ROUND)));
+                (Number(*width), Number(*height), Number((height / 2.0).min(width / 2.0).min(shapes::PILL_RADIUS)));
             let ink = Ink(*fill, *stroke, 1.5);
             put(out, format_args!("<rect{ink}{place} width=\"{wide}\" height=\"{high}\" rx=\"{rx}\"/>"));
         }
@@ -145,9 +121,9 @@ pub fn draw(out: &mut String, shape: &Shape) {
     }
 }
 
-/// Writes to a text, which cannot fail.
-pub(crate) fn put(out: &mut String, what: std::fmt::Arguments<'_>) {
-    // Writing to a text cannot fail.
+/// Appends formatted text.
+pub(super) fn put(out: &mut String, what: std::fmt::Arguments<'_>) {
+    // Writing to a string cannot fail.
     let _ = out.write_fmt(what);
 }
 
@@ -162,7 +138,7 @@ impl std::fmt::Display for Ink {
     }
 }
 
-/// A place, left out where it is the origin.
+/// Coordinate attributes, omitted when zero.
 struct Place {
     x: f64,
     y: f64,
@@ -181,31 +157,12 @@ impl std::fmt::Display for Place {
 }
 
 /// A number to a hundredth of a unit, without needless digits.
-pub(crate) struct Number(pub f64);
+pub(super) struct Number(pub f64);
 
 impl std::fmt::Display for Number {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         // Adding zero takes the sign of a negative zero away.
         let rounded = (self.0 * 100.0).round() / 100.0 + 0.0;
         write!(f, "{rounded}")
-    }
-}
-
-/// A text inside an element. What no XML document may contain is replaced.
-pub struct Escaped<'a>(pub &'a str);
-
-impl std::fmt::Display for Escaped<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        for character in self.0.chars() {
-            match character {
-                '&' => f.write_str("&amp;")?,
-                '<' => f.write_str("&lt;")?,
-                '>' => f.write_str("&gt;")?,
-                '\t' | '\n' | '\r' => f.write_char(' ')?,
-                '\u{0}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}' => f.write_char('\u{fffd}')?,
-                other => f.write_char(other)?,
-            }
-        }
-        Ok(())
     }
 }

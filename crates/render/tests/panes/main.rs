@@ -1,16 +1,14 @@
-//! The SVG backend: golden pictures, and that whatever is drawn is well-formed and stands alone.
+//! Pane exports match their golden files and are well-formed, standalone SVG.
 //!
-//! `UPDATE_EXPECT=1 cargo test -p netsplit-view --test svg` writes the pictures anew; look at each
+//! `UPDATE_EXPECT=1 cargo test -p netsplit-render --test panes` writes the pictures anew; look at each
 //! difference, and at the picture, before committing it.
 
-extern crate netsplit_view as view;
-
-mod panes;
+mod blocks;
 
 use std::path::Path;
 
 fn check(name: &str, picture: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/svg").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/panes/golden").join(name);
     if std::env::var_os("UPDATE_EXPECT").is_some() {
         std::fs::write(&path, picture).unwrap();
     }
@@ -87,7 +85,7 @@ fn plain(text: &str, outside: bool) -> Result<(), String> {
 
 #[test]
 fn escaped_text_is_well_formed() {
-    let text = view::svg::Escaped("<script>\"&amp;]]>\u{0}\u{b}\u{ffff}\r\n'</script>");
+    let text = netsplit_render::svg::Escaped("<script>\"&amp;]]>\u{0}\u{b}\u{ffff}\r\n'</script>");
     assert_eq!(parse(&format!("<text>{text}</text>")).unwrap().len(), 1);
 }
 

@@ -1,12 +1,12 @@
 //! Panes: golden pictures and golden words of each block, and that whatever a lab says stays text.
 
+use netsplit_render::pane::{Draw, Shape, TextStyle, picture};
 use view::Theme;
 use view::pane::{
     Align, Arrow, Axis, Block, Cell, Chart, Column, Does, Edge, Editor, Fact, Facts, Graph, Grid, Group, Histogram, Id,
     Item, Lane, Lanes, Layout, Limit, Line, Mark, Node, Pane, Pattern, Point, Row, Scale, Series, Sign, Span, Table,
-    Text, Tool, picture,
+    Text, Tool,
 };
-use view::shapes::{Shape, TextStyle};
 
 use super::{check, parse};
 

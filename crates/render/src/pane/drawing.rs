@@ -1,56 +1,65 @@
-//! What blocks are drawn with: items as shapes, and drawings as lists of parts that keep their names.
+//! Drawings as lists of keyed parts, and the helpers that all blocks use to draw items.
 
-use super::{Item, Mark, Pattern};
-use crate::shapes::{Anchor, Paint, Shape, TextStyle};
+use view::pane::{Item, Mark, Pattern};
+use view::shapes::Anchor;
+
+use super::shapes::{Paint, Shape, TextStyle};
 
 /// The side of the square that a mark fills, in pixels.
 pub const MARK_SIZE: f64 = 14.0;
 
 /// The height of a line of text, in pixels.
-pub(super) const LINE: f64 = 24.0;
+pub(super) const LINE_HEIGHT: f64 = 24.0;
 
 /// The height of a flag's name, in pixels.
-pub(super) const FLAG: f64 = 15.0;
+pub(super) const FLAG_HEIGHT: f64 = 15.0;
 
 /// Room between two items of one cell, in pixels.
 const GAP: f64 = 10.0;
 
-/// Room to the left and the right of a text on a ground of its own, in pixels.
+/// Horizontal padding of a text on a background, in pixels.
 const PAD: f64 = 8.0;
 
 /// The bar beside a number, in pixels: its width, its width where it is a long one, and its height.
 const BAR: (f64, f64, f64) = (46.0, 110.0, 10.0);
 
+/// Pane data that can be drawn.
+pub trait Draw {
+    /// Lays it out for `width` pixels: text wraps and axes stretch. Content that does not fit widens the drawing.
+    #[must_use]
+    fn draw(&self, width: f64) -> Drawing;
+}
+
 /// A block as shapes. Lengths are pixels.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Drawing {
-    /// How wide it is.
+    /// Total width.
     pub width: f64,
-    /// How high it is.
+    /// Total height.
     pub height: f64,
     /// Its parts, in the order in which they are drawn.
     pub parts: Vec<Part>,
-    /// Where it shows the present moment, so that somebody may lead that to another one.
-    pub times: Option<Times>,
-    /// How many parts have a name so far, in the order of names.
-    names: Vec<(String, u32)>,
+    /// The time axis, if the user can seek along it.
+    pub times: Option<TimeAxis>,
+    /// The number of uses of each key, sorted by key.
+    key_counts: Vec<(String, u32)>,
 }
 
-/// A plane along whose width time goes.
+/// A plot area whose horizontal axis is time.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Times {
+pub struct TimeAxis {
     /// Its left, top, right and bottom, in pixels.
     pub area: [f64; 4],
-    /// Where its time begins, in µs.
+    /// The time at the left edge, in µs.
     pub from: u64,
-    /// Where it ends, in µs.
+    /// The time at the right edge, in µs.
     pub until: u64,
     /// The present moment, in µs.
     pub now: u64,
 }
 
-impl Times {
-    /// The time at a place, in µs, to a millisecond; beside the plane it is that of the nearer edge.
+impl TimeAxis {
+    /// Returns the time at `x` in µs, rounded to a millisecond and clamped to the axis.
     #[must_use]
     pub fn at(&self, x: f64) -> u64 {
         let [left, _, right, _] = self.area;
@@ -63,18 +72,18 @@ impl Times {
 /// A part of a drawing.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Part {
-    /// Its name, which no other part of the drawing has. The same thing has the same name a moment later.
+    /// A key that is unique in the drawing and stable across redraws.
     pub key: String,
-    /// What it shows; nothing for rules and axes.
+    /// The item shown, or `None` for decorations such as axes.
     pub item: Option<Item>,
-    /// How it looks.
+    /// The shapes, back to front.
     pub shapes: Vec<Shape>,
-    /// Left, top, width and height of what can be pointed at; without a width there is nothing to point at.
+    /// The hit area as left, top, width and height. A zero width means there is none.
     pub area: [f64; 4],
 }
 
 impl Part {
-    /// Whether there is something to point at.
+    /// Whether the part has a hit area.
     #[must_use]
     pub fn has_room(&self) -> bool {
         self.area[2] > 0.0
@@ -82,43 +91,46 @@ impl Part {
 }
 
 impl Drawing {
-    /// Adds a part. Of several with the same name the later ones are numbered.
+    /// Adds a part. A repeated key gets a numeric suffix.
     pub(super) fn push(&mut self, key: String, item: Option<Item>, shapes: Vec<Shape>, area: [f64; 4]) {
-        let at = self.names.partition_point(|(known, _)| *known < key);
-        if self.names.get(at).is_none_or(|(known, _)| *known != key) {
-            self.names.insert(at, (key.clone(), 0));
+        let at = self.key_counts.partition_point(|(known, _)| *known < key);
+        if self.key_counts.get(at).is_none_or(|(known, _)| *known != key) {
+            self.key_counts.insert(at, (key.clone(), 0));
         }
-        let count = &mut self.names[at].1;
+        let count = &mut self.key_counts[at].1;
         *count += 1;
         let key = if *count == 1 { key } else { format!("{key}~{count}") };
         self.parts.push(Part { key, item, shapes, area });
     }
 
-    /// Adds what nobody can point at.
-    pub(super) fn rule(&mut self, key: &str, shapes: Vec<Shape>) {
+    /// Adds a part without an item or a hit area.
+    pub(super) fn decorate(&mut self, key: &str, shapes: Vec<Shape>) {
         self.push(key.to_owned(), None, shapes, [0.0; 4]);
     }
 
-    /// Makes room for what reaches to this corner.
-    pub(super) fn reach(&mut self, right: f64, bottom: f64) {
+    /// Grows the drawing to include this corner.
+    pub(super) fn grow_to(&mut self, right: f64, bottom: f64) {
         (self.width, self.height) = (self.width.max(right), self.height.max(bottom));
     }
 
-    /// Marks the present moment, if it is within the plane, by a line with a knob, as on the timeline.
-    pub(super) fn now(&mut self, now: Option<u64>, (from, until): (u64, u64), area: [f64; 4]) {
+    /// Draws the playhead, if `now` is on the axis.
+    pub(super) fn playhead(&mut self, now: Option<u64>, (from, until): (u64, u64), area: [f64; 4]) {
         let Some(now) = now.filter(|now| (from..=until).contains(now)) else { return };
         let [left, top, right, bottom] = area;
         let x = left + (now - from) as f64 / (until - from).max(1) as f64 * (right - left);
         let line = Shape::Strokes { lines: vec![[(x, top), (x, bottom)]], stroke: Paint::Ink, width: 1.5 };
         let (fill, stroke) = (Paint::Ink, Paint::Panel);
-        self.rule("now", vec![line, Shape::Circle { x, y: bottom, r: 5.0, fill, stroke, width: 1.5, dashed: false }]);
-        self.times = Some(Times { area, from, until, now });
+        self.decorate(
+            "now",
+            vec![line, Shape::Circle { x, y: bottom, r: 5.0, fill, stroke, width: 1.5, dashed: false }],
+        );
+        self.times = Some(TimeAxis { area, from, until, now });
     }
 
-    /// Marks places along an axis, from the left to the right: dashed lines from above `top` down to `bottom`, each with a name
-    /// of its own height, so that names never meet, however close the places are. They stand on that side of their lines on
-    /// which no other line goes through them: on the right, from the top down, if the last one has room there, and else on the
-    /// left, from the bottom up.
+    /// Draws a labeled, dashed vertical line for each flag, given from left to right.
+    ///
+    /// Each label has its own row. So that no line crosses a label, labels step down on the right of their lines,
+    /// or step up on the left if the last one would not fit.
     pub(super) fn flags(&mut self, flags: &[(f64, String)], wide: f64, top: f64, bottom: f64) {
         let room = |name: &str| text_width(name, false) + 6.0;
         let right = flags.last().is_none_or(|(x, name)| x + room(name) <= wide);
@@ -128,13 +140,13 @@ impl Drawing {
         for (place, flag) in flags.iter().enumerate() {
             let (before, (x, name)) = (fits_before(flag), flag);
             let line = if before { (firsts + last - place).min(last) } else { place };
-            let y = top - FLAG * (last + 1 - line) as f64;
+            let y = top - FLAG_HEIGHT * (last + 1 - line) as f64;
             let (beside, anchor) = if before { (x - 5.0, Anchor::End) } else { (x + 5.0, Anchor::Start) };
             let shapes = vec![
                 Shape::Strokes { lines: dashes((*x, y + 2.0), (*x, bottom)), stroke: Paint::Ink, width: 1.5 },
-                text(beside, y + FLAG / 2.0, name, TextStyle::Remark, anchor, Paint::Ink),
+                text(beside, y + FLAG_HEIGHT / 2.0, name, TextStyle::Remark, anchor, Paint::Ink),
             ];
-            self.rule(&format!("flag {name}"), shapes);
+            self.decorate(&format!("flag {name}"), shapes);
         }
     }
 
@@ -143,28 +155,28 @@ impl Drawing {
         for item in items {
             let wide = item_width(item);
             self.push(
-                format!("{key}/{}", name_of(item)),
+                format!("{key}/{}", item_key(item)),
                 Some(item.clone()),
                 item_shapes(item, x, y),
-                [x, y - LINE / 2.0, wide, LINE],
+                [x, y - LINE_HEIGHT / 2.0, wide, LINE_HEIGHT],
             );
             x += wide + GAP;
         }
     }
 }
 
-/// What an item is called among its neighbours: what it stands for, or what it says.
-pub(super) fn name_of(item: &Item) -> String {
+/// Returns an item's key: its id, or else its text.
+pub(super) fn item_key(item: &Item) -> String {
     item.id.as_ref().map_or_else(|| item.text.clone(), |id| format!("{id:?}"))
 }
 
-/// About how wide a text is, in pixels. Fonts differ, so it is on the safe side.
+/// Estimates a text's width in pixels, generously because fonts differ.
 pub(super) fn text_width(text: &str, bold: bool) -> f64 {
     text.chars().count() as f64 * if bold { 7.2 } else { 6.8 }
 }
 
-/// As much of a text as fits, with an ellipsis for the rest; nothing where not even three characters do.
-pub(super) fn fitting(text: &str, width: f64) -> String {
+/// Shortens a text to `width` with an ellipsis, or to nothing if fewer than three characters fit.
+pub(super) fn ellipsize(text: &str, width: f64) -> String {
     let room = (width / text_width("x", false)) as usize;
     match text.chars().count() {
         count if count <= room => text.to_owned(),
@@ -174,7 +186,7 @@ pub(super) fn fitting(text: &str, width: f64) -> String {
 }
 
 /// Lines no wider than `width`, broken between words. A word that is wider stands alone.
-pub(super) fn wrapped(text: &str, width: f64) -> Vec<String> {
+pub(super) fn wrap_text(text: &str, width: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         match lines.last_mut() {
@@ -188,16 +200,16 @@ pub(super) fn wrapped(text: &str, width: f64) -> Vec<String> {
     lines
 }
 
-/// Whether an item has a ground of its own, so that its text needs room on both sides.
-fn has_ground(item: &Item) -> bool {
-    item.ink.hue.is_some() || item.ink.pattern == Pattern::Tentative || item.ink.pattern.is_hatched()
+/// Whether an item has a background, and so needs padding.
+fn has_background(item: &Item) -> bool {
+    item.ink.hue.is_some() || matches!(item.ink.pattern, Pattern::Tentative | Pattern::Down | Pattern::Off)
 }
 
 fn is_bold(item: &Item) -> bool {
     matches!(item.ink.pattern, Pattern::Strong | Pattern::Fault)
 }
 
-/// How long the bar of an item is.
+/// The width of an item's bar, or zero without one.
 fn bar_width(item: &Item) -> f64 {
     match (item.filled_ppm, item.due_ppm) {
         (None, _) => 0.0,
@@ -206,15 +218,15 @@ fn bar_width(item: &Item) -> f64 {
     }
 }
 
-/// How wide an item is in a line.
+/// The width of an item, including its bar, mark and padding.
 pub(super) fn item_width(item: &Item) -> f64 {
     let mark = if item.ink.mark.is_some() { MARK_SIZE + 4.0 } else { 0.0 };
     let bar = if item.filled_ppm.is_some() { bar_width(item) + 6.0 } else { 0.0 };
-    let pad = if has_ground(item) { 2.0 * PAD } else { 0.0 };
+    let pad = if has_background(item) { 2.0 * PAD } else { 0.0 };
     mark + bar + pad + text_width(&item.text, is_bold(item))
 }
 
-/// How wide the items of a cell are beside each other.
+/// The width of a row of items, including the gaps.
 pub(super) fn cell_width(items: &[Item]) -> f64 {
     items.iter().map(item_width).sum::<f64>() + GAP * items.len().saturating_sub(1) as f64
 }
@@ -224,8 +236,8 @@ pub(super) fn text(x: f64, y: f64, text: &str, style: TextStyle, anchor: Anchor,
     Shape::Text { x, y: y + 4.2, text: text.to_owned(), style, anchor, fill }
 }
 
-/// The paint of an item's text, and how it is set.
-pub(super) fn lettering(item: &Item) -> (Paint, TextStyle) {
+/// The color and style of an item's text.
+pub(super) fn text_style(item: &Item) -> (Paint, TextStyle) {
     let fill = match (item.ink.pattern, item.ink.hue) {
         // The stripes have no hue.
         (Pattern::Down | Pattern::Off, _) | (Pattern::Plain | Pattern::Strong | Pattern::Tentative, None) => Paint::Ink,
@@ -242,9 +254,8 @@ pub(super) fn lettering(item: &Item) -> (Paint, TextStyle) {
     (fill, style)
 }
 
-/// The ground of an item and its outline, which say what its pattern and its hue do. `plain` is the paint of the ground
-/// where there is neither.
-pub(super) fn ground(item: &Item, [x, y, width, height]: [f64; 4], plain: Paint) -> Vec<Shape> {
+/// Draws an item's background and outline from its pattern and hue. `plain` is the default fill.
+pub(super) fn background(item: &Item, [x, y, width, height]: [f64; 4], plain: Paint) -> Vec<Shape> {
     let pill = |fill, stroke| Shape::Pill { x, y, width, height, fill, stroke };
     let fill = item.ink.hue.map_or(plain, |hue| Paint::hue(Some(hue)));
     match item.ink.pattern {
@@ -295,25 +306,25 @@ pub(super) fn item_shapes(item: &Item, mut x: f64, y: f64) -> Vec<Shape> {
         x += wide + 6.0;
     }
     let mark = item.ink.mark.map(|mark| (mark, MARK_SIZE + 4.0));
-    let own = has_ground(item);
+    let own = has_background(item);
     let width = text_width(&item.text, is_bold(item)) + mark.map_or(0.0, |(_, room)| room);
     // A bar has the hue already.
     let (fill, style) = if own && item.filled_ppm.is_none() {
-        shapes.extend(ground(item, [x, y - 10.0, width + 2.0 * PAD, 20.0], Paint::Panel));
-        lettering(item)
+        shapes.extend(background(item, [x, y - 10.0, width + 2.0 * PAD, 20.0], Paint::Panel));
+        text_style(item)
     } else {
         let fill = match item.ink.pattern {
             Pattern::Faint => Paint::Mute,
             Pattern::Fault => Paint::Fault,
             _ => Paint::Ink,
         };
-        (fill, lettering(item).1)
+        (fill, text_style(item).1)
     };
     if own {
         x += PAD;
     }
     if let Some((mark, room)) = mark {
-        shapes.extend(moved(mark_shapes(mark, fill), x, y - MARK_SIZE / 2.0));
+        shapes.extend(translate(mark_shapes(mark, fill), x, y - MARK_SIZE / 2.0));
         x += room;
     }
     if !item.text.is_empty() {
@@ -340,8 +351,8 @@ pub fn mark_shapes(mark: Mark, paint: Paint) -> Vec<Shape> {
     }
 }
 
-/// The same shapes elsewhere.
-pub(super) fn moved(shapes: Vec<Shape>, by_x: f64, by_y: f64) -> Vec<Shape> {
+/// Moves shapes by an offset.
+pub(super) fn translate(shapes: Vec<Shape>, by_x: f64, by_y: f64) -> Vec<Shape> {
     let mut shapes = shapes;
     for shape in &mut shapes {
         match shape {

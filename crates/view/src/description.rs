@@ -1,0 +1,29 @@
+//! A stage in words, for the description of an exported picture.
+
+use crate::stage::{Link, Stage};
+
+/// Describes a stage in words.
+#[must_use]
+pub fn describe(stage: &Stage) -> String {
+    let mut parts: Vec<String> = stage.scene.iter().flat_map(|scene| scene.spoken()).collect();
+    parts.extend((0..stage.nodes.len()).map(|index| stage.spoken_node(index)));
+    let ends = |link: &Link| (stage.nodes[link.a].id.as_str(), stage.nodes[link.b].id.as_str());
+    for link in &stage.links {
+        let (a, b) = ends(link);
+        match (link.forward, link.backward) {
+            (true, true) => {}
+            (false, false) => parts.push(format!("link {a}–{b} cut")),
+            (false, true) => parts.push(format!("link {a}→{b} cut")),
+            (true, false) => parts.push(format!("link {b}→{a} cut")),
+        }
+        if link.held {
+            parts.push(format!("link {a}–{b} held"));
+        }
+    }
+    parts.push(match stage.messages.len() {
+        0 => "no message under way".to_owned(),
+        1 => "1 message under way".to_owned(),
+        count => format!("{count} messages under way"),
+    });
+    parts.join("; ")
+}
