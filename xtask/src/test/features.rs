@@ -172,6 +172,7 @@ pub const FEATURES: &[Feature] = &[
             "crates/search/",
             "crates/checkers/",
             "crates/formats/src/jepsen/",
+            "crates/render/src/pane/",
         ],
     },
     Feature {
