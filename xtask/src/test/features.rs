@@ -107,6 +107,7 @@ pub const FEATURES: &[Feature] = &[
             "style/lenses",
             "style/pane",
             "crates/view/src/pane/",
+            "crates/render/src/pane/",
             "crates/view/src/lens/",
             "crates/families/consensus/src/raft",
         ],
@@ -171,6 +172,7 @@ pub const FEATURES: &[Feature] = &[
             "crates/search/",
             "crates/checkers/",
             "crates/formats/src/jepsen/",
+            "crates/render/src/pane/",
         ],
     },
     Feature {
