@@ -1,9 +1,9 @@
-//! Helpers for variants, parameters and stage decoration that several labs share.
+//! Helpers for variants, parameters and node summaries that several labs share.
 
 use algorithms::traffic::Histogram;
 use sim::{Flag, NodeId, Protocol, World};
 use view::pane::{self, Item, Limit};
-use view::{Stage, shapes};
+use view::shapes;
 
 use crate::info::{VariantInfo, VariantKind};
 use crate::params::{ParamInfo, Setting, Shape, number};
@@ -85,19 +85,9 @@ pub fn before_first<P: Protocol>(world: &World<P>, lead_us: u64, counts: impl Fn
     due_us.min().unwrap_or(0).saturating_sub(lead_us)
 }
 
-/// De-emphasizes clients (the small nodes): dims their links and removes the links between them.
-pub fn quiet_clients(stage: &mut Stage) {
-    let small: Vec<bool> = stage.nodes.iter().map(|node| node.small).collect();
-    for link in &mut stage.links {
-        link.quiet = small[link.a] || small[link.b];
-    }
-    stage.links.retain(|link| !(small[link.a] && small[link.b]));
-}
-
-/// Hides the links for which `rare` returns true, given their node indices, unless they are cut or carry a message.
-pub fn hide_idle_links(stage: &mut Stage, rare: &dyn Fn(usize, usize) -> bool) {
-    let busy = |a, b| stage.messages.iter().any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)));
-    stage.links.retain(|link| !rare(link.a, link.b) || !link.up() || busy(link.a, link.b));
+/// Returns a node's index among the present nodes, in linear time. It differs from the id once a machine is removed.
+pub fn stage_index<P: Protocol>(world: &World<P>, node: NodeId) -> usize {
+    world.node_ids().take_while(|&id| id < node).count()
 }
 
 /// Truncates a value to twenty characters, so that it fits beside a node.

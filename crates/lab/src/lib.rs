@@ -20,6 +20,7 @@ pub mod history;
 pub mod info;
 pub mod json;
 pub mod kit;
+pub mod link;
 pub mod memo;
 pub mod names;
 pub mod narration;

@@ -18,9 +18,10 @@ pub use crate::entry::Entry;
 pub use crate::hints::{Action, Hint, Trigger, action, hint};
 pub use crate::info::{ExportInfo, LabInfo, Roles, Showcase, VariantInfo};
 pub use crate::kit::{
-    DISK_SYNC, LATENCY, before_first, bug, correct, cost, hide_idle_links, hue, hues, latencies, live, quiet_clients,
-    range, servers, shortened,
+    DISK_SYNC, LATENCY, before_first, bug, correct, cost, hue, hues, latencies, live, range, servers, shortened,
+    stage_index,
 };
+pub use crate::link::LinkContext;
 pub use crate::names::Names;
 pub use crate::narration::{Narration, OTHER, Topic, actor, event, from_notes, milestone, routine};
 pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};

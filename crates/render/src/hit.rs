@@ -120,7 +120,7 @@ mod tests {
             Scene { cards: vec![Card::new(0, 0), Card::new(1, 1)], wires: vec![Wire::new(0, 1)], ..Scene::default() };
         let mut stage = Stage {
             nodes: ["n1", "n2"].map(|id| Node { id: id.into(), ..Node::default() }).to_vec(),
-            links: vec![Link { a: 0, b: 1, forward: true, backward: true, held: false, quiet: false }],
+            links: vec![Link { a: 0, b: 1, forward: true, backward: true, held: false }],
             messages: vec![message],
             scene: Some(scene),
             ..Stage::default()

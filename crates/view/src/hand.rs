@@ -104,7 +104,7 @@ pub(crate) mod tests {
     use crate::stage::{Condition, Link, MessageShape, Node, Work};
 
     pub(crate) fn link(a: usize, b: usize) -> Link {
-        Link { a, b, forward: true, backward: true, held: false, quiet: false }
+        Link { a, b, forward: true, backward: true, held: false }
     }
 
     pub(crate) fn node(id: &str, x: i32) -> Node {
@@ -117,7 +117,6 @@ pub(crate) mod tests {
             hue: None,
             in_charge: false,
             contends: false,
-            badge: None,
             remark: None,
             small: false,
             crowd: None,

@@ -227,7 +227,6 @@ mod tests {
             hue: Some(0),
             in_charge: false,
             contends: false,
-            badge: None,
             remark: None,
             small: false,
             crowd: None,

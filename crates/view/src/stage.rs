@@ -161,8 +161,6 @@ pub struct Node {
     pub in_charge: bool,
     /// Dashed ring: it wants to be in charge.
     pub contends: bool,
-    /// A small count above the node, such as "2 / 3" votes.
-    pub badge: Option<String>,
     /// A remark beside the node, such as "still believes it leads".
     pub remark: Option<String>,
     /// Drawn small: a client or another bystander.
@@ -192,7 +190,6 @@ impl Node {
             hue,
             in_charge,
             contends,
-            badge,
             remark,
             small,
             crowd,
@@ -213,9 +210,8 @@ impl Node {
             && *contends == later.contends
             && *small == later.small
             && *crowd == later.crowd
-            && badge.is_some() == later.badge.is_some()
             && remark.is_some() == later.remark.is_some();
-        let words = *label == later.label && *badge == later.badge && *remark == later.remark;
+        let words = *label == later.label && *remark == later.remark;
         match (looks, words) {
             (false, _) => Change::Looks,
             (true, false) => Change::Words,
@@ -320,8 +316,6 @@ pub struct Link {
     pub backward: bool,
     /// Whether messages are frozen, in either direction.
     pub held: bool,
-    /// Drawn faintly: it is not what the stage is about.
-    pub quiet: bool,
 }
 
 impl Link {
@@ -452,8 +446,7 @@ mod tests {
             hue: None,
             in_charge: false,
             contends: false,
-            badge: Some("1".into()),
-            remark: None,
+            remark: Some("1".into()),
             small: false,
             crowd: None,
             timer_us: None,
@@ -472,8 +465,8 @@ mod tests {
             (|node| node.work.pools[0].waiting += 1, Change::Nothing),
             (|node| node.work.busy_ppm = Some(7), Change::Nothing),
             (|node| node.label = "4 served".into(), Change::Words),
-            (|node| node.badge = Some("2".into()), Change::Words),
-            (|node| node.badge = None, Change::Looks),
+            (|node| node.remark = Some("2".into()), Change::Words),
+            (|node| node.remark = None, Change::Looks),
             (|node| node.work.pools[0].workers = Some(3), Change::Nothing),
             (|node| (node.label, node.in_charge) = ("4 served".into(), true), Change::Looks),
         ];

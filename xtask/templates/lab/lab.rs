@@ -79,8 +79,8 @@ impl Lab for CounterLab {
         Box::new(CounterScene::new())
     }
 
-    fn decorate_stage(world: &World<Replica>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Replica>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             if let Some(replica) = world.node(id) {
                 node.role = "replica".into();
                 node.label = replica.value.to_string();

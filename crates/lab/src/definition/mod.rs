@@ -12,11 +12,12 @@ use check::{FaultModel, Oracle};
 use serde_json::Value;
 use sim::{ClusterConfig, Flags, NodeId, Operation, ParamSpec, Params, Protocol, Record, World};
 use view::layout::{self, Point};
-use view::{MessageShape, Pane, PaneAsk, Stage};
+use view::{MessageShape, Pane, PaneAsk};
 
 use crate::bands::RoleChange;
 use crate::command::{ADDED_MAX, Roster};
 use crate::info::{LabInfo, VariantInfo};
+use crate::link::LinkContext;
 use crate::names::Names;
 use crate::narration::Narration;
 use crate::params::{ParamInfo, Setting, Settings, param};
@@ -199,14 +200,26 @@ pub trait Lab: Sized + 'static {
         true
     }
 
-    /// Adds algorithm-specific details to a stage that already has its nodes, links and messages, ordered by id.
-    fn decorate_stage(world: &World<Self::Protocol>, names: &Names, stage: &mut Stage);
+    /// Returns the function that fills in one node's role, label, remark, work and appearance. Compute anything that
+    /// depends on the whole cluster once, outside that function.
+    fn summarizer(world: &World<Self::Protocol>, names: &Names) -> impl Fn(NodeId, &mut view::Node);
+
+    /// Whether a link belongs on the stage. By default, every pair of nodes is linked.
+    fn uses_link(_world: &World<Self::Protocol>, _link: LinkContext<'_>) -> bool {
+        true
+    }
+
+    /// Whether messages of this kind travel in their receiver's hue instead of the one from [`Lab::message_look`].
+    #[must_use]
+    fn takes_receiver_hue(_kind: &str) -> bool {
+        false
+    }
 
     /// Creates the model that builds the lab's scene.
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>>;
 
     /// Returns the utilization of a node's workers over the last two seconds, in ppm, if an oracle measures it.
-    /// Nodes that measure it themselves report it in [`Lab::decorate_stage`].
+    /// Nodes that measure it themselves report it in [`Lab::summarizer`].
     fn busy_ppm(_context: LabContext<'_, Self>, _node: NodeId) -> Option<u32> {
         None
     }

@@ -157,8 +157,8 @@ pub trait Core {
     fn in_flight(&self, names: Option<&Names>) -> Vec<InFlightMessage>;
     /// Returns the recently lost messages.
     fn losses(&self) -> &[Lost];
-    /// Adds algorithm-specific details to the stage.
-    fn decorate_stage(&self, names: &Names, stage: &mut Stage);
+    /// Adds the node summaries and the scene to the stage, and removes the links that the lab does not use.
+    fn complete_stage(&self, names: &Names, stage: &mut Stage);
     /// Returns a node's display name and kind.
     fn identity(&self, node: NodeId, names: &Names) -> Identity;
     /// Returns the effect of a gesture on the board.

@@ -25,6 +25,7 @@ use crate::definition::{Lab, LabContext, RunConfig, Setup};
 use crate::error::InputError;
 use crate::hints::Progress;
 use crate::info::{LabInfo, VariantKind};
+use crate::link;
 use crate::names::Names;
 use crate::plain::PlainRecord;
 
@@ -279,12 +280,18 @@ impl<L: Lab> Core for TypedCore<L> {
         self.timeline.observer().tracker.losses()
     }
 
-    fn decorate_stage(&self, names: &Names, stage: &mut Stage) {
+    fn complete_stage(&self, names: &Names, stage: &mut Stage) {
         let context = self.context(names);
-        L::decorate_stage(context.world, names, stage);
-        for (id, node) in context.world.node_ids().zip(&mut stage.nodes) {
+        let ids: Vec<NodeId> = context.world.node_ids().collect();
+        let summarize = L::summarizer(context.world, names);
+        for (&id, node) in ids.iter().zip(&mut stage.nodes) {
+            summarize(id, node);
             node.work.busy_ppm = node.work.busy_ppm.or_else(|| L::busy_ppm(context, id));
         }
+        for message in stage.messages.iter_mut().filter(|message| L::takes_receiver_hue(&message.kind)) {
+            message.hue = stage.nodes[message.to].hue;
+        }
+        link::retain_used(stage, &ids, &|link| L::uses_link(context.world, link));
         stage.scene = Some(self.timeline.observer().model.scene(context));
     }
 

@@ -22,7 +22,7 @@ pub fn stage(nodes: &[(&str, NodeKind)], scene: Scene) -> Stage {
         ..Node::default()
     };
     let pairs = (0..nodes.len()).flat_map(|a| (a + 1..nodes.len()).map(move |b| (a, b)));
-    let links = pairs.map(|(a, b)| Link { a, b, forward: true, backward: true, held: false, quiet: false }).collect();
+    let links = pairs.map(|(a, b)| Link { a, b, forward: true, backward: true, held: false }).collect();
     Stage {
         time_us: 500,
         nodes: nodes.iter().enumerate().map(node).collect(),

@@ -41,7 +41,6 @@ impl Session {
                     forward: net.link_up(a, b),
                     backward: net.link_up(b, a),
                     held: net.link_held(a, b) || net.link_held(b, a),
-                    quiet: false,
                 })
                 .collect(),
             messages: self
@@ -87,7 +86,7 @@ impl Session {
             let is_cut = |known: &Link| !known.up() && !stage.sides.separate(known.a, known.b);
             stage.links.retain(|known| is_cut(known) || known.held || busy[link(known.a, known.b)]);
         }
-        self.core.decorate_stage(&self.names, &mut stage);
+        self.core.complete_stage(&self.names, &mut stage);
         for node in &mut stage.nodes {
             // A pause or crash takes precedence over the lab's own remark.
             node.remark = match node.condition {

@@ -144,7 +144,9 @@ impl Lab for CounterLab {
         Box::new(testkit::scene::BlankScene)
     }
 
-    fn decorate_stage(_: &World<Counter>, _: &Names, _: &mut Stage) {}
+    fn summarizer(_: &World<Counter>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, _| {}
+    }
 
     fn narrate(_: &Record<Counter>, _: &Names) -> Narration {
         routine("acts")

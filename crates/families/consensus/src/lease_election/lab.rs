@@ -161,11 +161,10 @@ impl Lab for ElectionLab {
         run.config::<Config>().fencing
     }
 
-    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
-        let (config, ids) = (world.config(), world.node_ids().collect::<Vec<_>>());
-        for (&id, node) in ids.iter().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             let (role, remark) = match world.node(id) {
-                None => continue,
+                None => return,
                 Some(Node::Registry(registry)) => {
                     let first = registry.queue.first();
                     node.hue = first.and_then(|key| hue(key.token));
@@ -194,11 +193,11 @@ impl Lab for ElectionLab {
             (node.in_charge, node.contends) = (role == "leader", role == "candidate");
             (node.role, node.remark) = (role.into(), Some(shortened(&remark)));
         }
-        stage.links.retain_mut(|link| {
-            let leads = stage.nodes[link.a].in_charge || stage.nodes[link.b].in_charge;
-            link.quiet = !leads && [ids[link.a], ids[link.b]].contains(&config.database());
-            config.is_candidate(ids[link.a]) != config.is_candidate(ids[link.b])
-        });
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        let [a, b] = link.ids;
+        world.config().is_candidate(a) != world.config().is_candidate(b)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

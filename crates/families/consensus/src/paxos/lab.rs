@@ -169,10 +169,10 @@ impl Lab for PaxosLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
-            let Some(running) = world.node(id) else { continue };
+        move |id, node| {
+            let Some(running) = world.node(id) else { return };
             let ballot = if let Some(proposer) = ProposerState::of(running) {
                 node.in_charge = proposer.leads(config);
                 node.contends = running.is_busy() && !node.in_charge;
@@ -189,12 +189,11 @@ impl Lab for PaxosLab {
                 node.label = ballot.to_string();
             }
         }
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         // Acceptors never talk to each other.
-        let acceptors = world.node_ids().filter(|id| id.0 < config.acceptors).count();
-        stage.links.retain_mut(|link| {
-            link.quiet = link.a.min(link.b) >= acceptors;
-            link.a.max(link.b) >= acceptors
-        });
+        link.ids.iter().any(|id| id.0 >= world.config().acceptors)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -129,9 +129,10 @@ impl Lab for MachineLab {
         !run.config::<Config>().local_clock
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        let ids: Vec<NodeId> = world.node_ids().collect();
-        for ((&id, hue), node) in ids.iter().zip(machine_hues(world)).zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        let hues = machine_hues(world);
+        move |id, node| {
+            let hue = hues[stage_index(world, id)];
             match world.node(id) {
                 Some(Node::Replica(Replica { machine, .. })) => {
                     (node.role, node.label, node.hue) = ("replica".into(), "replica".into(), hue);
@@ -145,7 +146,10 @@ impl Lab for MachineLab {
                 None => {}
             }
         }
-        stage.links.retain(|link| [ids[link.a], ids[link.b]].contains(&world.config().log()));
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        link.ids.contains(&world.config().log())
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

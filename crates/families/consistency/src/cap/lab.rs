@@ -154,11 +154,13 @@ impl Lab for ShopLab {
         run.config::<Config>().store == Store::Cp
     }
 
-    fn decorate_stage(world: &World<Site>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Site>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
         let lefts: Vec<_> = world.node_ids().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
-        for ((id, node), hue) in world.node_ids().zip(&mut stage.nodes).zip(hues(&lefts)) {
-            let Some(site) = world.node(id).filter(|_| id.0 < config.nodes) else { continue };
+        let hues = hues(&lefts);
+        move |id, node| {
+            let hue = hues[stage_index(world, id)];
+            let Some(site) = world.node(id).filter(|_| id.0 < config.nodes) else { return };
             node.role = "site".into();
             let last = match site.last {
                 Some(Ret::Refused) => ", refuses",

@@ -144,10 +144,13 @@ impl Lab for TalkLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let newest = world.node_ids().filter_map(|id| Some(world.node(id)?.server()?.newest())).max().unwrap_or(0);
         let has: Vec<_> = world.node_ids().map(|id| Some(authors(&world.node(id)?.server()?.thread(newest)))).collect();
-        for ((id, node), (has, hue)) in world.node_ids().zip(&mut stage.nodes).zip(has.iter().zip(hues(&has))) {
+        let hues = hues(&has);
+        move |id, node| {
+            let index = stage_index(world, id);
+            let (has, hue) = (&has[index], hues[index]);
             node.small = id.0 >= PEOPLE;
             if let Some(has) = has {
                 (node.role, node.label, node.hue) = ("replica".into(), has.clone(), hue);
@@ -157,10 +160,13 @@ impl Lab for TalkLab {
                 node.remark = lacks_question(&client.seen).then(|| "question missing".into());
             }
         }
-        quiet_clients(stage);
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // A client's other links are out of sight until it needs them.
         let people = PEOPLE as usize;
-        hide_idle_links(stage, &|a, b| b >= people && a % people != b % people);
+        let is_usual = link.b < people || link.a % people == link.b % people;
+        !link.joins_clients() && (is_usual || link.is_cut_or_busy())
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

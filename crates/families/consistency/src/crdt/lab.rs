@@ -186,11 +186,14 @@ impl Lab for CrdtLab {
         }
     }
 
-    fn decorate_stage(world: &World<Replica>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Replica>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let shown = world.config().shown;
         let values: Vec<_> = world.node_ids().map(|id| world.node(id).map(|replica| replica.value(shown))).collect();
-        for ((id, node), (value, hue)) in world.node_ids().zip(&mut stage.nodes).zip(values.iter().zip(hues(&values))) {
-            let (Some(replica), Some(value)) = (world.node(id), value) else { continue };
+        let hues = hues(&values);
+        move |id, node| {
+            let index = stage_index(world, id);
+            let (value, hue) = (&values[index], hues[index]);
+            let (Some(replica), Some(value)) = (world.node(id), value) else { return };
             node.role = "replica".into();
             node.remark = Some(shortened(value));
             node.hue = hue;

@@ -235,8 +235,8 @@ impl Lab for MvccLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             match world.node(id) {
                 Some(Node::Database(database)) => {
                     let value = |row: Row| database.newest(row).value;
@@ -260,8 +260,11 @@ impl Lab for MvccLab {
                 None => node.small = id != DATABASE,
             }
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the database.
-        stage.links.retain(|link| link.a == DATABASE.index());
+        link.a == DATABASE.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

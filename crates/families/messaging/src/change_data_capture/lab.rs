@@ -155,9 +155,9 @@ impl Lab for CaptureLab {
         Box::new(CaptureScene::new())
     }
 
-    fn decorate_stage(_: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (node, role) in stage.nodes.iter_mut().zip(["database", "connector", "copy"]) {
-            node.role = role.into();
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |id, node| {
+            node.role = ["database", "connector", "copy"].get(stage_index(world, id)).copied().unwrap_or("").into()
         }
     }
 

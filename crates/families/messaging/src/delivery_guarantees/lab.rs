@@ -177,14 +177,17 @@ impl Lab for DeliveryLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         const ROLES: [&str; 6] = ["receiver", "queue", "processor", "target", "result store", "sender"];
-        let ids: Vec<NodeId> = world.node_ids().collect();
-        for (id, node) in ids.iter().zip(&mut stage.nodes) {
+        |id, node| {
             node.role = ROLES.get(id.index()).copied().unwrap_or("spare").into();
-            node.small = *id == SENDER;
+            node.small = id == SENDER;
         }
-        hide_idle_links(stage, &|a, b| !WIRES.contains(&(ids[a], ids[b])) && !WIRES.contains(&(ids[b], ids[a])));
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
+        let [a, b] = link.ids;
+        WIRES.contains(&(a, b)) || WIRES.contains(&(b, a)) || link.is_cut_or_busy()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

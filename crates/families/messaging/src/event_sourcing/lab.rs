@@ -147,12 +147,15 @@ impl Lab for BankLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |id, node| {
             node.small = id.0 >= SERVERS;
             node.role = ["store", "projection", "broker", "client"][id.0.min(SERVERS) as usize].into();
         }
-        quiet_clients(stage);
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
+        !link.joins_clients()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

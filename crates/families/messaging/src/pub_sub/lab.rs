@@ -181,15 +181,15 @@ impl Lab for PubSubLab {
         config.acks == Acks::All || (config.acks == Acks::Leader && !config.is_replicated())
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             let (role, label) = match world.node(id) {
                 Some(Node::Broker(broker)) => ("broker", if broker.leader.is_some() { "leader" } else { "follower" }),
                 Some(Node::Controller(_)) => ("controller", ""),
                 Some(Node::Producer(_)) => ("producer", ""),
                 Some(Node::Consumer(consumer)) => ("consumer", consumer.state.name()),
                 Some(Node::Spare(_)) => ("spare", ""),
-                None => continue,
+                None => return,
             };
             (node.role, node.label) = (role.into(), label.into());
         }

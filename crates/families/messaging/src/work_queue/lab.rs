@@ -167,18 +167,21 @@ impl Lab for QueueLab {
         setup
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             let (role, label) = match world.node(id) {
                 Some(Node::Broker(broker)) => ("broker", format!("{} waiting", broker.queue.waiting().len())),
                 Some(Node::Producer(producer)) => ("producer", format!("{} held", producer.outbox.count())),
                 Some(Node::Consumer(consumer)) => ("consumer", format!("{} held", consumer.inbox.len())),
-                None => continue,
+                None => return,
             };
             (node.role, node.label) = (role.into(), label);
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // The producer and the consumers talk only to the broker.
-        stage.links.retain(|link| link.a == BROKER.index());
+        link.a == BROKER.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

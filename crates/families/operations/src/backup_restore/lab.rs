@@ -164,19 +164,22 @@ impl Lab for BackupLab {
         run.config::<Config>().restore_from != Source::Replica
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             let orders = || database(id, world).table.map_or("no table".into(), |table| count(table.orders, "order"));
             let (role, label) = match world.node(id) {
                 Some(Node::Primary(_)) => ("primary", orders()),
                 Some(Node::Replica(_)) => ("replica", orders()),
                 Some(Node::Store(store)) => ("store", count(store.archive.backups.len() as u64, "backup")),
-                None => continue,
+                None => return,
             };
             (node.role, node.label) = (role.into(), label);
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // The others talk only to the primary.
-        stage.links.retain(|link| link.a == PRIMARY.index());
+        link.a == PRIMARY.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

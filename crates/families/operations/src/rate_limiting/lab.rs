@@ -154,22 +154,23 @@ impl Lab for LimitLab {
         setup
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        let ids: Vec<NodeId> = world.node_ids().collect();
-        for (&id, node) in ids.iter().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             let (role, label) = match world.node(id) {
                 Some(Node::Store(_)) => {
                     ("store", format!("{} left", limiter(id, world).map_or(0, |it| it.remaining())))
                 }
                 Some(Node::Client(client)) => ("client", format!("{} waiting", client.pending.len())),
                 Some(Node::Gateway(gateway)) => ("gateway", format!("{} waiting", gateway.pending.len())),
-                None => continue,
+                None => return,
             };
             (node.role, node.label) = (role.into(), label);
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Every link in use has a gateway at exactly one end.
-        let is_gateway = |position: usize| ![STORE, CLIENT].contains(&ids[position]);
-        stage.links.retain(|link| is_gateway(link.a) != is_gateway(link.b));
+        link.ids.iter().filter(|id| ![STORE, CLIENT].contains(id)).count() == 1
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

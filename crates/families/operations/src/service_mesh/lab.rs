@@ -181,20 +181,22 @@ impl Lab for MeshLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             let (role, version) = match world.node(id) {
                 Some(Node::Caller(caller)) => ("caller", caller.sidecar.snapshot.version()),
                 Some(Node::Instance(instance)) => ("instance", instance.sidecar.snapshot.version()),
                 Some(Node::ControlPlane(plane)) => ("control-plane", plane.route.version),
-                None => continue,
+                None => return,
             };
             node.role = role.into();
             node.label = if world.config().mesh { version_text(version) } else { String::new() };
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Instances do not talk to each other.
-        let ids: Vec<NodeId> = world.node_ids().collect();
-        stage.links.retain(|link| [link.a, link.b].iter().any(|&end| matches!(ids[end], CALLER | CONTROL_PLANE)));
+        link.ids.contains(&CALLER) || link.ids.contains(&CONTROL_PLANE)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

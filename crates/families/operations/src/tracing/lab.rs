@@ -165,18 +165,21 @@ impl Lab for TracingLab {
         setup
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             let (role, label) = match world.node(id) {
                 Some(Node::Collector(collector)) => ("collector", format!("{} traces", collector.kept.len())),
                 Some(Node::Client(client)) => ("client", format!("{} sent", client.progress.sent)),
                 Some(Node::Service(service)) => ("service", format!("{} open", service.open.len())),
-                None => continue,
+                None => return,
             };
             (node.role, node.label) = (role.into(), label);
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Calls go only between neighbors in the chain.
-        hide_idle_links(stage, &|a, b| a != COLLECTOR.index() && a + 1 != b);
+        link.a == COLLECTOR.index() || link.a + 1 == link.b || link.is_cut_or_busy()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -98,8 +98,8 @@ impl Lab for AmdahlLab {
         json!({"workers": process.job.workers, "done": process.scheduler.as_ref().is_some_and(|it| it.is_done())})
     }
 
-    fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {
-        common::decorate_stage(stage);
+    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

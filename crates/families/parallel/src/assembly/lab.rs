@@ -110,8 +110,8 @@ impl Lab for AssemblyLab {
         json!({"pieces": process.pieces.iter().map(Vec::len).collect::<Vec<_>>()})
     }
 
-    fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {
-        common::decorate_stage(stage);
+    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

@@ -133,10 +133,8 @@ impl Lab for CancellationLab {
         Box::new(CancellationScene::new())
     }
 
-    fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {
-        for node in &mut stage.nodes {
-            node.role = "process".into();
-        }
+    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

@@ -28,12 +28,6 @@ pub fn setup<L: Lab>(
     }
 }
 
-pub fn decorate_stage(stage: &mut Stage) {
-    for node in &mut stage.nodes {
-        node.role = "process".into();
-    }
-}
-
 /// A time in at most seven characters.
 pub fn duration(us: u64) -> String {
     match us {

@@ -173,8 +173,8 @@ impl Lab for MapReduceLab {
         Box::new(JobScene::new(run.config::<Config>().coordinator()))
     }
 
-    fn decorate_stage(_: &World<Node>, _: &Names, stage: &mut Stage) {
-        for node in &mut stage.nodes {
+    fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, node| {
             node.role = if node.id == "m1" { "coordinator" } else { "worker" }.into();
         }
     }

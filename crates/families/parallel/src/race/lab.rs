@@ -134,8 +134,8 @@ impl Lab for RaceLab {
         Box::new(RaceScene::new(settings(run)))
     }
 
-    fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {
-        common::decorate_stage(stage);
+    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

@@ -93,12 +93,6 @@ pub fn play(schedule: &[u8]) -> Vec<TimedCommand> {
     [by_hand().at_us(0)].into_iter().chain(steps).collect()
 }
 
-pub fn decorate_stage(stage: &mut Stage) {
-    for node in &mut stage.nodes {
-        node.role = "process".into();
-    }
-}
-
 /// The shared `memory`, and each thread's completed `rounds`, program counter `pc` and `register`.
 pub fn detail(process: &Process) -> Value {
     let threads = process.machine.threads.iter();

@@ -118,8 +118,8 @@ impl Lab for StealingLab {
         json!({"tasks": process.tasks.len(), "stopped": process.is_stopped})
     }
 
-    fn decorate_stage(_: &World<Process>, _: &Names, stage: &mut Stage) {
-        common::decorate_stage(stage);
+    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

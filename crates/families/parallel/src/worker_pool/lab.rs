@@ -116,10 +116,8 @@ impl Lab for PoolLab {
         Box::new(PoolScene::new())
     }
 
-    fn decorate_stage(_: &World<Pool>, _: &Names, stage: &mut Stage) {
-        for node in &mut stage.nodes {
-            node.role = "process".into();
-        }
+    fn summarizer(_: &World<Pool>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

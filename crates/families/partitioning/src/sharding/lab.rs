@@ -205,12 +205,12 @@ impl Lab for ShardingLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             (node.role, node.label) = match world.node(id) {
                 Some(Node::Router(router)) => ("router".into(), format!("epoch {}", router.mover.plan.routing.epoch)),
                 Some(Node::Server(server)) => ("server".into(), words::quantity(server.store.rows.len() as u64, "key")),
-                None => continue,
+                None => return,
             };
         }
     }

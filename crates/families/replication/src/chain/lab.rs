@@ -154,13 +154,13 @@ impl Lab for ChainLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             match world.node(id) {
                 Some(Node::Server(server)) => {
                     let may_answer = server.may_answer(world.clock(id).monotonic_us(world.time_us()));
-                    decorate_server(server, id, may_answer || server.joined && config.bugs.no_fencing, node);
+                    summarize_server(server, id, may_answer || server.joined && config.bugs.no_fencing, node);
                 }
                 Some(Node::Client(client)) => {
                     node.role = "client".into();
@@ -174,28 +174,27 @@ impl Lab for ChainLab {
             }
             node.small = (config.servers..=config.service().0).contains(&id.0);
         }
-        // Members talk to their neighbors, and other servers to the tail. A cut link stays, so that it can be healed.
-        let (view, ids) = (newest_view(world), world.node_ids().collect::<Vec<_>>());
-        let neighbours = |a: NodeId, b: NodeId| match (view.place(a), view.place(b)) {
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        let (config, view) = (world.config(), newest_view(world));
+        // Members talk to their neighbors, and other servers to the tail.
+        let are_neighbors = |a: NodeId, b: NodeId| match (view.place(a), view.place(b)) {
             (Some(a), Some(b)) => a.abs_diff(b) == 1,
             (None, member) | (member, None) => member.is_some_and(|place| place + 1 == view.chain.len()),
         };
         let anywhere = config.craq || config.bugs.reads_anywhere;
-        stage.links.retain_mut(|link| {
-            let [a, b] = [link.a, link.b].map(|end| (ids[end], stage.nodes[end].small));
-            link.quiet = a.1 || b.1 || view.place(a.0).is_none() || view.place(b.0).is_none();
-            let drawn = match (a, b) {
-                ((a, false), (b, false)) => neighbours(a, b),
-                ((client, true), (server, false)) | ((server, false), (client, true)) => {
-                    client == config.service() || anywhere || [view.head(), view.tail()].contains(&Some(server))
-                }
-                ((a, true), (b, true)) => a == config.service() || b == config.service(),
-            };
-            drawn || !link.up()
-        });
+        let is_used = match link.ids.map(|id| (id, (config.servers..=config.service().0).contains(&id.0))) {
+            [(a, false), (b, false)] => are_neighbors(a, b),
+            [(client, true), (server, false)] | [(server, false), (client, true)] => {
+                client == config.service() || anywhere || [view.head(), view.tail()].contains(&Some(server))
+            }
+            [(_, true), (_, true)] => link.ids.contains(&config.service()),
+        };
         // Clients ask the configuration service only when a request goes unanswered.
-        let (servers, service) = (config.servers as usize, config.service().index());
-        hide_idle_links(stage, &|a, b| a >= servers && b == service);
+        let is_rare = link.a >= config.servers as usize && link.b == config.service().index();
+        // A cut link stays, so that it can be healed.
+        link.is_cut || is_used && (!is_rare || link.is_cut_or_busy())
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
@@ -294,7 +293,7 @@ pub(super) fn version(version: u64) -> String {
 }
 
 /// A server's color is its newest version, and its ring is dashed while that is dirty.
-fn decorate_server(server: &Server, me: NodeId, answers: bool, node: &mut view::Node) {
+fn summarize_server(server: &Server, me: NodeId, answers: bool, node: &mut view::Node) {
     let (view, newest) = (&server.view, server.history.version());
     (node.label, node.hue) = (version(newest), hue(newest));
     node.contends = !server.history.dirty.is_empty();
@@ -307,7 +306,6 @@ fn decorate_server(server: &Server, me: NodeId, answers: bool, node: &mut view::
         (false, false) => "outside",
     };
     node.role = role.into();
-    node.badge = (head || tail).then(|| role.to_owned());
     node.in_charge = tail && answers;
     node.remark = match view.epoch {
         0 => None,

@@ -212,24 +212,24 @@ impl Lab for GossipLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
-        let (config, ids) = (world.config(), world.node_ids().collect::<Vec<_>>());
+    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        let config = world.config();
         let crowd = (config.nodes >= CROWD).then(|| radius(config));
-        let listed = |id: NodeId| {
-            let others = ids.iter().filter(|&&other| other != id).filter_map(|&other| world.node(other));
+        let listed = move |id: NodeId| {
+            let others = world.node_ids().filter(|&other| other != id).filter_map(|other| world.node(other));
             others.map(|node| node.members.of(id).is).max().unwrap_or_default()
         };
-        let highest = ids.iter().filter_map(|&id| world.node(id)?.value).max();
-        for (&id, node) in ids.iter().zip(&mut stage.nodes) {
+        let highest = world.node_ids().filter_map(|id| world.node(id)?.value).max();
+        move |id, node| {
             (node.role, node.crowd) = ("node".into(), crowd);
-            let Some(state) = world.node(id) else { continue };
+            let Some(state) = world.node(id) else { return };
             if let Some(version) = state.value {
                 (node.label, node.hue) = (version_name(version, names), tint(version));
             }
             if crowd.is_some() {
                 // A crowd has no room for labels, so color alone shows who has the rumor.
                 node.hue = node.hue.filter(|_| state.value == highest);
-                continue;
+                return;
             }
             let turn = world.timers(id).find(|running| running.timer == Timer::Gossip);
             node.timer_us = turn.map(|running| (running.set_us, running.due_us));
@@ -240,8 +240,10 @@ impl Lab for GossipLab {
                 MemberState::Alive => Some("lost interest".into()),
             };
         }
-        stage.links.retain(|link| config.linked(ids[link.a], ids[link.b]));
-        stage.links.iter_mut().for_each(|link| link.quiet = crowd.is_some());
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        world.config().linked(link.ids[0], link.ids[1])
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

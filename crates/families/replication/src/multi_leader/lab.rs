@@ -162,25 +162,28 @@ impl Lab for LeadersLab {
         run.config::<Config>().policy() != Policy::LastWriteWins
     }
 
-    fn decorate_stage(world: &World<Leader>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Leader>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
         let titles: Vec<_> =
             world.node_ids().map(|id| world.node(id).map(|leader| leader.state.title(config.policy()))).collect();
-        for ((id, node), (title, hue)) in world.node_ids().zip(&mut stage.nodes).zip(titles.iter().zip(hues(&titles))) {
-            let (Some(leader), Some(title)) = (world.node(id), title) else { continue };
+        let hues = hues(&titles);
+        move |id, node| {
+            let index = stage_index(world, id);
+            let (title, hue) = (&titles[index], hues[index]);
+            let (Some(leader), Some(title)) = (world.node(id), title) else { return };
             node.role = "leader".into();
             (node.remark, node.hue) = (Some(shortened(title)), hue);
             let conflict = leader.state.versions.len() > 1 && config.policy() == Policy::Keep;
             node.label = if conflict { "conflict" } else { "" }.into();
         }
+    }
+
+    fn uses_link(world: &World<Leader>, link: LinkContext<'_>) -> bool {
         // Links outside the topology are hidden unless they are cut.
-        let count = stage.nodes.len() as u32;
-        let sends = |from: usize, to: usize| {
-            neighbors(config.topology, NodeId(from as u32), count).any(|other| other.index() == to)
-        };
-        if config.topology != Topology::All {
-            stage.links.retain(|link| !link.up() || sends(link.a, link.b) || sends(link.b, link.a));
-        }
+        let (topology, count) = (world.config().topology, world.node_ids().count() as u32);
+        let sends =
+            |from: usize, to: usize| neighbors(topology, NodeId(from as u32), count).any(|other| other.index() == to);
+        topology == Topology::All || link.is_cut || sends(link.a, link.b) || sends(link.b, link.a)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

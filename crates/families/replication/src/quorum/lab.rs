@@ -169,16 +169,16 @@ impl Lab for QuorumLab {
         config.anti_entropy && (config.dynamo || (overlap && !config.sloppy && config.spreads(config.write_back)))
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
         // Of a single key everybody shows what they have.
-        let shows = |node: &mut view::Node, stored: Option<Stored>| {
+        let shows = move |node: &mut view::Node, stored: Option<Stored>| {
             if let Some(Stored { version, value }) = stored.filter(|_| config.keys == 1) {
                 node.label = value.map_or_else(|| "deleted".to_owned(), |value| value.to_string());
                 node.hue = version_hue(version);
             }
         };
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = id.0 >= config.n;
             match world.node(id) {
                 Some(Node::Replica(replica)) if id.0 < config.n => {
@@ -210,13 +210,17 @@ impl Lab for QuorumLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        let config = world.config();
         // Clients do not talk to each other, and neither do spare servers.
         let kind = |place: usize| match place as u32 {
             place if place < config.n => 0,
             place if place < config.servers() => 1,
             _ => 2,
         };
-        stage.links.retain(|link| kind(link.a) == 0 || kind(link.a) != kind(link.b));
+        kind(link.a) == 0 || kind(link.a) != kind(link.b)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

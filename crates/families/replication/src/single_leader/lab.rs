@@ -194,11 +194,11 @@ impl Lab for ReplicationLab {
         config.mode != Mode::Async && config.session == Session::Wait
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
         let newest = world.node(config.monitor()).and_then(Node::monitor).map_or(0, |monitor| monitor.epoch);
         let posts = |feed: &Feed| format!("{} posts", feed.values().map(|posts| posts.count).sum::<u64>());
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = id.0 > config.replicas;
             match world.node(id) {
                 Some(Node::Server(server)) => {
@@ -218,11 +218,10 @@ impl Lab for ReplicationLab {
                 None => {}
             }
         }
-        quiet_clients(stage);
-        // The log travels from the primary; links between replicas matter only after a failover.
-        for link in &mut stage.links {
-            link.quiet |= !stage.nodes[link.a].in_charge && !stage.nodes[link.b].in_charge;
-        }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
+        !link.joins_clients()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -151,8 +151,8 @@ impl Lab for BulkheadLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             node.small = id.0 >= SERVERS;
             match world.node(id) {
                 Some(Node::Caller(caller)) => {
@@ -176,8 +176,11 @@ impl Lab for BulkheadLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Everybody talks to n1 only.
-        stage.links.retain(|link| link.a == CALLER.index());
+        link.a == CALLER.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

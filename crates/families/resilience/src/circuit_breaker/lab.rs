@@ -156,8 +156,13 @@ impl Lab for BreakerLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
-        stage::decorate(world, names, stage);
+    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        stage::summarizer(world, names)
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
+        // Clients and services talk only to the caller.
+        link.a == super::CALLER.index()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -180,9 +180,9 @@ impl Lab for FailoverLab {
         run.config::<Config>().deep_checks
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let router = world.node(ROUTER).and_then(Node::router);
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = id.0 >= SERVERS;
             match world.node(id) {
                 Some(Node::Router(router)) => {
@@ -213,8 +213,11 @@ impl Lab for FailoverLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the router.
-        stage.links.retain(|link| link.a == ROUTER.index() || link.b < SERVERS as usize);
+        link.a == ROUTER.index() || link.b < SERVERS as usize
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -224,10 +224,10 @@ impl Lab for RetryLab {
         Box::new(RetryScene::new(&run.config()))
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
         let crowd = (config.clients > CROWD).then_some((600 / config.clients).clamp(3, 14));
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             let is_client = id.0 >= config.servers();
             node.small = is_client;
             node.crowd = crowd.filter(|_| is_client);
@@ -259,9 +259,12 @@ impl Lab for RetryLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients call the outermost layer, and each layer calls the next.
-        let last = config.servers() as usize - 1;
-        stage.links.retain(|link| link.a == last || (link.b <= last && link.b == link.a + 1));
+        let last = world.config().servers() as usize - 1;
+        link.a == last || (link.b <= last && link.b == link.a + 1)
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

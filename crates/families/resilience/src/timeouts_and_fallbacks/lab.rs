@@ -190,9 +190,9 @@ impl Lab for PagesLab {
         config.deadline || config.budget || config.breaker || config.retries == 0 || are_few
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let (server, config) = (world.node(SERVER).and_then(Node::server), world.config());
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = id.0 >= SERVERS;
             match world.node(id) {
                 Some(Node::Server(server)) => {
@@ -210,7 +210,7 @@ impl Lab for PagesLab {
                         pool.waiting = backend.pool.queue().len();
                     }
                     node.work.pools = pools;
-                    let Some(server) = server.filter(|_| config.breaker) else { continue };
+                    let Some(server) = server.filter(|_| config.breaker) else { return };
                     let state = server.breakers[super::service_index(id)].state();
                     let is_closed = matches!(state, State::Closed { .. });
                     node.remark = (!is_closed).then(|| format!("breaker {}", state.name()));
@@ -222,8 +222,11 @@ impl Lab for PagesLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Every node talks only to the server.
-        stage.links.retain(|link| link.a == SERVER.index());
+        link.a == SERVER.index()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

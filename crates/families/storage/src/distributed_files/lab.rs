@@ -155,10 +155,10 @@ impl Lab for FilesLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             node.small = id == world.config().client();
-            let Some(state) = world.node(id) else { continue };
+            let Some(state) = world.node(id) else { return };
             node.role = role(state).into();
             if let Node::Data(data_node) = state {
                 node.label = format!("{} chunks", data_node.chunks.len());

@@ -193,8 +193,8 @@ impl Lab for LsmLab {
         Box::new(LsmScene::new())
     }
 
-    fn decorate_stage(world: &World<Store>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Store>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             if let Some(store) = world.node(id) {
                 node.role = "store".into();
                 node.label = activity(store).into();

@@ -169,8 +169,8 @@ impl Lab for ClocksLab {
         Box::new(ClocksScene::new(People::new(run, &NODES)))
     }
 
-    fn decorate_stage(world: &World<Process>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             node.hue = Some(id.0 % shapes::HUES);
             match world.node(id) {
                 None => {}

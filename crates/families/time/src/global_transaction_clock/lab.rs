@@ -168,13 +168,16 @@ impl Lab for SequencerLab {
         workload_us == 0 || u64::from(replicas) * 2 * retry_us <= super::LOG_MAX as u64 * workload_us
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let (hub, bypassed) = (world.config().sequencer(), world.config().bugs.lamport_as_sequencer);
-        for (id, node) in world.node_ids().zip(&mut stage.nodes).filter(|(id, _)| *id <= hub) {
+        move |id, node| {
+            if id > hub {
+                return;
+            }
             let role = if id == hub { "sequencer" } else { "replica" };
             let Some(Store { ledger, queue, .. }) = world.node(id).map(Node::store) else {
                 node.remark = Some(role.into());
-                continue;
+                return;
             };
             node.role = role.into();
             node.label = format!("#{}", ledger.number);
@@ -185,11 +188,11 @@ impl Lab for SequencerLab {
                 waiting => format!("${}, {waiting} waiting", ledger.balance),
             });
         }
-        let ids: Vec<_> = world.node_ids().collect();
-        stage.links.retain(|link| {
-            let higher = ids[link.a.max(link.b)];
-            if bypassed { higher < hub } else { higher == hub }
-        });
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        let (hub, [_, higher]) = (world.config().sequencer(), link.ids);
+        if world.config().bugs.lamport_as_sequencer { higher < hub } else { higher == hub }
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -190,11 +190,11 @@ impl Lab for PhysicalClocksLab {
         setup
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let scheme = world.config().scheme;
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.hue = Some(id.0 % shapes::HUES);
-            let Some((error_us, claim)) = error_and_estimate(world, id) else { continue };
+            let Some((error_us, claim)) = error_and_estimate(world, id) else { return };
             node.label = short_ms(error_us);
             node.role = match (id == SERVER, scheme) {
                 (false, _) => "client".into(),
@@ -208,11 +208,6 @@ impl Lab for PhysicalClocksLab {
                 (false, Some(claim), _) => Some(format!("estimates {}", signed_ms(claim.error_us))),
                 (false, None, _) => Some("no measurement yet".into()),
             };
-        }
-        // Clients do not talk to each other.
-        let server = world.node_ids().position(|id| id == SERVER);
-        for link in &mut stage.links {
-            link.quiet = Some(link.a) != server && Some(link.b) != server;
         }
     }
 

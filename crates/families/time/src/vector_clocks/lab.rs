@@ -243,8 +243,8 @@ impl Lab for VectorClocksLab {
         run.config::<Config>().prune_after == 0
     }
 
-    fn decorate_stage(world: &World<Process>, names: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Process>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             node.hue = Some(id.0 % shapes::HUES);
             match world.node(id) {
                 None => {}

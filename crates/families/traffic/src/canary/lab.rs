@@ -154,14 +154,12 @@ impl Lab for CanaryLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let router = world.node(ROUTER).and_then(Node::router);
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = Config::number_of(id).is_none() && id != ROUTER;
             match world.node(id) {
-                Some(Node::Router(router)) => {
-                    (node.role, node.badge) = ("router".into(), Some(format!("{} % new", router.plan.share)));
-                }
+                Some(Node::Router(_)) => node.role = "router".into(),
                 Some(Node::Server(server)) => {
                     let new = router.zip(Config::number_of(id)).map(|(router, number)| router.plan.new[number]);
                     node.role = "server".into();
@@ -174,8 +172,11 @@ impl Lab for CanaryLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // All traffic goes through the router.
-        stage.links.retain(|link| link.a == ROUTER.index());
+        link.a == ROUTER.index()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -127,12 +127,12 @@ impl Lab for CapacityLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = id != SERVER;
             node.role = if id == SERVER { "server" } else { "client" }.into();
-            let Some(server) = world.node(id).and_then(Node::server) else { continue };
+            let Some(server) = world.node(id).and_then(Node::server) else { return };
             let workers = config.servers / server.queues.len() as u32;
             let pool = |(place, station): (usize, _)| {
                 let serves = |timer| matches!(timer, Timer::Serve { queue, .. } if queue as usize == place);
@@ -141,8 +141,11 @@ impl Lab for CapacityLab {
             };
             node.work.pools = server.queues.iter().enumerate().take(8).map(pool).collect();
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the server.
-        stage.links.retain(|link| link.a == SERVER.index());
+        link.a == SERVER.index()
     }
 
     fn busy_ppm(context: LabContext<'_, Self>, node: NodeId) -> Option<u32> {

@@ -160,18 +160,11 @@ impl Lab for GatewayLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
             node.small = id.0 >= SERVERS;
             match world.node(id) {
-                Some(Node::Gateway(gateway)) => {
-                    node.role = "gateway".into();
-                    // The page that has waited for longest.
-                    node.badge = gateway.pages.values().next().map(|(_, missing)| {
-                        let parts = world.config().parts as usize;
-                        format!("{} / {parts}", parts - missing.len())
-                    });
-                }
+                Some(Node::Gateway(_)) => node.role = "gateway".into(),
                 Some(Node::Service(service)) => {
                     let place = id.index() - SERVICES[0].index();
                     (node.role, node.label, node.hue) = ("service".into(), TYPES[place].into(), hue(id.0.into()));
@@ -182,8 +175,11 @@ impl Lab for GatewayLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // All traffic goes through the gateway.
-        stage.links.retain(|link| link.a == GATEWAY.index());
+        link.a == GATEWAY.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -165,9 +165,9 @@ impl Lab for BalanceLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let servers = world.config().servers;
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = id != BALANCER;
             match world.node(id) {
                 Some(Node::Dispatcher(_)) => node.role = "balancer".into(),
@@ -183,8 +183,11 @@ impl Lab for BalanceLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients and servers talk only to the balancer.
-        stage.links.retain(|link| link.a == BALANCER.index());
+        link.a == BALANCER.index()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

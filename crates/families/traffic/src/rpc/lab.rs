@@ -158,38 +158,39 @@ impl Lab for RpcLab {
         setup
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
-            match world.node(id) {
-                Some(Node::Server(server)) => {
-                    node.role = "server".into();
-                    node.label = if server.phase == Phase::Runs { "" } else { server.phase.name() }.into();
-                    node.remark = Some(format!("{} executed", server.ledger.executed));
-                    let running = world.timers(id).filter_map(|timer| {
-                        let Timer::Execute(number) = timer.timer else { return None };
-                        server.running.get(&number)
-                    });
-                    node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.small, node.hue) = ("client".into(), true, hue(id.0.into()));
-                    node.label = match (client.call, client.last) {
-                        (Some(call), _) => equation(call.numbers, "?"),
-                        (None, Some((numbers, _, Some(sum)))) => equation(numbers, &sum.to_string()),
-                        (None, Some((_, outcome, None))) => words::failure(outcome),
-                        (None, None) => String::new(),
-                    };
-                    if let Some(stream) = client.stream {
-                        let waiting = stream.came.count_ones() as usize;
-                        let room = Some(world.config().window as u32);
-                        node.work.pools = vec![Pool { workers: Some(0), waiting, room, ..Pool::default() }];
-                    }
-                }
-                None => {}
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| match world.node(id) {
+            Some(Node::Server(server)) => {
+                node.role = "server".into();
+                node.label = if server.phase == Phase::Runs { "" } else { server.phase.name() }.into();
+                node.remark = Some(format!("{} executed", server.ledger.executed));
+                let running = world.timers(id).filter_map(|timer| {
+                    let Timer::Execute(number) = timer.timer else { return None };
+                    server.running.get(&number)
+                });
+                node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
             }
+            Some(Node::Client(client)) => {
+                (node.role, node.small, node.hue) = ("client".into(), true, hue(id.0.into()));
+                node.label = match (client.call, client.last) {
+                    (Some(call), _) => equation(call.numbers, "?"),
+                    (None, Some((numbers, _, Some(sum)))) => equation(numbers, &sum.to_string()),
+                    (None, Some((_, outcome, None))) => words::failure(outcome),
+                    (None, None) => String::new(),
+                };
+                if let Some(stream) = client.stream {
+                    let waiting = stream.came.count_ones() as usize;
+                    let room = Some(world.config().window as u32);
+                    node.work.pools = vec![Pool { workers: Some(0), waiting, room, ..Pool::default() }];
+                }
+            }
+            None => {}
         }
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the server.
-        stage.links.retain(|link| link.a == SERVER.index());
+        link.a == SERVER.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -153,9 +153,9 @@ impl Lab for DiscoveryLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             match world.node(id) {
                 Some(Node::Registry(registry)) => {
                     (node.role, node.label) = ("registry".into(), format!("{} listed", registry.list.len()));
@@ -184,9 +184,12 @@ impl Lab for DiscoveryLab {
                 None => {}
             }
         }
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         // Instances do not talk to each other, and neither do clients.
-        let is_instance = |place: usize| config.number_of(NodeId(place as u32)).is_some();
-        stage.links.retain(|link| link.a == REGISTRY.index() || is_instance(link.a) != is_instance(link.b));
+        let is_instance = |place: usize| world.config().number_of(NodeId(place as u32)).is_some();
+        link.a == REGISTRY.index() || is_instance(link.a) != is_instance(link.b)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

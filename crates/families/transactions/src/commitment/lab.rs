@@ -101,8 +101,8 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
         Setup { fault_model, ..Setup::new(names, config, oracle, layout) }
     }
 
-    fn decorate_stage(world: &World<P>, _: &Names, stage: &mut Stage) {
-        stage::decorate(world, stage);
+    fn summarizer(world: &World<P>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        stage::summarizer(world)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

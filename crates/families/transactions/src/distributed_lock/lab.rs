@@ -168,9 +168,9 @@ impl Lab for LockLab {
         config.fencing && !config.wall_clock
     }
 
-    fn decorate_stage(world: &World<Node>, names: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let (config, now_us) = (world.config(), world.time_us());
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             let is_store = config.stores().any(|store| store == id);
             node.role = if is_store {
                 "store"

@@ -159,29 +159,30 @@ impl Lab for IdempotencyLab {
         config.key && config.ttl_us > RETRY_FOR_US
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
-            match world.node(id) {
-                Some(Node::Server(server)) => {
-                    node.role = "server".into();
-                    node.remark = Some(format!("server: {} charged", server.ledger.charges));
-                    let running = world.timers(id).filter_map(|timer| {
-                        let Timer::Commit(transaction) = timer.timer else { return None };
-                        server.running.get(&transaction)
-                    });
-                    node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.small, node.hue) = ("client".into(), true, hue_of(id));
-                    node.remark = Some(match client.open.last_key_value() {
-                        Some((_, payment)) => format!("pays ${}, try {}", payment.amount, payment.tries),
-                        None => "client".into(),
-                    });
-                }
-                None => {}
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| match world.node(id) {
+            Some(Node::Server(server)) => {
+                node.role = "server".into();
+                node.remark = Some(format!("server: {} charged", server.ledger.charges));
+                let running = world.timers(id).filter_map(|timer| {
+                    let Timer::Commit(transaction) = timer.timer else { return None };
+                    server.running.get(&transaction)
+                });
+                node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
             }
+            Some(Node::Client(client)) => {
+                (node.role, node.small, node.hue) = ("client".into(), true, hue_of(id));
+                node.remark = Some(match client.open.last_key_value() {
+                    Some((_, payment)) => format!("pays ${}, try {}", payment.amount, payment.tries),
+                    None => "client".into(),
+                });
+            }
+            None => {}
         }
-        stage.links.retain(|link| link.a == SERVER.index());
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
+        link.a == SERVER.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

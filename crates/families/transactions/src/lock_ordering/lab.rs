@@ -148,9 +148,9 @@ impl Lab for BankLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let locks = world.node(DATABASE).and_then(Node::database).map(|database| &database.locks);
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = id != DATABASE;
             node.role = if node.small { "client" } else { "database" }.into();
             node.remark = world.node(id).map(|state| {
@@ -167,7 +167,10 @@ impl Lab for BankLab {
                 }
             });
         }
-        stage.links.retain(|link| link.a.min(link.b) == DATABASE.index());
+    }
+
+    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
+        link.a == DATABASE.index()
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -137,15 +137,16 @@ impl Lab for SagaLab {
         }
     }
 
-    fn decorate_stage(world: &World<Node>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
-        // Services come first on the stage, but some may have been removed.
-        let used = world.node_ids().filter(|id| id.0 < config.nodes()).count();
-        for (id, node) in world.node_ids().zip(&mut stage.nodes).take(used) {
+        move |id, node| {
+            if id.0 >= config.nodes() {
+                return;
+            }
             let service = SERVICES[id.index()];
             let Some(Node { db, .. }) = world.node(id) else {
                 node.remark = Some(service.into());
-                continue;
+                return;
             };
             let (count, what) = match id {
                 ORDERS => (db.log.values().filter(|saga| saga.phase.is_open()).count() as i64, "open"),
@@ -155,9 +156,12 @@ impl Lab for SagaLab {
             node.role = service.into();
             node.remark = Some(format!("{service}: {count} {what}"));
         }
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        let config = world.config();
         let hub = if config.has_broker() { BROKER } else { ORDERS };
-        let hub = world.node_ids().position(|id| id == hub);
-        stage.links.retain(|link| (Some(link.a) == hub || Some(link.b) == hub) && link.a.max(link.b) < used);
+        link.ids.contains(&hub) && link.ids.iter().all(|id| id.0 < config.nodes())
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

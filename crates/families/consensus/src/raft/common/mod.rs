@@ -165,17 +165,17 @@ pub const CHANGE_MEMBERS: OpInfo = op(
 const SERVERS_MAX: usize = 9;
 
 /// Fills in what servers and clients look like.
-fn decorate_stage(world: &World<Raft>, names: &Names, stage: &mut Stage) {
+fn summarizer(world: &World<Raft>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
     let newest_led = world
         .node_ids()
         .filter_map(|id| world.node(id).and_then(Raft::server))
         .filter(|server| server.leads())
         .map(|server| server.term)
         .max();
-    for (id, node) in world.node_ids().zip(&mut stage.nodes) {
-        let Some(raft) = world.node(id) else { continue };
+    move |id, node| {
+        let Some(raft) = world.node(id) else { return };
         match raft {
-            Raft::Server(server) => decorate_server(id, server, newest_led, names, node),
+            Raft::Server(server) => summarize_server(id, server, newest_led, names, node),
             Raft::Client(client) => {
                 node.small = true;
                 node.role = "client".into();
@@ -185,10 +185,9 @@ fn decorate_stage(world: &World<Raft>, names: &Names, stage: &mut Stage) {
         let running = world.timers(id).find(|running| running.timer == Timer::Election);
         node.timer_us = running.filter(|_| !raft.leads()).map(|running| (running.set_us, running.due_us));
     }
-    quiet_clients(stage);
 }
 
-fn decorate_server(id: NodeId, server: &Server, newest_led: Option<u64>, names: &Names, node: &mut view::Node) {
+fn summarize_server(id: NodeId, server: &Server, newest_led: Option<u64>, names: &Names, node: &mut view::Node) {
     node.role = role_name(&server.role).into();
     node.label = format!("term {}", server.term);
     node.hue = hue(server.term);
@@ -201,16 +200,7 @@ fn decorate_server(id: NodeId, server: &Server, newest_led: Option<u64>, names: 
                 None => server.log.members().next().map(|_| "needs old and new".into()),
             };
         }
-        Role::Candidate { votes } | Role::PreCandidate { votes } => {
-            node.contends = true;
-            let question = if matches!(server.role, Role::PreCandidate { .. }) { "?" } else { "" };
-            // While several members change, it needs the old ones and the new ones.
-            let sides = server.log.members().quorum().sides().map(|(side, needed)| match server.log.members().next() {
-                None => format!("{} / {needed}", votes.len()),
-                Some(_) => format!("{} / {needed}", votes.intersection(side).count()),
-            });
-            node.badge = Some(format!("{}{question}", sides.collect::<Vec<_>>().join(" + ")));
-        }
+        Role::Candidate { .. } | Role::PreCandidate { .. } => node.contends = true,
         Role::Follower { leader: None } if !server.members().contains(&id) => node.remark = Some("not a member".into()),
         Role::Follower { leader: None } => {
             node.remark = server.voted_for.map(|candidate| format!("voted for {}", names.of(candidate)));
@@ -316,8 +306,12 @@ impl Lab for RaftLab {
         setup(run)
     }
 
-    fn decorate_stage(world: &World<Raft>, names: &Names, stage: &mut Stage) {
-        decorate_stage(world, names, stage);
+    fn summarizer(world: &World<Raft>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        summarizer(world, names)
+    }
+
+    fn uses_link(_: &World<Raft>, link: LinkContext<'_>) -> bool {
+        !link.joins_clients()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -1,7 +1,7 @@
 //! A mutant lab whose store forgets old threads silently, and a sweep that finds it through long runs and client restarts.
 
 use check::{Board, Oracle, Verdict};
-use lab::prelude::{Entry, Lab, MessageShape, Narration, RunConfig, Setup, Stage, Value};
+use lab::prelude::{Entry, Lab, LinkContext, MessageShape, Names, Narration, NodeId, RunConfig, Setup, Value};
 use search::sweep::{Sweep, sweep_seed};
 use session::Run;
 use sim::{Observer, Outcome, Record, World};
@@ -54,19 +54,23 @@ impl Lab for ForgetfulLab {
         Box::new(testkit::scene::BlankScene)
     }
 
-    fn decorate_stage(world: &World<Node>, names: &lab::prelude::Names, stage: &mut Stage) {
-        TalkLab::decorate_stage(world, names, stage);
+    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        TalkLab::summarizer(world, names)
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        TalkLab::uses_link(world, link)
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         TalkLab::message_look(msg)
     }
 
-    fn detail(node: &Node, names: &lab::prelude::Names) -> Value {
+    fn detail(node: &Node, names: &Names) -> Value {
         TalkLab::detail(node, names)
     }
 
-    fn narrate(record: &Record<Node>, names: &lab::prelude::Names) -> Narration {
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         TalkLab::narrate(record, names)
     }
 

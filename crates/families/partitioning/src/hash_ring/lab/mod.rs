@@ -240,10 +240,10 @@ impl Lab for HashRingLab {
         Box::new(scene::RingScene::new(&config_of(run)))
     }
 
-    fn decorate_stage(world: &World<HashRing>, _: &Names, stage: &mut Stage) {
+    fn summarizer(world: &World<HashRing>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
         let config = world.config();
         let crowd = layout::crowd_radius(world.node_ids().filter(|&id| config.is_server(id)).count());
-        for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+        move |id, node| {
             node.small = !config.is_server(id);
             if config.is_server(id) {
                 node.crowd = crowd;
@@ -251,7 +251,7 @@ impl Lab for HashRingLab {
             }
             match world.node(id) {
                 None => {}
-                Some(HashRing::Server(server)) => decorate_server(server, node),
+                Some(HashRing::Server(server)) => summarize_server(server, node),
                 Some(HashRing::Client(client)) => {
                     node.role = "client".into();
                     node.label =
@@ -263,17 +263,16 @@ impl Lab for HashRingLab {
                 }
             }
         }
-        // Keys on the move have the hue of their new server.
-        for message in stage.messages.iter_mut().filter(|message| message.kind == "batch") {
-            message.hue = stage.nodes[message.to].hue;
-        }
-        let small: Vec<bool> = stage.nodes.iter().map(|node| node.small).collect();
-        for link in &mut stage.links {
-            link.quiet = small[link.a] || small[link.b];
-        }
+    }
+
+    fn uses_link(world: &World<HashRing>, link: LinkContext<'_>) -> bool {
         // Clients do not talk to each other.
-        let client: Vec<bool> = world.node_ids().map(|id| config.is_client(id)).collect();
-        stage.links.retain(|link| !(client[link.a] && client[link.b]));
+        !link.ids.iter().all(|&id| world.config().is_client(id))
+    }
+
+    fn takes_receiver_hue(kind: &str) -> bool {
+        // Keys on the move have the hue of their new server.
+        kind == "batch"
     }
 
     lab::derived!(message_look);
@@ -342,13 +341,9 @@ fn places(servers: usize, clients: usize) -> Vec<layout::Point> {
     places
 }
 
-fn decorate_server(server: &Server, node: &mut view::Node) {
+fn summarize_server(server: &Server, node: &mut view::Node) {
     node.role = "server".into();
     node.label = format!("{} stored", server.kept.keys.len());
-    let moving = server.keys_moving();
-    if moving > 0 {
-        node.badge = Some(format!("{moving} to move"));
-    }
     node.remark = if !server.view.everybody().contains(&server.me) {
         Some("not on the ring".into())
     } else if !server.kept.hints.is_empty() {

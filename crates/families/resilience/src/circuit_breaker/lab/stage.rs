@@ -14,9 +14,9 @@ pub(super) fn positions(clients: u32) -> Vec<layout::Point> {
     points.into_iter().take((SERVERS + clients) as usize).map(|(x, y)| layout::Point { x, y }).collect()
 }
 
-pub(super) fn decorate(world: &World<Node>, names: &Names, stage: &mut Stage) {
+pub(super) fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
     let config = world.config();
-    for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    move |id, node| {
         node.small = id.0 >= SERVERS;
         match world.node(id) {
             Some(Node::Caller(caller)) => {
@@ -42,8 +42,6 @@ pub(super) fn decorate(world: &World<Node>, names: &Names, stage: &mut Stage) {
             None => {}
         }
     }
-    // Clients and services talk only to the caller.
-    stage.links.retain(|link| link.a == CALLER.index());
 }
 
 /// Returns one queue per circuit, with the calls that wait for its lock.

@@ -52,8 +52,8 @@ impl Lab for RewordedLab {
         Box::new(testkit::scene::BlankScene)
     }
 
-    fn decorate_stage(world: &World<Process>, names: &Names, stage: &mut Stage) {
-        ClocksLab::decorate_stage(world, names, stage);
+    fn summarizer(world: &World<Process>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        ClocksLab::summarizer(world, names)
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -6,15 +6,15 @@ use view::stage::Pool;
 use crate::cache::cache_server::CacheEntry;
 use crate::cache::{CACHE, Cache, DATABASE, Database, Node, SERVERS, WritePolicy};
 
-pub(super) fn decorate(world: &World<Node>, stage: &mut Stage) {
+pub(super) fn summarizer(world: &World<Node>) -> impl Fn(NodeId, &mut view::Node) {
     let config = world.config();
     // With a single key, each node shows its version.
-    let show_version = |node: &mut view::Node, version: u64| {
+    let show_version = move |node: &mut view::Node, version: u64| {
         if config.keys == 1 && version > 0 {
             (node.label, node.hue) = (format!("v{version}"), hue(version));
         }
     };
-    for (id, node) in world.node_ids().zip(&mut stage.nodes) {
+    move |id, node| {
         node.small = id.0 >= SERVERS;
         match world.node(id) {
             Some(Node::Cache(cache)) => {
@@ -48,12 +48,12 @@ pub(super) fn decorate(world: &World<Node>, stage: &mut Stage) {
             None => {}
         }
     }
+}
+
+pub(super) fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
     // Clients do not talk to each other, and the cache talks to the database only in write-through.
-    let (cache, database, through) = (CACHE.index(), DATABASE.index(), config.policy == WritePolicy::WriteThrough);
-    stage.links.retain(|link| {
-        let (low, high) = (link.a.min(link.b), link.a.max(link.b));
-        low <= database && (high > database || through && low == cache)
-    });
+    let (database, through) = (DATABASE.index(), world.config().policy == WritePolicy::WriteThrough);
+    link.a <= database && (link.b > database || through && link.a == CACHE.index())
 }
 
 /// The reads that wait at the cache for a fill.
