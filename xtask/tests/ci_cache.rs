@@ -26,10 +26,12 @@ fn the_cached_clone_follows_head() {
     let in_clone = |command: &str| bash(&[script, "bash", "-ec", command]);
 
     commit("git init; echo one > edited; touch kept removed");
-    let kept_time = in_clone("mkdir target; touch target/built stray; echo dirty > edited; stat -c %y kept").unwrap();
+    let build = "mkdir -p target/tmp; touch target/built target/tmp/old stray; echo dirty > edited; stat -c %y kept";
+    let kept_time = in_clone(build).unwrap();
     commit("echo two > edited; rm removed");
     fs::write(repository.join("edited"), "uncommitted").unwrap();
-    assert_eq!(in_clone("echo * target/* $(cat edited)").unwrap(), "edited kept target target/built two");
+    assert_eq!(in_clone("echo * target/* $(cat edited)").unwrap(), "edited kept target target/built target/tmp two");
+    assert_eq!(in_clone("ls -A target/tmp | wc -l").unwrap(), "0", "cached tests find an empty temporary folder");
     assert_eq!(in_clone("stat -c %y kept").unwrap(), kept_time);
     assert!(in_clone("touch .git/index.lock; false").is_err());
     assert_eq!(in_clone("cat edited").unwrap(), "two", "it recovers from an interrupted run");
