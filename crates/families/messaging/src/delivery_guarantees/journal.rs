@@ -26,6 +26,8 @@ pub(super) enum Fact {
     /// The effect and its result, in one atomic write.
     Committed,
     Stored(Status),
+    /// The target refuses all further calls with this request id.
+    Canceled,
 }
 
 /// The append-only file and its copy in memory. Entries are dropped once their id has left the [`WINDOW`].

@@ -30,6 +30,7 @@ fn crash_under(guarantee: Guarantee, point: CrashPoint) -> Vec<LabCommand> {
 
 static INFO: LabInfo = LabInfo {
     id: "delivery-guarantees",
+    revision: 2,
     title: "Delivery guarantees",
     aliases: &["exactly-once", "webhooks"],
     family: "Messaging and events",
@@ -203,11 +204,12 @@ impl Lab for DeliveryLab {
                 Request::Dequeue(id)
                 | Request::Apply { id, .. }
                 | Request::Commit(id)
+                | Request::Cancel(id)
                 | Request::Store(id, _)
                 | Request::Lookup(id) => (MessageShape::Triangle, hue(id)),
             },
             Msg::Response { response: Response::Job(job), .. } => (MessageShape::Triangle, hue(job.event.id)),
-            Msg::Response { response: Response::Rejected, .. } => (MessageShape::Square, None),
+            Msg::Response { response: Response::Rejected | Response::Canceled, .. } => (MessageShape::Square, None),
             Msg::Response { .. } => (MessageShape::Diamond, None),
         }
     }

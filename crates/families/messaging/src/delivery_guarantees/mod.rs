@@ -4,10 +4,12 @@
 //! (n3) has one worker per shard and one for the fast track. A worker leases an event, applies its *effect* to the target (n4,
 //! which charges a card), stores the result (n5) and dequeues the event. Those are separate steps on separate machines, so a crash
 //! between two of them either loses the effect or repeats it, unless the target deduplicates or commits effect and result together.
+//! A worker that gives up on an event first cancels it at the target, so a stored failure means that there was no effect.
 //!
 //! Tolerates: crashes, pauses, clock faults, disk faults, and lost, late or duplicated messages, but not the loss of a disk. Left
 //! out: replication, ordering between events, signatures and backoff. Request ids are remembered for 1,024 events, and
 //! backpressure keeps unfinished events within that window. Leases and attempt counts start over when the queue restarts.
+//! A shard has one worker, so a lease that is shorter than the work repeats nothing; the work queue lab shows that case.
 
 mod broker;
 mod journal;
@@ -188,6 +190,8 @@ enum Request {
     Commit(u64),
     Store(u64, Status),
     Lookup(u64),
+    /// Rules out an effect for good, unless it has already happened.
+    Cancel(u64),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
@@ -199,6 +203,8 @@ enum Response {
     Rejected,
     Stored,
     Found(u64, Option<Status>),
+    /// The effect has not happened, and never will.
+    Canceled,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
@@ -272,6 +278,7 @@ enum Note {
     Rejected(u64),
     Stored(u64, Status),
     LookedUp(u64, Option<Status>),
+    Canceled(u64),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]

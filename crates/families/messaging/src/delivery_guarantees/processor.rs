@@ -72,6 +72,7 @@ impl Worker {
             Response::Applied => self.on_applied(job, fx),
             Response::Stored => self.on_stored(job, fx),
             Response::Rejected => self.on_rejected(job, fx),
+            Response::Canceled => self.store(job, Status::Failed, fx),
             _ => self.fetch(fx),
         }
     }
@@ -94,7 +95,7 @@ impl Worker {
 
     fn work(&mut self, job: Job, fx: &mut Fx<'_, Node>) {
         if job.attempt > fx.config().max_attempts {
-            return self.store(job, Status::Failed, fx);
+            return self.give_up(job, fx);
         }
         if bug!(fx, dedup_by_result) {
             return self.send(RESULTS, Request::Lookup(job.event.id), fx);
@@ -132,10 +133,19 @@ impl Worker {
 
     fn on_rejected(&mut self, job: Job, fx: &mut Fx<'_, Node>) {
         if self.dequeued_first || job.attempt >= fx.config().max_attempts {
-            return self.store(job, Status::Failed, fx);
+            return self.give_up(job, fx);
         }
         // The event comes back when its lease expires.
         self.fetch(fx);
+    }
+
+    /// Lets the target decide the result: an earlier call may have succeeded unnoticed, or may still be in flight.
+    fn give_up(&mut self, job: Job, fx: &mut Fx<'_, Node>) {
+        if fx.config().is_transactional(job.event) {
+            // The target keeps the first result, so this loses to an earlier commit and stops a later one.
+            return self.store(job, Status::Failed, fx);
+        }
+        self.send(TARGET, Request::Cancel(job.event.id), fx);
     }
 
     fn store(&mut self, job: Job, status: Status, fx: &mut Fx<'_, Node>) {

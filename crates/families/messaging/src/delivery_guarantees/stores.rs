@@ -27,6 +27,7 @@ impl Actor<Node> for Target {
             Request::Apply { id, .. } | Request::Commit(id) if self.journal.is_expired(id) => Response::Rejected,
             Request::Apply { id, deduplicate } => self.apply(call, id, deduplicate, fx),
             Request::Commit(id) => self.commit(id, fx),
+            Request::Cancel(id) => self.cancel(id, fx),
             _ => return serve_results(&mut self.journal, from, call, request, fx),
         };
         fx.send_durable(from, Msg::Response { call, response });
@@ -41,7 +42,11 @@ impl Actor<Node> for Target {
 
 impl Target {
     fn apply(&mut self, call: CallId, id: u64, deduplicate: bool, fx: &mut Fx<'_, Node>) -> Response {
-        let is_known = self.journal.latest(id).is_some();
+        let latest = self.journal.latest(id);
+        if latest == Some(Fact::Canceled) {
+            return Response::Canceled;
+        }
+        let is_known = latest.is_some();
         if is_known && self.journal.facts(id).any(|fact| fact == Fact::Applied(call)) {
             // A packet that the network duplicated is not a second call. In practice, TCP drops it.
             return Response::Applied;
@@ -57,6 +62,18 @@ impl Target {
         self.journal.record(id, Fact::Applied(call), fx);
         fx.note(if is_known { Note::Repeated(id) } else { Note::Applied(id) });
         Response::Applied
+    }
+
+    fn cancel(&mut self, id: u64, fx: &mut Fx<'_, Node>) -> Response {
+        match self.journal.latest(id) {
+            Some(Fact::Applied(_)) => Response::Applied,
+            Some(_) => Response::Canceled,
+            None => {
+                self.journal.record(id, Fact::Canceled, fx);
+                fx.note(Note::Canceled(id));
+                Response::Canceled
+            }
+        }
     }
 
     fn commit(&mut self, id: u64, fx: &mut Fx<'_, Node>) -> Response {

@@ -37,6 +37,7 @@ fn narrate_note(note: &Note) -> Narration {
             milestone(format!("skips the charge for event {id}")).because("it knows the request id")
         }
         Note::Rejected(id) => event(format!("rejects the charge for event {id}")),
+        Note::Canceled(id) => event(format!("cancels the charge for event {id}")).because("the worker has given up"),
         Note::Stored(id, Status::Succeeded) => routine(format!("stores the result of event {id}")),
         Note::Stored(id, Status::Failed) => milestone(format!("stores a permanent failure for event {id}")),
         Note::LookedUp(id, Some(status)) => milestone(format!("learns that event {id} {}", status.name())),

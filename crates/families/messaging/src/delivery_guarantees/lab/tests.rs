@@ -2,6 +2,7 @@
 
 mod faults;
 mod figures;
+mod results;
 mod scene;
 
 use lab::cmd;

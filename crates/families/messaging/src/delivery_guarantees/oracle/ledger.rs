@@ -26,6 +26,10 @@ pub struct History {
     pub dequeued: bool,
     /// Whether it is gone for good, without an effect or a result.
     pub lost: bool,
+    /// Whether it has had its effect, but nobody is left to store the result.
+    pub result_lost: bool,
+    /// Whether it was in the queue when that was removed with its disk.
+    pub destroyed: bool,
 }
 
 impl History {
@@ -41,17 +45,26 @@ impl History {
             result: None,
             dequeued: false,
             lost: false,
+            result_lost: false,
+            destroyed: false,
         }
     }
 
     pub const fn is_queued(&self) -> bool {
-        self.enqueued.is_some() && !self.dequeued
+        self.enqueued.is_some() && !self.dequeued && !self.destroyed
     }
 
-    /// Returns whether it has no trace on any server's disk although the sender has stopped retrying.
-    pub const fn is_at_risk(&self) -> bool {
+    /// Returns whether it is unfinished although neither the sender nor the queue will retry it.
+    pub fn is_at_risk(&self) -> bool {
         let is_released = self.accepted.is_some() || self.dequeued;
-        is_released && !self.is_queued() && self.effects == 0 && self.result.is_none() && !self.lost
+        // Any other event that has had its effect stays owed, and misses its deadline.
+        let can_vanish = self.effects == 0 || self.may_be_lost() || self.destroyed;
+        is_released && !self.is_queued() && can_vanish && self.is_open()
+    }
+
+    /// Returns whether it has no result, and is not known to be beyond getting one.
+    pub const fn is_open(&self) -> bool {
+        self.result.is_none() && !self.lost && !self.result_lost
     }
 
     pub fn may_be_lost(&self) -> bool {
@@ -76,6 +89,8 @@ pub struct DeliveryMetrics {
     pub unfinished: u64,
     /// From an event's creation to its stored result.
     pub mean_latency_ms: u64,
+    /// Results that were never stored after their effect, or whose store was removed.
+    pub lost_results: u64,
 }
 
 /// The histories of consecutive request ids.

@@ -3,8 +3,9 @@
 mod ledger;
 mod no_loss;
 
+use check::works::Backlogs;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
-use sim::{Event, Observer, Outcome, Record, Set, World, Write};
+use sim::{Command, Event, NodeId, Observer, Outcome, Record, Set, World, Write};
 
 use super::journal::{Entry, Fact};
 use super::{CallId, Guarantee, Job, Msg, Node, PROCESSOR, Response, SENDER, Status, TARGET};
@@ -16,6 +17,11 @@ pub(super) const AT_MOST_ONCE: Property =
     Property::always("at-most-once", "At most once", "No event has its effect twice");
 pub(super) const NO_LOSS: Property =
     Property::eventually("no-loss", "No loss", "Every acknowledged event is processed and gets a result");
+pub(super) const TRUE_RESULTS: Property = Property::always(
+    "true-results",
+    "True results",
+    "An event that succeeded had its effect, and one that failed had none",
+);
 pub(super) const REDELIVERY: Property = Property::sometimes("redelivery", "Redelivery", "An event is delivered again");
 
 #[derive(Clone, Debug)]
@@ -26,6 +32,11 @@ pub(super) struct DeliveryOracle {
     latency_sum_us: u64,
     /// The position up to which each node's disk has been read.
     positions: [u64; SENDER.index() + 1],
+    /// The number of results that each node has stored.
+    results_at: sim::Map<NodeId, u64>,
+    /// The latest reason why an event or a result was lost without a violation.
+    allowed_loss: Option<&'static str>,
+    backlogs: Backlogs,
     /// The latest fetch that was answered for each shard, to tell deliveries from duplicated packets.
     fetches: sim::Map<u32, (CallId, u64)>,
     /// The acknowledged events that have been promised a result and have none.
@@ -41,11 +52,14 @@ pub(super) struct DeliveryOracle {
 impl DeliveryOracle {
     pub fn new(names: Names) -> Self {
         Self {
-            board: Board::new(&[AT_MOST_ONCE, NO_LOSS, REDELIVERY], names),
+            board: Board::new(&[AT_MOST_ONCE, NO_LOSS, REDELIVERY, TRUE_RESULTS], names),
             ledger: Ledger::default(),
             totals: DeliveryMetrics::default(),
             latency_sum_us: 0,
             positions: Default::default(),
+            results_at: sim::Map::new(),
+            allowed_loss: None,
+            backlogs: Backlogs::default(),
             fetches: sim::Map::new(),
             owed: Set::new(),
             at_risk: Set::new(),
@@ -61,7 +75,7 @@ impl DeliveryOracle {
     }
 
     /// Follows an entry that has become durable.
-    fn on_durable(&mut self, at: At, Entry { id, fact }: Entry) {
+    fn on_durable(&mut self, at: At, node: NodeId, Entry { id, fact }: Entry) {
         let Some(history) = self.ledger.get_mut(id) else {
             // A worker can hold an event that it has dequeued for longer than the ledger does.
             self.totals.effects += u64::from(matches!(fact, Fact::Applied(_) | Fact::Committed));
@@ -78,11 +92,29 @@ impl DeliveryOracle {
             Fact::Applied(_) => self.on_effect(at, id),
             Fact::Committed => {
                 self.on_effect(at, id);
-                self.on_result(at, id, Status::Succeeded);
+                self.on_result(at, node, id, Status::Succeeded);
             }
-            Fact::Stored(status) => self.on_result(at, id, status),
+            Fact::Stored(status) => self.on_result(at, node, id, status),
+            Fact::Canceled => {}
+        }
+        if let Some(status) = self.ledger.get(id).and_then(|history| history.result) {
+            self.check_result(at, id, status);
         }
         self.track(id);
+    }
+
+    /// Compares a result, on a disk or in the answer to a lookup, with the event's effects.
+    fn check_result(&mut self, at: At, id: u64, status: Status) {
+        let Some(history) = self.ledger.get(id) else { return };
+        let contradiction = match (status, history.effects) {
+            (Status::Succeeded, 0) => "succeeded, but the card was not charged",
+            (Status::Failed, 1..) => "failed, but the card was charged",
+            _ => return,
+        };
+        self.board.violate_with(&TRUE_RESULTS, at, |_| {
+            let text = format!("the result says that event {id} {contradiction}");
+            Reason::new(text).blames([PROCESSOR]).involves([TARGET]).cites([history.last_step])
+        });
     }
 
     fn on_effect(&mut self, at: At, id: u64) {
@@ -105,12 +137,13 @@ impl DeliveryOracle {
         }
     }
 
-    fn on_result(&mut self, at: At, id: u64, status: Status) {
+    fn on_result(&mut self, at: At, node: NodeId, id: u64, status: Status) {
         if let Some(history) = self.ledger.get_mut(id)
             && history.result.is_none()
         {
             history.result = Some(status);
             self.totals.results += 1;
+            *self.results_at.entry(node).or_default() += 1;
             self.totals.failures += u64::from(status == Status::Failed);
             self.latency_sum_us += at.time_us - history.sent_us;
         }
@@ -142,14 +175,20 @@ impl Observer<Node> for DeliveryOracle {
                 self.ledger.create(History::new(*event, at.time_us));
             }
         }
-        if let Event::Deliver { msg: Msg::Response { call, response: Response::Job(job) }, .. } = record.event {
-            self.on_delivery(at, call, job);
+        match record.event {
+            Event::Deliver { msg: Msg::Response { call, response }, .. } => match response {
+                Response::Job(job) => self.on_delivery(at, call, job),
+                Response::Found(id, Some(status)) => self.check_result(at, id, status),
+                _ => {}
+            },
+            Event::Command(Command::RemoveNode(node)) => self.on_removed(node),
+            _ => {}
         }
         if let Some(node) = record.event.node().filter(|&node| node <= SENDER) {
             let disk = world.disk(node);
             let position = std::mem::replace(&mut self.positions[node.index()], disk.end());
             for &entry in disk.entries().iter().skip(position.saturating_sub(disk.first()) as usize) {
-                self.on_durable(at, entry);
+                self.on_durable(at, node, entry);
             }
         }
         self.find_losses(at, world);
@@ -167,6 +206,7 @@ impl Oracle<Node> for DeliveryOracle {
         self.board.verdicts(now_us, |property| match *property {
             AT_MOST_ONCE => format!("{effects} effects, {duplicates} repeated"),
             NO_LOSS => format!("{results} results, {failures} of them failures"),
+            TRUE_RESULTS => format!("{results} results checked"),
             _ => String::new(),
         })
     }

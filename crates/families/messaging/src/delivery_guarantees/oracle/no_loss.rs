@@ -16,12 +16,29 @@ impl DeliveryOracle {
     /// Updates the sets of owed and endangered events after a change to one.
     pub(super) fn track(&mut self, id: u64) {
         let Some(history) = self.ledger.get(id) else { return };
-        let is_owed = history.accepted.is_some() && history.result.is_none() && !history.may_be_lost() && !history.lost;
+        let is_owed = history.accepted.is_some() && history.is_open() && !history.may_be_lost();
         for (set, is_member) in [(&mut self.owed, is_owed), (&mut self.at_risk, history.is_at_risk())] {
             if is_member {
                 set.insert(id);
             } else {
                 set.remove(&id);
+            }
+        }
+    }
+
+    /// Accounts for the results and the queued events on a removed node's disk.
+    pub(super) fn on_removed(&mut self, node: NodeId) {
+        if let Some(results) = self.results_at.remove(&node) {
+            self.totals.lost_results += results;
+            self.allowed_loss = Some("results were lost with their disk");
+        }
+        if node == QUEUE {
+            let queued = self.ledger.newest_first().filter(|history| history.is_queued());
+            for id in queued.map(|history| history.event.id).collect::<Vec<_>>() {
+                if let Some(history) = self.ledger.get_mut(id) {
+                    history.destroyed = true;
+                }
+                self.track(id);
             }
         }
     }
@@ -39,12 +56,25 @@ impl DeliveryOracle {
         for id in gone {
             self.at_risk.remove(&id);
             self.owed.remove(&id);
+            self.allowed_loss = Some(match self.ledger.get(id) {
+                Some(history) if history.destroyed => "events were lost with the queue’s disk",
+                Some(history) if history.effects > 0 => "an event got no result, which at most once allows",
+                _ => "an event was lost, which at most once allows",
+            });
+            if let Some(history) = self.ledger.get_mut(id)
+                && history.effects > 0
+            {
+                history.result_lost = true;
+                self.totals.lost_results += 1;
+                continue;
+            }
             self.totals.lost += 1;
             self.last_lost = Some(id);
             let Some(history) = self.ledger.get_mut(id) else { continue };
             history.lost = true;
             // Even at most once, an acknowledgment promises that the event reaches the queue.
-            if !history.may_be_lost() || !history.dequeued {
+            let is_allowed = history.destroyed || (history.may_be_lost() && history.dequeued);
+            if !is_allowed {
                 self.board.miss_with(&NO_LOSS, at, |names| {
                     let (culprit, deed) =
                         if history.dequeued { (PROCESSOR, "dequeued") } else { (RECEIVER, "acknowledged") };
@@ -56,25 +86,29 @@ impl DeliveryOracle {
     }
 
     pub(super) fn check_progress(&mut self, record: &Record<Node>, world: &World<Node>) {
+        let caught_up = self.backlogs.observe(record, world);
         while let Some(&id) = self.owed.iter().next().filter(|&&id| self.ledger.get(id).is_none()) {
             self.owed.remove(&id);
         }
         let Some(&oldest) = self.owed.iter().next().and_then(|&id| self.ledger.get(id)) else {
             self.watched = None;
-            if self.totals.lost > 0 {
-                self.board.excuse(&NO_LOSS, "an event was lost, which at most once allows");
+            if let Some(why) = self.allowed_loss {
+                self.board.excuse(&NO_LOSS, why);
             } else {
                 self.board.meet(&NO_LOSS);
             }
             return;
         };
-        if self.watched == Some(oldest.event.id) && !self.restarts_deadline(&oldest, record, world) {
+        if self.watched == Some(oldest.event.id) && !caught_up && !self.restarts_deadline(&oldest, record, world) {
             return;
         }
         let bounds = Bounds { sync_us: world.cluster().disk_sync_us.1, ..Bounds::configured(world) };
         self.watched = Some(oldest.event.id);
         if let Some(fault) = fault(&bounds, &oldest, world) {
             return self.board.excuse(&NO_LOSS, fault);
+        }
+        if STORES.iter().any(|&store| self.backlogs.contains(store)) {
+            return self.board.excuse(&NO_LOSS, "a disk is catching up");
         }
         self.board.meet(&NO_LOSS);
         let (premise, missing) = ("everything has been working", "an acknowledged event is still stuck");

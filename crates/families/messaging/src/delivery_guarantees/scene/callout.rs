@@ -30,6 +30,8 @@ pub(super) fn explain(
     if history.lost {
         let text = if history.dequeued {
             "It was dequeued before the charge, so nobody will retry it."
+        } else if history.destroyed {
+            "The queue’s disk had the only copy."
         } else {
             "The receiver accepted it, but it never reached the queue."
         };
@@ -46,7 +48,7 @@ pub(super) fn explain(
         return at(
             STORED,
             format!("Event {id} failed for good."),
-            "It has no attempts left, so its result is a failure.",
+            "It has no attempts left, and the card was not charged.",
         );
     }
     if history.deliveries > 1 {

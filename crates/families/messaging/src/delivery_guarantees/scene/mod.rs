@@ -164,6 +164,7 @@ impl SceneModel<DeliveryLab> for DeliveryScene {
                 Request::Dequeue(id) => ("ack", id),
                 Request::Apply { id, .. } => ("charge", id),
                 Request::Commit(id) => ("commit", id),
+                Request::Cancel(id) => ("cancel", id),
                 Request::Store(id, _) => ("result", id),
                 Request::Lookup(id) => ("look up", id),
             },
@@ -171,6 +172,7 @@ impl SceneModel<DeliveryLab> for DeliveryScene {
                 (if job.attempt == 1 { "event" } else { "retry" }, job.event.id)
             }
             Msg::Response { response: Response::Rejected, .. } => return Some(MessageLabel::new("rejected")),
+            Msg::Response { response: Response::Canceled, .. } => return Some(MessageLabel::new("canceled")),
             Msg::Enqueued(_) | Msg::Response { .. } => return None,
         };
         Some(MessageLabel::new(format!("{verb} #{id}")))

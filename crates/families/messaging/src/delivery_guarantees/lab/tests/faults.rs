@@ -71,3 +71,11 @@ fn retries_do_not_pile_up_behind_a_full_disk() {
         assert_eq!(run.assert_no_violation().metrics(["effects", "results"]), [u64::from(events); 2], "{node}");
     }
 }
+
+#[test]
+fn the_deadline_waits_for_writes_that_a_slow_disk_has_queued() {
+    let slow =
+        sim::Command::<Op>::Disk { node: RESULTS, mode: DiskMode::Slow, sync_us: Some((10_000_000, 10_000_000)) };
+    let run = burst(1, "").at_ms(1_000, slow).at_ms(2_000, cmd::disk("n5", DiskMode::Normal)).run_until_ms(30_000);
+    assert_eq!((run.assert_no_violation().metric("results"), run.suspended()), (1, vec![]));
+}

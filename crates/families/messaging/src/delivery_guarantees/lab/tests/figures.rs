@@ -21,14 +21,14 @@ fn effects_and_results_of_100_events_for_each_crash_point() {
         for (point, expected) in CRASH_POINTS.into_iter().zip(expected) {
             let run = burst(100, &format!("guarantee={guarantee} crash-at={point}")).run_until_ms(20_000);
             assert_eq!(run.metrics(["effects", "results"]), expected, "{guarantee}, {point}");
-            let [effects, _] = expected;
+            let [effects, results] = expected;
             assert_eq!(
                 run.metrics(["lost", "duplicates"]),
                 [100_u64.saturating_sub(effects), effects.saturating_sub(100)]
             );
             assert_eq!(run.status(&REDELIVERY) == Status::Met, guarantee != "at-most-once");
             assert_eq!(run.status(&AT_MOST_ONCE) == Status::Holds, effects <= 100);
-            assert_eq!(run.status(&NO_LOSS) == Status::Met, effects >= 100);
+            assert_eq!(run.status(&NO_LOSS) == Status::Met, results == 100);
             run.assert_no_violation();
         }
     }
@@ -103,4 +103,10 @@ fn bad_settings_and_operations_are_refused_and_change_nothing() {
     for (key, value) in [("shards", "0"), ("lease-ms", "0"), ("crash-every", "0"), ("guarantee", "twice")] {
         assert!(lab::params::Settings::default().set(ENTRY.info.params, key, value).is_err(), "{key}");
     }
+}
+
+#[test]
+fn a_short_lease_repeats_nothing_because_a_shard_has_one_worker() {
+    let run = burst(1, "guarantee=at-least-once lease-ms=100 shards=4 work-ms=3000").run_until_ms(30_000);
+    assert_eq!(run.assert_no_violation().metrics(["deliveries", "effects"]), [1, 1]);
 }
