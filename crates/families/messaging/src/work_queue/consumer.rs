@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
-use super::{BROKER, Delivery, INBOX_MAX, Msg, Node, Note, Op, Timer};
+use super::{BROKER, Delivery, INBOX_MAX, Msg, Node, Note, Op, Timer, Unhashed};
 
 /// The RNG stream that decides whether an attempt fails.
 const FAILURES: u32 = 0;
@@ -21,14 +21,14 @@ pub(super) struct Consumer {
 
 impl Actor<Node> for Consumer {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        fx.send(BROKER, Msg::Subscribe);
+        subscribe(fx);
         Self { inbox: VecDeque::new(), slowdown: 1, processed: 0 }
     }
 
     fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
             Msg::Deliver(delivery) => self.on_deliver(delivery, fx),
-            Msg::Ping => fx.send(BROKER, Msg::Subscribe),
+            Msg::Ping => subscribe(fx),
             _ => {}
         }
     }
@@ -86,4 +86,8 @@ impl Consumer {
     pub fn holds(&self, id: u64) -> bool {
         self.inbox.iter().any(|held| held.receipt.id == id)
     }
+}
+
+fn subscribe(fx: &mut Fx<'_, Node>) {
+    fx.send(BROKER, Msg::Subscribe { incarnation: Unhashed(fx.incarnation()) });
 }

@@ -20,6 +20,7 @@ pub static PANES: Panes = Panes::of::<QueueLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "work-queue",
+    revision: 2,
     title: "Work queue",
     family: "Messaging and events",
     summary: "Consumers share a queue of jobs. Leases bring back unfinished work, and a full buffer pushes back.",
@@ -196,7 +197,7 @@ impl Lab for QueueLab {
             Msg::Nack(_) => (MessageShape::Square, None),
             Msg::Confirm { admission, .. } if admission.rejected > 0 => (MessageShape::Square, None),
             Msg::Confirm { .. } => (MessageShape::Diamond, None),
-            Msg::Ping | Msg::Subscribe => (MessageShape::Circle, None),
+            Msg::Ping | Msg::Subscribe { .. } => (MessageShape::Circle, None),
         }
     }
 

@@ -8,15 +8,19 @@
 //!
 //! Tolerates: crashes and pauses of any node, partitions, and lost, duplicated or late messages. Delivery is at least once, so a
 //! job can run twice. Left out: replication (the broker's disk must survive), routing, priorities, lease renewal and retry delays.
-//! Attempt counts are kept in memory, so they start over when the broker restarts.
+//! Attempt counts are kept in memory, so they start over when the broker restarts. There are no connections: the broker notices a
+//! consumer's crash only when it subscribes again or a lease expires, and a lost delivery or ack costs a whole lease. A lease starts over
+//! if it runs out while its delivery may still be waiting for the broker's disk; a shorter wait counts against it.
 
 mod broker;
 mod consumer;
 mod lab;
+mod lease_guard;
 mod oracle;
 mod panes;
 mod producer;
 mod scene;
+mod unhashed;
 mod words;
 
 use std::collections::VecDeque;
@@ -28,6 +32,7 @@ use broker::Broker;
 use consumer::Consumer;
 pub use lab::{ENTRY, PANES};
 use producer::{Outbox, Producer};
+use unhashed::Unhashed;
 
 const BROKER: NodeId = NodeId(0);
 const PRODUCER: NodeId = NodeId(1);
@@ -84,7 +89,7 @@ struct Bugs {
     /// Consumers take all the jobs they can get. A slow one hoards them while the others idle.
     #[title("greedy prefetch")]
     greedy_prefetch: bool,
-    /// The broker applies no backpressure, so the backlog and the latency grow until its memory is full.
+    /// The broker applies no backpressure, so its backlog grows until its memory is full.
     #[title("unbounded buffer")]
     unbounded_buffer: bool,
 }
@@ -144,8 +149,8 @@ enum Msg {
     Confirm { admission: Admission, credit: u64 },
     /// Broker to a consumer that is not subscribed.
     Ping,
-    /// Consumer to broker: it is alive and wants jobs.
-    Subscribe,
+    /// Consumer to broker: it is alive and wants jobs. The incarnation counts its restarts.
+    Subscribe { incarnation: Unhashed<u32> },
     /// Broker to consumer.
     Deliver(Delivery),
     /// Consumer to broker: the job with this id is done.
@@ -166,6 +171,8 @@ enum Timer {
     Ping,
     /// Consumer: the current attempt is over.
     Work,
+    /// Broker: its earlier writes are on disk, so the deliveries behind them have left.
+    Synced,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
@@ -214,6 +221,8 @@ enum Note {
     Slowed(u64),
     /// The operation is meant for another kind of node.
     Ignored(Op),
+    /// This consumer has restarted, and forgotten a job that it had leased.
+    Reclaimed(Receipt, NodeId),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]
@@ -245,6 +254,10 @@ impl Protocol for Node {
 
     fn load_timer(&self, me: NodeId, config: &Config) -> Option<(Timer, u64)> {
         (me == PRODUCER && config.publish_interval_us > 0).then_some((Timer::Publish, config.publish_interval_us))
+    }
+
+    fn waits_for_disk(timer: Timer) -> bool {
+        timer == Timer::Synced
     }
 
     fn storage(cell: &Cell) -> Storage {

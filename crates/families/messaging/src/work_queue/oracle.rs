@@ -1,11 +1,15 @@
 //! Follows every accepted job until it is done or dead, and checks that some node still has it until then.
 
-use algorithms::bounded::LastN;
-use check::works::Bounds;
+mod abandoned;
+mod publish_times;
+
+use check::works::{Backlogs, Bounds};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, Set, World, Write};
 
 use super::{Admission, BROKER, Broker, Cell, Delivery, FIRST_CONSUMER, Msg, Node, Note, PRODUCER, RETRY_US};
+use abandoned::Abandoned;
+use publish_times::PublishTimes;
 
 pub(super) const NO_LOSS: Property =
     Property::always("no-loss", "No Loss", "An accepted job is kept until it is done or dead-lettered");
@@ -17,9 +21,6 @@ pub(super) const REDELIVERY: Property = Property::sometimes("redelivery", "Redel
 
 /// The properties, in display order.
 const PROPERTIES: [Property; 4] = [NO_LOSS, BOUNDED_BUFFER, SETTLED, REDELIVERY];
-
-/// The number of finished jobs among which a duplicate is recognized.
-const FINISHED_KEPT: usize = 1_024;
 
 #[derive(Clone, Copy, Debug, Default, Metrics)]
 pub(super) struct QueueMetrics {
@@ -35,7 +36,7 @@ pub(super) struct QueueMetrics {
     /// Published jobs that are not yet done, dead, rejected or lost.
     pub unfinished: u64,
     pub most_waiting: u64,
-    /// The longest time since acceptance that a job has been unfinished, including those that still are.
+    /// The longest time that a job has been unfinished, including its wait at the producer and the jobs that still wait.
     pub max_latency_ms: u64,
     /// The time from a publish into an idle system until no job was unfinished, or 0 while some are.
     pub done_at_ms: u64,
@@ -44,7 +45,7 @@ pub(super) struct QueueMetrics {
 /// An accepted job that is neither done nor dead.
 #[derive(Clone, Copy, Debug)]
 struct OpenJob {
-    accepted_us: u64,
+    published_us: u64,
     /// The step of its last delivery, or else of its acceptance.
     step: u64,
     /// Deliveries since the broker started.
@@ -65,7 +66,9 @@ pub(super) struct QueueOracle {
     board: Board,
     claims_bounded_buffer: bool,
     open: Map<u64, OpenJob>,
-    finished: LastN<u64, FINISHED_KEPT>,
+    abandoned: Abandoned,
+    publish_times: PublishTimes,
+    backlogs: Backlogs,
     /// The id of the first job that the broker has not decided on.
     undecided: u64,
     /// Jobs that used up their leases while a slow disk was still syncing their acceptance.
@@ -86,12 +89,12 @@ impl Observer<Node> for QueueOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let at = At::of(record);
         self.board.observe(at);
-        if let Some((_, oldest)) = self.open.first_key_value() {
-            self.metrics.max_latency_ms = self.metrics.max_latency_ms.max((at.time_us - oldest.accepted_us) / 1_000);
+        if let Some(published_us) = self.oldest_unfinished_us() {
+            self.metrics.max_latency_ms = self.metrics.max_latency_ms.max((at.time_us - published_us) / 1_000);
         }
         match record.event.node() {
             Some(BROKER) => self.observe_broker(at, record, world),
-            Some(PRODUCER) => self.observe_producer(world),
+            Some(PRODUCER) => self.observe_producer(at, world),
             Some(consumer) => self.observe_consumer(at, consumer, record, world),
             None => {}
         }
@@ -100,6 +103,7 @@ impl Observer<Node> for QueueOracle {
                 self.check_kept(at, id, world);
             }
         }
+        self.abandoned.prune(self.undecided, world);
         self.count_unfinished(at);
         self.check_progress(at, record, world);
     }
@@ -125,7 +129,9 @@ impl QueueOracle {
             board: Board::new(&PROPERTIES, names),
             claims_bounded_buffer,
             open: Map::new(),
-            finished: LastN::new(),
+            abandoned: Abandoned::default(),
+            publish_times: PublishTimes::default(),
+            backlogs: Backlogs::default(),
             undecided: Admission::NONE.end(),
             dead_early: Set::new(),
             backlog: 0,
@@ -138,8 +144,21 @@ impl QueueOracle {
         }
     }
 
-    fn observe_producer(&mut self, world: &World<Node>) {
+    /// Returns the time at which the oldest unfinished job was published.
+    fn oldest_unfinished_us(&self) -> Option<u64> {
+        match self.open.first_key_value() {
+            Some((_, job)) => Some(job.published_us),
+            None if self.undecided <= self.metrics.published => self.publish_times.time_us(self.undecided),
+            None => None,
+        }
+    }
+
+    fn observe_producer(&mut self, at: At, world: &World<Node>) {
         if let Some(producer) = world.node(PRODUCER).and_then(Node::producer) {
+            let next = self.metrics.published + 1;
+            if producer.outbox.end > next {
+                self.publish_times.record(next, at.time_us);
+            }
             self.metrics.published = producer.outbox.end - 1;
         }
     }
@@ -150,11 +169,11 @@ impl QueueOracle {
             match *note {
                 Note::Processed(id) => {
                     *self.done_by.entry(consumer).or_default() += 1;
-                    if self.open.remove(&id).is_none() && self.finished.contains(&id) {
-                        self.metrics.duplicates += 1;
-                    } else {
+                    let was_abandoned = self.abandoned.remove(id);
+                    if self.open.remove(&id).is_some() || was_abandoned {
                         self.metrics.processed += 1;
-                        self.finished.push(id);
+                    } else {
+                        self.metrics.duplicates += 1;
                     }
                 }
                 Note::Failed(receipt) => self.check_kept(at, receipt.id, world),
@@ -182,7 +201,9 @@ impl QueueOracle {
                 Outcome::Wrote { write: Write::Save(Cell::DeadLetters(kept, total)), .. } => {
                     self.metrics.dead_letters = *total;
                     if let Some(dead) = kept.back() {
-                        self.open.remove(&dead.id);
+                        if self.open.remove(&dead.id).is_some() || dead.id >= self.undecided {
+                            self.abandoned.insert(dead.id);
+                        }
                         if dead.id >= self.undecided {
                             self.dead_early.insert(dead.id);
                         }
@@ -210,8 +231,10 @@ impl QueueOracle {
             self.metrics.accepted += admission.accepted;
             self.metrics.rejected += admission.rejected;
             for id in (admission.first..admission.first + admission.accepted).filter(|id| !self.dead_early.remove(id)) {
-                self.open.insert(id, OpenJob { accepted_us: at.time_us, step: at.step, deliveries: 0, consumer: None });
+                let published_us = self.publish_times.time_us(id).unwrap_or(at.time_us);
+                self.open.insert(id, OpenJob { published_us, step: at.step, deliveries: 0, consumer: None });
             }
+            self.publish_times.forget_before(self.undecided);
         }
     }
 
@@ -248,6 +271,7 @@ impl QueueOracle {
             return;
         }
         self.open.remove(&id);
+        self.abandoned.insert(id);
         self.metrics.lost += 1;
         let culprit = if is_gone { BROKER } else { job.consumer.unwrap_or(BROKER) };
         self.last_loss = Some(Loss { id, culprit, time_us: at.time_us });
@@ -306,14 +330,22 @@ impl QueueOracle {
             // The deadline starts over under the new conditions.
             self.board.meet(&SETTLED);
         }
+        self.backlogs.observe(record, world);
+        if matches!(record.event, Event::Synced(BROKER)) && broker(world).is_some_and(|it| it.lease_guard.is_syncing())
+        {
+            // The leases wait for the disk, which is making progress.
+            self.board.meet(&SETTLED);
+        }
         if broker(world).is_some_and(|broker| broker.queue.is_empty()) {
             self.board.meet(&SETTLED);
         } else if let Some(fault) = self.fault {
             self.board.excuse(&SETTLED, fault);
+        } else if self.backlogs.contains(BROKER) {
+            self.board.excuse(&SETTLED, "a disk is catching up");
         } else {
             // An attempt takes a ping and a lease. The factor allows for a slow clock.
             let attempt_us = (RETRY_US + 2 * bounds.way_us + self.longest_lease_us) * 5 / 4;
-            let bound_us = attempt_us * (u64::from(config.max_deliveries) + 1);
+            let bound_us = attempt_us * (u64::from(config.max_deliveries) + 1) + bounds.sync_us;
             self.board.wait_for(&SETTLED, at, bound_us, "a consumer has been working", "no job has settled", [BROKER]);
         }
     }

@@ -10,6 +10,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         Event::Deliver { id, msg } => narrate_message(msg, names.of(id.from)),
         Event::Timer { timer: Timer::Retry, .. } => event("publishes again").because("it has no news from the broker"),
         Event::Timer { timer: Timer::Publish, .. } => routine("stops publishing"),
+        Event::Timer { timer: Timer::Synced, .. } => routine("finds that its deliveries have left"),
         Event::Timer { .. } => routine("checks on its consumers"),
         _ => routine("starts").plural("start"),
     })
@@ -31,6 +32,9 @@ fn narrate_note(note: Note, names: &Names) -> Narration {
         Note::Admitted { admission } => routine(format!("accepts {}", jobs(admission.accepted))),
         Note::LeaseExpired(receipt, consumer) => milestone(format!("takes job {} back", receipt.id))
             .because(format!("{} did not acknowledge it in time", names.of(consumer))),
+        Note::Reclaimed(receipt, consumer) => {
+            milestone(format!("takes job {} back", receipt.id)).because(format!("{} has restarted", names.of(consumer)))
+        }
         Note::Returned { receipt, fate: Fate::Requeued } => event(format!("requeues job {}", receipt.id)),
         Note::Returned { receipt, fate: Fate::DeadLettered } => {
             milestone(format!("dead-letters job {}", receipt.id)).because("it has reached the delivery limit")
@@ -49,7 +53,7 @@ fn narrate_message(msg: &Msg, sender: &str) -> Narration {
         Msg::Publish(_) => "takes no new job".into(),
         Msg::Confirm { credit, .. } => format!("gets credit for {}", jobs(*credit)),
         Msg::Ping => "subscribes again".into(),
-        Msg::Subscribe => format!("adds {sender} to its consumers"),
+        Msg::Subscribe { .. } => format!("adds {sender} to its consumers"),
         Msg::Deliver(delivery) => format!("receives job {}", delivery.receipt.id),
         Msg::Ack(id) => format!("gets the ack for job {id}"),
         Msg::Nack(receipt) => format!("ignores a late nack for job {}", receipt.id),

@@ -1,6 +1,7 @@
 //! Tests of the work queue lab.
 
 mod behavior;
+mod leases;
 mod oracle;
 mod scene;
 

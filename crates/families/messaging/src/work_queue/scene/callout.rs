@@ -2,6 +2,7 @@
 
 use lab::prelude::*;
 use lab::scene::*;
+use sim::DiskMode;
 
 use super::board::{COLUMNS, DEAD, LEASED, RETURNED};
 use super::consumer_name;
@@ -23,8 +24,15 @@ struct Return {
     time_us: u64,
     receipt: Receipt,
     fate: Fate,
-    /// The consumer whose lease expired, or `None` after a nack.
-    silent: Option<NodeId>,
+    cause: Cause,
+}
+
+/// The reason why a lease ended without an ack.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cause {
+    Nack,
+    Timeout(NodeId),
+    Restart(NodeId),
 }
 
 #[derive(Clone, Default)]
@@ -42,20 +50,21 @@ impl News {
             // The user has moved on to the next experiment.
             self.returned = None;
         }
-        let mut silent = None;
+        let mut cause = Cause::Nack;
         for note in record.notes() {
             match *note {
-                Note::LeaseExpired(_, consumer) => silent = Some(consumer),
+                Note::LeaseExpired(_, consumer) => cause = Cause::Timeout(consumer),
+                Note::Reclaimed(_, consumer) => cause = Cause::Restart(consumer),
                 // A callout stays until it has been read, unless its own job moves on or there is bigger news.
                 Note::Returned { receipt, fate }
                     if self.returned.is_none_or(|last| {
                         last.receipt.id == receipt.id
                             || time_us >= last.time_us + NEWS_US
-                            || (last.silent.is_none() && silent.is_some())
+                            || (last.cause == Cause::Nack && cause != Cause::Nack)
                             || (last.fate, fate) == (Fate::Requeued, Fate::DeadLettered)
                     }) =>
                 {
-                    self.returned = Some(Return { time_us, receipt, fate, silent });
+                    self.returned = Some(Return { time_us, receipt, fate, cause });
                 }
                 Note::Blocked(_) => self.blocked_us = Some(time_us),
                 Note::Admitted { admission } if admission.rejected > 0 => self.rejected_us = Some(time_us),
@@ -72,7 +81,7 @@ impl News {
     }
 
     pub fn is_key_moment(&self, world: &World<Node>) -> bool {
-        let key_return = self.returned.filter(|it| it.silent.is_some() || it.fate == Fate::DeadLettered);
+        let key_return = self.returned.filter(|it| it.cause != Cause::Nack || it.fate == Fate::DeadLettered);
         is_recent(key_return.map(|it| it.time_us), MOVE_US, world)
             || is_recent(self.loss.map(|loss| loss.time_us), MOVE_US, world)
     }
@@ -101,6 +110,10 @@ impl News {
             let text = "Accepted jobs are on its disk. The producer holds on to all others.";
             return Some(Callout::new(at_broker, "The broker is down.", text));
         };
+        if world.disk_mode(BROKER).0 == DiskMode::Full && world.unsynced_writes(BROKER) > 0 {
+            let text = "Confirms and deliveries wait until it can write again.";
+            return Some(Callout::new(at_broker, "The broker’s disk is full.", text));
+        }
         if let Some(returned) = self.returned
             && is_recent(Some(returned.time_us), NEWS_US, world)
         {
@@ -147,23 +160,27 @@ fn target_of(id: u64, broker: &Broker) -> Target {
     }
 }
 
-fn explain_return(Return { receipt, fate, silent, .. }: Return, broker: &Broker, world: &World<Node>) -> Callout {
+fn explain_return(Return { receipt, fate, cause, .. }: Return, broker: &Broker, world: &World<Node>) -> Callout {
     let Receipt { id, attempt } = receipt;
     let limit = world.config().max_deliveries;
-    let (title, text) = match (fate, silent) {
+    let (title, text) = match (fate, cause) {
         (Fate::DeadLettered, _) => (
             format!("Job {id} became a dead letter."),
             format!("Delivery {attempt} was its last. The broker sets it aside and moves on."),
         ),
-        (Fate::Requeued, Some(consumer)) => (
+        (Fate::Requeued, Cause::Restart(consumer)) => (
+            format!("Job {id} came back after a restart."),
+            format!("{} subscribed again, so the broker ended its old lease.", consumer_name(consumer)),
+        ),
+        (Fate::Requeued, Cause::Timeout(consumer)) => (
             format!("The lease ran out, so job {id} came back."),
             format!("{} did not ack in time, and the broker still had a copy.", consumer_name(consumer)),
         ),
-        (Fate::Requeued, None) if attempt >= limit => (
+        (Fate::Requeued, Cause::Nack) if attempt >= limit => (
             format!("Job {id} keeps coming back."),
             "Without a delivery limit, a job that always fails is retried forever.".into(),
         ),
-        (Fate::Requeued, None) => (
+        (Fate::Requeued, Cause::Nack) => (
             format!("Job {id} failed on attempt {attempt}."),
             "The consumer sent a nack, and the broker requeued it.".into(),
         ),

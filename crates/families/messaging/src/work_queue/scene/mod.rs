@@ -101,7 +101,7 @@ impl SceneModel<QueueLab> for QueueScene {
             Msg::Deliver(delivery) => format!("job {}", delivery.receipt.id),
             Msg::Ack(id) => format!("ack {id}"),
             Msg::Nack(receipt) => format!("nack {}", receipt.id),
-            Msg::Confirm { .. } | Msg::Ping | Msg::Subscribe => return None,
+            Msg::Confirm { .. } | Msg::Ping | Msg::Subscribe { .. } => return None,
         }))
     }
 

@@ -77,10 +77,10 @@ fn a_blocked_producer_recovers_from_lost_credit() {
 }
 
 #[test]
-fn without_a_limit_the_backlog_and_the_latency_grow() {
+fn without_a_limit_the_backlog_moves_from_the_producer_to_the_broker() {
     let overload = quiet("consumers=1 buffer=5 publish-every-ms=50");
     let bounded = overload.run_until_ms(10_000);
-    assert!(bounded.metric("most-waiting") == 5 && bounded.metric("max-latency-ms") <= 600);
+    assert!(bounded.metric("most-waiting") == 5 && bounded.metric("max-latency-ms") >= 4_900);
     let unbounded = overload.variant("unbounded-buffer").run_until_ms(10_000);
     unbounded.assert_no_violation();
     assert!(unbounded.metric("most-waiting") >= 98 && unbounded.metric("max-latency-ms") >= 4_900);
@@ -99,4 +99,26 @@ fn bad_settings_and_operations_are_refused() {
         assert!(error.contains("publish") || error.contains("slow"), "{error}");
         assert_eq!((session.digest(), session.run().to_json()), before);
     }
+}
+
+#[test]
+fn latency_includes_the_wait_at_the_producer() {
+    let burst = quiet("consumers=1").at_ms(1_000, publish(200));
+    for variant in ["correct", "unbounded-buffer"] {
+        let run = burst.clone().variant(variant).run_until_ms(30_000);
+        assert_eq!(run.metrics(["max-latency-ms", "done-at-ms"]), [20_000; 2], "{variant}");
+    }
+    let run = burst.at_ms(500, cmd::cut("p1", "n1")).run_until_ms(5_500);
+    assert_eq!(run.metrics(["accepted", "max-latency-ms"]), [0, 4_000]);
+}
+
+#[test]
+fn a_very_late_attempt_counts_as_a_duplicate_unless_it_is_the_first() {
+    let scenario = quiet("consumers=2 prefetch=10 work-ms=1 ack-timeout-ms=1000")
+        .at_ms(900, cmd::pause("c1"))
+        .at_ms(1_000, publish(2_500))
+        .at_ms(20_000, cmd::resume("c1"));
+    assert_eq!(scenario.run_until_ms(21_000).metrics(["processed", "duplicates"]), [2_500, 10]);
+    let all_dead = scenario.set("fail-percent=100 max-deliveries=1").at_ms(19_000, cmd::set_text("fail-percent", "0"));
+    assert_eq!(all_dead.run_until_ms(21_000).metrics(["dead-letters", "processed", "duplicates"]), [2_500, 10, 0]);
 }

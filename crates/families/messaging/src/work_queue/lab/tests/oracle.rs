@@ -23,7 +23,8 @@ fn violates_no_loss_when_an_attempt_fails_after_an_early_ack() {
 
 #[test]
 fn a_job_that_dies_before_its_acceptance_is_synced_is_not_lost() {
-    let scenario = quiet("disk-sync-ms=100..100 ack-timeout-ms=10 max-deliveries=1").at_ms(1_000, publish(1));
+    let scenario = quiet("disk-sync-ms=100..100 max-deliveries=1").at_ms(1_000, publish(1));
+    let scenario = scenario.at_ms(1_150, cmd::crash("c1")).at_ms(1_160, cmd::restart("c1"));
     let run = scenario.at_ms(1_350, cmd::crash("c1")).run_until_ms(3_000);
     assert_eq!(run.assert_no_violation().metrics(["accepted", "dead-letters", "lost"]), [1, 1, 0]);
 }
