@@ -20,6 +20,7 @@ pub static PANES: Panes = Panes::of::<PubSubLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "pub-sub",
+    revision: 2,
     title: "Publish and subscribe",
     aliases: &["pubsub"],
     family: "Messaging and events",
@@ -168,11 +169,12 @@ impl Lab for PubSubLab {
         let consumers = (1..=config.groups * config.consumers).map(|number| format!("c{number}"));
         let names = check::Names::new(servers.chain(["p1".to_owned()]).chain(consumers));
         let (oracle, positions) = (PubSubOracle::new(names.clone(), &config), layout::circle(names.first().count()));
-        Setup {
-            fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
-            planned_ops: vec![RANDOM_OPS],
-            ..Setup::new(names, config, oracle, positions)
-        }
+        let mut setup = Setup::<Self>::new(names, config, oracle, positions);
+        setup.fault_model = FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US);
+        setup.planned_ops = vec![RANDOM_OPS];
+        // Without acks, several batches are in flight at once, and only the TCP connection keeps them in order.
+        setup.cluster.in_order = setup.config.acks == Acks::None;
+        setup
     }
 
     /// Weaker acknowledgments give up durability.

@@ -10,7 +10,7 @@
 //! Tolerates: crashes and pauses of any node, partitions, message loss, duplicates and delay, clock drift, and slow or full disks.
 //! A producer that crashes loses its unacknowledged messages. Left out: a leader per partition (one broker leads them all), a
 //! replicated controller, cooperative rebalancing, the rebalance timeout, retention by time, compaction and transactions. Unlike
-//! Kafka, a broker syncs a message to disk before it counts its copy.
+//! Kafka, a broker syncs a message to disk before it counts its copy. Links keep messages in order only with acks=0, which relies on that.
 
 mod broker;
 mod consumer;

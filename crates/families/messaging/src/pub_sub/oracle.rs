@@ -304,11 +304,12 @@ impl Observer<Node> for PubSubOracle {
             Event::Boot(node) => node.0 + 1 == config.consumer_ids().end,
             _ => false,
         };
-        if is_intervention {
+        let conditions_changed = self.liveness.observe(record, world) || is_intervention;
+        if conditions_changed {
             self.liveness.reset(&mut self.subscribers, world);
         }
         // Work ends on a timer, and heartbeats keep the deadlines checked while nothing else happens.
-        if is_intervention || matches!(record.event, Event::Timer { .. }) {
+        if conditions_changed || matches!(record.event, Event::Timer { .. }) {
             self.liveness.check(&mut self.subscribers, &self.durability.logs, at, world, &mut self.board);
         }
     }

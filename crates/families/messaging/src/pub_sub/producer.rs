@@ -83,7 +83,7 @@ impl Producer {
 
     fn send_next_batch(&mut self, fx: &mut Fx<'_, Node>) {
         if fx.config().acks == Acks::None {
-            // Fire and forget.
+            // Fire and forget. The connection keeps the batches in order.
             self.leader.refresh(fx);
             fx.send(self.leader.node(), Msg::Produce(self.buffer.drain(..).collect()));
         } else if self.in_flight.is_empty() && !self.buffer.is_empty() {

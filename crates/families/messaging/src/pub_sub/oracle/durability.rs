@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use check::{At, Board, Reason};
-use sim::{Event, Map, NodeId, Outcome, Record as Step, World};
+use sim::{Command, Event, Map, NodeId, Outcome, Record as Step, World, cell};
 
 use super::{ACKNOWLEDGED_KEPT, Coverage};
 use crate::pub_sub::messages::{Batch, Logs, Record};
-use crate::pub_sub::{Acks, Msg, Node};
+use crate::pub_sub::{Acks, Cell, Msg, Node};
 use algorithms::log::{Log, Partition};
 
 /// A message that the producer considers stored.
@@ -31,6 +31,8 @@ pub struct Durability {
     pub lost_count: u64,
     /// The partition of the latest loss.
     pub lost_in: Partition,
+    /// Whether the latest loss came from the removal of a broker.
+    pub lost_with_disk: bool,
     pub acknowledged: u64,
 }
 
@@ -40,11 +42,14 @@ impl Durability {
         let (at, config) = (At::of(step), world.config());
         let is_new_leader = step.event.node().is_some_and(|node| self.follow_leader(node, world));
         if is_new_leader {
-            for (&partition, promises) in self.promises.clone().iter() {
-                for (_, &promise) in promises.read(0) {
-                    self.verify(partition, promise, at, board);
-                }
+            for (partition, promise) in self.missing_from(&[&self.logs]) {
+                self.verify(partition, promise, at, board);
             }
+        }
+        if let Event::Command(Command::RemoveNode(node)) = step.event
+            && node.0 < config.replicas
+        {
+            self.on_broker_removed(node, at, world, board);
         }
         let promised = if config.acks == Acks::None { unconfirmed(step) } else { self.confirmed(step, world) };
         self.acknowledged += if config.acks == Acks::None { 0 } else { promised.len() as u64 };
@@ -55,6 +60,36 @@ impl Durability {
             self.verify(partition, promise, at, board);
         }
         is_new_leader
+    }
+
+    /// Returns the promised messages that none of these replicas has. They are sorted, because `lost` keeps only so many gaps.
+    fn missing_from(&self, replicas: &[&Logs]) -> Vec<(Partition, Promise)> {
+        let mut missing = Vec::new();
+        for (&partition, promises) in self.promises.iter() {
+            for (_, &promise) in promises.read(0) {
+                let mut logs = replicas.iter().filter_map(|logs| logs.get(&partition));
+                if !logs.any(|log| has_or_had(log, promise.record.sequence)) {
+                    missing.push((partition, promise));
+                }
+            }
+        }
+        missing.sort_unstable_by_key(|(_, promise)| promise.record.sequence);
+        missing
+    }
+
+    /// Counts the messages whose last copy was on a removed broker.
+    fn on_broker_removed(&mut self, removed: NodeId, at: At, world: &World<Node>, board: &mut Board) {
+        let replicas: Vec<&Logs> = world.config().brokers().filter_map(|node| logs_of(node, world)).collect();
+        for (partition, promise) in self.missing_from(&replicas) {
+            let sequence = promise.record.sequence;
+            if self.lost.insert(sequence) {
+                (self.lost_count, self.lost_in, self.lost_with_disk) = (self.lost_count + 1, partition, true);
+                board.concede_with(&ACKNOWLEDGED_KEPT, at, "the last disk with a copy is gone", |_| {
+                    let text = format!("no broker has message {} of {partition}", sequence as u32);
+                    Reason::new(text).involves([removed]).cites([promise.step])
+                });
+            }
+        }
     }
 
     fn follow_leader(&mut self, node: NodeId, world: &World<Node>) -> bool {
@@ -89,10 +124,12 @@ impl Durability {
 
     fn verify(&mut self, partition: Partition, promise: Promise, at: At, board: &mut Board) {
         let sequence = promise.record.sequence;
-        if self.logs.get(&partition).is_some_and(|log| has_or_had(log, sequence)) || !self.lost.insert(sequence) {
+        if self.logs.get(&partition).is_some_and(|log| has_or_had(log, sequence)) {
             return;
         }
-        (self.lost_count, self.lost_in) = (self.lost_count + 1, partition);
+        if self.lost.insert(sequence) {
+            (self.lost_count, self.lost_in, self.lost_with_disk) = (self.lost_count + 1, partition, false);
+        }
         let leader = self.leader.map_or(NodeId(0), |(_, leader)| leader);
         board.violate_with(&ACKNOWLEDGED_KEPT, at, |names| {
             let (number, name) = (sequence as u32, names.of(leader));
@@ -101,6 +138,14 @@ impl Durability {
             );
             Reason::new(text).involves([leader]).cites([promise.step])
         });
+    }
+}
+
+/// Returns a broker's logs, from its disk if it is down.
+fn logs_of(node: NodeId, world: &World<Node>) -> Option<&Logs> {
+    match world.node(node).and_then(Node::broker) {
+        Some(broker) => Some(&broker.logs),
+        None => cell!(world.disk(node), Cell::Logs(logs, _) => &**logs),
     }
 }
 

@@ -1,22 +1,33 @@
 //! Checks that each subscriber keeps approaching the oldest message that it has not processed.
 
-use check::works::Bounds;
+use check::works::{Backlogs, Bounds};
 use check::{At, Board, Reason};
-use sim::{NodeId, World};
+use sim::{NodeId, Record, World};
 
 use super::{EVERY_GROUP_GETS_ALL, Subscriber};
 use crate::pub_sub::consumer::State;
-use crate::pub_sub::messages::Logs;
-use crate::pub_sub::{FETCH_MAX, Node};
+use crate::pub_sub::messages::{Leadership, Logs};
+use crate::pub_sub::{Acks, FETCH_MAX, Node};
 
-/// The longest delays that the run has been set to. A delay that began before a setting was lowered still runs its course.
 #[derive(Clone, Debug, Default)]
 pub struct Liveness {
+    backlogs: Backlogs,
+    /// The version of the controller's latest decision.
+    leadership_version: u64,
+    /// The longest delays that the run has been set to. A delay that began before a setting was lowered still runs its course.
     round_trip_us: u64,
     work_us: u64,
 }
 
 impl Liveness {
+    /// Returns whether the premise may have changed without a command: a disk caught up, or the ISR changed while a broker is absent.
+    pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>) -> bool {
+        let caught_up = self.backlogs.observe(record, world);
+        let version = leadership(world).map_or(self.leadership_version, |it| it.version);
+        let is_new = std::mem::replace(&mut self.leadership_version, version) != version;
+        caught_up || (is_new && world.config().brokers().any(|node| is_absent(node, world)))
+    }
+
     /// Restarts all deadlines after an intervention, and finds the subscribers that cannot make progress.
     pub fn reset(&mut self, subscribers: &mut [Subscriber], world: &World<Node>) {
         let (config, bounds) = (world.config(), Bounds::configured(world));
@@ -25,7 +36,7 @@ impl Liveness {
         self.round_trip_us = self.round_trip_us.max(2 * bounds.way_us + sync_us);
         self.work_us = self.work_us.max(config.work_us);
         for (index, subscriber) in subscribers.iter_mut().enumerate() {
-            subscriber.obstacle = obstacle(index, &bounds, world);
+            subscriber.obstacle = obstacle(index, &bounds, &self.backlogs, world);
             for progress in subscriber.partitions.values_mut() {
                 progress.waiting_since = None;
             }
@@ -74,8 +85,8 @@ impl Liveness {
 }
 
 /// Returns the reason why a subscriber cannot be expected to make progress. Consumers that crashed or left are no reason,
-/// as long as one remains.
-fn obstacle(subscriber: usize, bounds: &Bounds, world: &World<Node>) -> Option<&'static str> {
+/// as long as one remains. Neither are absent brokers, as long as the others can take over.
+fn obstacle(subscriber: usize, bounds: &Bounds, backlogs: &Backlogs, world: &World<Node>) -> Option<&'static str> {
     let config = world.config();
     let is_running =
         |&node: &NodeId| world.node(node).and_then(Node::consumer).is_some_and(|it| it.state != State::Left);
@@ -86,9 +97,31 @@ fn obstacle(subscriber: usize, bounds: &Bounds, world: &World<Node>) -> Option<&
     if 4 * bounds.way_us > config.session_timeout_us {
         return Some("the session timeout is too short for the latency");
     }
-    nodes.extend((0..config.producer().0).map(NodeId));
-    if !nodes.iter().all(|&node| world.is_up(node)) {
-        return Some("a broker or the controller is down");
+    if !world.is_up(config.coordinator()) {
+        return Some(if config.is_replicated() { "the controller is down" } else { "the broker is down" });
     }
-    bounds.fault(world, &nodes)
+    nodes.push(config.coordinator());
+    if let Some(leadership) = leadership(world) {
+        let brokers: Vec<NodeId> = config.brokers().filter(|&node| !is_absent(node, world)).collect();
+        if !brokers.iter().any(|node| leadership.in_sync.contains(node)) {
+            return Some("no in-sync replica is available");
+        }
+        if config.acks == Acks::All && (brokers.len() as u32) < config.min_in_sync.min(config.replicas) {
+            return Some("fewer brokers are available than must be in sync");
+        }
+        nodes.extend(brokers);
+    }
+    let is_catching_up = nodes.iter().any(|&node| backlogs.contains(node));
+    bounds.fault(world, &nodes).or(is_catching_up.then_some("a disk is catching up"))
+}
+
+/// Returns the controller's latest decision, if there is a running controller.
+fn leadership(world: &World<Node>) -> Option<&Leadership> {
+    Some(&world.node(world.config().coordinator())?.controller()?.leadership)
+}
+
+/// Returns whether no other server hears from a broker, so that they go on without it.
+fn is_absent(broker: NodeId, world: &World<Node>) -> bool {
+    let mut others = (0..world.config().producer().0).map(NodeId).filter(|&node| node != broker);
+    !world.is_up(broker) || world.is_paused(broker) || others.all(|node| !world.link_up(broker, node))
 }

@@ -24,6 +24,9 @@ pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Callo
             .filter(|(_, it)| durability.lost.contains(it.record.sequence));
         let target = Target::Board(Place::new(0, 0, lost.last().map_or(0, |(position, _)| position)));
         return Some(match world.config().acks {
+            _ if durability.lost_with_disk => {
+                Callout::new(target, "Stored orders are gone.", "The last broker that had them was removed.")
+            }
             Acks::None => {
                 Callout::new(target, "Orders were lost on the way.", "With acks=0, the shop never finds out.")
             }
