@@ -1,6 +1,7 @@
 //! The checks. They keep their own ledger of the events on the store's disk, and compare the projection and the broker with it.
 
 use algorithms::bounded::LastN;
+use check::works::Backlogs;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, DiskMode, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World};
 
@@ -50,6 +51,8 @@ pub(super) struct BankMetrics {
     pub dropped: u64,
     /// The events of all accounts that have not reached the broker.
     pub unpublished: u64,
+    /// The events that the store had when it was removed with its disk.
+    pub lost: u64,
 }
 
 /// One account according to the disk.
@@ -73,6 +76,7 @@ pub(super) struct BankOracle {
     pub unpublished: Map<u64, u64>,
     /// The position whose publication has a deadline.
     awaited: Option<u64>,
+    backlogs: Backlogs,
     /// The number of jobs at each client.
     jobs: Map<NodeId, u64>,
     counts: BankMetrics,
@@ -87,6 +91,7 @@ impl BankOracle {
             balances: [[0; ACCOUNTS]].into_iter().collect(),
             unpublished: Map::new(),
             awaited: None,
+            backlogs: Backlogs::default(),
             jobs: Map::new(),
             counts: BankMetrics::default(),
         };
@@ -170,7 +175,8 @@ impl BankOracle {
         let oldest = self.unpublished.keys().next().copied();
         let is_disturbed =
             matches!(&record.event, Event::Command(command) if !matches!(command, Command::Request { .. }));
-        if oldest == self.awaited && !is_disturbed {
+        let caught_up = self.backlogs.observe(record, world);
+        if oldest == self.awaited && !is_disturbed && !caught_up {
             return;
         }
         self.awaited = oldest;
@@ -179,11 +185,22 @@ impl BankOracle {
             return;
         }
         match publish_bound_us(world) {
+            Some(_) if self.backlogs.contains(STORE) => self.board.excuse(&PUBLISHED, "a disk is catching up"),
             Some(bound_us) => {
                 let (premise, missing) = ("the store can reach the broker", "an event is still unpublished");
                 self.board.wait_for(&PUBLISHED, At::of(record), bound_us, premise, missing, [STORE, BROKER]);
             }
             None => self.board.excuse(&PUBLISHED, "the store, the broker or their link has a fault"),
+        }
+    }
+
+    fn on_store_removed(&mut self, at: At) {
+        self.counts.lost = self.head;
+        if self.head > 0 {
+            self.board.concede_with(&PROJECTION_EQUALS_REPLAY, at, "the event store’s disk is gone", |_| {
+                Reason::new(format!("the events up to number {} can no longer be replayed", self.head))
+                    .involves([STORE])
+            });
         }
     }
 
@@ -220,7 +237,9 @@ fn publish_bound_us(world: &World<Node>) -> Option<u64> {
     let mut bound_us = PUBLISH_US + WRITES_AHEAD * sync_us;
     for (from, to) in [(STORE, BROKER), (BROKER, STORE)] {
         let is_running = net.is_up(from) && !net.is_paused(from) && mode != DiskMode::Full;
-        if !is_running || !net.link_up(from, to) || net.link_held(from, to) || net.link_profile(from, to).loss_ppm > 0 {
+        let profile = net.link_profile(from, to);
+        let is_degraded = profile.loss_ppm > 0 || profile.bandwidth_bps > 0;
+        if !is_running || !net.link_up(from, to) || net.link_held(from, to) || is_degraded {
             return None;
         }
         bound_us = bound_us.saturating_add(net.longest_way_us(from, to).saturating_mul(2));
@@ -238,6 +257,7 @@ impl Observer<Node> for BankOracle {
             self.check_event(entry, record.cause.unwrap_or(at.step), at);
         }
         match &record.event {
+            Event::Command(Command::RemoveNode(STORE)) => self.on_store_removed(at),
             Event::Deliver { msg: Msg::Publish(entries), .. } => {
                 for entry in entries {
                     self.unpublished.remove(&entry.position);

@@ -12,7 +12,7 @@ use testkit::scene::{callout_title, problems, save};
 use super::{BankLab, ENTRY, Op};
 use crate::event_sourcing::Note;
 use crate::events::account::Change;
-use crate::events::{ACCOUNT, Append, CommandId, StoreNote};
+use crate::events::{ACCOUNT, Append, CommandId, STORE, StoreNote};
 
 type Bank = Scenario<BankLab>;
 
@@ -150,4 +150,27 @@ fn the_scene_fits() {
 #[test]
 fn recorded_runs_replay_and_buttons_are_valid() {
     testkit::check_family(&[&ENTRY]);
+}
+
+#[test]
+fn the_deadline_waits_for_writes_that_a_slow_disk_has_queued() {
+    let slow =
+        sim::Command::<Op>::Disk { node: STORE, mode: sim::DiskMode::Slow, sync_us: Some((3_000_000, 3_000_000)) };
+    let bank =
+        Bank::new(&ENTRY).set("clients=2").at_ms(2_000, slow).at_ms(6_000, cmd::disk("n1", sim::DiskMode::Normal));
+    let run = bank.at_ms(30_000, cmd::set_text("write-every-ms", "0")).run_until_ms(32_000);
+    assert_eq!((run.assert_no_violation().metric("unpublished"), run.suspended()), (0, vec![]));
+}
+
+#[test]
+fn a_narrow_link_to_the_broker_suspends_the_deadline() {
+    let narrow = sim::LinkChange { bandwidth_bps: Some(50), ..sim::LinkChange::default() };
+    let run = at_120().at_ms(500, cmd::link("n1", "n3", narrow)).run_until_ms(10_000);
+    assert_eq!(run.assert_no_violation().suspended(), ["published"]);
+}
+
+#[test]
+fn removing_the_store_loses_its_events() {
+    let run = at_120().at_ms(3_000, cmd::remove_node("n1")).run_until_ms(4_000);
+    assert_eq!((run.assert_no_violation().metric("lost"), run.suspended()), (4, vec!["projection-equals-replay"]));
 }
