@@ -21,6 +21,7 @@ const AMOUNT: &[ArgInfo] = &[ops::number("Amount", 100, (1, 1_000_000))];
 
 static INFO: LabInfo = LabInfo {
     id: "cqrs",
+    revision: 2,
     title: "CQRS",
     family: "Messaging and events",
     summary: "Write to a stream, read from models that lag behind it, and trade stale reads for latency.",

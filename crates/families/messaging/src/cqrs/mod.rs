@@ -10,6 +10,7 @@
 //! Tolerates: crashes, pauses, partitions, lost, duplicated and delayed messages, clock faults, and slow, full or torn disks. A client
 //! that crashes forgets its sessions, and a read model replays the stream. Left out: other accounts, query timeouts, monotonic reads,
 //! and replication of the store. The store keeps the last 4,096 events, so a rebuild of a longer stream starts from a snapshot.
+//! The projection delay is timed from the store's monotonic clock to the read model's, so drift between them can shorten it.
 
 mod client;
 mod lab;

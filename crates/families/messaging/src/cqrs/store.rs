@@ -16,7 +16,7 @@ pub(super) struct PublishingStore {
     pub store: Store,
     /// The version of the newest event on disk.
     published: u64,
-    /// The wall-clock time at which each recent version reached the disk.
+    /// The monotonic time at which each recent version reached the disk.
     appended_us: Map<u64, u64>,
     /// The number of requests since the disk was last known to have caught up.
     backlog: u32,
@@ -53,7 +53,7 @@ impl Actor<Node> for PublishingStore {
             return;
         };
         self.published = self.published.max(version);
-        self.appended_us.insert(version, fx.wall_us());
+        self.appended_us.insert(version, fx.monotonic_us());
         keep_last(&mut self.appended_us, RETAINED as usize);
         for model in READ_MODELS {
             self.feed(model, version - 1, fx);

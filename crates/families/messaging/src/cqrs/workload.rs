@@ -47,7 +47,8 @@ pub(super) fn model_to_query(job: Job, fx: &mut Fx<'_, Node>) -> NodeId {
 pub(super) fn remaining_delay_us(appended_us: Option<u64>, fx: &mut Fx<'_, Node>) -> u64 {
     let Some(appended_us) = appended_us else { return 0 };
     let (low, high) = fx.config().project_after_us;
-    let age_us = fx.wall_us().saturating_sub(appended_us);
+    // The delay stands for real work, which setting a clock must not shorten. All simulated monotonic clocks start together.
+    let age_us = fx.monotonic_us().saturating_sub(appended_us);
     fx.draw(DRAW_DELAY, low, high).saturating_sub(age_us)
 }
 

@@ -4,7 +4,7 @@ use lab::cmd;
 use serde_json::json;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{callout_title, problems, save, still};
+use testkit::scene::{callout_title, problems, save, scene, still};
 
 use super::{CqrsLab, ENTRY, Op};
 
@@ -157,4 +157,34 @@ fn the_scene_fits() {
         let problems = problems(&mut cqrs.session_at_ms(0), 2_600_000, 11);
         assert!(problems.is_empty(), "{problems:#?}");
     }
+}
+
+#[test]
+fn a_clock_offset_does_not_change_the_projection_delay() {
+    let cqrs = Cqrs::new(&ENTRY).variant("no-version-wait").set("project-after-ms=800..800");
+    let models_ahead = cqrs.clone().commands(["n2", "n3"].map(|node| cmd::clock(node, 1_000_000, 0).at_ms(0)));
+    let store_behind = cqrs.clone().at_ms(0, cmd::clock("n1", -1_000_000, 0));
+    assert_eq!([cqrs, models_ahead, store_behind].map(|it| it.run_until_ms(20_000).metric("stale")), [78; 3]);
+}
+
+#[test]
+fn writes_that_wait_for_the_store_are_counted_and_shown() {
+    const COMMANDS: [&str; 2] = ["waiting-commands", "dropped-commands"];
+    let outage = Cqrs::new(&ENTRY).at_ms(2_003, cmd::crash("n1"));
+    let mut session = outage.session_at_ms(30_000);
+    let headline = scene(&session).headlines.remove(1);
+    assert_eq!((headline.label, headline.value.as_str(), headline.warning), ("Writes waiting", "2", true));
+    assert_eq!(callout_title(&session), "A write is waiting.");
+    assert_eq!(problems(&mut session, 31_000_000, 2), [""; 0]);
+
+    let mut run = outage.run_until_ms(30_000);
+    assert_eq!(run.metrics(COMMANDS), [2, 0]);
+    assert_eq!(run.apply(cmd::crash("c1")).metrics(COMMANDS), [1, 1]);
+    assert_eq!(run.apply(cmd::restart("n1")).run_until_ms(32_400).metrics(COMMANDS), [0, 1]);
+}
+
+#[test]
+fn removing_the_store_loses_its_events() {
+    let run = deposit().at_ms(3_000, cmd::remove_node("n1")).run_until_ms(4_000);
+    assert_eq!((run.assert_no_violation().metric("lost"), run.suspended()), (5, vec!["consistent-prefix"]));
 }

@@ -1,15 +1,17 @@
 //! The checks. They replay the events on the store's disk, and compare each answer that a client gets with that replay.
 
+mod commands;
 mod queries;
 
 use algorithms::bounded::LastN;
-use check::works::Bounds;
+use check::works::{Backlogs, Bounds};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World};
 
 use super::{BALANCE, Config, Msg, Node, Note, Op, READ_MODELS, View};
 use crate::events::account::Change;
 use crate::events::{self, ACCOUNT, Host, STORE};
+use commands::Commands;
 use queries::{OpenQuery, Queries};
 
 pub(super) const CONSISTENT_PREFIX: Property = Property::always(
@@ -55,6 +57,12 @@ pub(super) struct CqrsMetrics {
     pub dropped: u64,
     /// The number of events by which the slower read model is behind.
     pub lag: u64,
+    /// The commands that are still at a client.
+    pub waiting_commands: u64,
+    /// The commands that a client lost in a crash or had no room for.
+    pub dropped_commands: u64,
+    /// The events that the store had when it was removed with its disk.
+    pub lost: u64,
 }
 
 /// An event on the store's disk.
@@ -93,6 +101,8 @@ pub(super) struct CqrsOracle {
     /// The recent events, ending at `head`.
     entries: LastN<Entry, VERSIONS_MAX>,
     pub queries: Queries,
+    pub commands: Commands,
+    backlogs: Backlogs,
     pub last_answer: Option<Answer>,
     /// The version that has a deadline.
     awaited: Option<u64>,
@@ -109,6 +119,8 @@ impl CqrsOracle {
             head: 0,
             entries: LastN::default(),
             queries: Queries::default(),
+            commands: Commands::default(),
+            backlogs: Backlogs::default(),
             last_answer: None,
             awaited: None,
             delay_max_us: 0,
@@ -130,6 +142,8 @@ impl CqrsOracle {
             mean_latency_us: self.queries.mean_latency_us(self.now_us),
             waiting: self.queries.open.len() as u64,
             dropped: self.counts.dropped + self.queries.abandoned,
+            waiting_commands: self.commands.waiting(),
+            dropped_commands: self.commands.dropped,
             ..self.counts
         }
     }
@@ -189,6 +203,16 @@ impl CqrsOracle {
         self.last_answer = Some(answer);
     }
 
+    fn on_store_removed(&mut self, at: At) {
+        self.counts.lost = self.head;
+        if self.head > 0 {
+            self.board.concede_with(&CONSISTENT_PREFIX, at, "the event store’s disk is gone", |_| {
+                Reason::new(format!("the events up to number {} can no longer be replayed", self.head))
+                    .involves([STORE])
+            });
+        }
+    }
+
     /// Gives the read models that work a deadline for the newest version. It starts over after a fault or a rebuild.
     fn check_catches_up(&mut self, record: &Record<Node>, world: &World<Node>) {
         let is_disturbed = match &record.event {
@@ -197,6 +221,11 @@ impl CqrsOracle {
             _ => false,
         };
         self.delay_max_us = self.delay_max_us.max(world.config().project_after_us.1);
+        self.backlogs.observe(record, world);
+        if self.counts.lag > 0 && self.backlogs.contains(STORE) {
+            self.awaited = None;
+            return self.board.excuse(&CATCHES_UP, "the store’s disk is behind");
+        }
         let bounds = Bounds::configured(world);
         let lacking = |version: u64| {
             let lacks =
@@ -234,6 +263,10 @@ impl Observer<Node> for CqrsOracle {
         for entry in disk.entries().get(known..).unwrap_or_default() {
             self.book(entry);
         }
+        if let Event::Command(Command::RemoveNode(STORE)) = record.event {
+            self.on_store_removed(at);
+        }
+        self.commands.observe(record, world);
         if let Some(query) = self.queries.observe(record, world) {
             self.check_answer(record, query);
         }

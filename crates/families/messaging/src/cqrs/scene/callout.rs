@@ -1,19 +1,29 @@
-//! The callout: a wrong answer first, then a rebuild, a waiting query, a refusal or the latest answer.
+//! The callout: a wrong answer first, then a blocked write, a rebuild, a waiting query, a refusal or the latest answer.
 
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::{CqrsScene, HOLD_US};
+use super::{CqrsScene, HOLD_US, is_write_blocked};
 use crate::cqrs::lab::CqrsLab;
 use crate::cqrs::oracle::Answer;
 use crate::cqrs::{Node, READ_MODELS, words};
+use crate::events::STORE;
 
-pub(super) fn explain(scene: &CqrsScene, LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) -> Option<Callout> {
+pub(super) fn explain(scene: &CqrsScene, context: LabContext<'_, CqrsLab>) -> Option<Callout> {
+    let LabContext { world, oracle, .. } = context;
     let is_recent = |at_us: u64| world.time_us() < at_us + HOLD_US;
     if let Some(answer) = scene.wrong
         && is_recent(answer.at.time_us)
     {
         return Some(wrong_answer(answer));
+    }
+    if let Some(client) = world.node_ids().find(|&node| is_write_blocked(node, context)) {
+        let text = if world.is_up(STORE) {
+            "The client has no confirmation from the event store yet."
+        } else {
+            "The event store is down, and read models cannot take writes."
+        };
+        return Some(Callout::new(Target::Node(client.index()), "A write is waiting.", text));
     }
     let models = || {
         READ_MODELS.into_iter().filter_map(|id| Some((Target::Node(id.index()), world.node(id).and_then(Node::model)?)))

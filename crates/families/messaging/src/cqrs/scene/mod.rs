@@ -18,6 +18,8 @@ const WINDOW_US: u64 = 3_000_000;
 const HOLD_US: u64 = 1_200_000;
 /// The time for which playback slows when a query finds its read model behind.
 const KEY_US: u64 = 60_000;
+/// The time after which an unfinished write is shown as blocked.
+const BLOCKED_US: u64 = 1_500_000;
 
 #[derive(Clone)]
 pub(super) struct CqrsScene {
@@ -30,11 +32,13 @@ pub(super) struct CqrsScene {
     key_until_us: u64,
     stale_percent: Events,
     wait_us: Events,
+    waiting_commands: Level,
 }
 
 impl SceneModel<CqrsLab> for CqrsScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) {
         let now_us = record.time_us;
+        self.waiting_commands.set(now_us, oracle.commands.waiting());
         if let Some(answer) = oracle.last_answer
             && answer.at.step == record.step
         {
@@ -133,11 +137,21 @@ impl SceneModel<CqrsLab> for CqrsScene {
 impl CqrsScene {
     pub fn new() -> Self {
         let (stale_percent, wait_us) = (Events::new(WINDOW_US), Events::new(WINDOW_US));
-        Self { answers: sim::Map::new(), wrong: None, refused: None, key_until_us: 0, stale_percent, wait_us }
+        Self {
+            answers: sim::Map::new(),
+            wrong: None,
+            refused: None,
+            key_until_us: 0,
+            stale_percent,
+            wait_us,
+            waiting_commands: Level::new(WINDOW_US),
+        }
     }
 
     /// The share of stale answers, and the mean wait of the recent answers and the queries that still wait.
-    fn headlines(&self, LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) -> Vec<Headline> {
+    /// A blocked write leads to no query, so the waiting writes then replace that mean.
+    fn headlines(&self, context: LabContext<'_, CqrsLab>) -> Vec<Headline> {
+        let LabContext { world, oracle, .. } = context;
         let now_us = world.time_us();
         let last = |history: &[u64]| history.last().copied().unwrap_or(0);
         let (stale, mut waits_us) = (self.stale_percent.means(now_us), self.wait_us.means(now_us));
@@ -150,6 +164,12 @@ impl CqrsScene {
             ms @ ..10_000 => format!("{ms} ms"),
             ms => format!("{} s", ms / 1_000),
         };
+        let waiting = if world.node_ids().any(|node| is_write_blocked(node, context)) {
+            let (value, history) = (self.waiting_commands.get().to_string(), self.waiting_commands.history(now_us));
+            Headline { label: "Writes waiting", value, history, warning: true }
+        } else {
+            Headline { label: "Mean query wait", value: wait, history: waits_us, warning: false }
+        };
         vec![
             Headline {
                 label: "Stale reads",
@@ -157,11 +177,12 @@ impl CqrsScene {
                 warning: last(&stale) > 0,
                 history: stale,
             },
-            Headline { label: "Mean query wait", value: wait, history: waits_us, warning: false },
+            waiting,
         ]
     }
 
-    fn client_card(&self, client: NodeId, LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) -> Card {
+    fn client_card(&self, client: NodeId, context: LabContext<'_, CqrsLab>) -> Card {
+        let LabContext { world, oracle, .. } = context;
         let state = world.node(client).and_then(Node::client);
         let wrote = state.and_then(|it| {
             let (change, version) = (words::change(oracle.entry(it.written)?.change), words::version(it.written));
@@ -183,6 +204,7 @@ impl CqrsScene {
             _ => None,
         };
         let status = match trouble {
+            _ if is_write_blocked(client, context) => Some(Status::new(StatusKind::Blocked, "Write waiting")),
             _ if is_waiting => Some(Status::new(StatusKind::Blocked, "Waiting")),
             trouble => trouble.map(|text| Status::new(StatusKind::Trouble, text)),
         };
@@ -214,6 +236,10 @@ fn model_card(id: NodeId, LabContext { world, oracle, .. }: LabContext<'_, CqrsL
         status: status.map(|text| Status::new(StatusKind::Blocked, text)),
         ..Card::new(id.index(), 2)
     }
+}
+
+fn is_write_blocked(client: NodeId, LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) -> bool {
+    oracle.commands.wait_us(client, world.time_us()) > BLOCKED_US
 }
 
 fn client_hue(client: NodeId) -> Option<u32> {
