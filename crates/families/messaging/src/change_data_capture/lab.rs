@@ -23,6 +23,7 @@ const READABLE: Setting = Setting { low: 180, high: 200 };
 
 static INFO: LabInfo = LabInfo {
     id: "change-data-capture",
+    revision: 2,
     title: "Change data capture",
     aliases: &["cdc"],
     family: "Messaging and events",
@@ -139,8 +140,13 @@ impl Lab for CaptureLab {
         let is_polling = config.method() == Capture::Poll;
         let calm_us = deadline_us(Bounds::GENEROUS, if is_polling { config.poll_us } else { 0 }) + 500_000;
         let layout = [110, 320, 530].map(|x| layout::Point { x, y: 300 }).to_vec();
+        let mut faults = FaultKind::ALL.to_vec();
+        if config.capture == Capture::Poll {
+            // Polling does not tolerate a clock that steps back.
+            faults.retain(|&kind| kind != FaultKind::ClockOffset);
+        }
         Setup {
-            fault_model: FaultModel { interval_us: 600_000, ..FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us) },
+            fault_model: FaultModel { interval_us: 600_000, ..FaultModel::of(&faults, CHAOS_US, calm_us) },
             // Polling is known to miss deletes and late commits, so a search would find nothing else.
             planned_ops: if config.capture == Capture::Poll { Vec::new() } else { vec![RANDOM_CHANGES] },
             ..Setup::new(names, config, oracle, layout)

@@ -6,9 +6,9 @@
 //!
 //! Sources: Martin Kleppmann, "Designing Data-Intensive Applications", 2017, chapter 11; the Debezium documentation, "Features".
 //!
-//! Tolerates: any fault of machines, disks, clocks and links. The database keeps the changes that the connector has not confirmed,
-//! and refuses writes once there are 1,000. Left out: transactions over several rows, schema changes, incremental snapshots,
-//! and failover of the database.
+//! Tolerates: any fault of machines, disks, clocks and links, but not the loss of a disk. Polling also misses rows if the database's
+//! clock steps back. The database keeps the changes that the connector has not confirmed, and refuses writes once there are 1,000.
+//! Left out: transactions over several rows, schema changes, incremental snapshots, and failover of the database.
 
 mod connector;
 mod database;

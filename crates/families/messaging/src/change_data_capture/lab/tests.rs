@@ -4,6 +4,7 @@ use lab::cmd;
 use serde_json::json;
 use sim::{Outcome, Write};
 use testkit::Scenario;
+use testkit::scene::callout_title;
 
 use super::super::database::BACKLOG_MAX;
 use super::super::oracle::{CONVERGENCE, NO_MISSED_CHANGE, ROW_ORDER};
@@ -113,4 +114,33 @@ fn bad_input_is_refused_and_changes_nothing() {
     let error = session.apply(&json!({"do": "set", "key": "poll-ms", "value": 0})).unwrap_err();
     assert!(error.to_string().contains("60"), "{error}");
     assert_eq!(session.digest(), digest);
+}
+
+#[test]
+fn a_removed_copy_lacks_every_row() {
+    for settings in ["write-every-ms=0", "capture=poll poll-ms=1000"] {
+        let scenario = instant(settings).at_ms(2_000, cmd::remove_node("n3"));
+        let run = scenario.run_until_ms(30_000);
+        assert_eq!(run.assert_no_violation().metric("rows-wrong"), 5, "{settings}");
+        assert_eq!(run.suspension(&CONVERGENCE), Some("the copy’s disk is gone"));
+        assert_eq!(callout_title(&scenario.session_at_ms(3_000)), "The copy is gone.");
+    }
+}
+
+#[test]
+fn writes_that_a_full_slot_refused_stay_counted() {
+    let outage = instant("write-every-ms=10").at_ms(1_005, cmd::crash("n2")).at_ms(30_005, cmd::restart("n2"));
+    let run = outage.run_until_ms(31_005);
+    assert_eq!(run.assert_no_violation().metrics(["changes", "refused", "rows-wrong"]), [1_200, 1_900, 0]);
+}
+
+#[test]
+fn only_polling_misses_rows_after_the_clock_steps_back() {
+    let scenario = instant("poll-ms=1000")
+        .at_ms(10_200, cmd::clock("n1", -8_000_000, 0))
+        .at_ms(13_000, cmd::set_text("write-every-ms", "0"));
+    assert_eq!(scenario.run_until_ms(30_000).assert_no_violation().metric("rows-wrong"), 0);
+    let run = scenario.set("capture=poll").run_until_ms(30_000);
+    assert!(run.metric("rows-wrong") > 0);
+    assert_eq!(run.violated(), [NO_MISSED_CHANGE.id, CONVERGENCE.id]);
 }

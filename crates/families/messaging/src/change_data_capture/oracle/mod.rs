@@ -5,12 +5,12 @@ mod syncs;
 use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds, holds_message};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
-use sim::{Event, Map, Metrics, Observer, Record, World};
+use sim::{Command, Event, Map, Metrics, Observer, Record, World};
 
 use super::database::UNSYNCED_MAX;
 use super::journal::Batch;
 use super::table::{Change, Key, Kind, Table};
-use super::{CONNECTOR, Capture, Config, DATABASE, Node, RETRY_US, SINK};
+use super::{CONNECTOR, Capture, Config, DATABASE, Node, Note, RETRY_US, SINK};
 use syncs::Syncs;
 
 pub(super) const NO_MISSED_CHANGE: Property = Property::always(
@@ -37,6 +37,8 @@ pub(super) struct CaptureMetrics {
     /// The changes that reached the copy, without those in the snapshot.
     pub captured: u64,
     pub rows_wrong: u64,
+    /// The writes that the database refused, because too many changes were unconfirmed or unsynced.
+    pub refused: u64,
 }
 
 /// A committed change.
@@ -158,6 +160,12 @@ impl CaptureOracle {
         }
     }
 
+    /// The copy is gone with its disk, so it lacks every row.
+    fn on_copy_removed(&mut self) {
+        (self.copy, self.snapshot_lsn) = (Table::default(), None);
+        self.wrong = self.source.rows().map(|row| (row.key, (0, None))).collect();
+    }
+
     /// Returns whether no later poll can return a change: it is not newer than the cursor, or it is a delete.
     pub fn is_hidden_from_polls(&self, change: &Change) -> bool {
         self.snapshot_lsn.is_some() && (change.kind == Kind::Delete || change.timestamp_us <= self.copied_timestamp_us)
@@ -180,6 +188,9 @@ impl CaptureOracle {
     }
 
     fn find_fault(&self, world: &World<Node>) -> Option<&'static str> {
+        if is_copy_removed(world) {
+            return Some("the copy’s disk is gone");
+        }
         let bounds = Bounds::configured(world);
         let fault = [DATABASE, SINK].into_iter().find_map(|peer| {
             let is_held = holds_message(world, CONNECTOR, peer) || holds_message(world, peer, CONNECTOR);
@@ -211,6 +222,10 @@ impl CaptureOracle {
     }
 }
 
+pub(super) fn is_copy_removed(world: &World<Node>) -> bool {
+    !world.node_ids().any(|node| node == SINK)
+}
+
 /// The time for the next poll and two rounds of the connector, each with a retry and a queue at the database's disk.
 pub(super) fn deadline_us(bounds: Bounds, poll_us: u64) -> u64 {
     let round_us = RETRY_US + 4 * bounds.way_us + (u64::from(UNSYNCED_MAX) + 8) * bounds.sync_us;
@@ -235,6 +250,11 @@ impl Observer<Node> for CaptureOracle {
                 batch.changes.iter().for_each(|change| self.on_commit(*change, *step));
             }
         }
+        if let Event::Command(Command::RemoveNode(SINK)) = record.event {
+            self.on_copy_removed();
+        }
+        // The application runs inside the database node, so this note is the error that it gets.
+        self.metrics.refused += record.notes().filter(|note| **note == Note::Refused).count() as u64;
         self.metrics.rows_wrong = self.wrong.len() as u64;
         if !synced.is_empty() && world.config().method() == Capture::Poll {
             self.check_polling(at);

@@ -5,7 +5,7 @@ use lab::scene::*;
 
 use super::{Context, Fate, change_text, fate};
 use crate::change_data_capture::connector::Phase;
-use crate::change_data_capture::oracle::Commit;
+use crate::change_data_capture::oracle::{Commit, is_copy_removed};
 use crate::change_data_capture::table::{Change, Key, Kind};
 use crate::change_data_capture::words::seconds;
 use crate::change_data_capture::workload::EXTRA_ROWS;
@@ -20,6 +20,9 @@ const POLLS_SHOWN: u64 = 5;
 pub fn is_lost(key: Key, context: Context<'_>) -> bool {
     let LabContext { world, oracle, .. } = context;
     let Some(latest) = oracle.source.version(key).filter(|_| oracle.wrong.contains_key(&key)) else { return false };
+    if is_copy_removed(world) {
+        return true;
+    }
     if world.config().method() == Capture::Poll {
         return oracle.is_hidden_from_polls(latest);
     }

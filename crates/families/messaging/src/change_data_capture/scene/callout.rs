@@ -5,6 +5,7 @@ use lab::scene::*;
 
 use super::board::is_lost;
 use super::{Context, Fate, fate};
+use crate::change_data_capture::oracle::is_copy_removed;
 use crate::change_data_capture::table::{Change, Key, Kind};
 use crate::change_data_capture::{CONNECTOR, Capture, Config};
 
@@ -45,6 +46,10 @@ fn explain_loss(change: &Change, config: &Config) -> (String, &'static str) {
 pub fn callout(keys: &[Key], context: Context<'_>) -> Option<Callout> {
     let LabContext { world, oracle, .. } = context;
     let in_copy = |key: Key| Some(Target::Board(Place::new(0, 1, keys.iter().position(|it| *it == key)? as u64)));
+    if is_copy_removed(world) {
+        let text = "It was removed with its disk. A new copy would need a new snapshot.";
+        return Some(Callout::new(in_copy(*keys.first()?)?, "The copy is gone.", text));
+    }
     let lost = keys.iter().filter(|&&key| is_lost(key, context)).filter_map(|&key| oracle.source.version(key));
     if let Some(change) = lost.max_by_key(|change| change.lsn) {
         let (title, text) = explain_loss(change, world.config());
