@@ -21,6 +21,7 @@ pub static PANES: Panes = Panes::of::<BackupLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "backup-restore",
+    revision: 2,
     title: "Backup and restore",
     family: "Operations",
     summary: "Someone drops a table. Try to get it back from the replica, the last backup and the archived log.",

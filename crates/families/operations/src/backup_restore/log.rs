@@ -63,6 +63,20 @@ impl Snapshot {
     }
 }
 
+/// The log records between a restore point and the drop, which the restore has discarded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Fork {
+    pub restored_lsn: u64,
+    pub drop_lsn: u64,
+}
+
+impl Fork {
+    /// Returns whether the database at this position has writes that the restore discarded.
+    pub const fn abandons(self, lsn: u64) -> bool {
+        self.restored_lsn < lsn && lsn < self.drop_lsn
+    }
+}
+
 /// Consecutive records with the same change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Run {

@@ -8,7 +8,9 @@
 //! Sources: Site Reliability Engineering, chapter "Data Integrity", and the CloudNativePG and Percona manuals on point-in-time recovery.
 //!
 //! Tolerates: a dropped table, corrupt backups, crashes and pauses of any node, partitions, and lost, duplicated or late messages.
-//! A restore waits until its source is reachable and up to date. Left out: the loss of a disk, failover, delayed replicas,
+//! A restore waits until its source is reachable and up to date. It reaches back to the oldest backup or the previous restore, and
+//! an earlier point is refused. Until a backup is stored, the empty database serves as backup 0, and the whole log is kept.
+//! Left out: the loss of a disk, failover, delayed replicas,
 //! incremental backups, backups that decay after their test, and the time that a large restore takes. A table is reduced to its
 //! row counts.
 
@@ -25,8 +27,9 @@ mod workload;
 
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
+use crate::unhashed::Unhashed;
 pub use lab::{ENTRY, PANES};
-use log::{Log, Snapshot, Table};
+use log::{Fork, Log, Snapshot, Table};
 use primary::{Primary, PrimaryState};
 use replica::Replica;
 use store::{Archive, Store};
@@ -82,7 +85,7 @@ struct Bugs {
     /// The store does not test restores, so a corrupt backup is discovered only when it is needed.
     #[title("never tested")]
     never_tested: bool,
-    /// A backup copies live data without a snapshot, so it restores a state that never existed.
+    /// A backup copies live data without a snapshot, so without log replay it restores a state that never existed.
     #[title("inconsistent copy")]
     inconsistent_copy: bool,
 }
@@ -94,8 +97,12 @@ struct Backup {
     number: u64,
     /// The log position at its start.
     lsn: u64,
+    /// The position of the newest data in it. In a snapshot, that is `lsn`.
+    end_lsn: Unhashed<u64>,
     table: Table,
     is_corrupt: bool,
+    /// Whether a later restore has discarded some of its writes.
+    is_abandoned: Unhashed<bool>,
 }
 
 impl Backup {
@@ -113,6 +120,8 @@ struct Plan {
     drop_lsn: u64,
     /// The number of writes between the restore point and the drop.
     rewind: u64,
+    /// The records that the previous restore discarded, if a backup has any of them.
+    fork: Unhashed<Option<Fork>>,
 }
 
 impl Plan {
@@ -203,6 +212,8 @@ enum Note {
     Restored { plan: Plan, recovered: Snapshot },
     /// The operation does not apply now.
     Ignored(Op),
+    /// A restore point this many writes before the drop would precede the table's creation or its last restore.
+    RewindRefused(u64),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]

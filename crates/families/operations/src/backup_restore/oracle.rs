@@ -4,7 +4,9 @@ use algorithms::bounded::LastN;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World, cell};
 
-use super::{Archive, Backup, Cell, Config, Msg, Node, Note, PRIMARY, Plan, PrimaryState, STORE, Snapshot, Source};
+use super::{
+    Archive, Backup, Cell, Config, Fork, Msg, Node, Note, PRIMARY, Plan, PrimaryState, STORE, Snapshot, Source,
+};
 
 pub(super) const RECOVERY_POINT: Property = Property::always(
     "recovery-point",
@@ -78,6 +80,10 @@ pub(super) struct RecoveryOracle {
     schedule: Schedule,
     /// The latest backup to start, and the schedule since then.
     started_backup: (u64, Schedule),
+    /// The latest restores that discarded writes, each with the number of writes that it kept.
+    forks: LastN<(Fork, u64), 64>,
+    /// The writes of the dropped table that the last restore did not bring back.
+    pub last_loss: u64,
     pub metrics: RecoveryMetrics,
 }
 
@@ -126,6 +132,8 @@ impl RecoveryOracle {
             failed_backup: None,
             schedule: Schedule::EMPTY,
             started_backup: (0, Schedule::EMPTY),
+            forks: LastN::new(),
+            last_loss: 0,
             metrics: RecoveryMetrics::default(),
         }
     }
@@ -166,8 +174,7 @@ impl RecoveryOracle {
                 }
             }
             Msg::Fetch(plan) => {
-                let needed = archive.backups.iter().rfind(|backup| backup.lsn <= plan.target_lsn());
-                if let Some(&Backup { number, is_corrupt: true, .. }) = needed.or(archive.backups.front()) {
+                if let Some(&Backup { number, is_corrupt: true, .. }) = archive.bases(plan).next() {
                     let stored = self.newest_backup.filter(|&(newest, _)| newest == number).map(|(_, step)| step);
                     self.board.violate_with(&RESTORABLE, at, |names| {
                         Reason::new(format!(
@@ -199,7 +206,9 @@ impl RecoveryOracle {
                     self.incidents.push(Incident { lsn: db.lsn, writes: self.db.writes(), at });
                 }
                 // The table is read from the primary itself.
-                Note::Restored { plan, recovered } => self.judge(at, plan, Snapshot { lsn: recovered.lsn, ..db }),
+                Note::Restored { plan, recovered } => {
+                    self.judge(at, plan, Snapshot { lsn: recovered.lsn, ..db }, world)
+                }
                 _ => {}
             }
         }
@@ -207,14 +216,29 @@ impl RecoveryOracle {
         self.metrics.writes_lost = self.metrics.writes.saturating_sub(db.writes());
     }
 
-    fn judge(&mut self, at: At, plan: Plan, restored: Snapshot) {
+    /// Counts the dropped table's writes that a restored one lacks. Writes of an abandoned history do not make up for them.
+    fn record_loss(&mut self, incident: Incident, restored: Snapshot) -> u64 {
+        // A crash may have undone an earlier restore of this drop.
+        self.forks.retain(|(fork, _)| fork.drop_lsn < incident.lsn);
+        let forks = self.forks.iter().filter(|(fork, _)| fork.abandons(restored.lsn));
+        let shared = forks.map(|&(_, kept)| kept).fold(restored.writes(), u64::min);
+        self.last_loss = incident.writes.saturating_sub(shared);
+        if self.last_loss > 0 && restored.table.is_some() {
+            self.forks.push((Fork { restored_lsn: restored.lsn, drop_lsn: incident.lsn }, shared));
+        }
+        self.last_loss
+    }
+
+    fn judge(&mut self, at: At, plan: Plan, restored: Snapshot, world: &World<Node>) {
         let Some(incident) = self.open_incident() else { return };
         let source = plan.source.node();
         let reason = |text: String| Reason::new(text).blames([PRIMARY]).involves([source]).cites([incident.at.step]);
         self.metrics.downtime_ms = (at.time_us - incident.at.time_us) / 1_000;
-        let lost = incident.writes.saturating_sub(restored.writes());
+        let lost = self.record_loss(incident, restored);
         let Some(table) = restored.table else {
-            if lost > 0 {
+            // Refusing a point that has expired loses nothing: the operator can choose a later one.
+            let has_expired = plan.rewind > 0 && archive(world).is_some_and(|archive| archive.is_too_early(plan));
+            if lost > 0 && !has_expired {
                 self.board.violate_with(&RECOVERY_POINT, at, |names| {
                     reason(format!("{} has no table to restore, so all writes are lost: {lost}", names.of(source)))
                 });
@@ -228,6 +252,11 @@ impl RecoveryOracle {
             let (orders, payments) = (table.orders, table.payments);
             self.board.violate_with(&RESTORABLE, at, |_| {
                 reason(format!("the restored table has {orders} orders and {payments} payments, which it never had"))
+            });
+        }
+        if lost < plan.rewind {
+            self.board.violate_with(&RECOVERY_POINT, at, |_| {
+                reason(format!("the restore goes back {lost} writes instead of {}", plan.rewind))
             });
         }
         let (allowed, excuse) = self.objective(plan, restored);

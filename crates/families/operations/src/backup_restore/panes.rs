@@ -15,6 +15,14 @@ pub(super) fn backups(LabContext { world, oracle, .. }: LabContext<'_, BackupLab
         let cells = [backup.table.orders.to_string(), backup.table.payments.to_string(), test.into()];
         Row::new(Item::new(backup.number.to_string()), cells.map(|text| vec![Item::new(text)]).into())
     };
+    let mut rows: Vec<Row> =
+        archive(world).into_iter().flat_map(|archive| archive.backups.iter().rev()).map(row).collect();
+    if rows.is_empty() {
+        rows.push(Row::new(
+            Item::new("0 (empty database)"),
+            ["0", "0", "not needed"].map(|text| vec![Item::new(text)]).into(),
+        ));
+    }
     let metrics = oracle.metrics;
     Pane::of([Block::Table(Table {
         caption: format!(
@@ -23,6 +31,6 @@ pub(super) fn backups(LabContext { world, oracle, .. }: LabContext<'_, BackupLab
         ),
         corner: "Backup".into(),
         columns: vec![Column::of_numbers("Orders"), Column::of_numbers("Payments"), Column::of_words("Test restore")],
-        rows: archive(world).into_iter().flat_map(|archive| archive.backups.iter().rev()).map(row).collect(),
+        rows,
     })])
 }

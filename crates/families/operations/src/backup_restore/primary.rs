@@ -2,8 +2,9 @@
 
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug, cell};
 
-use super::log::{Change, Log, Snapshot};
+use super::log::{Change, Fork, Log, Snapshot};
 use super::{Backup, Cell, Msg, Node, Note, Op, Plan, REPLICA, RETRY_US, STORE, Source, Timer, workload};
+use crate::unhashed::Unhashed;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Primary {
@@ -22,6 +23,9 @@ pub(super) struct PrimaryState {
     pub backups_started: u64,
     /// The start of the last backup, on this node's clock.
     last_backup_us: u64,
+    last_backup_lsn: Unhashed<u64>,
+    /// The records that the last restore discarded, if a backup has any of them.
+    fork: Unhashed<Option<Fork>>,
     /// The backup that the store has not answered yet.
     pub job: Option<BackupJob>,
     /// Whether the last backup failed its test restore.
@@ -89,8 +93,11 @@ impl Actor<Node> for Primary {
                 self.commit(Change::Drop, fx);
                 fx.note(Note::Dropped);
             }
+            (Op::Rewind(writes), None) if writes > self.state.log.inserts_before_last() => {
+                fx.note(Note::RewindRefused(writes));
+            }
             (Op::Rewind(writes), None) => {
-                self.state.rewind = writes.min(self.state.log.inserts_before_last());
+                self.state.rewind = writes;
                 self.save(fx);
                 fx.note(Note::Rewound(self.state.rewind));
             }
@@ -113,11 +120,15 @@ impl Primary {
 
     /// Logs a change, applies it and ships it. A drop is a change like any other.
     fn commit(&mut self, change: Change, fx: &mut Fx<'_, Node>) {
+        self.apply(change);
+        self.save(fx);
+        self.ship_log(fx);
+    }
+
+    fn apply(&mut self, change: Change) {
         let PrimaryState { db, log, .. } = &mut *self.state;
         log.push(change);
         db.replay(log, log.end());
-        self.save(fx);
-        self.ship_log(fx);
     }
 
     /// Sends the replicas and the archive the records that they have not acknowledged.
@@ -142,7 +153,15 @@ impl Primary {
         let Snapshot { lsn, table: Some(table) } = state.db else { return };
         state.backups_started += 1;
         state.last_backup_us = fx.monotonic_us();
-        let backup = Backup { number: state.backups_started, lsn, table, is_corrupt: workload::corrupts_backup(fx) };
+        state.last_backup_lsn.0 = lsn;
+        let backup = Backup {
+            number: state.backups_started,
+            lsn,
+            end_lsn: Unhashed(lsn),
+            table,
+            is_corrupt: workload::corrupts_backup(fx),
+            is_abandoned: Unhashed(false),
+        };
         state.job = Some(BackupJob { backup, is_copied: false });
         self.save(fx);
         fx.note(Note::BackupStarted(backup.number));
@@ -156,6 +175,7 @@ impl Primary {
             if bug!(fx, inconsistent_copy) {
                 // The orders were copied first. The payments are read from the live table, which has moved on.
                 job.backup.table.payments = self.state.db.table.map_or(0, |table| table.payments);
+                job.backup.end_lsn.0 = self.state.db.lsn;
             }
             self.state.job = Some(BackupJob { is_copied: true, ..job });
             self.save(fx);
@@ -199,7 +219,16 @@ impl Primary {
         fx.note(Note::Restored { plan, recovered });
         let Some(table) = recovered.table else { return self.save(fx) };
         self.state.rewind = 0;
-        self.commit(Change::Load(table), fx);
+        self.apply(Change::Load(table));
+        let fork = Fork { restored_lsn: recovered.lsn, drop_lsn: plan.drop_lsn };
+        let abandons_backup = plan.rewind > 0 && fork.abandons(self.state.last_backup_lsn.0);
+        self.state.fork.0 = abandons_backup.then_some(fork);
+        if abandons_backup && fx.config().backup_interval_us > 0 {
+            // The remaining backups are too old for the RPO.
+            self.start_backup(fx);
+        }
+        self.save(fx);
+        self.ship_log(fx);
         self.schedule_work(fx);
     }
 
@@ -241,7 +270,8 @@ impl Primary {
 impl Plan {
     /// Plans the restore of a table that is dropped now. Only the log can reach a chosen point in time.
     pub fn new(source: Source, state: &PrimaryState) -> Self {
-        Self { source, drop_lsn: state.db.lsn, rewind: if source == Source::Log { state.rewind } else { 0 } }
+        let rewind = if source == Source::Log { state.rewind } else { 0 };
+        Self { source, drop_lsn: state.db.lsn, rewind, fork: state.fork }
     }
 }
 

@@ -3,7 +3,7 @@
 use algorithms::bounded::LastN;
 use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
-use super::{Backup, Cell, Log, Msg, Node, Note, Op, PRIMARY, Plan, Snapshot, Source, Timer, UNSYNCED_MAX};
+use super::{Backup, Cell, Fork, Log, Msg, Node, Note, Op, PRIMARY, Plan, Snapshot, Source, Timer, UNSYNCED_MAX};
 
 /// The retention policy: the number of backups to keep.
 const BACKUPS_KEPT: usize = 6;
@@ -39,7 +39,12 @@ impl Actor<Node> for Store {
                 Msg::Ack(self.archive.log.end())
             }
             Msg::Upload(backup) => Msg::Receipt { number: backup.number, is_kept: self.keep(backup, fx) },
-            Msg::Fetch(plan) => Msg::Recovered(plan, self.recover(plan, fx)),
+            Msg::Fetch(plan) => {
+                if let Some(fork) = plan.fork.0 {
+                    self.abandon(fork, fx);
+                }
+                Msg::Recovered(plan, self.recover(plan, fx))
+            }
             _ => return,
         };
         fx.send_durable(PRIMARY, reply);
@@ -71,31 +76,63 @@ impl Store {
         true
     }
 
+    /// Marks the backups with writes that a restore has discarded.
+    fn abandon(&mut self, fork: Fork, fx: &mut Fx<'_, Node>) {
+        for backup in self.archive.backups.iter_mut() {
+            backup.is_abandoned.0 |= fork.abandons(backup.lsn);
+        }
+        fx.save(Cell::Archive(self.archive.clone()));
+    }
+
     /// Restores the last backup before the restore point. Point-in-time recovery then replays the log up to that point.
     fn recover(&self, plan: Plan, fx: &mut Fx<'_, Node>) -> Snapshot {
-        let target_lsn = plan.target_lsn().max(self.archive.oldest_lsn());
-        let Some(mut db) = self.restore_backup(target_lsn, fx) else { return Snapshot { lsn: 0, table: None } };
+        let Some(mut db) = self.restore_backup(plan, fx) else { return Snapshot { lsn: 0, table: None } };
         if plan.source == Source::Log {
-            db.replay(&self.archive.log, target_lsn);
+            db.replay(&self.archive.log, plan.target_lsn());
         }
         db
     }
 
-    /// Restores the newest readable backup up to a position. Before the first backup, the base is the empty database.
-    fn restore_backup(&self, target_lsn: u64, fx: &mut Fx<'_, Node>) -> Option<Snapshot> {
-        for backup in self.archive.backups.iter().rev().filter(|backup| backup.lsn <= target_lsn) {
-            match backup.restore() {
-                Some(db) => return Some(db),
-                None => fx.note(Note::Unreadable(backup.number)),
+    /// Restores the newest readable backup that suits a plan. Until one is stored, the empty database is backup 0.
+    fn restore_backup(&self, plan: Plan, fx: &mut Fx<'_, Node>) -> Option<Snapshot> {
+        for backup in self.archive.bases(plan) {
+            let Some(mut db) = backup.restore() else {
+                fx.note(Note::Unreadable(backup.number));
+                continue;
+            };
+            if bug!(fx, inconsistent_copy) && plan.source == Source::Log {
+                // Replay repairs a live copy: it adds the missing orders, and skips the payments that are already there.
+                db.replay(&self.archive.log, backup.end_lsn.0);
+                if let Some(table) = &mut db.table {
+                    table.payments = backup.table.payments;
+                }
             }
+            return Some(db);
         }
-        self.archive.backups.is_empty().then(Snapshot::default)
+        self.archive.backups.iter().all(|backup| backup.is_abandoned.0).then(Snapshot::default)
     }
 }
 
 impl Archive {
+    /// Returns the backups that a restore can start from, newest first.
+    pub fn bases(&self, plan: Plan) -> impl Iterator<Item = &Backup> {
+        self.backups.iter().rev().filter(move |backup| {
+            if plan.source == Source::Log {
+                // Earlier restores are in the log, so replay discards the same writes as they did.
+                return backup.end_lsn.0 <= plan.target_lsn();
+            }
+            let is_abandoned = backup.is_abandoned.0 || plan.fork.0.is_some_and(|fork| fork.abandons(backup.lsn));
+            !is_abandoned && backup.lsn <= plan.target_lsn()
+        })
+    }
+
     /// Returns the earliest restore point. The log before the oldest backup has expired.
     pub fn oldest_lsn(&self) -> u64 {
-        self.backups.front().map_or(0, |oldest| oldest.lsn)
+        self.backups.front().map_or(0, |oldest| oldest.end_lsn.0)
+    }
+
+    /// Returns whether a plan asks for a point before the earliest one.
+    pub fn is_too_early(&self, plan: Plan) -> bool {
+        plan.source == Source::Log && plan.target_lsn() < self.oldest_lsn()
     }
 }

@@ -35,6 +35,8 @@ fn narrate_note(note: Note) -> Narration {
         Note::Unreadable(number) => milestone(format!("cannot read backup {number}")).because("it is corrupt"),
         Note::Rewound(0) => event("sets the restore point to just before the drop"),
         Note::Rewound(writes) => event(format!("sets the restore point {} before the drop", count(writes, "write"))),
+        Note::RewindRefused(writes) => milestone(format!("refuses to go back {}", count(writes, "write")))
+            .because("the table has had fewer since it was created or restored"),
         Note::Restoring(Source::Log) => event("starts a point-in-time recovery"),
         Note::Restoring(Source::Backup) => event("starts a restore from the last backup"),
         Note::Restoring(Source::Replica) => event("starts a restore from the replica"),

@@ -2,6 +2,7 @@
 
 mod behavior;
 mod oracle;
+mod point_in_time;
 mod scene;
 
 use lab::cmd::{self, LabCommand};

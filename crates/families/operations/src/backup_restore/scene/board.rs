@@ -64,11 +64,12 @@ fn forecast(plan: Plan, writes: u64, timeline: &Timeline, archive: &Archive, wor
     match plan.source {
         Source::Log => {
             let lsn = plan.target_lsn().max(archive.oldest_lsn());
-            Loss { from: timeline.place_of(lsn), writes: (plan.drop_lsn - 1).saturating_sub(lsn) }
+            let writes = if archive.is_too_early(plan) { writes } else { plan.rewind };
+            Loss { from: timeline.place_of(lsn), writes }
         }
         Source::Backup => {
             let uploading = primary(world).and_then(|state| state.job).map(|job| job.backup);
-            let backup = uploading.or(archive.backups.back().copied());
+            let backup = uploading.or(archive.bases(plan).next().copied());
             let (lsn, orders) = backup.map_or((0, 0), |backup| (backup.lsn, backup.table.orders));
             Loss { from: timeline.place_of(lsn), writes: writes.saturating_sub(orders) }
         }

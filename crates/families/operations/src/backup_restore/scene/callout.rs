@@ -3,8 +3,8 @@
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::{BackupScene, Restore};
-use crate::backup_restore::oracle::{database, primary};
+use super::{BackupScene, Restore, next_plan};
+use crate::backup_restore::oracle::{archive, database, primary};
 use crate::backup_restore::words::count;
 use crate::backup_restore::{Node, PRIMARY, REPLICA, STORE, Source};
 
@@ -28,11 +28,15 @@ pub(super) fn explain(scene: &BackupScene, world: &World<Node>) -> Option<Callou
         }
         return None;
     }
+    if next_plan(world).zip(archive(world)).is_some_and(|(plan, archive)| archive.is_too_early(plan)) {
+        let text = "Replay only goes forward, and no backup is old enough to start from.";
+        return Some(at(STORE, "This restore point cannot be reached.", text));
+    }
     let is_dropped = state.db.table.is_none();
     if let Some(restore) = scene.last_restore
         && (is_dropped || world.time_us() < restore.time_us + NEWS_US)
     {
-        return Some(explain_restore(restore));
+        return Some(explain_restore(restore, world));
     }
     if is_dropped && state.rewind > 0 && world.config().restore_from == Source::Log {
         let text = "The restore will load a backup, replay the log up to there, and skip the rest.";
@@ -56,7 +60,7 @@ pub(super) fn explain(scene: &BackupScene, world: &World<Node>) -> Option<Callou
     state.is_backup_failing.then(|| at(STORE, "A backup failed its test restore.", text))
 }
 
-fn explain_restore(Restore { plan, recovered, lost, met_corruption, .. }: Restore) -> Callout {
+fn explain_restore(Restore { plan, recovered, lost, met_corruption, .. }: Restore, world: &World<Node>) -> Callout {
     let Some(table) = recovered.table else {
         return if plan.source == Source::Replica {
             at(
@@ -80,6 +84,9 @@ fn explain_restore(Restore { plan, recovered, lost, met_corruption, .. }: Restor
     };
     let text = match plan.source {
         _ if met_corruption => "The last backup was corrupt, so the restore fell back to an older one.",
+        Source::Log if archive(world).is_none_or(|archive| archive.backups.is_empty()) => {
+            "No backup was stored yet, so replay began at backup 0: the empty database."
+        }
         Source::Log if plan.rewind > 0 => "The log was replayed up to the restore point that you chose.",
         Source::Log => "The log was replayed up to just before the DROP.",
         _ if recovered.lsn == 0 => "No backup had any data yet, so the table starts out empty.",

@@ -9,7 +9,7 @@ use lab::scene::*;
 
 use super::lab::BackupLab;
 use super::log::Change;
-use super::oracle::{archive, database, primary};
+use super::oracle::{RecoveryOracle, archive, database, primary};
 use super::words::count;
 use super::{Config, Msg, Node, Note, Op, PRIMARY, Plan, REPLICA, STORE, Snapshot, Source};
 use timeline::{Loss, Timeline};
@@ -72,7 +72,7 @@ impl BackupScene {
         }
     }
 
-    fn observe_note(&mut self, note: Note, record: &Record<Node>) {
+    fn observe_note(&mut self, note: Note, record: &Record<Node>, oracle: &RecoveryOracle) {
         match note {
             Note::Dropped => (self.dropped_us, self.last_restore) = (Some(record.time_us), None),
             Note::Restoring(_) | Note::Rewound(_) => (self.last_restore, self.met_corruption) = (None, false),
@@ -85,7 +85,7 @@ impl BackupScene {
                 }
             }
             Note::Restored { plan, recovered } => {
-                let lost = self.dropped_writes.saturating_sub(recovered.writes());
+                let lost = oracle.last_loss;
                 let (time_us, met_corruption) = (record.time_us, self.met_corruption);
                 self.last_restore = Some(Restore { time_us, plan, recovered, lost, met_corruption });
                 let from = if recovered.table.is_some() { self.timeline.place_of(recovered.lsn) } else { 0 };
@@ -126,7 +126,7 @@ impl SceneModel<BackupLab> for BackupScene {
             }
         }
         for note in record.notes() {
-            self.observe_note(*note, record);
+            self.observe_note(*note, record, oracle);
         }
         let backed_up = archive(world).and_then(|archive| archive.backups.back()).map_or(0, |it| it.table.orders);
         let written = if db.table.is_some() { db.writes() } else { self.dropped_writes };

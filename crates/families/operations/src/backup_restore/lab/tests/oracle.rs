@@ -60,11 +60,9 @@ fn a_tighter_schedule_does_not_count_before_its_first_backup() {
 
 #[test]
 fn violates_restorable_when_a_copy_is_not_a_snapshot() {
-    for (source, orders) in [("backup", 10), ("log", 15)] {
-        let settings = format!("restore-from={source} backup-every-ms=1000 write-every-ms=100");
-        let run = incident(&settings, 1_550).variant("inconsistent-copy").run_until_ms(1_650);
-        assert!(run.violation(&RESTORABLE).contains(&format!("{orders} orders and {} payments", orders + 3)));
-    }
+    let run =
+        incident("restore-from=backup backup-every-ms=1000", 1_550).variant("inconsistent-copy").run_until_ms(1_650);
+    assert!(run.violation(&RESTORABLE).contains("10 orders and 13 payments"));
 }
 
 #[test]

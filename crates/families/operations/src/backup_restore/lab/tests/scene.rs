@@ -100,14 +100,15 @@ fn dragging_the_restore_point_chooses_a_point_in_time() {
 
 #[test]
 fn each_bug_has_a_callout_that_the_correct_variant_does_not_get() {
-    let scenario = opening().set("restore-from=log").at_ms(12_100, drop_table()).at_ms(12_500, restore());
+    let scenario = opening().at_ms(12_100, drop_table()).at_ms(12_500, restore());
     for (variant, words) in [
         ("correct", "no write lost"),
         ("replica-as-backup", "nothing to restore"),
         ("never-tested", "No backup can be read"),
         ("inconsistent-copy", "never existed"),
     ] {
-        let mut session = scenario.clone().variant(variant).session_at_ms(13_500);
+        let source = if variant == "inconsistent-copy" { "restore-from=backup" } else { "restore-from=log" };
+        let mut session = scenario.clone().set(source).variant(variant).session_at_ms(13_500);
         save(&session, variant);
         assert!(callout_title(&session).contains(words), "{variant}: {}", callout_title(&session));
         session.seek(11_000_000);
