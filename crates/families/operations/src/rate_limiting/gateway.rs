@@ -2,28 +2,31 @@
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId, Set, bug};
 
+use super::duplicates::SeenRequests;
 use super::limiter::Limiter;
 use super::{CLIENT, Msg, Node, Op, PENDING_MAX, STORE};
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Gateway {
     /// The requests that wait for the store.
     pub pending: Set<u64>,
     /// A limiter of its own, which a correct gateway does not have.
     pub local: Option<Limiter>,
+    seen: SeenRequests,
 }
 
 impl Actor<Node> for Gateway {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         if bug!(fx, limit_per_gateway) {
             let start = if fx.incarnation() == 0 { Limiter::full } else { Limiter::exhausted };
-            return Self { pending: Set::new(), local: Some(start(fx.config().rule(), fx.monotonic_us())) };
+            return Self { local: Some(start(fx.config().rule(), fx.monotonic_us())), ..Self::default() };
         }
-        Self { pending: Set::new(), local: None }
+        Self::default()
     }
 
     fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
+            Msg::Request(id) if !self.seen.insert(id) => {}
             Msg::Request(id) if bug!(fx, limit_per_gateway) => {
                 // This count misses every request that went to another gateway.
                 let (rule, now_us) = (fx.config().rule(), fx.monotonic_us());

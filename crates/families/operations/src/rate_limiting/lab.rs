@@ -20,6 +20,7 @@ pub static PANES: Panes = Panes::of::<LimitLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "rate-limiting",
+    revision: 2,
     title: "Rate limiting",
     family: "Operations",
     summary: "Gateways share a limit of ten requests per second. Four algorithms disagree on what that means.",

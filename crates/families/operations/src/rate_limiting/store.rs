@@ -2,29 +2,31 @@
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
 
+use super::duplicates::SeenRequests;
 use super::limiter::Limiter;
 use super::{Msg, Node, Note, Op};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Store {
     pub limiter: Limiter,
+    seen: SeenRequests,
 }
 
 impl Actor<Node> for Store {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         let (rule, now_us) = (fx.config().rule(), fx.monotonic_us());
         if fx.incarnation() == 0 {
-            return Self { limiter: Limiter::full(rule, now_us) };
+            return Self { limiter: Limiter::full(rule, now_us), seen: SeenRequests::default() };
         }
         // The counts were in memory. A full quota would let the same window be spent twice.
         fx.note(Note::CountsLost);
-        Self { limiter: Limiter::exhausted(rule, now_us) }
+        Self { limiter: Limiter::exhausted(rule, now_us), seen: SeenRequests::default() }
     }
 
     fn on_message(&mut self, gateway: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         let (rule, now_us) = (fx.config().rule(), fx.monotonic_us());
         match msg {
-            Msg::Acquire(id) => {
+            Msg::Acquire(id) if self.seen.insert(id) => {
                 let admitted = self.limiter.try_acquire(rule, now_us);
                 fx.send(gateway, Msg::Decision { id, admitted });
                 if admitted && self.limiter.remaining() == 0 {

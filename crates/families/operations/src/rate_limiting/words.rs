@@ -6,6 +6,9 @@ use super::{Algorithm, Msg, Node, Note, Op, Timer};
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(*note)).unwrap_or_else(|| match &record.event {
+        Event::Deliver { msg: Msg::Request(_) | Msg::Acquire(_), .. } if record.outcomes.is_empty() => {
+            routine("ignores a duplicate request")
+        }
         Event::Deliver { id, msg } => routine(narrate_message(*msg, names.of(id.from))),
         Event::Timer { timer: Timer::Timeout, .. } => routine("checks for overdue requests"),
         Event::Timer { .. } if record.outcomes.is_empty() => routine("stops sending"),

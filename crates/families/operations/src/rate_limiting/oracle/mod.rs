@@ -3,27 +3,32 @@
 //! An admission counts when the store allows it, even if that message is then lost or delayed. A 200 that the store never allowed
 //! counts when the gateway sends it.
 
+mod answers;
 mod comparison;
 mod promise;
+mod rejections;
 
-use algorithms::bounded::keep_last;
-use check::works::Bounds;
+use algorithms::bounded::{LastN, keep_last};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
-use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
+use sim::{Event, Map, Metrics, NodeId, Observer, Record, World};
 
-use super::{Algorithm, CLIENT, FIRST_GATEWAY, Msg, Node, Note, PENDING_MAX, Rule, STORE};
+use super::{Algorithm, CLIENT, Msg, Node, Note, PENDING_MAX, Rule, STORE};
+use answers::Answers;
 pub(super) use comparison::Shadow;
 use promise::Admission;
 pub(super) use promise::Promise;
+use rejections::Rejections;
 
 pub(super) const RATE_BOUND: Property =
     Property::always("rate-bound", "Rate Bound", "All gateways together admit no more than the algorithm promises");
+pub(super) const NO_FALSE_REJECTION: Property =
+    Property::always("no-false-rejection", "No False Rejection", "A request gets 429 only if the quota is spent");
 pub(super) const ANSWERED: Property =
-    Property::eventually("answered", "Requests Answered", "While every node works, requests get 200 or 429");
+    Property::eventually("answered", "Requests Answered", "While every node works, each request gets 200 or 429");
 pub(super) const LIMITED: Property = Property::sometimes("limited", "Limit Reached", "A request is rejected with 429");
 
 /// The properties, in display order.
-const PROPERTIES: [Property; 3] = [RATE_BOUND, ANSWERED, LIMITED];
+const PROPERTIES: [Property; 4] = [RATE_BOUND, ANSWERED, LIMITED, NO_FALSE_REJECTION];
 
 /// The number of requests whose progress is remembered.
 const REQUESTS_KEPT: usize = 4 * PENDING_MAX;
@@ -39,7 +44,7 @@ pub(super) struct LimitMetrics {
     pub failed: u64,
     /// Requests that the client still waits for.
     pub waiting: u64,
-    /// The most admissions in any period as long as a window.
+    /// The most requests that the gateways answered with 200 in any period as long as a window.
     pub peak: u64,
 }
 
@@ -47,6 +52,8 @@ pub(super) struct LimitMetrics {
 struct Progress {
     is_allowed: bool,
     is_denied: bool,
+    /// Whether a gateway has read that no quota is left. Some may be free again by the time it answers.
+    found_no_quota: bool,
     is_answered: bool,
 }
 
@@ -65,10 +72,10 @@ pub(super) struct LimitOracle {
     requests: Map<u64, Progress>,
     /// The newest request that is no longer remembered.
     forgotten: Option<u64>,
-    /// The reason why no answer can be expected.
-    fault: Option<&'static str>,
-    /// The longest time that one message takes.
-    delay_us: u64,
+    answers: Answers,
+    rejections: Rejections,
+    /// The times of the gateways' 200s in the last window, on the store's clock.
+    recent_us: LastN<u64, 65_536>,
     pub promise: Promise,
     /// The decision of the latest step, if it made one.
     pub decision: Option<Decision>,
@@ -84,12 +91,22 @@ impl Observer<Node> for LimitOracle {
         self.decision = None;
         if world.config().rule() != self.promise.rule {
             self.promise = Promise::new(world.config().rule());
+            self.recent_us.clear();
         }
+        self.rejections.observe(at, world);
         let mut sent = 0;
         for (message, msg) in record.sent(world).filter(|(id, _)| Some(id.from) == record.event.node() && id.copy == 0)
         {
             match *msg {
-                Msg::Request(_) => sent += 1,
+                Msg::Request(id) => {
+                    sent += 1;
+                    self.answers.on_sent(at, id);
+                }
+                Msg::Quota { id, remaining: 0 } => {
+                    if let Some(progress) = self.progress(id) {
+                        progress.found_no_quota = true;
+                    }
+                }
                 Msg::Decision { id, admitted } => self.on_decision(at, id, admitted, world),
                 Msg::Response { id, admitted } => self.on_response(at, message.from, id, admitted, world),
                 _ => {}
@@ -98,7 +115,7 @@ impl Observer<Node> for LimitOracle {
         if record.event.node() == Some(CLIENT) {
             self.count_requests(sent, record, world);
         }
-        self.check_answered(at, sent, record, world);
+        self.answers.check(&mut self.board, record, world);
     }
 }
 
@@ -121,8 +138,9 @@ impl LimitOracle {
             board: Board::new(&PROPERTIES, names),
             requests: Map::new(),
             forgotten: None,
-            fault: None,
-            delay_us: 0,
+            answers: Answers::default(),
+            rejections: Rejections::new(rule),
+            recent_us: LastN::new(),
             promise: Promise::new(rule),
             decision: None,
             admitted_by: Map::new(),
@@ -142,6 +160,7 @@ impl LimitOracle {
             progress.is_allowed |= admitted;
             progress.is_denied |= !admitted;
         }
+        self.rejections.on_decision(&mut self.board, at, STORE, admitted, world);
         self.decide(at, STORE, admitted, world);
     }
 
@@ -151,15 +170,27 @@ impl LimitOracle {
         // The network can duplicate a request. Only its first answer enters the metrics.
         let is_first = !std::mem::replace(&mut progress.is_answered, true);
         if !is_decided {
+            if admitted || !progress.found_no_quota {
+                self.rejections.on_decision(&mut self.board, at, gateway, admitted, world);
+            }
             self.decide(at, gateway, admitted, world);
         }
         if is_first && admitted {
             self.metrics.admitted += 1;
+            self.update_peak(store_time_us(world));
             *self.admitted_by.entry(gateway).or_default() += 1;
         } else if is_first {
             self.metrics.rejected += 1;
             self.board.see(&LIMITED, at, |names| format!("{} answers a request with 429", names.of(gateway)));
         }
+    }
+
+    fn update_peak(&mut self, now_us: u64) {
+        while self.recent_us.front().is_some_and(|&time_us| time_us + self.promise.rule.window_us <= now_us) {
+            self.recent_us.pop_front();
+        }
+        self.recent_us.push(now_us);
+        self.metrics.peak = self.metrics.peak.max(self.recent_us.len() as u64);
     }
 
     fn decide(&mut self, at: At, node: NodeId, admitted: bool, world: &World<Node>) {
@@ -171,7 +202,6 @@ impl LimitOracle {
         self.decision = Some(Decision { time_us, admitted, breaks_promise });
         let Rule { algorithm, limit, window_us } = self.promise.rule;
         let recent = self.promise.last(window_us, time_us);
-        self.metrics.peak = self.metrics.peak.max(recent.len() as u64);
         if breaks_promise {
             self.board.violate_with(&RATE_BOUND, at, |names| {
                 let excess = match algorithm {
@@ -200,43 +230,6 @@ impl LimitOracle {
         }
         self.metrics.requests += sent + dropped;
         self.metrics.waiting = waiting;
-    }
-
-    /// Finds the longest message delay and the first fault on the links that requests take.
-    fn assess_cluster(&mut self, world: &World<Node>) {
-        let bounds = Bounds { way_us: u64::MAX, ..Bounds::GENEROUS };
-        (self.fault, self.delay_us) = (None, 0);
-        for gateway in (FIRST_GATEWAY.0..world.machine_count() as u32).map(NodeId) {
-            for peer in [CLIENT, STORE] {
-                self.fault = bounds.fault(world, &[gateway, peer]);
-                if self.fault.is_some() {
-                    return;
-                }
-                let delay_us = world.longest_way_us(gateway, peer).max(world.longest_way_us(peer, gateway));
-                self.delay_us = self.delay_us.max(delay_us);
-            }
-        }
-    }
-
-    /// Requires that a request in a working cluster is followed by a response within four message delays.
-    fn check_answered(&mut self, at: At, sent: u64, record: &Record<Node>, world: &World<Node>) {
-        match record.event {
-            Event::Command(Command::Request { .. }) => {}
-            Event::Command(_) | Event::Boot(_) => {
-                self.assess_cluster(world);
-                // A command may have destroyed the requests that were under way.
-                self.board.meet(&ANSWERED);
-            }
-            Event::Deliver { msg: Msg::Response { .. }, .. } => self.board.meet(&ANSWERED),
-            _ => {}
-        }
-        if let Some(fault) = self.fault {
-            self.board.excuse(&ANSWERED, fault);
-        } else if sent > 0 {
-            // A reordered message can take twice as long.
-            let bound_us = 8 * self.delay_us + 100_000;
-            self.board.wait_for(&ANSWERED, at, bound_us, "every node has been working", "no answer came", [CLIENT]);
-        }
     }
 }
 

@@ -36,23 +36,29 @@ impl Promise {
 
     /// Records an admission, and returns whether it is within the bound.
     pub fn admit(&mut self, admission: Admission) -> bool {
-        let (Rule { algorithm, limit, window_us }, now_us) = (self.rule, admission.time_us);
+        let (Rule { limit, window_us, .. }, now_us) = (self.rule, admission.time_us);
         while self.admissions.front().is_some_and(|oldest| oldest.time_us + 3 * window_us < now_us) {
             self.admissions.pop_front();
         }
+        let is_within_bound = self.has_room(now_us);
         self.admissions.push(admission);
         self.caught_up = self.caught_up.max(now_us * limit) + window_us;
+        is_within_bound
+    }
 
+    /// Returns whether one more admission would be within the bound.
+    pub fn has_room(&self, now_us: u64) -> bool {
+        let Rule { algorithm, limit, window_us } = self.rule;
         let start_us = now_us - now_us % window_us;
         match algorithm {
             // No period has more than a full bucket plus the refills during it.
-            Algorithm::TokenBucket => self.caught_up <= (now_us + window_us) * limit,
-            Algorithm::FixedWindow => self.count(start_us, u64::MAX) <= limit,
-            Algorithm::SlidingLog => self.count_last(window_us, now_us) <= limit,
+            Algorithm::TokenBucket => self.caught_up.max(now_us * limit) + window_us <= (now_us + window_us) * limit,
+            Algorithm::FixedWindow => self.count(start_us, u64::MAX) < limit,
+            Algorithm::SlidingLog => self.count_last(window_us, now_us) < limit,
             Algorithm::SlidingCounter => {
                 let previous = self.count(start_us.saturating_sub(window_us), start_us);
                 let in_view_us = start_us + window_us - now_us;
-                previous * in_view_us + self.count(start_us, u64::MAX) * window_us <= limit * window_us
+                previous * in_view_us + (self.count(start_us, u64::MAX) + 1) * window_us <= limit * window_us
             }
         }
     }

@@ -3,6 +3,7 @@
 use lab::cmd;
 use lab::params::Settings;
 use serde_json::json;
+use sim::LinkChange;
 use testkit::Scenario;
 
 use super::{ALGORITHMS, ENTRY, LimitLab, burst, edge, quiet};
@@ -114,5 +115,19 @@ fn bad_settings_and_operations_are_refused() {
         let error = session.apply(&json!({"do": "request", "node": node, "op": op})).unwrap_err().to_string();
         assert!(error.contains("burst"), "{error}");
         assert_eq!((session.digest(), session.run().to_json()), before);
+    }
+}
+
+#[test]
+fn a_duplicated_request_spends_the_quota_once() {
+    for (from, to) in [("g1", "n1"), ("c1", "g1")] {
+        for algorithm in ALGORITHMS {
+            let change =
+                LinkChange { duplicate_ppm: Some(1_000_000), latency_us: Some((0, 20_000)), ..LinkChange::default() };
+            let run =
+                quiet(algorithm).at_ms(500, cmd::link(from, to, change)).at_ms(1_000, burst(10)).run_until_ms(3_000);
+            assert_eq!(run.assert_no_violation().metrics(["admitted", "rejected"]), [10, 0], "{algorithm} {from}");
+            assert_eq!(run.detail("g1")["waiting"], 0);
+        }
     }
 }

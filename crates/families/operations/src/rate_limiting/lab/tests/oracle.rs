@@ -4,7 +4,7 @@ use lab::cmd;
 use sim::Event;
 
 use super::{ALGORITHMS, burst, edge, quiet};
-use crate::rate_limiting::oracle::{ANSWERED, RATE_BOUND};
+use crate::rate_limiting::oracle::{ANSWERED, NO_FALSE_REJECTION, RATE_BOUND};
 use crate::rate_limiting::{CLIENT, Msg, Timer};
 
 #[test]
@@ -43,10 +43,10 @@ fn violates_rate_bound_with_one_admission_too_many() {
 }
 
 #[test]
-fn permits_that_arrive_late_count_when_they_were_granted() {
+fn late_permits_keep_the_bound_but_raise_the_peak() {
     let held = quiet("sliding-log").at_ms(500, cmd::hold("n1", "g1").one_way()).at_ms(1_000, burst(10));
     let run = held.at_ms(2_000, burst(10)).at_ms(2_500, cmd::release("n1", "g1")).run_until_ms(3_000);
-    assert_eq!(run.assert_no_violation().metrics(["admitted", "peak"]), [20, 10]);
+    assert_eq!(run.assert_no_violation().metrics(["admitted", "peak"]), [20, 20]);
 }
 
 #[test]
@@ -62,4 +62,27 @@ fn violates_answered_when_a_working_gateway_stays_silent() {
     let mut trace = scenario.run_until_ms(1_001).into_trace();
     trace.at_ms(2_000).step(Event::Timer { node: CLIENT, timer: Timer::Timeout }, Vec::new());
     assert_eq!(trace.violated(), [ANSWERED.id]);
+}
+
+#[test]
+fn violates_answered_when_one_request_among_many_is_lost() {
+    let mut run = quiet("token-bucket").set("request-every-ms=20").run_until_ms(1_010);
+    run.apply_unobserved(cmd::cut("g1", "n1")).run_until_ms(1_030).apply_unobserved(cmd::heal_all());
+    assert_eq!((run.run_until_ms(3_000).violated(), run.metric("failed")), (vec![ANSWERED.id], 1));
+}
+
+#[test]
+fn violates_no_false_rejection_when_everything_or_the_last_permit_is_denied() {
+    for algorithm in ALGORITHMS {
+        for first_denied in [0, 9] {
+            let run = edge(algorithm).mutant_until_ms(1_000, move |record, world| {
+                testkit::replace_sent(record, world, |msg| match *msg {
+                    Msg::Decision { id, .. } if id >= first_denied => Some(Msg::Decision { id, admitted: false }),
+                    Msg::Response { id, .. } if id >= first_denied => Some(Msg::Response { id, admitted: false }),
+                    _ => None,
+                });
+            });
+            assert_eq!(run.violated(), [NO_FALSE_REJECTION.id], "{algorithm}");
+        }
+    }
 }
