@@ -29,6 +29,7 @@ const RETRIES_TWICE: VariantInfo = VariantInfo {
 
 static INFO: LabInfo = LabInfo {
     id: "service-mesh",
+    revision: 2,
     title: "Service mesh",
     family: "Operations",
     summary: "Sidecar proxies route and retry calls. A control plane configures them, but carries no traffic.",

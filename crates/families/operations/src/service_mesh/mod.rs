@@ -7,7 +7,9 @@
 //! Sources: the Envoy documentation on outlier detection and on an unreachable management server.
 //!
 //! Tolerates: crashes and pauses of any node, partitions, and lost, duplicated or late messages. Requests can fail while an
-//! instance or its link is faulty, but not because the control plane is. Left out: mutual TLS, telemetry, active health checks,
+//! instance or its link is faulty, but not because the control plane is. A sidecar's retry avoids the instances that it has
+//! tried, but an application's retry is a new call to the sidecar, and can reach the same instance again.
+//! Left out: mutual TLS, telemetry, active health checks,
 //! retry backoff, and a limit on how many instances can be ejected at once. A sidecar keeps its configuration on disk, whereas
 //! a restarted Envoy needs the control plane to get it back.
 

@@ -1,6 +1,6 @@
 //! Follows each request from the application's side, and compares every sidecar's configuration with the control plane's.
 
-use check::works::Bounds;
+use check::works::{Backlogs, Bounds};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
@@ -61,6 +61,7 @@ struct Pending {
 #[derive(Clone, Debug)]
 pub(super) struct MeshOracle {
     board: Board,
+    backlogs: Backlogs,
     pending: Map<Request, Pending>,
     total_response_us: u64,
     /// The successes since the last failure.
@@ -80,6 +81,7 @@ impl Observer<Node> for MeshOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let at = At::of(record);
         self.board.observe(at);
+        self.backlogs.observe(record, world);
         if matches!(record.event, Event::Command(_)) && !is_extra_request(record) {
             self.last_command_us = at.time_us;
             // The deadline starts over under the new conditions.
@@ -122,6 +124,7 @@ impl MeshOracle {
     pub fn new(names: Names) -> Self {
         Self {
             board: Board::new(&PROPERTIES, names),
+            backlogs: Backlogs::default(),
             pending: Map::new(),
             total_response_us: 0,
             streak: 0,
@@ -227,7 +230,10 @@ impl MeshOracle {
         let Some(first) = stale().next() else { return self.board.meet(&CONFIG_CONVERGES) };
 
         let bounds = Bounds::configured(world);
-        let fault = |node| bounds.fault(world, &[CONTROL_PLANE, node]);
+        let fault = |node| {
+            let is_draining = self.backlogs.contains(CONTROL_PLANE) || self.backlogs.contains(node);
+            bounds.fault(world, &[CONTROL_PLANE, node]).or(is_draining.then_some("a disk is still catching up"))
+        };
         let reachable = || stale().filter(|&node| fault(node).is_none());
         match fault(first) {
             Some(fault) if reachable().next().is_none() => self.board.excuse(&CONFIG_CONVERGES, fault),

@@ -5,6 +5,7 @@ use algorithms::traffic::{Balancer, Breaker, Budget, Outcome, balance};
 use sim::{Fx, Map, NodeId};
 
 use super::{Call, Config, INSTANCES, Msg, Node, Note, Reply, Route, Snapshot, Timer};
+use crate::unhashed::Unhashed;
 
 /// The retries that a budget starts with, and the most that it saves up.
 const BUDGET_RESERVE: u32 = 3;
@@ -15,6 +16,8 @@ struct InFlight {
     instance: NodeId,
     permit: Permit,
     sent_us: u64,
+    /// The instances of the earlier tries, in order.
+    failed: Unhashed<Vec<NodeId>>,
 }
 
 /// The proxy's answer to one attempt of the application.
@@ -67,12 +70,12 @@ impl Proxy {
     /// Starts an attempt of the application. Returns the answer if no call can be sent.
     pub fn forward(&mut self, call: Call, snapshot: &Snapshot, fx: &mut Fx<'_, Node>) -> Option<Answer> {
         self.budget.deposit();
-        self.send(call, None, snapshot, fx)
+        self.send(call, Vec::new(), snapshot, fx)
     }
 
     /// Ends a call with its response or its timeout. Returns the answer, unless the call is retried or has already ended.
     pub fn on_reply(&mut self, call: Call, reply: Reply, snapshot: &Snapshot, fx: &mut Fx<'_, Node>) -> Option<Answer> {
-        let InFlight { instance, permit, sent_us } = self.in_flight.remove(&call)?;
+        let InFlight { instance, permit, sent_us, failed: Unhashed(mut failed) } = self.in_flight.remove(&call)?;
         fx.cancel_timer(Timer::Timeout(call));
         self.balancer.end(instance.index(), fx.monotonic_us().saturating_sub(sent_us));
         self.detect_outlier(instance, permit, reply, fx);
@@ -85,7 +88,8 @@ impl Proxy {
             fx.note(Note::BudgetSpent(call));
             return Some(Answer { call, reply });
         }
-        self.send(Call { mesh_try: call.mesh_try + 1, ..call }, Some(instance), snapshot, fx)
+        failed.push(instance);
+        self.send(Call { mesh_try: call.mesh_try + 1, ..call }, failed, snapshot, fx)
     }
 
     /// Ends an ejection. The instance returns with its failure count reset.
@@ -106,17 +110,11 @@ impl Proxy {
         }
     }
 
-    fn send(
-        &mut self,
-        call: Call,
-        avoid: Option<NodeId>,
-        snapshot: &Snapshot,
-        fx: &mut Fx<'_, Node>,
-    ) -> Option<Answer> {
+    fn send(&mut self, call: Call, failed: Vec<NodeId>, snapshot: &Snapshot, fx: &mut Fx<'_, Node>) -> Option<Answer> {
         if snapshot.route.is_none() {
             return Some(drop_call(call, Reply::NoRoute, fx));
         }
-        let Some(instance) = self.pick(avoid) else {
+        let Some(instance) = self.pick(&failed) else {
             return Some(Answer { call, reply: Reply::AllEjected });
         };
         if !snapshot.endpoints.known[instance.index()] {
@@ -125,24 +123,38 @@ impl Proxy {
         }
         let sent_us = fx.monotonic_us();
         let permit = self.breakers[instance.index()].admit(sent_us).expect("only closed breakers are picked");
-        self.in_flight.insert(call, InFlight { instance, permit, sent_us });
+        self.in_flight.insert(call, InFlight { instance, permit, sent_us, failed: Unhashed(failed) });
         fx.send(instance, Msg::Call(call));
         fx.set_timer(Timer::Timeout(call), fx.config().timeout_us);
         None
     }
 
-    /// Picks the next instance by weighted round robin. A retry picks again if it draws the instance that has just failed.
-    fn pick(&mut self, avoid: Option<NodeId>) -> Option<NodeId> {
+    /// Picks the next instance by weighted round robin. A retry returns to a failed instance only if no other is available.
+    fn pick(&mut self, failed: &[NodeId]) -> Option<NodeId> {
+        let mut picked = self.draw(&[])?;
+        if failed.last() == Some(&picked) {
+            self.balancer.end(picked.index(), 0);
+            picked = self.draw(&[])?;
+        }
+        // An instance with a large weight has many turns in a row, so skipping one is not enough.
+        if failed.contains(&picked)
+            && INSTANCES.iter().any(|other| self.is_available(*other) && !failed.contains(other))
+        {
+            self.balancer.end(picked.index(), 0);
+            picked = self.draw(failed)?;
+        }
+        Some(picked)
+    }
+
+    fn draw(&mut self, excluded: &[NodeId]) -> Option<NodeId> {
         for instance in INSTANCES {
-            let is_available = self.route.weights[instance.index()] > 0 && !self.is_ejected(instance);
-            self.balancer.set_up(instance.index(), is_available);
+            self.balancer.set_up(instance.index(), self.is_available(instance) && !excluded.contains(&instance));
         }
-        let mut picked = self.balancer.pick(&[], 0)?;
-        if Some(INSTANCES[picked]) == avoid {
-            self.balancer.end(picked, 0);
-            picked = self.balancer.pick(&[], 0)?;
-        }
-        Some(INSTANCES[picked])
+        self.balancer.pick(&[], 0).map(|index| INSTANCES[index])
+    }
+
+    fn is_available(&self, instance: NodeId) -> bool {
+        self.route.weights[instance.index()] > 0 && !self.is_ejected(instance)
     }
 
     /// Counts a call's result, and ejects the instance after too many consecutive failures.

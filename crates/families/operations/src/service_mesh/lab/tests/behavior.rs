@@ -130,3 +130,12 @@ fn bad_input_is_refused_and_changes_nothing() {
         assert_eq!(session.digest(), digest);
     }
 }
+
+#[test]
+fn retries_avoid_every_instance_that_has_failed() {
+    for (settings, instances) in [("mesh-tries=2", &["n3"][..]), ("mesh-tries=3", &["n1", "n3"])] {
+        let skewed = mesh(settings).at_ms(1_000, cmd::request("m1", Op::Shift(90)));
+        let run = failing(skewed, instances).run_until_ms(30_090);
+        assert_eq!(run.assert_no_violation().metrics(["succeeded", "failed"]), [300, 0], "{settings}");
+    }
+}

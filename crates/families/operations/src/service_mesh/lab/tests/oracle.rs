@@ -1,7 +1,7 @@
 //! Breaks each property, to show that the oracle notices.
 
 use lab::cmd;
-use sim::Event;
+use sim::{DiskMode, Event};
 
 use super::{ALL, drain_and_restore, failing, mesh};
 use crate::service_mesh::oracle::{CONFIG_CONVERGES, NO_BLACK_HOLE, STEADY_STATE};
@@ -58,4 +58,13 @@ fn steady_state_is_suspended_during_an_outage_and_its_ejections() {
     assert_eq!(run.suspension(&STEADY_STATE), Some("an instance is failing"));
     assert_eq!(run.run_until_ms(3_000).suspension(&STEADY_STATE), Some("every instance is ejected"));
     assert_eq!(run.run_until_ms(6_000).assert_no_violation().suspension(&STEADY_STATE), None);
+}
+
+#[test]
+fn convergence_waits_for_a_disk_to_catch_up() {
+    let shifts = (1..=50).map(|percent| cmd::request("m1", Op::Shift(percent)).at_ms(1_000));
+    let slow = mesh("disk-sync-ms=10..10").at_ms(900, cmd::disk("m1", DiskMode::Slow)).commands(shifts);
+    let mut run = slow.at_ms(1_001, cmd::disk("m1", DiskMode::Normal)).run_until_ms(1_002);
+    assert_eq!(run.suspension(&CONFIG_CONVERGES), Some("a disk is still catching up"));
+    assert_eq!(run.run_until_ms(60_000).assert_no_violation().metric("stale-sidecars"), 0);
 }
