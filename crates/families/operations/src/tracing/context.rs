@@ -6,6 +6,7 @@ use algorithms::traffic::random;
 use sim::Fx;
 
 use super::{IDS, Node};
+use crate::unhashed::Unhashed;
 
 /// A random 16-byte id that all spans of a trace share. It is never all zeros.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -78,6 +79,8 @@ pub(super) struct Span {
     pub request: u64,
     /// The reading of the service's wall clock.
     pub start_us: u64,
+    /// The reading of its monotonic clock at the same moment.
+    pub monotonic_start_us: Unhashed<u64>,
     pub duration_us: u64,
     pub status: Status,
 }

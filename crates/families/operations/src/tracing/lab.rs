@@ -216,7 +216,7 @@ impl Lab for TracingLab {
     }
 
     fn metrics(oracle: &TracingOracle) -> Vec<u64> {
-        oracle.metrics.values()
+        oracle.all_metrics().values()
     }
 
     /// Opens after the fourth request, so that there are waterfalls to look at.
@@ -228,8 +228,8 @@ impl Lab for TracingLab {
         if id == LOGS.id { panes::logs(context) } else { panes::latency(context) }
     }
 
-    fn export(LabContext { world, names, .. }: LabContext<'_, Self>) -> Option<String> {
-        Some(otlp::export(collector(world), world.config().services, names))
+    fn export(LabContext { world, oracle, names }: LabContext<'_, Self>) -> Option<String> {
+        Some(otlp::export(collector(world), &oracle.clocks, world.config().services, names))
     }
 }
 

@@ -10,6 +10,7 @@
 //! Tolerates: crashes and pauses of any node, partitions, clock errors, and lost, duplicated or late messages. Telemetry is best
 //! effort: a lost span leaves a hole in its trace, and a collector that crashes loses its traces. Left out: parallel calls,
 //! retries, client spans, baggage, batching and multiple collectors. The collector retains the last 1,000 traces.
+//! The counts of kept spans and traces follow at most 4,096 unfinished requests at a time.
 
 mod collector;
 mod context;

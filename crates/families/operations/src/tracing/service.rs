@@ -6,6 +6,7 @@ use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
 
 use super::context::{Span, SpanId, Status, TraceId, TraceParent};
 use super::{COLLECTOR, Msg, Node, Note, Op, Report, Request, SAMPLING, Sampling, Timer, chance, workload};
+use crate::unhashed::Unhashed;
 
 /// The most calls in progress. Any more are refused.
 const OPEN_MAX: usize = 4_096;
@@ -85,8 +86,15 @@ impl Service {
             None => (TraceId::random(fx), should_sample(fx)),
         };
         let context = TraceParent { trace_id, span_id: SpanId::random(fx), sampled };
-        let span =
-            Span { context, parent, request: number, start_us: fx.wall_us(), duration_us: 0, status: Status::Ok };
+        let span = Span {
+            context,
+            parent,
+            request: number,
+            start_us: fx.wall_us(),
+            monotonic_start_us: Unhashed(fx.monotonic_us()),
+            duration_us: 0,
+            status: Status::Ok,
+        };
         self.open.insert(number, OpenCall { caller, request, span, since_us: fx.monotonic_us(), deadline_us: None });
         fx.note(Note::SpanStarted { request: number, context });
         let work_us = workload::work_us(fx);

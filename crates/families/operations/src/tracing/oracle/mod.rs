@@ -1,15 +1,21 @@
 //! Follows every request through the services, and compares that with the traces in the collector.
 
+mod clocks;
+mod coverage;
 mod percentile;
 mod truth;
+mod unanswered;
 
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World};
 
 use super::collector::TRACES_MAX;
 use super::{CLIENT, COLLECTOR, Collector, FIRST_SERVICE, Msg, Node, Note, Span, Status, position, service_at};
+pub(super) use clocks::ClockOffsets;
+use coverage::Coverage;
 use percentile::Percentiles;
 pub(super) use truth::{Fate, Truth, Visit};
+use unanswered::Unanswered;
 
 pub(super) const CONNECTED: Property =
     Property::always("connected-trace", "Connected Trace", "Each span is a child of its caller’s span");
@@ -35,7 +41,7 @@ pub(super) struct TracingMetrics {
     pub unanswered: u64,
     /// Requests for which the client got an error.
     pub errors: u64,
-    /// Requests for which the collector has kept a span from every service.
+    /// Requests for which the collector has kept every span that they produced, under one trace id.
     pub complete_traces: u64,
     /// Failed requests with a complete trace.
     pub errors_traced: u64,
@@ -43,7 +49,7 @@ pub(super) struct TracingMetrics {
     pub spans_kept: u64,
     /// The collector's figure.
     pub reported_p99_us: u64,
-    /// The p99 of the calls that the collector's reports cover.
+    /// The p99 of all calls, reported or not. [`TracingOracle::all_metrics`] computes it.
     pub true_p99_us: u64,
 }
 
@@ -52,6 +58,9 @@ pub(super) struct TracingOracle {
     board: Board,
     services: usize,
     spans_received: u64,
+    unanswered: Unanswered,
+    coverage: Coverage,
+    pub clocks: ClockOffsets,
     pub requests: Map<u64, Truth>,
     /// The requests that settled in the last step.
     pub just_settled: Vec<u64>,
@@ -64,6 +73,7 @@ impl Observer<Node> for TracingOracle {
         let at = At::of(record);
         self.board.observe(at);
         self.just_settled.clear();
+        self.coverage.advance(at.time_us);
         for (node, note) in record.noted() {
             self.on_note(at, node, note, world);
         }
@@ -84,17 +94,30 @@ impl Observer<Node> for TracingOracle {
             _ => {}
         }
         self.metrics.reported_p99_us = collector(world).map_or(0, |collector| collector.p99_us);
-        self.metrics.true_p99_us = self.percentiles.true_us;
     }
 }
 
 impl Oracle<Node> for TracingOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+        let mut verdicts = self.board.verdicts(now_us, |property| match *property {
             CONNECTED => format!("{} spans received", self.spans_received),
             ALL_OR_NONE => format!("{} complete traces", self.metrics.complete_traces),
             _ => String::new(),
-        })
+        });
+        if let Some(why) = self.suspension(&TRUE_PERCENTILE)
+            && let Some(verdict) = verdicts.iter_mut().find(|verdict| verdict.property == TRUE_PERCENTILE)
+        {
+            (verdict.status, verdict.basis) = (check::Status::Pending, why.to_owned());
+        }
+        verdicts
+    }
+
+    /// A concession on the board is final, but a gap in the reports ends when they arrive.
+    fn suspension(&self, property: &Property) -> Option<&'static str> {
+        if *property == TRUE_PERCENTILE && self.board.evidence(property).is_none() {
+            return self.coverage.gap();
+        }
+        self.board.suspension(property)
     }
 
     fn board(&self) -> Option<&Board> {
@@ -108,6 +131,9 @@ impl TracingOracle {
             board: Board::new(&PROPERTIES, names),
             services: services as usize,
             spans_received: 0,
+            unanswered: Unanswered::default(),
+            coverage: Coverage::default(),
+            clocks: ClockOffsets::default(),
             requests: Map::new(),
             just_settled: Vec::new(),
             percentiles: Percentiles::default(),
@@ -115,21 +141,28 @@ impl TracingOracle {
         }
     }
 
+    pub fn all_metrics(&self) -> TracingMetrics {
+        TracingMetrics { true_p99_us: self.percentiles.true_us(), ..self.metrics }
+    }
+
     /// The work has no other effect in this model, so the notes on spans are the ground truth.
     fn on_note(&mut self, at: At, node: NodeId, note: &Note, world: &World<Node>) {
         match *note {
             Note::Sent(request) => self.on_sent(request.number),
             Note::SpanStarted { request, context } => {
+                self.clocks.on_span_started(node, world);
                 let Some(truth) = self.requests.get_mut(&request) else { return };
                 if truth.visits.len() == position(node) {
                     let (step, start_us, status) = (at.step, at.time_us, Status::Ok);
                     truth.visits.push(Visit { context, step, start_us, end_us: None, status, fate: Fate::Open });
+                    self.count_trace(at, request);
                 } else {
                     truth.is_repeated = true;
                 }
             }
             Note::SpanEnded { span } => {
                 self.percentiles.record(node, span.duration_us);
+                self.coverage.on_call(node);
                 if let Some(visit) = self.visit(node, &span) {
                     (visit.end_us, visit.status, visit.fate) = (Some(at.time_us), span.status, Fate::NotSampled);
                 }
@@ -151,6 +184,7 @@ impl TracingOracle {
     fn on_sent(&mut self, number: u64) {
         self.metrics.requests += 1;
         self.metrics.unanswered += 1;
+        self.unanswered.insert(number);
         self.requests.insert(number, Truth { number, spans_before: self.spans_received, ..Truth::default() });
         if number.is_multiple_of(FINISHED_KEPT) {
             // After a timeout, a call can still reach the later services.
@@ -171,7 +205,10 @@ impl TracingOracle {
                         visit.fate = Fate::InTransit;
                     }
                 }
-                Msg::Report(report) => self.percentiles.check_sent(&mut self.board, at, service, report),
+                Msg::Report(report) => {
+                    self.coverage.on_report_sent(service);
+                    self.percentiles.check_sent(&mut self.board, at, service, report);
+                }
                 _ => {}
             }
         }
@@ -198,6 +235,7 @@ impl TracingOracle {
             }
             (Msg::Report(report), Some(collector)) => {
                 self.percentiles.deliver(from, report);
+                self.coverage.on_report_delivered(from, report.latencies.count());
                 self.percentiles.check_reported(&mut self.board, at, collector.p99_us, cause);
             }
             _ => {}
@@ -205,14 +243,15 @@ impl TracingOracle {
     }
 
     fn on_answer(&mut self, at: At, request: u64, status: Status) {
-        let Some(truth) = self.requests.get_mut(&request).filter(|truth| truth.answer.is_none()) else { return };
-        truth.answer = Some(status);
-        self.metrics.unanswered -= 1;
-        self.metrics.errors += u64::from(truth.has_failed());
-        if truth.has_failed() && truth.is_complete {
-            self.count_traced_error(at, request);
+        if !self.unanswered.remove(request) {
+            return;
         }
-        self.judge(at, request);
+        self.metrics.unanswered -= 1;
+        self.metrics.errors += u64::from(status != Status::Ok);
+        if let Some(truth) = self.requests.get_mut(&request) {
+            truth.answer = Some(status);
+            self.judge(at, request);
+        }
     }
 
     fn on_span_lost(&mut self, at: At, service: NodeId, span: &Span) {
@@ -225,6 +264,7 @@ impl TracingOracle {
     /// A service loses its open spans, and the collector its buffered ones.
     fn on_crash(&mut self, at: At, node: NodeId) {
         self.percentiles.on_crash(node);
+        self.coverage.on_crash(node);
         if node == COLLECTOR && self.metrics.spans_kept > 0 {
             let reason = |names: &Names| Reason::new(format!("{} lost its traces", names.of(node))).blames([node]);
             self.board.concede_with(&ALL_OR_NONE, at, "the collector has crashed", reason);
@@ -279,19 +319,21 @@ impl TracingOracle {
             truth.is_settled = true;
             self.just_settled.push(request);
         }
-        let kept = truth.visits.iter().filter(|visit| visit.fate == Fate::Kept).count();
-        if !truth.is_complete && kept == self.services {
-            truth.is_complete = true;
-            self.metrics.complete_traces += 1;
-            if truth.has_failed() {
-                self.count_traced_error(at, request);
-            }
-        }
+        self.count_trace(at, request);
     }
 
-    fn count_traced_error(&mut self, at: At, request: u64) {
-        self.metrics.errors_traced += 1;
-        self.board.see(&ERROR_TRACED, at, |_| format!("request {request} failed, and its trace is complete"));
+    /// Updates a request's part in the counts. After a timeout, a late call can make a complete trace incomplete again.
+    fn count_trace(&mut self, at: At, request: u64) {
+        let Some(truth) = self.requests.get_mut(&request) else { return };
+        self.metrics.complete_traces -= u64::from(truth.is_complete);
+        self.metrics.errors_traced -= u64::from(truth.is_traced_error);
+        truth.is_complete = truth.has_complete_trace();
+        truth.is_traced_error = truth.is_complete && truth.has_failed();
+        self.metrics.complete_traces += u64::from(truth.is_complete);
+        if truth.is_traced_error {
+            self.metrics.errors_traced += 1;
+            self.board.see(&ERROR_TRACED, at, |_| format!("request {request} failed, and its trace is complete"));
+        }
     }
 
     fn check_all_or_none(&mut self, at: At, request: u64) {

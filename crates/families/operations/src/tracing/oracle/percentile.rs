@@ -13,7 +13,10 @@ pub(in crate::tracing) struct Percentiles {
     measured: Map<NodeId, Histogram>,
     /// The newest report from each service that has reached the collector since it started.
     delivered: Map<NodeId, Report>,
-    pub true_us: u64,
+    /// The durations of all calls, reported or not.
+    all: Histogram,
+    /// The p99 of the delivered reports.
+    pub merged_us: u64,
     /// Whether the collector's figure is off at present.
     pub is_wrong: bool,
 }
@@ -21,12 +24,18 @@ pub(in crate::tracing) struct Percentiles {
 impl Percentiles {
     pub(super) fn record(&mut self, service: NodeId, duration_us: u64) {
         self.measured.entry(service).or_default().record(duration_us);
+        self.all.record(duration_us);
+    }
+
+    /// Returns the p99 of all calls.
+    pub(super) fn true_us(&self) -> u64 {
+        self.all.quantile(P99).unwrap_or(0)
     }
 
     pub(super) fn on_crash(&mut self, node: NodeId) {
         self.measured.remove(&node);
         if node == COLLECTOR {
-            (self.delivered, self.true_us, self.is_wrong) = (Map::new(), 0, false);
+            (self.delivered, self.merged_us, self.is_wrong) = (Map::new(), 0, false);
         }
     }
 
@@ -47,12 +56,12 @@ impl Percentiles {
             for report in self.delivered.values() {
                 merged.merge(&report.latencies);
             }
-            self.true_us = merged.quantile(P99).unwrap_or(0);
+            self.merged_us = merged.quantile(P99).unwrap_or(0);
         }
     }
 
     pub(super) fn check_reported(&mut self, board: &mut Board, at: At, reported_us: u64, cause: Option<u64>) {
-        let true_us = self.true_us;
+        let true_us = self.merged_us;
         self.is_wrong = reported_us.abs_diff(true_us) > bucket_width(true_us);
         if self.is_wrong {
             board.violate_with(&TRUE_PERCENTILE, at, |names| {

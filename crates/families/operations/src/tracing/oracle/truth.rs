@@ -58,8 +58,10 @@ pub(in crate::tracing) struct Truth {
     pub answer: Option<Status>,
     /// Tail sampling has kept it because of an error.
     pub is_kept_for_error: bool,
-    /// The collector has kept a span from every service.
+    /// The collector has kept every span that it has produced, under one trace id.
     pub is_complete: bool,
+    /// It has failed, and its trace is complete.
+    pub(super) is_traced_error: bool,
     /// It has been at rest at some time.
     pub is_settled: bool,
     /// A duplicated call made a service handle it twice, so it has no single chain of spans to judge.
@@ -73,6 +75,11 @@ pub(in crate::tracing) struct Truth {
 impl Truth {
     pub fn has_failed(&self) -> bool {
         self.answer.is_some_and(|status| status != Status::Ok)
+    }
+
+    /// The services that a request never reached owe no span.
+    pub(super) fn has_complete_trace(&self) -> bool {
+        !self.visits.is_empty() && self.visits.iter().all(|visit| visit.fate == Fate::Kept) && self.split().is_none()
     }
 
     /// Returns whether it has its answer, and none of its spans is still under way.

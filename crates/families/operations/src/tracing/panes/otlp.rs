@@ -6,6 +6,7 @@
 use lab::prelude::*;
 
 use crate::tracing::collector::Collector;
+use crate::tracing::oracle::ClockOffsets;
 use crate::tracing::words::{service_name, status_text};
 use crate::tracing::{Span, service_at};
 
@@ -15,14 +16,20 @@ const SPAN_KIND_SERVER: u32 = 2;
 const STATUS_CODE_ERROR: u32 = 2;
 
 /// Returns the kept traces on one line, with one resource per service. A collector that is down has none.
-pub(in crate::tracing) fn export(collector: Option<&Collector>, services: u32, names: &Names) -> String {
+pub(in crate::tracing) fn export(
+    collector: Option<&Collector>,
+    clocks: &ClockOffsets,
+    services: u32,
+    names: &Names,
+) -> String {
     let traces = collector.into_iter().flat_map(|it| it.kept.iter().filter_map(|trace_id| it.traces.get(trace_id)));
     let kept: Vec<&(NodeId, Span)> = traces.flat_map(|trace| &trace.spans).collect();
     let mut resources = Vec::new();
     for service in (0..services as usize).map(service_at) {
         let name = service_name(service).to_ascii_lowercase();
         let own = kept.iter().filter(|(sender, _)| *sender == service);
-        let spans: Vec<Value> = own.map(|(_, span)| span_json(span, &name)).collect();
+        let spans: Vec<Value> =
+            own.map(|(_, span)| span_json(span, clocks.start_us(service, span, EPOCH_US), &name)).collect();
         if !spans.is_empty() {
             let attributes = [
                 attribute("service.name", json!({"stringValue": name})),
@@ -37,8 +44,8 @@ pub(in crate::tracing) fn export(collector: Option<&Collector>, services: u32, n
     format!("{}\n", json!({"resourceSpans": resources}))
 }
 
-fn span_json(span: &Span, service: &str) -> Value {
-    let nanos = |us: u64| format!("{}000", EPOCH_US + us);
+fn span_json(span: &Span, start_us: u64, service: &str) -> Value {
+    let nanos = |us: u64| format!("{us}000");
     let mut attributes = vec![attribute("netsplit.request", json!({"intValue": span.request.to_string()}))];
     let mut value = json!({
         "traceId": format!("{:?}", span.context.trace_id),
@@ -46,8 +53,8 @@ fn span_json(span: &Span, service: &str) -> Value {
         "flags": u8::from(span.context.sampled),
         "name": format!("POST /{service}"),
         "kind": SPAN_KIND_SERVER,
-        "startTimeUnixNano": nanos(span.start_us),
-        "endTimeUnixNano": nanos(span.start_us + span.duration_us),
+        "startTimeUnixNano": nanos(start_us),
+        "endTimeUnixNano": nanos(start_us + span.duration_us),
     });
     if let Some(parent) = span.parent {
         value["parentSpanId"] = format!("{:?}", parent.span_id).into();

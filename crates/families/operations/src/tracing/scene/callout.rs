@@ -164,7 +164,7 @@ impl Focus {
         }
         let subject = self.current(world.time_us());
         if oracle.percentiles.is_wrong && subject.is_none_or(|it| it.finding == Finding::FirstTrace) {
-            let truth = duration(oracle.percentiles.true_us);
+            let truth = duration(oracle.percentiles.merged_us);
             let text = format!("Merging the histograms gives {truth}. Percentiles cannot be averaged.");
             return Some(Callout::new(at_collector, "This p99 is an average of p99s, and wrong.", text));
         }

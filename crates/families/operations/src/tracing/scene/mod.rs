@@ -7,7 +7,7 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::TracingLab;
-use super::oracle::{Fate, collector};
+use super::oracle::collector;
 use super::words::{duration, service_name, short, status_text};
 use super::{CLIENT, COLLECTOR, FIRST_SERVICE, Msg, Node, Note, Op, Sampling, position};
 use callout::Focus;
@@ -85,8 +85,7 @@ impl SceneModel<TracingLab> for TracingScene {
             self.focus.consider(truth, record.time_us);
             if truth.has_failed() {
                 self.errors.add(record.time_us, 1);
-                // The services that a request never reached owe no span.
-                if truth.visits.iter().all(|visit| visit.fate == Fate::Kept) {
+                if truth.is_complete {
                     self.traced_errors.add(record.time_us, 1);
                 }
             }

@@ -75,12 +75,12 @@ fn the_reported_p99_is_that_of_the_exact_durations() {
 }
 
 #[test]
-fn a_crashed_service_turns_into_a_timeout_with_a_partial_trace() {
+fn a_crashed_service_turns_into_a_timeout_with_a_short_but_complete_trace() {
     let outage = quiet("sampling=tail timeout-ms=300").at_ms(0, cmd::crash("n3")).at_ms(10, send(2));
     let mut run = outage.run_until_ms(300);
     assert_eq!(run.metrics(["errors", "unanswered"]), [0, 2]);
     run.run_until_ms(500).assert_no_violation();
-    assert_eq!(run.metrics(["errors", "errors-traced", "spans-kept", "unanswered"]), [2, 0, 4, 0]);
+    assert_eq!(run.metrics(["errors", "errors-traced", "spans-kept", "unanswered"]), [2, 2, 4, 0]);
 }
 
 #[test]
@@ -116,4 +116,17 @@ fn bad_settings_and_operations_are_refused() {
         assert!(error.contains("fail") || error.contains("send"), "{error}");
         assert_eq!((session.digest(), session.run().to_json()), before);
     }
+}
+
+#[test]
+fn a_split_trace_is_not_complete() {
+    let run = scenario("sample-percent=100").variant("drops-context").run_until_ms(5_000);
+    assert_eq!(run.metrics(["spans-kept", "complete-traces", "errors-traced"]), [800, 0, 0]);
+}
+
+#[test]
+fn every_answer_counts_however_many_requests_are_in_flight() {
+    let run =
+        scenario("services=1 error-percent=100 requests=6000 interval-ms=1 latency-ms=2500..2500").run_until_ms(12_000);
+    assert_eq!(run.metrics(["errors", "unanswered"]), [6_000, 0]);
 }

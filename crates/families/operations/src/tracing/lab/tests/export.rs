@@ -53,3 +53,15 @@ fn undecided_and_lost_traces_are_not_exported() {
         assert_eq!(export(&failing.clone().at_ms(time_ms, fault), 500), json!({"resourceSpans": []}));
     }
 }
+
+#[test]
+fn a_clock_that_is_behind_shifts_its_spans_before_the_epoch() {
+    let starts_ns = |offset_us| -> Vec<u64> {
+        let skewed = quiet("sample-percent=100 requests=50").at_ms(0, cmd::clock("n2", offset_us, 0));
+        let file = export(&skewed.at_ms(1_500, cmd::clock("n2", 0, 0)), 2_000);
+        let spans = file["resourceSpans"][1]["scopeSpans"][0]["spans"].as_array().unwrap();
+        spans.iter().map(|span| span["startTimeUnixNano"].as_str().unwrap().parse().unwrap()).collect()
+    };
+    let expected: Vec<u64> = starts_ns(0).iter().map(|start_ns| start_ns - 5_000_000_000).collect();
+    assert_eq!((expected.len(), starts_ns(-5_000_000)), (50, expected));
+}

@@ -81,3 +81,18 @@ fn an_error_is_traced_only_if_it_is_kept() {
     assert_eq!(status("sampling=tail"), Status::Met);
     assert_eq!(status("sampling=head"), Status::Unseen);
 }
+
+#[test]
+fn missing_reports_suspend_true_percentile_until_they_arrive() {
+    let cuts = ["n1", "n2", "n3", "n4"].map(|service| cmd::cut(service, "m1").at_ms(1_500));
+    let slow = scenario("sample-percent=0 requests=400").commands(cuts).at_ms(2_000, cmd::set_text("work-ms", "500"));
+    let mut run = slow.run_until_ms(20_000);
+    assert!(run.metric("true-p99-us") > 3_500_000 && run.metric("reported-p99-us") < 200_000);
+    assert_eq!((run.status(&TRUE_PERCENTILE), run.suspended()), (Status::Pending, vec![TRUE_PERCENTILE.id]));
+    run.apply(cmd::heal_all()).run_until_ms(22_000);
+    assert_eq!(
+        (run.status(&TRUE_PERCENTILE), run.metric("reported-p99-us")),
+        (Status::Holds, run.metric("true-p99-us"))
+    );
+    assert_eq!(run.apply(cmd::crash("n2")).suspended(), [TRUE_PERCENTILE.id]);
+}
