@@ -1,11 +1,12 @@
 //! The client: it cuts files into chunks, asks the name node where they go, and exchanges the data with the data nodes.
 
 use std::collections::VecDeque;
+use std::hash::{Hash, Hasher};
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
 use super::workload::{self, Import, Input};
-use super::{CHUNKS_MAX, Cell, Chunk, ChunkId, Config, Msg, NAME_NODES, Node, Note, Op, Timer, refuse};
+use super::{CHUNKS_MAX, Cell, Chunk, ChunkId, Config, Msg, NAME_NODES, Node, NodeSet, Note, Op, Timer, refuse};
 
 const JOBS_MAX: usize = 16;
 const ATTEMPTS_MAX: u32 = 6;
@@ -49,7 +50,7 @@ impl Job {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Client {
     import: Import,
     next_chunk: ChunkId,
@@ -60,6 +61,16 @@ pub(super) struct Client {
     awaits_name_node: bool,
     name_node: usize,
     attempts: u32,
+    /// For the current chunk: the last pipeline of a write, or all holders that a read has asked.
+    tried: Vec<NodeId>,
+}
+
+/// `tried` enters a digest only with the retry that sends it.
+impl Hash for Client {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        let Self { import, next_chunk, jobs, is_syncing, awaits_name_node, name_node, attempts, tried: _ } = self;
+        (import, next_chunk, jobs, is_syncing, awaits_name_node, name_node, attempts).hash(state);
+    }
 }
 
 impl Actor<Node> for Client {
@@ -68,7 +79,16 @@ impl Actor<Node> for Client {
         let next_chunk = cell!(disk, Cell::NextChunk).copied().unwrap_or(import.chunks + 1);
         workload::schedule_write(fx);
         let jobs = VecDeque::new();
-        Self { import, next_chunk, jobs, is_syncing: false, awaits_name_node: false, name_node: 0, attempts: 0 }
+        Self {
+            import,
+            next_chunk,
+            jobs,
+            is_syncing: false,
+            awaits_name_node: false,
+            name_node: 0,
+            attempts: 0,
+            tried: Vec::new(),
+        }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
@@ -79,6 +99,7 @@ impl Actor<Node> for Client {
                 if current == Some(id) && self.awaits_name_node =>
             {
                 fx.send(pipeline[0], Msg::Write(chunks[*written], pipeline[1..].to_vec()));
+                self.tried = pipeline;
                 self.await_data_node(fx);
             }
             (Msg::Ack(id), Some(Job::Write { chunks, written })) if current == Some(id) => {
@@ -90,10 +111,12 @@ impl Actor<Node> for Client {
                     self.jobs[0] = Job::Read { first: chunks[0].id, offset: offset + len - 1 };
                 }
                 self.attempts = 0;
+                self.tried.clear();
                 self.ask_name_node(fx);
             }
             (Msg::Location(id, holder), Some(Job::Read { .. })) if current == Some(id) && self.awaits_name_node => {
                 fx.send(holder, Msg::Read(id));
+                self.tried.push(holder);
                 self.await_data_node(fx);
             }
             (Msg::Data(chunk), Some(&mut Job::Read { offset, .. })) if current == Some(chunk.id) => {
@@ -171,6 +194,7 @@ impl Client {
 
     fn start_job(&mut self, fx: &mut Fx<'_, Node>) {
         (self.attempts, self.awaits_name_node) = (0, false);
+        self.tried.clear();
         if let Some(Job::Write { .. }) = self.jobs.front() {
             self.is_syncing = true;
             fx.save(Cell::NextChunk(self.next_chunk));
@@ -181,10 +205,13 @@ impl Client {
     }
 
     fn ask_name_node(&mut self, fx: &mut Fx<'_, Node>) {
-        let request = match self.jobs.front() {
-            Some(job @ Job::Write { .. }) => Msg::Allocate(job.chunk(fx.config())),
-            Some(job @ Job::Read { .. }) => Msg::Locate(job.chunk(fx.config())),
-            None => return,
+        let Some(job) = self.jobs.front() else { return };
+        let chunk = job.chunk(fx.config());
+        let request = match job {
+            Job::Write { .. } if self.tried.is_empty() => Msg::Allocate(chunk),
+            Job::Write { .. } => Msg::Reallocate(chunk, self.tried.clone()),
+            Job::Read { .. } if self.tried.is_empty() => Msg::Locate(chunk),
+            Job::Read { .. } => Msg::Relocate(chunk, NodeSet::of(self.tried.iter().copied())),
         };
         self.awaits_name_node = true;
         fx.send(NAME_NODES[self.name_node], request);

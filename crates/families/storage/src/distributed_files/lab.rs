@@ -20,6 +20,7 @@ pub static PANES: Panes = Panes::of::<FilesLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "distributed-files",
+    revision: 2,
     title: "Distributed file system",
     aliases: &["hdfs", "gfs"],
     family: "Storage",

@@ -9,6 +9,8 @@
 //! Tolerates: any fault of machines, clocks, disks and links. With R replicas, an acknowledged chunk stays readable while fewer than R
 //! data nodes are down, or one rack unless placement is random. Left out: the directory tree and its edit log (the client numbers the
 //! chunks), fencing between name nodes (a data node checks the other replicas before it deletes one), checksums, appends and deletes.
+//! Writes with fewer replicas are left out too: unlike in HDFS, a write needs R live data nodes, so one failure among three stops
+//! all writes. A repair picks its nodes at random, even after a failed copy, so a chunk leaves its copyset until that is whole again.
 //! A chunk carries its byte range in place of the bytes, and the cluster holds at most 10,000 chunks.
 
 mod client;
@@ -172,6 +174,10 @@ enum Msg {
     Import(Rc<[Chunk]>, u32),
     /// Data node to client, with that number.
     Imported(u32),
+    /// Client to name node: asks for another pipeline, because this one has failed.
+    Reallocate(ChunkId, Vec<NodeId>),
+    /// Client to name node: asks for another holder, because these have not answered.
+    Relocate(ChunkId, NodeSet),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
@@ -201,6 +207,8 @@ enum Timer {
     Import,
     /// Client: the seed of the stored file's placement is on disk.
     SeedSaved,
+    /// Name node: this data node may join pipelines again.
+    Readmit(NodeId),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]

@@ -2,16 +2,21 @@
 //!
 //! It keeps nothing on disk. The standby gets the same block reports, so it can take over at any time.
 
+use std::hash::{Hash, Hasher};
+
 use sim::random::{Domain, Stream};
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set};
 
-use super::placement::{is_well_placed, place, repair_targets};
+use super::placement::{copysets, is_well_placed, place, repair_targets};
 use super::{
     CHOICES, ChunkId, Config, HEARTBEAT_US, Msg, Node, NodeSet, Note, Op, PRIMARY, Report, STANDBY, Timer, Transfer,
     refuse,
 };
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+/// The number of timeouts for which new chunks avoid a data node that has failed a write.
+const EXCLUSION_TIMEOUTS: u64 = 20;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct NameNode {
     pub is_active: bool,
     /// After a start, replicas look missing until their nodes have reported, so nothing is repaired.
@@ -28,6 +33,18 @@ pub(super) struct NameNode {
     pub copies: Vec<Transfer>,
     /// The chunk that each node has been told to delete.
     deletions: Map<NodeId, ChunkId>,
+    /// The data nodes that have recently failed a write.
+    excluded: NodeSet,
+}
+
+impl Hash for NameNode {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (self.is_active, self.in_safe_mode, self.is_repairing, self.is_balancing, self.live).hash(state);
+        (&self.reports, &self.locations, &self.leases, &self.copies, &self.deletions).hash(state);
+        if !self.excluded.is_empty() {
+            self.excluded.hash(state);
+        }
+    }
 }
 
 impl Actor<Node> for NameNode {
@@ -52,18 +69,10 @@ impl Actor<Node> for NameNode {
                     fx.note(Note::SteppedDown);
                 }
             }
-            Msg::Allocate(chunk) if self.is_active => {
-                if let Some(pipeline) = place(self.live, &mut random(fx), fx.config()) {
-                    self.leases.insert(chunk);
-                    fx.set_timer(Timer::Lease(chunk), fx.config().timeout_us);
-                    fx.send(from, Msg::Pipeline(chunk, pipeline));
-                }
-            }
-            Msg::Locate(chunk) if self.is_active => {
-                if let Some(holder) = self.holders(chunk).pick(&mut random(fx)) {
-                    fx.send(from, Msg::Location(chunk, holder));
-                }
-            }
+            Msg::Allocate(chunk) if self.is_active => self.allocate(from, chunk, &[], fx),
+            Msg::Reallocate(chunk, failed) if self.is_active => self.allocate(from, chunk, &failed, fx),
+            Msg::Locate(chunk) if self.is_active => self.locate(from, chunk, NodeSet::EMPTY, fx),
+            Msg::Relocate(chunk, failed) if self.is_active => self.locate(from, chunk, failed, fx),
             _ => {}
         }
     }
@@ -80,6 +89,7 @@ impl Actor<Node> for NameNode {
                 fx.note(Note::TookOver);
             }
             Timer::Silence(node) => self.declare_dead(node, fx),
+            Timer::Readmit(node) => self.excluded = self.excluded.without(node),
             Timer::SafeMode => self.in_safe_mode = false,
             Timer::Lease(chunk) => _ = self.leases.remove(&chunk),
             Timer::CopyTimeout(target) => self.copies.retain(|copy| copy.target != target),
@@ -103,6 +113,31 @@ impl Actor<Node> for NameNode {
 }
 
 impl NameNode {
+    /// Chooses a pipeline. It avoids the nodes that have failed a write, unless too few others are alive.
+    fn allocate(&mut self, client: NodeId, chunk: ChunkId, failed: &[NodeId], fx: &mut Fx<'_, Node>) {
+        // A pipeline broke at its first node without the chunk. If all have it, the last one's acknowledgment was lost.
+        let culprit = failed.iter().find(|&&node| !self.holders(chunk).contains(node)).or(failed.last()).copied();
+        if let Some(node) = culprit {
+            self.excluded = self.excluded.with(node);
+            fx.set_timer(Timer::Readmit(node), EXCLUSION_TIMEOUTS * fx.config().timeout_us);
+        }
+        let mut random = random(fx);
+        let candidates = [self.live - self.excluded, self.live - NodeSet::of(culprit), self.live];
+        if let Some(pipeline) = candidates.into_iter().find_map(|nodes| place(nodes, &mut random, fx.config())) {
+            self.leases.insert(chunk);
+            fx.set_timer(Timer::Lease(chunk), fx.config().timeout_us);
+            fx.send(client, Msg::Pipeline(chunk, pipeline));
+        }
+    }
+
+    /// Chooses a holder to read from. It repeats one that has failed only if they all have.
+    fn locate(&self, client: NodeId, chunk: ChunkId, failed: NodeSet, fx: &mut Fx<'_, Node>) {
+        let (holders, mut random) = (self.holders(chunk), random(fx));
+        if let Some(holder) = (holders - failed).pick(&mut random).or_else(|| holders.pick(&mut random)) {
+            fx.send(client, Msg::Location(chunk, holder));
+        }
+    }
+
     fn on_heartbeat(&mut self, node: NodeId, report: Report, fx: &mut Fx<'_, Node>) {
         fx.set_timer(Timer::Silence(node), fx.config().timeout_us);
         let was_dead = !self.live.contains(node);
@@ -239,9 +274,12 @@ impl NameNode {
         fx.note(Note::Ordered(copy));
     }
 
-    /// Returns the fullest holder without which a chunk is still well placed.
+    /// Returns the fullest holder without which a chunk is still well placed. Holders outside its copyset go first.
     fn fullest_spare(&self, holders: NodeSet, config: &Config) -> Option<NodeId> {
-        holders.iter().filter(|&node| is_well_placed(holders.without(node), config)).max_by_key(|&node| self.load(node))
+        let groups = copysets(config);
+        let overlap = |keepers: NodeSet| groups.iter().map(|&group| (group & keepers).len()).max();
+        let spares = holders.iter().filter(|&node| is_well_placed(holders.without(node), config));
+        spares.max_by_key(|&node| (overlap(holders.without(node)), self.load(node)))
     }
 
     /// Returns the live nodes that have a chunk.

@@ -2,10 +2,11 @@
 
 mod census;
 
+use check::works::Backlogs;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, DiskMode, Event, Metrics, NodeId, Observer, Record, World};
 
-use super::placement::{Placement, rack_number, spans_racks};
+use super::placement::{rack_number, spans_racks};
 use super::{ChunkId, Config, Msg, NAME_NODES, Node, NodeSet, Note, STANDBY};
 pub(super) use census::Census;
 
@@ -30,6 +31,7 @@ pub(super) struct FileMetrics {
     pub under_replicated: u64,
     pub chunks_lost: u64,
     pub re_replicated: u64,
+    /// The duration of the latest repair, from its first order to its last copy.
     pub repair_ms: u64,
     pub repair_nodes: u64,
     pub rebalanced: u64,
@@ -49,9 +51,14 @@ pub(super) struct FileOracle {
     pub counts: FileMetrics,
     /// The data nodes that have confirmed their share of the stored file.
     imported: NodeSet,
+    file_chunks: u32,
+    /// Whether some of them are still missing after the timeout.
+    is_import_overdue: bool,
+    backlogs: Backlogs,
     repair_nodes: NodeSet,
-    repair_start_us: Option<u64>,
-    is_repairing: bool,
+    repair_start_us: u64,
+    /// The time of the latest order in the repair that is under way.
+    last_order_us: Option<u64>,
     last_crash_step: Option<u64>,
     /// The longest time that repairs may stand still, or the reason why none are due.
     patience_us: Result<u64, &'static str>,
@@ -61,7 +68,16 @@ impl Observer<Node> for FileOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let at = At::of(record);
         self.board.observe(at);
-        if self.update_census(record, world) {
+        let has_caught_up = self.backlogs.observe(record, world);
+        if has_caught_up {
+            self.patience_us = self.patience_us(world);
+        }
+        let was_overdue = self.is_import_overdue;
+        self.is_import_overdue = at.time_us >= self.config.timeout_us && self.imported != self.config.all_data_nodes();
+        if self.update_census(record, world) || has_caught_up || self.is_import_overdue != was_overdue {
+            if self.is_import_overdue {
+                self.census.adopt(self.file_chunks, at.step);
+            }
             self.census.recount(&self.config);
             self.check_replicas(at);
             self.check_repair(at);
@@ -97,9 +113,12 @@ impl FileOracle {
             census: Census::new(config),
             counts: FileMetrics::default(),
             imported: NodeSet::EMPTY,
+            file_chunks: 0,
+            is_import_overdue: false,
+            backlogs: Backlogs::default(),
             repair_nodes: NodeSet::EMPTY,
-            repair_start_us: None,
-            is_repairing: false,
+            repair_start_us: 0,
+            last_order_us: None,
             last_crash_step: None,
             patience_us: Err("the cluster is starting"),
         }
@@ -119,7 +138,7 @@ impl FileOracle {
     }
 
     fn claims_two_racks(&self) -> bool {
-        self.config.placement != Placement::Random && self.config.replication() > 1
+        census::claims_two_racks(&self.config)
     }
 
     /// Records acknowledgments, disk contents and faults. Returns whether anything may have changed.
@@ -127,6 +146,10 @@ impl FileOracle {
         let data_nodes = self.config.all_data_nodes();
         match &record.event {
             Event::Deliver { msg: Msg::Ack(chunk), .. } => self.census.acknowledge(*chunk, record.step),
+            Event::Deliver { msg: Msg::Import(_, chunks), .. } => {
+                self.file_chunks = *chunks;
+                return false;
+            }
             Event::Deliver { id, msg: Msg::Imported(chunks) } => {
                 self.imported = self.imported.with(id.from);
                 if self.imported != data_nodes {
@@ -165,7 +188,9 @@ impl FileOracle {
         // Only the failures of a chunk's own holders can excuse its loss, however many other nodes are down.
         let should_survive = |chunk: ChunkId| {
             let failures = census.failures(chunk);
-            failures.len() < config.replication() || claims_two_racks && !spans_racks(failures, config)
+            let is_tolerated =
+                failures.len() < config.replication() || claims_two_racks && !spans_racks(failures, config);
+            is_tolerated && !census.is_partial(chunk)
         };
         if let Some(first_lost) = census.first_lost {
             let chunk = census.lost_chunks().find(|&chunk| should_survive(chunk)).unwrap_or(first_lost);
@@ -176,6 +201,8 @@ impl FileOracle {
             };
             if should_survive(chunk) {
                 self.board.violate_with(&DURABILITY, at, reason);
+            } else if census.is_partial(chunk) {
+                self.board.concede_with(&DURABILITY, at, "the stored file was never fully loaded", reason);
             } else {
                 self.board.concede_with(&DURABILITY, at, "as many nodes are down as a chunk has replicas", reason);
             }
@@ -196,9 +223,10 @@ impl FileOracle {
         let live = self.census.live;
         let has_room =
             self.census.fewest_replicas < live.len() && (!self.claims_two_racks() || spans_racks(live, &self.config));
+        let repairable = self.census.under_replicated + self.census.stranded;
         match self.patience_us {
-            _ if self.census.under_replicated + self.census.lost == 0 => self.board.meet(&RE_REPLICATED),
-            _ if self.census.under_replicated == 0 => self.board.excuse(&RE_REPLICATED, "no replica is left to copy"),
+            _ if repairable + self.census.lost == 0 => self.board.meet(&RE_REPLICATED),
+            _ if repairable == 0 => self.board.excuse(&RE_REPLICATED, "no replica is left to copy"),
             _ if !has_room => self.board.excuse(&RE_REPLICATED, "too few data nodes or racks are up"),
             Err(why) => self.board.excuse(&RE_REPLICATED, why),
             Ok(bound_us) => {
@@ -217,11 +245,16 @@ impl FileOracle {
         let (servers, mut slowest_us) = (name_nodes | self.census.live, 0);
         for from in servers.iter() {
             let is_slow = matches!(world.disk_mode(from), (DiskMode::Slow | DiskMode::Full, _) | (_, Some(_)));
-            if world.is_paused(from) || is_slow {
+            if world.is_paused(from) || is_slow || self.backlogs.contains(from) {
                 return Err("a node is paused, or its disk is slow or full");
             }
             for to in servers.without(from).iter() {
-                if !world.link_up(from, to) || world.link_held(from, to) || world.link_profile(from, to).loss_ppm > 0 {
+                let profile = world.link_profile(from, to);
+                if !world.link_up(from, to)
+                    || world.link_held(from, to)
+                    || profile.loss_ppm > 0
+                    || profile.bandwidth_bps > 0
+                {
                     return Err("a link between the survivors is faulty");
                 }
                 slowest_us = slowest_us.max(world.longest_way_us(from, to));
@@ -233,18 +266,16 @@ impl FileOracle {
 
     fn on_note(&mut self, at: At, node: NodeId, note: Note, event: &Event<Node>) {
         match note {
-            Note::DeclaredDead(_) => self.start_repair(at),
             Note::TookOver => {
-                self.start_repair(at);
                 self.board.see(&STANDBY_TAKES_OVER, at, |names| format!("{} takes over", names.of(STANDBY)));
             }
             Note::Copied(copy) if copy.is_repair => {
                 self.counts.re_replicated += 1;
                 self.repair_nodes = self.repair_nodes.with(copy.source).with(copy.target);
-                self.counts.repair_ms = (at.time_us - *self.repair_start_us.get_or_insert(at.time_us)) / 1_000;
+                self.counts.repair_ms = (at.time_us - self.repair_start_us) / 1_000;
             }
-            Note::Ordered(copy) if copy.is_repair => self.is_repairing = true,
-            Note::Repaired => self.is_repairing = false,
+            Note::Ordered(copy) if copy.is_repair => self.on_repair_order(at),
+            Note::Repaired => self.last_order_us = None,
             Note::Copied(_) => self.counts.rebalanced += 1,
             Note::Written(_) => self.counts.files_written += 1,
             Note::Failed(_) | Note::Refused(_) => self.counts.failed += 1,
@@ -265,10 +296,11 @@ impl FileOracle {
         }
     }
 
-    /// Starts the clock of `repair-ms`, unless a repair is under way.
-    fn start_repair(&mut self, at: At) {
-        if !self.is_repairing {
-            self.repair_start_us = Some(at.time_us);
+    /// Starts the clock of `repair-ms`, unless a repair is under way. One whose orders have all expired has ended.
+    fn on_repair_order(&mut self, at: At) {
+        let idle_us = 2 * (self.config.copy_us + self.config.timeout_us);
+        if self.last_order_us.replace(at.time_us).is_none_or(|last_us| last_us + idle_us < at.time_us) {
+            self.repair_start_us = at.time_us;
         }
     }
 }

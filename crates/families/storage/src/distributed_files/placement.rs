@@ -77,14 +77,22 @@ fn rack_aware(live: NodeSet, random: &mut Stream, config: &Config) -> Option<Vec
     Some(pipeline)
 }
 
-/// Chooses one of a few fixed groups, if any is wholly alive. The groups take nodes from the racks in turn.
-fn copyset(live: NodeSet, random: &mut Stream, config: &Config) -> Option<Vec<NodeId>> {
+/// Returns the fixed groups of copyset placement, which take nodes from the racks in turn. Other placements have none.
+pub(super) fn copysets(config: &Config) -> Vec<NodeSet> {
+    if config.placement != Placement::Copysets {
+        return Vec::new();
+    }
     let (nodes, size) = (config.data_nodes, config.replication() as usize);
     let in_turn = (0..nodes + RACKS).filter_map(|turn| rack(turn % RACKS, config).iter().nth((turn / RACKS) as usize));
     let order: Vec<NodeId> = in_turn.collect();
     let group = |start| NodeSet::of(order.iter().copied().cycle().skip(start).take(size));
-    let is_usable = |group: &NodeSet| (*group - live).is_empty() && is_well_placed(*group, config);
-    let groups: Vec<NodeSet> = (0..order.len()).step_by(size).map(group).filter(is_usable).collect();
+    (0..order.len()).step_by(size).map(group).filter(|&group| is_well_placed(group, config)).collect()
+}
+
+/// Chooses one of the fixed groups, if any is wholly alive.
+fn copyset(live: NodeSet, random: &mut Stream, config: &Config) -> Option<Vec<NodeId>> {
+    let mut groups = copysets(config);
+    groups.retain(|&group| (group - live).is_empty());
     let last = groups.len().checked_sub(1)?;
     Some(groups[random.range(0, last as u64) as usize].iter().collect())
 }

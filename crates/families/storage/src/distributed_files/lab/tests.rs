@@ -1,6 +1,7 @@
 //! Tests of whole runs.
 
 mod behavior;
+mod faults;
 mod figures;
 mod scene;
 

@@ -2,13 +2,17 @@
 
 use sim::{NodeId, Presence, Set, World};
 
-use crate::distributed_files::placement::spans_racks;
+use crate::distributed_files::placement::{Placement, spans_racks};
 use crate::distributed_files::{ChunkId, Config, Node, NodeSet, replicas_on};
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Entry {
     stored: NodeSet,
     ack_step: Option<u64>,
+    /// It belongs to the stored file, whose load is incomplete, and has never had all its replicas.
+    is_partial: bool,
+    /// The removal of a node has left it in one rack.
+    is_stranded: bool,
 }
 
 /// The replicas of every chunk. Its totals cover the acknowledged chunks.
@@ -28,6 +32,8 @@ pub(in crate::distributed_files) struct Census {
     pub fewest_replicas: u32,
     pub lost: u64,
     pub first_lost: Option<ChunkId>,
+    /// The chunks with enough live replicas that a fault has left in one rack.
+    pub stranded: u64,
     pub first_in_one_rack: Option<ChunkId>,
 }
 
@@ -61,19 +67,36 @@ impl Census {
     }
 
     pub fn acknowledge(&mut self, chunk: ChunkId, step: u64) {
-        self.entry(chunk).ack_step.get_or_insert(step);
+        let entry = self.entry(chunk);
+        entry.ack_step.get_or_insert(step);
+        entry.is_partial = false;
+    }
+
+    /// Counts the stored file's chunks that have reached a disk, although some nodes have not confirmed their share.
+    pub fn adopt(&mut self, file_chunks: u32, step: u64) {
+        for entry in self.entries.iter_mut().take(file_chunks as usize + 1) {
+            if entry.ack_step.is_none() && !entry.stored.is_empty() {
+                (entry.ack_step, entry.is_partial) = (Some(step), true);
+            }
+        }
+    }
+
+    pub fn is_partial(&self, chunk: ChunkId) -> bool {
+        self.entries.get(chunk as usize).is_some_and(|entry| entry.is_partial)
     }
 
     /// Reads a node's disk. Returns whether it has gained a replica of an acknowledged chunk.
     pub fn scan(&mut self, node: NodeId, world: &World<Node>) -> bool {
+        let is_present = world.presence(node) == Presence::Present;
         let mut balance = 0_i64;
         for entry in &mut self.entries {
             if entry.stored.contains(node) {
                 entry.stored = entry.stored.without(node);
+                entry.is_stranded |= !is_present;
                 balance -= i64::from(entry.ack_step.is_some());
             }
         }
-        if world.presence(node) == Presence::Present {
+        if is_present {
             for chunk in replicas_on(world.disk(node)) {
                 let entry = self.entry(chunk.id);
                 balance += i64::from(entry.ack_step.is_some() && !entry.stored.contains(node));
@@ -87,9 +110,9 @@ impl Census {
 
     /// Brings the totals up to date.
     pub fn recount(&mut self, config: &Config) {
-        let (entries, replication) = (std::mem::take(&mut self.entries), config.replication());
+        let (mut entries, replication) = (std::mem::take(&mut self.entries), config.replication());
         *self = Self { live: self.live, removed: self.removed, fewest_replicas: replication, ..Self::default() };
-        for (chunk, entry) in (0..).zip(&entries) {
+        for (chunk, entry) in (0..).zip(&mut entries) {
             if entry.ack_step.is_none() {
                 continue;
             }
@@ -103,7 +126,14 @@ impl Census {
                 self.under_replicated += 1;
                 self.fewest_replicas = self.fewest_replicas.min(replicas);
             }
-            if entry.stored.len() >= replication && !spans_racks(entry.stored, config) {
+            let (is_full, is_diverse) = (entry.stored.len() >= replication, spans_racks(entry.stored, config));
+            if is_diverse || !claims_two_racks(config) {
+                entry.is_stranded = false;
+                entry.is_partial &= !is_full;
+            }
+            if entry.is_stranded || entry.is_partial {
+                self.stranded += u64::from(replicas >= replication);
+            } else if is_full && !is_diverse {
                 self.first_in_one_rack.get_or_insert(chunk);
             }
         }
@@ -127,4 +157,8 @@ impl Census {
         }
         &mut self.entries[chunk as usize]
     }
+}
+
+pub(super) fn claims_two_racks(config: &Config) -> bool {
+    config.placement != Placement::Random && config.replication() > 1
 }

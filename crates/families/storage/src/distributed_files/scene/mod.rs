@@ -95,13 +95,13 @@ impl SceneModel<FilesLab> for FileScene {
                 return Some(MessageLabel { text: format!("chunk {}", chunk.id), leaves, lands });
             }
             Msg::Write(chunk, _) | Msg::Data(chunk) => format!("chunk {}", chunk.id),
-            Msg::Allocate(chunk) => format!("place {chunk}"),
+            Msg::Allocate(chunk) | Msg::Reallocate(chunk, _) => format!("place {chunk}"),
             Msg::Pipeline(_, nodes) if nodes.len() <= 4 => {
                 nodes.iter().map(|&node| names.of(node)).collect::<Vec<_>>().join(" ")
             }
             Msg::Pipeline(_, nodes) => format!("{} nodes", nodes.len()),
             Msg::Ack(chunk) => format!("ack {chunk}"),
-            Msg::Locate(chunk) => format!("where is {chunk}?"),
+            Msg::Locate(chunk) | Msg::Relocate(chunk, _) => format!("where is {chunk}?"),
             Msg::Location(_, node) => format!("on {}", names.of(*node)),
             Msg::Read(chunk) => format!("read {chunk}"),
             Msg::Copy(copy) => format!("copy {} to {}", copy.chunk, names.of(copy.target)),
