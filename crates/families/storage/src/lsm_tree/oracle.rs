@@ -194,6 +194,7 @@ impl LsmOracle {
                 self.compare(&MATCHES_MODEL, at, entry);
             }
             Note::Scanned { low, high, ref entries } => {
+                self.metrics.blocks_read += tree.blocks_scanned(low, high);
                 self.compare_scan(&MATCHES_MODEL, at, (low, high), entries, SCAN_LIMIT);
             }
             Note::Searched { search, .. } => {
@@ -239,6 +240,12 @@ impl Observer<Store> for LsmOracle {
             }
             Event::Synced(_) => self.measure_disk(world.disk(STORE)),
             _ => {}
+        }
+        if matches!(record.event, Event::Command(Command::RemoveNode(_))) && self.metrics.live_keys > 0 {
+            let keys = self.metrics.live_keys;
+            self.board.concede_with(&DURABILITY, at, "the only disk is gone", |names| {
+                Reason::new(format!("{} is removed with all {keys} keys", names.of(STORE))).involves([STORE])
+            });
         }
         let mut has_merged = false;
         for outcome in &record.outcomes {

@@ -3,7 +3,7 @@
 use sim::{Disk, cell};
 
 use super::{Cell, Key, Memtable, Run, Search, Store};
-use algorithms::lsm::merge;
+use algorithms::lsm::{merge, sparse_index};
 
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Tree {
@@ -50,6 +50,19 @@ impl Tree {
         let stored = self.runs().map(|(_, run)| run.range(low, high));
         let newest = merge([buffered].into_iter().chain(stored));
         newest.into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
+    }
+
+    /// Counts the blocks that a scan reads: in each file, those whose range in the index overlaps the scan's.
+    pub fn blocks_scanned(&self, low: Key, high: Key) -> u64 {
+        let mut blocks = 0;
+        for table in self.runs().flat_map(|(_, run)| &run.tables) {
+            if low.max(table.first_key()) <= high.min(table.last_key()) {
+                let index = sparse_index(table.entries());
+                blocks +=
+                    1 + index[1..].iter().filter(|block| low < block.first_key && block.first_key <= high).count();
+            }
+        }
+        blocks as u64
     }
 }
 

@@ -103,3 +103,9 @@ fn bad_input_is_refused_and_changes_nothing() {
     }
     assert_eq!((session.digest(), session.run().to_json()), before);
 }
+
+#[test]
+fn removing_the_machine_suspends_durability() {
+    let run = scenario("puts=8").at_ms(1_000, cmd::remove_node("n1")).run_until_ms(1_100);
+    assert_eq!(run.assert_no_violation().suspended(), [DURABILITY.id]);
+}

@@ -46,3 +46,15 @@ fn the_false_positive_rate_matches_the_formula() {
         );
     }
 }
+
+#[test]
+fn a_scan_reads_the_blocks_of_its_range_in_every_run() {
+    let scan = |low: &str, high: &str| {
+        let loaded = scenario("compaction=tiered puts=320");
+        let run = loaded.at_ms(4_000, request(Op::Scan(low.into(), high.into()))).run_until_ms(5_000);
+        run.metrics(["blocks-read", "entries-on-disk"])
+    };
+    let [blocks, entries] = scan("a", "zzz");
+    assert!(blocks >= entries / 4 && blocks < entries / 2, "{blocks} blocks for {entries} entries");
+    assert_eq!(scan("z", "a")[0], 0);
+}
