@@ -23,6 +23,7 @@ const KEY: ArgInfo = ops::number("Key number", 7, (0, u32::MAX as i64));
 
 static INFO: LabInfo = LabInfo {
     id: "sharding",
+    revision: 2,
     title: "Sharding",
     aliases: &["shards"],
     family: "Partitioning",

@@ -11,6 +11,8 @@
 //! Tolerates: crashes, pauses and disk faults, and lost, duplicated or delayed messages. Shards are not replicated, so a
 //! server's keys are unavailable while it is down, and a move waits for it. Left out: replication, several routers, automatic
 //! splits, limits on a server's throughput, and the rows that a scan returns. A server keeps its latest 4,096 timestamp keys.
+//! A scan names a range of key numbers, not a tenant. Under `compound`, consecutive keys belong to different tenants, and a scan asks
+//! the shard of each.
 
 mod lab;
 mod mover;

@@ -1,10 +1,12 @@
 //! The checks and metrics. They judge the messages and the disks, and ignore the nodes' notes.
 
 use algorithms::bounded::keep_last;
+use check::works::Backlogs;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
-use sim::{DiskMode, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
+use sim::{Command, DiskMode, Event, Map, Metrics, NodeId, Observer, Outcome, Presence, Record, World, cell};
 
 use super::ownership::Ownership;
+use super::store::Store;
 use super::{Access, CallId, Cell, Config, Key, Msg, Node, RETAINED, RETRY_US, ROUTER, Routing, Step, Timer, Version};
 use algorithms::shard_map::{Shard, ShardKey};
 
@@ -26,6 +28,8 @@ const PROPERTIES: [Property; 4] = [ONE_OWNER, LINEARIZABILITY, MOVE_COMPLETES, R
 const OPEN_MAX: usize = 8_192;
 /// A disk with more unsynced writes is overloaded.
 const UNSYNCED_MAX: usize = 8;
+/// A scan that takes at least this long is slow.
+const SLOW_SCAN_US: u64 = 300_000;
 
 #[derive(Clone, Copy, Debug, Default, Metrics)]
 pub(super) struct ShardingMetrics {
@@ -45,8 +49,10 @@ pub(super) struct ShardingMetrics {
     /// The shards that the latest scan asked.
     pub scan_fan_out: u64,
     pub slow_scans: u64,
-    /// The share of scans with a slow or missing reply.
+    /// The share of scans that take 300 ms or more, or never finish.
     pub slow_scans_ppm: u64,
+    /// The keys whose latest value was only on servers that have been removed.
+    pub keys_lost: u64,
 }
 
 /// A version that the router has seen in a response, and the step of that.
@@ -62,6 +68,15 @@ struct OpenCall {
     key: Key,
     /// The key's latest version when the call began.
     floor: Option<Seen>,
+    /// Whether the router has given up on it, or has forgotten it in a crash.
+    is_abandoned: bool,
+}
+
+#[derive(Clone, Debug)]
+struct OpenScan {
+    start_us: u64,
+    /// The shards that have not replied.
+    missing: Vec<Shard>,
 }
 
 /// A read that returned an old value or none.
@@ -100,8 +115,9 @@ pub(super) struct ShardingOracle {
     newest_key: Key,
     calls: Map<CallId, OpenCall>,
     latest: Map<Key, Seen>,
-    /// The open scans that have not been slow so far, with the shards that they wait for.
-    fast_scans: Map<CallId, Vec<Shard>>,
+    /// The open scans that have not been slow so far.
+    fast_scans: Map<CallId, OpenScan>,
+    backlogs: Backlogs,
     counts: ShardingMetrics,
     pub writes_by_shard: Map<Shard, u64>,
     pub stale_read: Option<StaleRead>,
@@ -121,6 +137,7 @@ impl ShardingOracle {
             calls: Map::new(),
             latest: Map::new(),
             fast_scans: Map::new(),
+            backlogs: Backlogs::default(),
             counts: ShardingMetrics::default(),
             writes_by_shard: Map::new(),
             stale_read: None,
@@ -146,12 +163,15 @@ impl ShardingOracle {
         key.0 >= config.keys && key.0.saturating_add(RETAINED) <= self.newest_key.0
     }
 
-    fn on_router_sent(&mut self, msg: &Msg, config: &Config) {
+    fn on_router_sent(&mut self, at: At, msg: &Msg, config: &Config) {
         match *msg {
             Msg::Request { id, access, key } if id > self.last_id => {
                 self.last_id = id;
                 let initial = (key.0 < config.keys).then_some(Seen { version: 0, step: 0 });
-                self.calls.insert(id, OpenCall { access, key, floor: self.latest.get(&key).copied().or(initial) });
+                self.calls.insert(
+                    id,
+                    OpenCall { access, key, floor: self.latest.get(&key).copied().or(initial), is_abandoned: false },
+                );
                 keep_last(&mut self.calls, OPEN_MAX);
                 self.counts.unanswered += 1;
                 if access == Access::Put {
@@ -165,7 +185,8 @@ impl ShardingOracle {
             Msg::Scan { id, ref shards } => {
                 self.counts.scans += u64::from(id > self.last_id);
                 self.last_id = id;
-                let missing = self.fast_scans.entry(id).or_default();
+                let OpenScan { missing, .. } =
+                    self.fast_scans.entry(id).or_insert(OpenScan { start_us: at.time_us, missing: Vec::new() });
                 // The network may have duplicated the message.
                 if shards.first().is_some_and(|shard| !missing.contains(shard)) {
                     missing.extend(shards);
@@ -181,8 +202,16 @@ impl ShardingOracle {
         self.counts.slow_scans += u64::from(self.fast_scans.remove(&id).is_some());
     }
 
+    fn count_overdue_scans(&mut self, now_us: u64) {
+        while let Some((&id, scan)) = self.fast_scans.first_key_value()
+            && scan.start_us + SLOW_SCAN_US <= now_us
+        {
+            self.on_slow_scan(id);
+        }
+    }
+
     fn on_scanned(&mut self, id: CallId, shards: &[Shard]) {
-        let Some(missing) = self.fast_scans.get_mut(&id) else { return };
+        let Some(OpenScan { missing, .. }) = self.fast_scans.get_mut(&id) else { return };
         missing.retain(|shard| shards.binary_search(shard).is_err());
         if missing.is_empty() {
             self.fast_scans.remove(&id);
@@ -192,8 +221,8 @@ impl ShardingOracle {
     /// Checks a response. All writes come from the router in the order of their versions, so the history is linearizable
     /// if every response has a version that was written and is no older than any seen before the call began.
     fn on_response(&mut self, at: At, server: NodeId, id: CallId, value: Option<Version>, config: &Config) {
-        let Some(OpenCall { access, key, floor }) = self.calls.remove(&id) else { return };
-        self.counts.unanswered -= 1;
+        let Some(OpenCall { access, key, floor, is_abandoned }) = self.calls.remove(&id) else { return };
+        self.counts.unanswered -= u64::from(!is_abandoned);
         if self.is_expired(key, config) {
             return;
         }
@@ -255,10 +284,33 @@ impl ShardingOracle {
         }
     }
 
-    fn on_switch(&mut self, at: At, next: &Routing, config: &Config) {
+    /// Returns the initial keys, and the acknowledged timestamp keys that have not expired.
+    fn keys(&self, config: &Config) -> impl Iterator<Item = Key> {
         let timestamps = self.latest.range(Key(config.keys)..).map(|(&key, _)| key);
+        (0..config.keys).map(Key).chain(timestamps.filter(move |&key| !self.is_expired(key, config)))
+    }
+
+    /// Counts the keys whose latest value is on none of the remaining disks.
+    fn on_removed(&mut self, at: At, node: NodeId, world: &World<Node>) {
+        let config = world.config();
+        let servers = config.server_ids().filter(|&server| world.presence(server) == Presence::Present);
+        let stores: Vec<Store> = servers.map(|server| Store::read(world.disk(server), server, config)).collect();
+        let is_lost = |key: &Key| {
+            let latest = self.latest.get(key).map_or(0, |seen| seen.version);
+            stores.iter().all(|store| store.rows.get(key).is_none_or(|&version| version < latest))
+        };
+        let lost = self.keys(config).filter(is_lost).count() as u64;
+        self.counts.keys_lost = lost;
+        if lost > 0 {
+            self.board.concede_with(&LINEARIZABILITY, at, "a shard's only disk is gone", |names| {
+                Reason::new(format!("{} is removed, and {lost} keys are lost", names.of(node))).involves([node])
+            });
+        }
+    }
+
+    fn on_switch(&mut self, at: At, next: &Routing, config: &Config) {
         let mut switch = Switch { keys_moved: 0, keys: 0, time_us: at.time_us };
-        for key in (0..config.keys).map(Key).chain(timestamps.filter(|&key| !self.is_expired(key, config))) {
+        for key in self.keys(config) {
             switch.keys += 1;
             switch.keys_moved += u64::from(self.routing.map.shard_of(&key) != next.map.shard_of(&key));
         }
@@ -276,9 +328,11 @@ impl ShardingOracle {
                 && !world.is_paused(node)
                 && !matches!(world.disk_mode(node), (DiskMode::Slow | DiskMode::Full, _) | (_, Some(_)))
                 && world.unsynced_writes(node) <= UNSYNCED_MAX
+                && !self.backlogs.contains(node)
         };
         let is_reliable = |(from, to)| {
-            world.link_up(from, to) && !world.link_held(from, to) && world.link_profile(from, to).loss_ppm == 0
+            let profile = world.link_profile(from, to);
+            world.link_up(from, to) && !world.link_held(from, to) && profile.loss_ppm == 0 && profile.bandwidth_bps == 0
         };
         if !nodes().all(is_working) || !links().all(is_reliable) {
             return self.board.excuse(&MOVE_COMPLETES, "a machine, disk or link is not working");
@@ -300,6 +354,8 @@ impl Observer<Node> for ShardingOracle {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let (at, config) = (At::of(record), world.config());
         self.board.observe(at);
+        self.backlogs.observe(record, world);
+        self.count_overdue_scans(at.time_us);
         match &record.event {
             Event::Deliver { id: message, msg } => match *msg {
                 Msg::Request { key, .. } => {
@@ -316,19 +372,33 @@ impl Observer<Node> for ShardingOracle {
                 }
                 _ => {}
             },
-            Event::Timer { timer: Timer::ScanTimeout(id), .. } => self.on_slow_scan(*id),
+            Event::Timer { timer: Timer::Retry(id), .. } if record.sent(world).next().is_none() => {
+                if let Some(call) = self.calls.get_mut(id) {
+                    call.is_abandoned = true;
+                }
+            }
             Event::Synced(node) => self.read_disk(at, *node, world),
             Event::Command(command) => {
                 // A crash may leave unsynced writes on the disk, and any command may change what a move can be expected to take.
                 if let Some(node) = command.node().filter(|node| node.0 <= config.servers) {
                     self.read_disk(at, node, world);
                 }
-                if !matches!(command, sim::Command::Request { .. }) {
+                match *command {
+                    Command::RemoveNode(node) => self.on_removed(at, node, world),
+                    Command::Crash(ROUTER) => {
+                        for call in self.calls.values_mut() {
+                            call.is_abandoned = true;
+                        }
+                    }
+                    _ => {}
+                }
+                if !matches!(command, Command::Request { .. }) {
                     self.board.meet(&MOVE_COMPLETES);
                 }
             }
             _ => {}
         }
+        // A scan with a slow shard counts at once, so that the share does not lag behind the number of scans.
         for outcome in &record.outcomes {
             if let Outcome::TimerSet { timer: Timer::SlowScan(id, _), .. } = *outcome {
                 self.on_slow_scan(id);
@@ -336,7 +406,7 @@ impl Observer<Node> for ShardingOracle {
         }
         if record.event.node() == Some(ROUTER) {
             for (_, msg) in record.sent(world) {
-                self.on_router_sent(msg, config);
+                self.on_router_sent(at, msg, config);
             }
         }
         if self.progress.is_some() {

@@ -3,7 +3,7 @@
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
 
 use super::mover::Mover;
-use super::scans::Scans;
+use super::scans::{Scans, shards_to_ask};
 use super::workload::{self, Load, Workload};
 use super::{Access, CallId, Key, Msg, Node, Note, Op, PER_MILLE, RETRY_US, Refusal, Reply, SHARDS_MAX, Timer};
 use algorithms::shard_map::{ShardMap, Strategy};
@@ -132,7 +132,7 @@ impl Router {
                 self.last_id += 1;
                 self.scans.scatter(
                     self.last_id,
-                    self.mover.plan.routing.map.shards_between(first, last),
+                    shards_to_ask(&self.mover.plan.routing.map, first, last),
                     Some(client),
                     fx,
                 );

@@ -2,8 +2,8 @@
 
 use sim::{Fx, Map, RequestId, Set};
 
-use super::{CallId, Msg, Node, ROUTER, Reply, Timer};
-use algorithms::shard_map::Shard;
+use super::{CallId, Key, Msg, Node, ROUTER, Reply, TENANTS, Timer};
+use algorithms::shard_map::{Shard, ShardMap, Strategy};
 
 /// The extra time that a slow reply takes.
 const SLOW_US: u64 = 300_000;
@@ -53,6 +53,14 @@ impl Scans {
             fx.reply(client, reply);
         }
     }
+}
+
+/// Returns the shards that can have the keys `first..=last`. A compound key keeps each tenant on one shard.
+pub(super) fn shards_to_ask(map: &ShardMap, first: u32, last: u32) -> Set<Shard> {
+    if map.strategy() == Strategy::Compound {
+        return (first..=last).take(TENANTS as usize).map(|key| map.shard_of(&Key(key))).collect();
+    }
+    map.shards_between(first, last)
 }
 
 /// Scans a server's shards. Each one is slow or not independently of the others.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use sim::{Disk, Fx, Map, cell};
+use sim::{Disk, Fx, Map, NodeId, cell};
 
 use super::{Cell, Config, Key, Node, RETAINED, Row, Version};
 
@@ -16,9 +16,16 @@ pub(super) struct Store {
 }
 
 impl Store {
-    /// Recovers the rows from the latest checkpoint, or the initial keys, and the log after it.
+    /// Recovers the rows, and cuts off a torn log record.
     pub fn recover(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let (config, me) = (fx.config(), fx.me());
+        if disk.torn_tail() {
+            fx.truncate(disk.end());
+        }
+        Self::read(disk, fx.me(), fx.config())
+    }
+
+    /// Reads the rows from the latest checkpoint, or the initial keys, and the log after it.
+    pub fn read(disk: &Disk<Node>, me: NodeId, config: &Config) -> Self {
         let (rows, log_start) = match cell!(disk, Cell::Checkpoint { rows, log_end } => (rows, *log_end)) {
             Some((rows, log_end)) => (rows.iter().copied().collect(), log_end),
             None => {
@@ -30,9 +37,6 @@ impl Store {
         let mut store = Self { rows, log_end: disk.end() };
         for (_, rows) in (disk.first()..).zip(disk.entries()).filter(|&(position, _)| position >= log_start) {
             store.apply(rows, config);
-        }
-        if disk.torn_tail() {
-            fx.truncate(disk.end());
         }
         store
     }

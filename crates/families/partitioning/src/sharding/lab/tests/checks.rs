@@ -1,7 +1,7 @@
 //! Each check fails when it should.
 
 use lab::cmd;
-use sim::{Event, Outcome, Write};
+use sim::{Event, LinkChange, Outcome, Write};
 
 use super::{ask, quiet, sharding};
 use crate::sharding::oracle::{LINEARIZABILITY, MOVE_COMPLETES, ONE_OWNER};
@@ -45,4 +45,27 @@ fn violates_move_completes_when_a_copy_never_ends() {
     let mut waiting = scenario.at_ms(20, cmd::crash("n3")).run_until_ms(10_000);
     assert_eq!(waiting.suspended(), [MOVE_COMPLETES.id]);
     assert_eq!(waiting.apply(cmd::restart("n3")).run_until_ms(12_000).assert_no_violation().metric("moves"), 1);
+}
+
+#[test]
+fn a_removed_server_loses_its_keys() {
+    let mut run = sharding("").at_ms(1_000, cmd::crash("n1")).run_until_ms(2_000);
+    let keys = run.detail("n2")["keys"].as_u64().unwrap();
+    run.apply(cmd::remove_node("n2")).run_until_ms(5_000).assert_no_violation();
+    assert_eq!((run.metric("keys-lost"), run.suspended()), (keys, vec![LINEARIZABILITY.id]));
+}
+
+#[test]
+fn a_drained_server_can_be_removed() {
+    let run = sharding("").at_ms(100, ask(Op::Reshard(3))).at_ms(2_000, cmd::remove_node("n4")).run_until_ms(3_000);
+    assert_eq!((run.metric("keys-lost"), run.suspended().len()), (0, 0));
+}
+
+#[test]
+fn a_narrow_link_suspends_the_deadline_of_a_move() {
+    let narrow = cmd::link("r1", "n1", LinkChange { bandwidth_bps: Some(2_000), ..LinkChange::default() });
+    let mut run = sharding("").at_ms(500, narrow).at_ms(1_000, ask(Op::Reshard(5))).run_until_ms(10_000);
+    assert_eq!(run.suspended(), [MOVE_COMPLETES.id]);
+    run.apply(cmd::link("r1", "n1", LinkChange::default())).run_until_ms(20_000);
+    assert_eq!(run.assert_no_violation().metric("moves"), 1);
 }

@@ -1,5 +1,7 @@
 //! The published figures: keys moved, the hot shard and slow scans.
 
+use lab::cmd;
+
 use super::{ask, quiet};
 use crate::sharding::Op;
 
@@ -43,4 +45,28 @@ fn the_cost_variants_show_their_costs_and_break_no_check() {
     assert_eq!(hot.assert_no_violation().metric("hottest-shard-ppm"), 1_000_000);
     let resize = quiet("keys=1000").variant("modulo-resize").at_ms(10, ask(Op::Reshard(4))).run_until_ms(500);
     assert!(resize.assert_no_violation().metric("keys-moved").abs_diff(750) < 50);
+}
+
+#[test]
+fn a_scan_is_slow_by_its_duration() {
+    for (latency_ms, slow) in [(149, 0), (150, 1), (900, 1)] {
+        let scenario = quiet("slow-percent=0").at_ms(0, cmd::delay("r1", "n1", latency_ms));
+        assert_eq!(scenario.at_ms(100, ask(Op::Scan(0, 200))).run_until_ms(3_000).metric("slow-scans"), slow);
+    }
+}
+
+#[test]
+fn a_response_after_the_router_gave_up_is_no_answer() {
+    for (latency_ms, unanswered) in [(1_000, 0), (1_500, 1)] {
+        let scenario = quiet("shards=1").at_ms(0, cmd::delay("r1", "n1", latency_ms));
+        assert_eq!(scenario.at_ms(100, ask(Op::Get(0))).run_until_ms(6_000).metric("unanswered"), unanswered);
+    }
+}
+
+#[test]
+fn a_compound_scan_asks_only_the_shards_of_its_tenants() {
+    for (keys, shards) in [(1, 1), (100, 4)] {
+        let run = quiet("strategy=compound").at_ms(100, ask(Op::Scan(5, keys))).run_until_ms(1_000);
+        assert_eq!(run.metric("scan-fan-out"), shards);
+    }
 }
