@@ -17,7 +17,7 @@ pub(super) struct Vote {
     /// Lower ballots are rejected.
     pub promised: Ballot,
     /// The latest accepted proposal.
-    accepted: Option<(Ballot, NodeId)>,
+    pub accepted: Option<(Ballot, NodeId)>,
 }
 
 /// A proposer's state for one ballot.
@@ -33,11 +33,9 @@ pub(super) struct Proposal {
 }
 
 impl Site {
-    /// Starts phase 1, unless a proposal is under way.
+    /// Starts phase 1.
     pub(super) fn prepare(&mut self, ticket: u64, fx: &mut Fx<'_, Self>) {
-        if self.proposal.is_some() {
-            return;
-        }
+        self.contention.0.prepared_us = fx.monotonic_us();
         self.round += 1;
         let ballot = Ballot { round: self.round, site: fx.me().0 };
         self.proposal = Some(Proposal { ticket, ballot, promises: Map::new(), owner: None, accepted: Set::new() });
@@ -88,6 +86,7 @@ impl Site {
             {
                 proposal.promises.insert(from, accepted);
                 if proposal.promises.len() >= config.quorum() {
+                    self.contention.0.round_trip_us = Some(fx.monotonic_us() - self.contention.0.prepared_us);
                     match proposal.promises.values().flatten().max() {
                         // That value may have been chosen already, so it must not change.
                         Some(&(_, owner)) => self.propose(owner, fx),
@@ -111,10 +110,8 @@ impl Site {
             }
             Msg::Outbid { ticket, ballot } if ticket == proposal.ticket && ballot > proposal.ballot => {
                 self.round = self.round.max(ballot.round);
-                // Everybody wants the same reserved seat, so the rival gets time to finish.
-                let backoff_us = if config.seating == Seating::Reserved { config.patience_us / 3 } else { 0 };
-                let after_us = backoff_us + fx.draw(draw::RETRY, 0, RETRY_US);
-                fx.set_timer(Timer::Again, after_us);
+                self.on_rival(ticket, fx);
+                self.back_off(ticket, fx);
             }
             _ => {}
         }
@@ -136,7 +133,7 @@ impl Site {
     }
 
     /// Sends a request to the other sites, and sets the retry timer.
-    fn broadcast(request: &Msg, fx: &mut Fx<'_, Self>) {
+    pub(super) fn broadcast(request: &Msg, fx: &mut Fx<'_, Self>) {
         let me = fx.me();
         for other in fx.config().sites().filter(|&other| other != me) {
             fx.send_durable(other, request.clone());

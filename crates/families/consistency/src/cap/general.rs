@@ -24,7 +24,7 @@ impl Site {
             // Each site starts at a different place, so that proposals rarely collide.
             let free: Vec<u64> = (1..=config.stock).filter(|ticket| !self.books.owners.contains_key(ticket)).collect();
             if let Some(&ticket) = free.get(free.len() * me.index() / config.nodes as usize) {
-                self.prepare(ticket, fx);
+                self.bid(ticket, fx);
             }
         } else {
             self.books.add_sale(me);

@@ -177,8 +177,8 @@ impl Lab for ShopLab {
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
-            Msg::Ask { .. } => (MessageShape::Triangle, None),
-            Msg::Promise { .. } | Msg::Accepted { .. } => (MessageShape::Ring, None),
+            Msg::Ask { .. } | Msg::Query(_) => (MessageShape::Triangle, None),
+            Msg::Promise { .. } | Msg::Accepted { .. } | Msg::LastAccepted { .. } => (MessageShape::Ring, None),
             Msg::Accept { owner, .. } => (MessageShape::Circle, seller_hue(*owner)),
             Msg::Outbid { .. } => (MessageShape::Square, None),
             Msg::Books(_) => (MessageShape::Diamond, None),

@@ -9,15 +9,19 @@
 //! Tradeoffs in Modern Distributed Database System Design", IEEE Computer 45(2), 2012).
 //!
 //! Tolerates: crashes, pauses, partitions, disk and clock faults, and lost, late or duplicated messages. Left out: escrow
-//! (giving each site its own share of the seats), a stable leader, read leases, cancellations, and adding sites. A purchase that
-//! times out may still take its reserved seat. General admission never oversells on the CP store, but is not linearizable.
+//! (giving each site its own share of the seats), a stable leader, read leases, cancellations, and adding sites. A purchase
+//! that times out may still take its reserved seat. General admission never oversells on the CP store, but is not linearizable.
+//! Without a leader or batching, the CP store sells one reserved seat per two or three round trips, and further buyers time
+//! out. If a sale takes most of the timeout, the same site may win every seat.
 
 mod agreement;
 mod books;
+mod contention;
 mod general;
 mod lab;
 mod oracle;
 mod panes;
+mod read;
 mod reserved;
 mod scene;
 mod site;
@@ -26,6 +30,7 @@ mod workload;
 
 use std::hash::{Hash, Hasher};
 
+use algorithms::client::Origin;
 use sim::{Flags, Map, Named, NodeId, Operation, Param, Params, bug};
 
 use agreement::{Ballot, Vote};
@@ -137,6 +142,10 @@ enum Msg {
     Outbid { ticket: u64, ballot: Ballot },
     /// Gossip: every sale that the sender knows of.
     Books(Books),
+    /// A read asks for the highest seat that the receiver has accepted.
+    Query(Origin),
+    /// The reply to a query, with the round to exceed if the reader has to complete a sale.
+    LastAccepted { read: Origin, seat: u64, round: u64 },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]

@@ -1,6 +1,6 @@
 //! Reserved seating: each customer gets the lowest free seat, and a read returns the number of seats sold.
 //!
-//! On the CP store both are linearizable. The seats form a replicated log, and both operations ask a majority about the first
+//! On the CP store both are linearizable. The seats form a replicated log, and a purchase asks a majority about the first
 //! seat that looks free. If it turns out to be taken, the site completes that sale and tries the next seat.
 
 use sim::{Fx, bug};
@@ -26,7 +26,8 @@ impl Site {
         let is_sold_out = sold == config.stock;
         match op {
             // A sale is final, so "sold out" cannot be stale.
-            _ if config.store == Store::Cp && !is_sold_out => self.prepare(sold + 1, fx),
+            Op::Read if config.store == Store::Cp && !is_sold_out => self.read(fx),
+            Op::Buy if config.store == Store::Cp && !is_sold_out => self.bid(sold + 1, fx),
             Op::Read => self.answer(Ret::Count(sold), fx),
             Op::Buy if is_sold_out => self.answer(Ret::SoldOut, fx),
             Op::Buy => self.sell_locally(sold + 1, fx),
@@ -37,6 +38,9 @@ impl Site {
     pub(super) fn on_seat_free(&mut self, seat: u64, fx: &mut Fx<'_, Self>) {
         if self.current_op() == Some(Op::Read) {
             self.answer(Ret::Count(seat - 1), fx);
+        } else if self.is_too_late(1, fx) {
+            // The seat would go to a customer who has left.
+            self.proposal = None;
         } else {
             self.claim.0 = Some(seat);
             self.propose(fx.me(), fx);

@@ -1,16 +1,17 @@
 //! A site: it serves its customers one at a time, and gossips its sales to the other sites.
 
 use algorithms::client::{Client, session};
-use sim::{Disk, Fx, Map, NodeId, Protocol, RequestId, cell};
+use sim::{Aside, Disk, Fx, Map, NodeId, Protocol, RequestId, cell};
 
 use super::agreement::{Proposal, Vote};
+use super::contention::Contention;
 use super::{BOOKS_US, Books, Cell, Config, Msg, Note, Op, ReservedOnly, Ret, Seating, Timer, draw};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Site {
     pub customers: Client<Op>,
     /// The time at which the current customer reached the front of the line, in µs.
-    since_us: u64,
+    pub since_us: u64,
     pub votes: Map<u64, Vote>,
     pub books: Books,
     /// The number of tickets sold here on the CP store.
@@ -22,6 +23,9 @@ pub(super) struct Site {
     pub last: Option<Ret>,
     /// The reserved seat that has been proposed for the current customer.
     pub claim: ReservedOnly<Option<u64>>,
+    /// The highest accepted seat of each site that has replied to the current read.
+    pub read_replies: ReservedOnly<Map<NodeId, u64>>,
+    pub contention: Aside<Contention>,
 }
 
 impl Protocol for Site {
@@ -54,11 +58,23 @@ impl Protocol for Site {
             round,
             last: None,
             claim: ReservedOnly(None),
+            read_replies: ReservedOnly::default(),
+            contention: Aside(Contention::default()),
         }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
+        if let Msg::Ask { ticket, .. } | Msg::Accept { ticket, .. } = msg {
+            self.on_rival(ticket, fx);
+        }
         match msg {
+            Msg::Query(read) => {
+                fx.send_durable(from, Msg::LastAccepted { read, seat: self.last_accepted(), round: self.round })
+            }
+            Msg::LastAccepted { read, seat, round } if self.customers.waits_for(read) => {
+                self.round = self.round.max(round);
+                self.on_read_reply(from, seat, fx);
+            }
             Msg::Books(books) => self.on_books(&books, fx),
             msg => match self.vote(&msg, fx) {
                 Some(reply) => fx.send_durable(from, reply),
@@ -123,6 +139,7 @@ impl Site {
         if fx.config().seating == Seating::Reserved {
             // The next customer must not inherit these promises or this seat: they predate the request.
             (self.proposal, self.claim.0) = (None, None);
+            self.read_replies.0.clear();
             fx.cancel_timer(Timer::Again);
         }
     }
@@ -146,7 +163,12 @@ impl Site {
         if self.books != before {
             self.save(fx);
         }
-        if self.proposal.as_ref().is_some_and(|proposal| self.books.owners.contains_key(&proposal.ticket)) {
+        let is_decided = match &self.proposal {
+            Some(proposal) => self.books.owners.contains_key(&proposal.ticket),
+            // The customer may be waiting for a rival's ballot.
+            None => self.books.owners.len() > before.owners.len(),
+        };
+        if is_decided {
             self.proposal = None;
             self.serve(fx);
         }

@@ -29,6 +29,8 @@ fn narrate_message(msg: &Msg, me: &str, from: &str) -> Narration {
         Msg::Accept { ticket, .. } => routine(format!("proposes a seller for seat {ticket} to {me}")).by(from),
         Msg::Accepted { ticket, .. } => routine(format!("accepts the proposal for seat {ticket}")).by(from),
         Msg::Outbid { ticket, .. } => routine(format!("learns from {from} of a newer proposal for seat {ticket}")),
+        Msg::Query(_) => routine(format!("asks {me} how many seats are claimed")).by(from),
+        Msg::LastAccepted { seat, .. } => routine(format!("tells {me} the number of claimed seats: {seat}")).by(from),
         Msg::Books(_) => routine(format!("merges the sales records from {from}")),
     }
 }

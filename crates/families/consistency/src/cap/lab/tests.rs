@@ -1,5 +1,6 @@
 //! Whole runs of both stores.
 
+mod contention;
 mod oracle;
 mod reserved;
 mod scene;

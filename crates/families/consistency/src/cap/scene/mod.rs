@@ -71,6 +71,8 @@ impl SceneModel<ShopLab> for ShopScene {
             Msg::Promise { .. } => MessageLabel::new("claimed"),
             Msg::Accept { ticket, .. } => MessageLabel::new(format!("claim seat {ticket}")),
             Msg::Accepted { .. } => MessageLabel::new("agreed"),
+            Msg::Query(_) => MessageLabel::new("last seat?"),
+            Msg::LastAccepted { seat, .. } => MessageLabel::new(format!("{seat} claimed")),
             Msg::Outbid { .. } => MessageLabel::new("outbid"),
             Msg::Books(ref books) => {
                 let seat = self.customers.announced_seat(books)?;
