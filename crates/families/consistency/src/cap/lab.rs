@@ -15,6 +15,7 @@ pub static PANES: Panes = Panes::of::<ShopLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "cap",
+    revision: 2,
     title: "The CAP theorem",
     aliases: &["cap-theorem", "pacelc"],
     family: "Consistency",

@@ -20,11 +20,14 @@ pub(super) const NO_OVERSELLING: Property =
 pub(super) const MAJORITY_SERVES: Property = Property::always(
     "majority-serves",
     "The majority side stays available",
-    "A site that can reach a majority answers in time, unless proposals compete for a seat",
+    "A site that can reach a majority answers in time, unless it loses a seat to a rival, and then sales go on",
 );
 pub(super) const COMPLETE_BOOKS: Property =
     Property::always("complete-books", "No lost sales", "A site counts every sale that it has been told about");
 const REFUSAL: Property = Property::sometimes("refusal", "Timeout", "A customer times out");
+
+/// Contention excuses this many refusals at one site while no site sells anything.
+const FRUITLESS_REFUSALS_MAX: u32 = 3;
 
 /// The properties, in display order.
 const PROPERTIES: [Property; 6] =
@@ -163,6 +166,9 @@ impl ShopOracle {
             Ret::Count(_) => self.reads += 1,
             Ret::SoldOut => {}
         }
+        if matches!(ret, Ret::Sold | Ret::Booked(_)) {
+            self.majorities.on_sale();
+        }
         if ret != Ret::SoldOut {
             self.took.record(at.time_us - arrival.time_us);
         }
@@ -197,19 +203,27 @@ impl ShopOracle {
     /// Judges a refusal. Work from before the majority was there may take up one more timeout.
     fn refusal(&mut self, at: At, arrival: At, node: NodeId, config: &Config) {
         let window_us = 2 * config.patience_us;
-        let reached_us =
-            self.majorities.since_us(node, config).map_or(0, |since_us| at.time_us.saturating_sub(since_us));
+        let Some(since_us) = self.majorities.since_us(node, config) else {
+            if self.majorities.is_connected(node) {
+                let why = "its majority is too slow or unreliable for the customer timeout";
+                self.board.concede(&MAJORITY_SERVES, at, why, |names| format!("{} refuses a customer", names.of(node)));
+            }
+            return;
+        };
+        let reached_us = at.time_us.saturating_sub(since_us);
         if reached_us <= window_us {
             return;
         }
+        let is_excused = self.majorities.contended_since(node, at.time_us - window_us)
+            && self.majorities.count_refusal(node) <= FRUITLESS_REFUSALS_MAX;
         let reason = |names: &Names| {
             let (site, reached_ms) = (names.of(node), reached_us / 1_000);
             Reason::new(format!("{site} refuses a customer despite reaching a majority for {reached_ms} ms"))
                 .blames([node])
                 .cites([self.majorities.last_fault_step, arrival.step])
         };
-        if self.majorities.contended_since(node, at.time_us - window_us) {
-            // Paxos guarantees progress only to a single proposer.
+        if is_excused {
+            // Only one of the rivals can win a seat.
             self.board.concede_with(&MAJORITY_SERVES, at, "proposals were competing for the same seat", reason);
         } else {
             self.board.violate_with(&MAJORITY_SERVES, at, reason);

@@ -66,3 +66,17 @@ fn violates_eventual_delivery_when_a_site_never_learns_of_a_sale() {
         assert_eq!(run.status(&EVENTUAL_DELIVERY) == Status::Violated, drops, "{store}");
     }
 }
+
+#[test]
+fn contention_does_not_excuse_refusing_everybody() {
+    let run = shop().set("nodes=5 latency-ms=50..60 seating=reserved").mutant_until_ms(4_000, |record, _| {
+        testkit::notes_mut(record).for_each(|note| *note = answered(Ret::Refused));
+    });
+    assert_eq!(run.violated(), [MAJORITY_SERVES.id]);
+}
+
+#[test]
+fn a_majority_that_is_too_slow_suspends_the_check() {
+    let run = shop().set("latency-ms=200..200").run_until_ms(3_000);
+    assert!(run.assert_no_violation().suspension(&MAJORITY_SERVES).unwrap().contains("too slow"));
+}
