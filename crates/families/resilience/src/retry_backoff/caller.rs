@@ -2,8 +2,9 @@
 
 use algorithms::traffic::breaker::{Permit, Rules};
 use algorithms::traffic::{Breaker, Budget, Outcome, random};
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, bug};
 
+use super::deadline::{Deadline, Timing};
 use super::{Attempt, BreakerPosition, CallId, DRAW_WAIT, Intent, Msg, Node, Note, Op, Timer, workload};
 
 /// A client, or a layer between the clients and the service.
@@ -16,6 +17,8 @@ pub(super) struct Caller {
     pub calls: Map<CallId, Call>,
     /// The outcome of a client's latest request.
     pub last_outcome: Option<Outcome>,
+    /// The network's latest round trip to the next layer.
+    round_trip_us: Aside<u64>,
 }
 
 /// A call in progress.
@@ -23,7 +26,7 @@ pub(super) struct Caller {
 pub(super) struct Call {
     pub intent: Intent,
     /// The attempt of the previous layer that this call serves. `None` at a client.
-    upstream: Option<Attempt>,
+    upstream: Option<Upstream>,
     pub tries: u32,
     /// Whether the latest attempt awaits its response. False during a backoff.
     in_flight: bool,
@@ -32,17 +35,43 @@ pub(super) struct Call {
     permit: Option<Permit>,
 }
 
+/// An attempt that a layer has received.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Upstream {
+    attempt: Attempt,
+    deadline: Aside<Deadline>,
+}
+
 impl Actor<Node> for Caller {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         workload::schedule_first_request(fx);
         let budget = Budget::new(fx.config().budget_percent, fx.config().budget_reserve);
-        Self { call_count: 0, budget, breaker: Breaker::new(Rules::default()), calls: Map::new(), last_outcome: None }
+        Self {
+            call_count: 0,
+            budget,
+            breaker: Breaker::new(Rules::default()),
+            calls: Map::new(),
+            last_outcome: None,
+            round_trip_us: Aside(0),
+        }
     }
 
     fn on_message(&mut self, _: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
-            Msg::Call { attempt, intent } => self.start_call(intent, Some(attempt), fx),
-            Msg::Answer { attempt, outcome } if self.awaits(attempt) => self.end_attempt(attempt.call, outcome, fx),
+            Msg::Call { attempt, intent, timing: Aside(timing) } => {
+                let deadline = Aside(Deadline { timing, received_us: fx.monotonic_us() });
+                self.start_call(intent, Some(Upstream { attempt, deadline }), fx);
+            }
+            Msg::Answer { attempt, outcome, echo_us } => {
+                let round_trip_us = fx.monotonic_us().saturating_sub(echo_us.0);
+                // A message that was stuck for a whole timeout says nothing about the next one.
+                if round_trip_us < fx.config().timeout_us {
+                    self.round_trip_us.0 = round_trip_us;
+                }
+                if self.awaits(attempt) {
+                    self.end_attempt(attempt.call, outcome, fx);
+                }
+            }
             _ => {}
         }
     }
@@ -70,7 +99,7 @@ impl Caller {
         self.calls.get(&attempt.call).is_some_and(|call| call.in_flight && call.tries == attempt.number)
     }
 
-    pub fn start_call(&mut self, intent: Intent, upstream: Option<Attempt>, fx: &mut Fx<'_, Node>) {
+    pub fn start_call(&mut self, intent: Intent, upstream: Option<Upstream>, fx: &mut Fx<'_, Node>) {
         let (now_us, config) = (fx.monotonic_us(), fx.config());
         self.call_count += 1;
         let id = CallId { started_us: now_us, number: self.call_count };
@@ -96,7 +125,10 @@ impl Caller {
         call.tries += 1;
         call.in_flight = true;
         let attempt = Attempt { caller: fx.me(), call: id, number: call.tries };
-        fx.send(fx.config().callee(fx.me()), Msg::Call { attempt, intent: call.intent });
+        let sent_us = fx.monotonic_us();
+        let left_us = call.upstream.as_ref().map_or(fx.config().timeout_us, |it| it.deadline.0.left_us(sent_us));
+        let timing = Aside(Timing { sent_us, allowed_us: left_us.saturating_sub(self.round_trip_us.0) });
+        fx.send(fx.config().callee(fx.me()), Msg::Call { attempt, intent: call.intent, timing });
         fx.set_timer(Timer::Timeout(id), fx.config().timeout_us);
     }
 
@@ -138,8 +170,9 @@ impl Caller {
         if let Some(permit) = call.permit {
             self.breaker.record(permit, outcome, fx.monotonic_us());
         }
-        if let Some(attempt) = call.upstream {
-            fx.send(attempt.caller, Msg::Answer { attempt, outcome });
+        if let Some(Upstream { attempt, deadline }) = call.upstream {
+            let echo_us = Aside(deadline.0.echo_us(fx.monotonic_us()));
+            fx.send(attempt.caller, Msg::Answer { attempt, outcome, echo_us });
         } else {
             self.last_outcome = Some(outcome);
             fx.note(Note::Ended { intent: call.intent, outcome, tries: call.tries });

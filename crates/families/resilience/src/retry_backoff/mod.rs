@@ -5,7 +5,8 @@
 //! `rejected` had no effect. One that `timed-out` may have had one, so a payment is not retried after a timeout.
 //!
 //! With a `capacity`, the database serves one call at a time from a queue. Once the wait in that queue exceeds the timeout, retries
-//! can keep it full after the original fault is gone: a metastable failure. Load shedding keeps the queue short.
+//! can keep it full after the original fault is gone: a metastable failure. Load shedding keeps the queue short, and rejects
+//! calls whose answer would not reach the client in time.
 //!
 //! In the scenario `row`, clients update one row with optimistic locking: each reads its version and writes, and after a conflict
 //! backs off and starts over. They have no timeout, so a lost message stops its client.
@@ -13,10 +14,12 @@
 //! Sources: Marc Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015. The retry budget follows Finagle.
 //!
 //! Tolerates: crashes, pauses, cut links, lost messages and any delay, and overload while load shedding is on. Left out:
-//! idempotency keys (a payment that the network duplicates is made twice), deadline propagation, rate limits, LIFO queues,
-//! request priorities and Retry-After. Errors and rejections cost the database no time, and updates of the row never queue.
+//! idempotency keys (a payment that the network duplicates is made twice), canceling the retries of an abandoned call, rate
+//! limits, LIFO queues, request priorities and Retry-After. Errors and rejections cost the database no time, and updates of the
+//! row never queue.
 
 mod caller;
+mod deadline;
 mod lab;
 mod oracle;
 mod panes;
@@ -27,10 +30,11 @@ mod workload;
 mod writer;
 
 use algorithms::traffic::{Backoff, Jitter, Outcome};
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants, bug};
+use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants, bug};
 
 use crate::services::Service;
 use caller::Caller;
+use deadline::Timing;
 pub use lab::{ENTRY, PANES};
 use server::Server;
 use writer::Writer;
@@ -210,12 +214,15 @@ enum Msg {
     Call {
         attempt: Attempt,
         intent: Intent,
+        timing: Aside<Timing>,
     },
     /// The response to an attempt.
     #[named(outcome.name())]
     Answer {
         attempt: Attempt,
         outcome: Outcome,
+        /// See [`deadline::Deadline::echo_us`].
+        echo_us: Aside<u64>,
     },
     /// Asks for the row’s version.
     Read,

@@ -4,34 +4,59 @@ use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
 use algorithms::traffic::Outcome;
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId};
 
+use super::deadline::Deadline;
 use super::{Attempt, Config, Intent, Msg, Node, Note, Op, Timer};
 use crate::services::Service;
 
 /// Without load shedding, calls queue up until memory runs out. Further calls are dropped without an answer.
 const QUEUE_MAX: usize = 1_000;
 
+/// A call that the service has received.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Job {
+    intent: Intent,
+    deadline: Aside<Deadline>,
+}
+
+impl Job {
+    fn answer(&self, attempt: Attempt, outcome: Outcome, fx: &mut Fx<'_, Node>) {
+        let echo_us = Aside(self.deadline.0.echo_us(fx.monotonic_us()));
+        fx.send(attempt.caller, Msg::Answer { attempt, outcome, echo_us });
+    }
+
+    /// Returns whether load shedding rejects the call, because it would miss its deadline after this wait.
+    fn is_shed_after(&self, wait_us: u64, fx: &Fx<'_, Node>) -> bool {
+        let config = fx.config();
+        // Without a margin, the queue settles where any jitter makes an answer late.
+        let needed_us = wait_us + wait_us / 2 + config.service_us();
+        config.shedding && config.capacity > 0 && needed_us >= self.deadline.0.left_us(fx.monotonic_us())
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Server {
     pub mode: Service,
     pub version: u64,
-    in_progress: Map<Attempt, Intent>,
+    in_progress: Map<Attempt, Job>,
+    /// The time at which the latest call ends at full speed.
+    busy_until_us: u64,
     /// The calls that wait for their turn, oldest first.
-    pub queue: VecDeque<(Attempt, Intent)>,
+    pub queue: VecDeque<(Attempt, Job)>,
 }
 
 impl Actor<Node> for Server {
     fn boot(_: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        Self { mode: Service::Works, version: 0, in_progress: Map::new(), queue: VecDeque::new() }
+        Self { mode: Service::Works, version: 0, in_progress: Map::new(), busy_until_us: 0, queue: VecDeque::new() }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         match msg {
-            Msg::Call { attempt, .. } if self.mode == Service::Fails => {
-                fx.send(from, Msg::Answer { attempt, outcome: Outcome::Failed });
+            Msg::Call { attempt, intent, timing: Aside(timing) } => {
+                let deadline = Aside(Deadline { timing, received_us: fx.monotonic_us() });
+                self.on_call(attempt, Job { intent, deadline }, fx);
             }
-            Msg::Call { attempt, intent } => self.on_call(attempt, intent, fx),
             Msg::Read => fx.send(from, Msg::Version(self.version)),
             Msg::Write(version) => {
                 let done = version == self.version;
@@ -44,10 +69,9 @@ impl Actor<Node> for Server {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         let Timer::Serve(attempt) = timer else { return };
-        let Some(intent) = self.in_progress.remove(&attempt) else { return };
-        // The service cannot tell whether the caller is still waiting.
-        fx.note(Note::Done { attempt, intent });
-        fx.send(attempt.caller, Msg::Answer { attempt, outcome: Outcome::Succeeded });
+        let Some(job) = self.in_progress.remove(&attempt) else { return };
+        fx.note(Note::Done { attempt, intent: job.intent });
+        job.answer(attempt, Outcome::Succeeded, fx);
         self.dispatch(fx);
         self.shed_load(fx);
     }
@@ -61,8 +85,17 @@ impl Actor<Node> for Server {
 }
 
 impl Server {
-    fn on_call(&mut self, attempt: Attempt, intent: Intent, fx: &mut Fx<'_, Node>) {
-        self.queue.push_back((attempt, intent));
+    fn on_call(&mut self, attempt: Attempt, job: Job, fx: &mut Fx<'_, Node>) {
+        if self.mode == Service::Fails {
+            return job.answer(attempt, Outcome::Failed, fx);
+        }
+        self.shed_load(fx);
+        let wait_us = self.busy_until_us.saturating_sub(fx.monotonic_us()) + self.backlog_us(fx.config());
+        if job.is_shed_after(wait_us, fx) {
+            job.answer(attempt, Outcome::Rejected, fx);
+            return fx.note(Note::Shed(1));
+        }
+        self.queue.push_back((attempt, job));
         self.dispatch(fx);
         self.shed_load(fx);
         self.queue.truncate(QUEUE_MAX);
@@ -71,26 +104,36 @@ impl Server {
         }
     }
 
-    /// Starts queued calls: one at a time, or all at once if the capacity is unlimited.
+    /// Starts queued calls: one at a time, or all at once if the capacity is unlimited. Sheds those that have expired.
     fn dispatch(&mut self, fx: &mut Fx<'_, Node>) {
         let config = fx.config();
+        let mut shed = 0;
         while (self.in_progress.is_empty() || config.capacity == 0)
-            && let Some((attempt, intent)) = self.queue.pop_front()
+            && let Some((attempt, job)) = self.queue.pop_front()
         {
-            self.in_progress.insert(attempt, intent);
+            if job.is_shed_after(0, fx) {
+                job.answer(attempt, Outcome::Rejected, fx);
+                shed += 1;
+                continue;
+            }
+            self.in_progress.insert(attempt, job);
+            self.busy_until_us = fx.monotonic_us() + config.service_us();
             fx.set_timer(Timer::Serve(attempt), config.service_us() + self.mode.extra_delay_us());
+        }
+        if shed > 0 {
+            fx.note(Note::Shed(shed));
         }
     }
 
-    /// Rejects the newest calls until the queue holds at most half a timeout of work, so that the rest finish in time.
+    /// Rejects the newest calls until the queue holds at most half a timeout of work.
     fn shed_load(&mut self, fx: &mut Fx<'_, Node>) {
         let config = fx.config();
         let mut shed = 0;
         while config.shedding
             && self.backlog_us(config) > config.timeout_us / 2
-            && let Some((attempt, _)) = self.queue.pop_back()
+            && let Some((attempt, job)) = self.queue.pop_back()
         {
-            fx.send(attempt.caller, Msg::Answer { attempt, outcome: Outcome::Rejected });
+            job.answer(attempt, Outcome::Rejected, fx);
             shed += 1;
         }
         if shed > 0 {

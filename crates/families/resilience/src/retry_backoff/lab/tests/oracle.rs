@@ -29,7 +29,8 @@ fn attempt(number: u32) -> Attempt {
 
 #[test]
 fn violates_retry_budget_with_one_retry_too_many() {
-    let call = |number| Msg::Call { attempt: attempt(number), intent: intent(false) };
+    let timing = crate::retry_backoff::Timing::default();
+    let call = |number| Msg::Call { attempt: attempt(number), intent: intent(false), timing: sim::Aside(timing) };
     let mut trace = trace();
     for number in [1, 2, 1, 2, 1] {
         trace.send("c1", "n1", call(number)).assert_no_violation();

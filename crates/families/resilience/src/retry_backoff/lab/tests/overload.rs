@@ -83,3 +83,24 @@ fn retries_made_without_a_budget_do_not_count_once_it_is_on() {
     let run = opening().at_ms(0, fail_service()).at_ms(3_000, cmd::set(Config::BUDGET, true)).run_until_ms(8_000);
     assert_eq!(run.assert_no_violation().suspension(&BUDGET), Some("the retry budget was turned off"));
 }
+
+#[test]
+fn load_shedding_restores_success_on_a_slow_network() {
+    for settings in [
+        "latency-ms=90..90",
+        "latency-ms=60..120",
+        "latency-ms=145..145",
+        "latency-ms=90..90 budget=off",
+        "layers=1 latency-ms=300..300",
+    ] {
+        let scenario = retry()
+            .set("capacity=12 shedding=on")
+            .set(settings)
+            .at_ms(2_000, set_mode(Service::Slow(1_000)))
+            .at_ms(5_000, set_mode(Service::Works));
+        let mut run = scenario.run_until_ms(20_000);
+        let before = run.metric("succeeded");
+        let succeeded = run.run_until_ms(30_000).assert_no_violation().metric("succeeded") - before;
+        assert!(succeeded >= 98, "{settings}: {succeeded} of 100");
+    }
+}
