@@ -48,7 +48,7 @@ fn provoke_storm() -> Vec<cmd::LabCommand> {
 
 static INFO: LabInfo = LabInfo {
     id: "retry-backoff",
-    revision: 2,
+    revision: 3,
     title: "Retries and backoff",
     aliases: &["retry", "backoff", "exponential-backoff"],
     family: "Resilience",

@@ -1,5 +1,6 @@
 //! Checks the limits on retries. It counts each caller's attempts on the wire and reads backoffs from its timers.
 
+mod goodput;
 mod recovery;
 
 use std::collections::VecDeque;
@@ -20,8 +21,11 @@ pub(super) const CAPPED: Property =
 pub(super) const ONCE: Property = Property::always("at-most-once", "At most once", "No payment is made twice");
 pub(super) const TERMINATION: Property =
     Property::eventually("termination", "Termination", "Every request ends within its deadline plus one timeout");
-pub(super) const RECOVERY: Property =
-    Property::eventually("recovery", "Recovery from overload", "Once the database is healthy, its backlog shrinks");
+pub(super) const RECOVERY: Property = Property::eventually(
+    "recovery",
+    "Recovery from overload",
+    "Once the database is healthy, its backlog shrinks and requests succeed again",
+);
 pub(super) const RECOVERED: Property = Property::sometimes("recovered", "Successful retry", "A retry saves a request");
 
 /// The properties, in display order.

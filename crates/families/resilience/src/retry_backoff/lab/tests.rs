@@ -1,5 +1,6 @@
 //! Retry amplification across layers, and the numbers of Brooker's article.
 
+mod goodput;
 mod model;
 mod oracle;
 mod overload;

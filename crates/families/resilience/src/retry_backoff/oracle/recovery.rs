@@ -1,11 +1,13 @@
-//! Detects a metastable failure: a backlog that does not shrink, although nothing is broken and the clients' own requests fit.
+//! Detects a metastable failure: a backlog that does not shrink, or requests that keep failing, although nothing is broken and
+//! the clients' own requests fit.
 
 use check::works::Bounds;
 use check::{At, Board, Reason};
-use sim::{Event, Record, World};
+use sim::{Event, NodeId, Record, World};
 
 use super::RECOVERY;
-use crate::retry_backoff::{Node, Note, SERVICE, Timer};
+use super::goodput::Goodput;
+use crate::retry_backoff::{Node, Note, SERVICE, Scenario, Timer};
 use crate::services::Service;
 
 /// The backlog has to shrink within this many timeouts.
@@ -18,6 +20,7 @@ pub(super) struct Recovery {
     last_command_step: Option<u64>,
     /// The service counts as shedding load until this time, one period after its latest rejection.
     sheds_until_us: u64,
+    goodput: Goodput,
 }
 
 impl Recovery {
@@ -35,18 +38,27 @@ impl Recovery {
         }
         let queued = world.node(SERVICE).and_then(Node::server).map_or(0, |server| server.queue.len() as u64);
         let is_short = queued * config.service_us() <= config.timeout_us;
+        let has_limited_capacity = config.scenario == Scenario::Service && config.capacity > 0;
+        let ends_request = has_limited_capacity && self.goodput.observe(record, config);
+        let is_failing = has_limited_capacity && config.request_interval_us > 0 && self.goodput.is_failing();
+        if is_command || !is_short || !is_failing {
+            self.goodput.restart();
+        }
         if is_short {
             self.baseline = None;
             // A short queue is no sign of recovery while calls are being rejected, or while none can finish in time.
-            if at.time_us >= self.sheds_until_us && !config.is_too_slow() {
+            if at.time_us >= self.sheds_until_us && !config.is_too_slow() && !is_failing {
                 return board.meet(&RECOVERY);
             }
         }
-        if !is_command && !ends_call && !sheds {
+        if !is_command && !ends_call && !sheds && !ends_request {
             return;
         }
         if let Some(why) = suspension(world) {
             return board.excuse(&RECOVERY, why);
+        }
+        if is_short && is_failing {
+            return self.judge_failures(board, at, queued, world);
         }
         if is_short {
             return board.meet(&RECOVERY);
@@ -71,6 +83,33 @@ impl Recovery {
         }
         self.baseline = Some((at, queued));
     }
+
+    /// Judges clients that keep failing beside a short queue.
+    fn judge_failures(&mut self, board: &mut Board, at: At, queued: u64, world: &World<Node>) {
+        let config = world.config();
+        let clients = world.node_ids().filter(|node| node.0 >= config.servers());
+        let network_us = clients.map(|client| round_trip_us(client, world)).max().unwrap_or(0);
+        if network_us + config.service_us() >= config.timeout_us {
+            return board.excuse(&RECOVERY, "the network is too slow to answer a call before its timeout");
+        }
+        board.lack(&RECOVERY);
+        if world.timers(SERVICE).any(|call| call.due_us > at.time_us + 2 * config.service_us()) {
+            // A call from before the repair still blocks the service.
+            self.goodput.restart();
+        }
+        if let Some(reason) = self.goodput.judge(TIMEOUTS_PER_PERIOD * config.timeout_us, queued, world) {
+            board.miss_with(&RECOVERY, at, |_| reason.cites(self.last_command_step));
+        }
+    }
+}
+
+/// Returns the longest time on the network from a caller to the service and back.
+fn round_trip_us(caller: NodeId, world: &World<Node>) -> u64 {
+    if caller == SERVICE {
+        return 0;
+    }
+    let callee = world.config().callee(caller);
+    world.longest_way_us(caller, callee) + world.longest_way_us(callee, caller) + round_trip_us(callee, world)
 }
 
 /// Returns the fault that explains an overload, if there is one.
