@@ -1,8 +1,8 @@
-//! The coordinator. It assigns tasks, commits one attempt at each, and reruns the work of dead workers.
+//! The coordinator. It assigns tasks, commits one attempt at each, and reruns the work of dead and stalled workers.
 
 use std::rc::Rc;
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, bug};
 
 use super::functions::Counts;
 use super::{Attempt, Cell, Config, Job, Msg, Node, Note, Op, Output, Task, Timer};
@@ -15,6 +15,8 @@ pub(super) struct Assignment {
     since_us: u64,
     /// Whether it may still need map output from other workers.
     is_shuffling: bool,
+    /// The time of its latest progress, or `None` once it has stalled.
+    progress_us: Aside<Option<u64>>,
 }
 
 /// The accepted output of a task.
@@ -49,11 +51,17 @@ impl Actor<Node> for Coordinator {
     fn on_message(&mut self, worker: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         self.keep_alive(worker, fx);
         match msg {
-            Msg::Heartbeat { attempt, is_shuffling } => self.on_heartbeat(worker, attempt, is_shuffling, fx),
+            Msg::Heartbeat { attempt, is_shuffling, is_computing } => {
+                if is_computing.0 {
+                    self.on_progress(worker, attempt, fx);
+                }
+                self.on_heartbeat(worker, attempt, is_shuffling, fx);
+            }
             Msg::Done { attempt, output } => self.on_done(worker, attempt, output, fx),
             Msg::Submit => self.start_job(fx),
             _ => {}
         }
+        self.detect_stall(worker, fx);
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
@@ -91,8 +99,8 @@ impl Coordinator {
                 // The job waits for its slowest worker.
                 return;
             }
-            let running = self.workers.values().flatten().map(|it| it.attempt);
-            let without_backup = running.filter(|it| ready.contains(&it.task) && self.attempts_at(it.task) == 1);
+            let without_backup =
+                self.live_attempts().filter(|it| ready.contains(&it.task) && self.attempts_at(it.task) == 1);
             match without_backup.min_by_key(|attempt| attempt.id) {
                 Some(oldest) if self.job.options.backups => self.assign(worker, oldest.task, true, fx),
                 _ => return,
@@ -110,7 +118,9 @@ impl Coordinator {
         let attempt = Attempt { id: self.next_id(), job: self.job, task, is_backup };
         let sources = if task.is_map() { Rc::from([]) } else { self.map_locations() };
         fx.send(worker, Msg::Assign { attempt, sources: Rc::clone(&sources) });
-        let assignment = Assignment { attempt, sources, since_us: fx.monotonic_us(), is_shuffling: !task.is_map() };
+        let since_us = fx.monotonic_us();
+        let progress_us = Aside(Some(since_us));
+        let assignment = Assignment { attempt, sources, since_us, is_shuffling: !task.is_map(), progress_us };
         self.workers.insert(worker, Some(assignment));
     }
 
@@ -186,6 +196,25 @@ impl Coordinator {
         }
     }
 
+    fn on_progress(&mut self, worker: NodeId, running: Option<u64>, fx: &Fx<'_, Node>) {
+        if let Some(Some(it)) = self.workers.get_mut(&worker)
+            && running == Some(it.attempt.id)
+        {
+            it.progress_us.0 = Some(fx.monotonic_us());
+        }
+    }
+
+    /// Makes a task wait again if its attempt has stalled. The attempt stays assigned: it may yet finish, and its worker must
+    /// not get the same task again.
+    fn detect_stall(&mut self, worker: NodeId, fx: &mut Fx<'_, Node>) {
+        let Some(Some(it)) = self.workers.get_mut(&worker) else { return };
+        if it.progress_us.0.is_some_and(|progress_us| fx.monotonic_us() > progress_us + fx.config().stall_us()) {
+            it.progress_us.0 = None;
+            fx.note(Note::Stalled { worker, task: it.attempt.task });
+            fx.set_timer(Timer::Schedule, 0);
+        }
+    }
+
     fn keep_alive(&mut self, worker: NodeId, fx: &mut Fx<'_, Node>) {
         fx.set_timer(Timer::Silence(worker), fx.config().dead_after_us);
         if !self.workers.contains_key(&worker) {
@@ -225,8 +254,13 @@ impl Coordinator {
         (0..count).map(task).filter(|task| !self.is_finished && !self.commits.contains_key(task)).collect()
     }
 
+    /// Returns the running attempts that have not stalled.
+    fn live_attempts(&self) -> impl Iterator<Item = Attempt> {
+        self.workers.values().flatten().filter(|it| it.progress_us.0.is_some()).map(|it| it.attempt)
+    }
+
     fn attempts_at(&self, task: Task) -> usize {
-        self.workers.values().flatten().filter(|it| it.attempt.task == task).count()
+        self.live_attempts().filter(|attempt| attempt.task == task).count()
     }
 
     pub fn assignment(&self, worker: NodeId) -> Option<&Assignment> {

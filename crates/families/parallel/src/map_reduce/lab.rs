@@ -29,6 +29,7 @@ pub(super) fn run_with(settings: &[(&str, &str)]) -> Vec<LabCommand> {
 
 static INFO: LabInfo = LabInfo {
     id: "map-reduce",
+    revision: 2,
     title: "MapReduce",
     aliases: &["mapreduce", "word-count"],
     family: "Parallel computing",

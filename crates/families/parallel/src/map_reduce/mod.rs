@@ -6,10 +6,11 @@
 //!
 //! Sources: Jeffrey Dean and Sanjay Ghemawat, "MapReduce: Simplified Data Processing on Large Clusters", OSDI 2004.
 //!
-//! Tolerates: any fault of machines, disks, clocks and links. A job finishes as long as one worker is left, and the workers that
-//! reach the coordinator also reach each other. A restarted coordinator runs its job again from the start. Left out: the
-//! distributed file system (every worker can read every split, and the coordinator stores the result), data locality, sorting
-//! and spilling, the time that a large partition takes on the network, and shuffling while maps still run.
+//! Tolerates: any fault of machines, disks, clocks and links. A job finishes as long as the coordinator and one worker are
+//! healthy, and the workers that reach the coordinator do so reliably and also reach each other. A task that stalls, as on a
+//! full disk, goes to another worker. A restarted coordinator runs its job again from the start. Left out: the distributed file
+//! system (every worker can read every split, and the coordinator stores the result), data locality, sorting and spilling, the
+//! time that a large partition takes on the network, and shuffling while maps still run.
 
 mod coordinator;
 mod functions;
@@ -24,7 +25,7 @@ mod workload;
 use std::fmt;
 use std::rc::Rc;
 
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Storage, Variants};
+use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Storage, Variants};
 
 use coordinator::Coordinator;
 use functions::{Counts, Pair, Partitions};
@@ -97,6 +98,11 @@ impl Config {
         (self.dead_after_us / 4).min(500_000)
     }
 
+    /// The time without progress after which an attempt counts as stalled. It allows for several lost fetches.
+    const fn stall_us(&self) -> u64 {
+        self.dead_after_us + 4 * REFETCH_US
+    }
+
     /// The options for a job that starts now.
     const fn options(&self) -> Options {
         let Self { combiner, hot_words, straggler, backups, .. } = *self;
@@ -167,8 +173,8 @@ enum Msg {
     Assign { attempt: Attempt, sources: Rc<[(u32, NodeId)]> },
     /// Coordinator to worker: the attempt with this id is committed or no longer needed.
     Stop(u64),
-    /// Worker to coordinator: the id of its attempt, and whether that still waits for map output.
-    Heartbeat { attempt: Option<u64>, is_shuffling: bool },
+    /// Worker to coordinator: the id of its attempt, and whether that waits for map output or is making progress.
+    Heartbeat { attempt: Option<u64>, is_shuffling: bool, is_computing: Aside<bool> },
     /// Worker to coordinator.
     Done { attempt: Attempt, output: Output },
     /// Reducer to a worker that has map output.
@@ -232,6 +238,8 @@ enum Note {
     DeclaredDead { worker: NodeId, maps: u32 },
     /// The coordinator wrote the job's result.
     Finished,
+    /// A live worker makes no progress, so the coordinator offers its task to the others.
+    Stalled { worker: NodeId, task: Task },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]

@@ -25,6 +25,9 @@ pub(super) const BACKUP_WINS: Property =
 /// The properties, in display order.
 const PROPERTIES: [Property; 4] = [MATCHES_SEQUENTIAL, ONE_COMMIT_PER_TASK, TERMINATION, BACKUP_WINS];
 
+/// The extra time that the coordinator may take to notice a stalled attempt.
+const STALL_US: u64 = 10_000_000;
+
 /// The figures of the latest job. A time is 0 until it is known.
 #[derive(Clone, Copy, Debug, Default, Metrics)]
 pub(super) struct JobMetrics {
@@ -148,22 +151,37 @@ impl JobOracle {
         });
     }
 
-    /// Returns the reason why the job need not finish. Workers that the coordinator cannot hear are none: it replaces them.
-    fn find_fault(&self, world: &World<Node>, bounds: Bounds) -> Option<&'static str> {
+    /// Returns the number of workers that send heartbeats but may stall, or the reason why the job need not finish. Workers
+    /// that the coordinator cannot hear do not matter: it replaces them.
+    fn count_impaired(&self, world: &World<Node>, bounds: Bounds) -> Result<u64, &'static str> {
         let coordinator = world.config().coordinator();
-        let is_heard = |node: NodeId| world.is_up(node) && !world.is_paused(node) && world.link_up(node, coordinator);
-        let nodes: Vec<NodeId> = world.node_ids().filter(|&node| node == coordinator || is_heard(node)).collect();
+        let is_heard = |node: NodeId| {
+            world.is_up(node)
+                && !world.is_paused(node)
+                && world.link_up(node, coordinator)
+                && !world.link_held(node, coordinator)
+        };
+        let workers: Vec<NodeId> = world.node_ids().filter(|&node| node != coordinator && is_heard(node)).collect();
         if !world.is_up(coordinator) {
-            Some("the coordinator is down")
-        } else if nodes.len() < 2 {
-            Some("no worker is left")
+            return Err("the coordinator is down");
+        } else if workers.is_empty() {
+            return Err("no worker is left");
         } else if world.config().dead_after_us < 2 * bounds.way_us {
-            Some("live workers can be declared dead")
-        } else if nodes.iter().any(|&node| self.backlogs.contains(node)) {
-            Some("a disk is catching up")
-        } else {
-            bounds.fault(world, &nodes)
+            return Err("live workers can be declared dead");
         }
+        let machine_fault =
+            |node| bounds.node_fault(world, node).or(self.backlogs.contains(node).then_some("a disk is catching up"));
+        let outgoing_fault = |&from: &NodeId| {
+            let mut others = workers.iter().chain([&coordinator]).filter(|&&to| to != from);
+            others.find_map(|&to| bounds.link_fault(world, from, to))
+        };
+        if let Some(fault) = machine_fault(coordinator).or_else(|| workers.iter().find_map(outgoing_fault)) {
+            return Err(fault);
+        }
+        let impairment =
+            |&worker: &NodeId| machine_fault(worker).or_else(|| bounds.link_fault(world, coordinator, worker));
+        let faults: Vec<_> = workers.iter().filter_map(impairment).collect();
+        if faults.len() == workers.len() { Err(faults[0]) } else { Ok(faults.len() as u64) }
     }
 
     /// Starts the deadline anew. Every commit does so, so a long job is no violation.
@@ -174,12 +192,14 @@ impl JobOracle {
         if self.progress.finished_us.is_some() {
             return;
         }
-        if let Some(fault) = self.find_fault(world, bounds) {
-            self.board.excuse(&TERMINATION, fault);
-            return;
-        }
+        let impaired = match self.count_impaired(world, bounds) {
+            Ok(count) => count,
+            Err(fault) => return self.board.excuse(&TERMINATION, fault),
+        };
         let bounds = Bounds { way_us: self.way_us_max, ..bounds };
-        let bound_us = deadline_us(config, self.progress.job.options, &self.progress.expected, bounds);
+        let attempt_us = deadline_us(config, self.progress.job.options, &self.progress.expected, bounds);
+        // A task may stall on each impaired worker in turn.
+        let bound_us = attempt_us + impaired * (attempt_us + STALL_US);
         let (premise, missing) = ("the coordinator and a worker have been up", "no task has finished");
         self.board.wait_for(&TERMINATION, at, bound_us, premise, missing, [config.coordinator()]);
     }

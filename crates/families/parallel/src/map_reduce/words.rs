@@ -58,6 +58,9 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         Note::DeclaredDead { worker, maps } => {
             milestone(format!("declares {} dead, and loses {maps} of the finished maps", names.of(worker)))
         }
+        Note::Stalled { worker, task } => {
+            milestone(format!("stops waiting for {task} on {}", names.of(worker))).because("it makes no progress")
+        }
         Note::Finished => milestone("finishes the job"),
     };
     from_notes(record, narrate_note).unwrap_or_else(|| {

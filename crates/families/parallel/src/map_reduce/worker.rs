@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId};
 
 use super::functions::{Pair, Partitions, map_task, reduce, size};
 use super::{Attempt, Cell, Job, Msg, Node, Note, Op, Output, REFETCH_US, STRAGGLER, Task, Timer};
@@ -158,10 +158,12 @@ impl Worker {
     fn heartbeat(&self, fx: &mut Fx<'_, Node>) {
         let msg = match &self.running {
             Some((attempt, Phase::Reporting(output))) => Msg::Done { attempt: *attempt, output: output.clone() },
-            Some((attempt, phase)) => {
-                Msg::Heartbeat { attempt: Some(attempt.id), is_shuffling: matches!(phase, Phase::Shuffling { .. }) }
-            }
-            None => Msg::Heartbeat { attempt: None, is_shuffling: false },
+            Some((attempt, phase)) => Msg::Heartbeat {
+                attempt: Some(attempt.id),
+                is_shuffling: matches!(phase, Phase::Shuffling { .. }),
+                is_computing: Aside(matches!(phase, Phase::Mapping | Phase::Reducing(_))),
+            },
+            None => Msg::Heartbeat { attempt: None, is_shuffling: false, is_computing: Aside(false) },
         };
         fx.send(fx.config().coordinator(), msg);
         fx.set_timer(Timer::Heartbeat, fx.config().heartbeat_us());

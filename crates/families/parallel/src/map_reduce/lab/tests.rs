@@ -165,3 +165,30 @@ fn the_hints_advance_if_the_worker_is_slow_already() {
         assert_eq!(session.goal().done.len(), done, "{:?}", session.goal());
     }
 }
+
+fn fill_disk(worker: &str) -> cmd::LabCommand {
+    cmd::disk(worker, sim::DiskMode::Full)
+}
+
+#[test]
+fn a_stalled_task_goes_to_another_worker() {
+    let faults: [fn(&str) -> cmd::LabCommand; 2] = [fill_disk, |worker| cmd::cut("m1", worker).one_way()];
+    for fault in faults {
+        for settings in ["backups=off", "backups=on"] {
+            for workers in [&["n1"][..], &["n1", "n2", "n3"]] {
+                let run =
+                    instant(settings).commands(workers.iter().map(|it| fault(it).at_ms(500))).run_until_ms(60_000);
+                assert_eq!(run.assert_no_violation().metric("words-counted"), 2_088, "{settings} {workers:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn termination_is_required_while_one_worker_is_healthy() {
+    let scenario = instant("workers=2 backups=off").at_ms(500, fill_disk("n1"));
+    let run = scenario.mutant_until_ms(60_000, |record, _| record.outcomes.clear());
+    assert_eq!(run.violated(), [TERMINATION.id]);
+    let run = scenario.at_ms(500, fill_disk("n2")).run_until_ms(60_000);
+    assert_eq!(run.suspension(&TERMINATION), Some("a disk that it depends on is full"));
+}
