@@ -21,6 +21,7 @@ fn write(node: &str, title: &str) -> cmd::LabCommand {
 
 static INFO: LabInfo = LabInfo {
     id: "multi-leader",
+    revision: 2,
     title: "Multi-leader replication",
     aliases: &["multi-master", "active-active", "master-master"],
     family: "Replication",

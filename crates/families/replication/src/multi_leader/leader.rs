@@ -74,15 +74,14 @@ impl Leader {
             fx.wall_us().max(newest_us + 1)
         };
         self.state.heard.raise(me, clock.dot.number);
-        let mut inherited = Vec::new();
-        if fx.config().policy() == Policy::MergeWords {
-            inherited = inherited_words(&self.state.versions, &text);
-        }
+        // Words are tagged under every policy, because merging can be switched on later.
+        let mut inherited = inherited_words(&self.state.versions, &text);
         if bug!(fx, merges_by_union) {
             // Every word looks newly added, so a concurrent deletion cannot remove it.
             inherited.clear();
         }
-        let version = Version { clock, stamp: Stamp { time_us, node: me }, text, inherited };
+        let written_under = fx.config().policy();
+        let version = Version { clock, stamp: Stamp { time_us, node: me }, text, inherited, written_under };
         fx.note(Note::Wrote(version.clone()));
         self.apply(vec![version], fx);
         self.commit(fx);

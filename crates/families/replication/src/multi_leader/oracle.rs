@@ -229,7 +229,7 @@ impl LeadersOracle {
                 Event::Deliver { msg: Msg::Copy { state, .. }, .. } => state.versions.iter().collect(),
                 _ => Vec::new(),
             };
-            self.edits.observe(at, node, before, after, world.config().policy());
+            self.edits.observe(at, node, before, after);
             for note in record.notes() {
                 if let Note::Wrote(version) = note {
                     self.accepted(at, node, version, &before.versions, world);

@@ -7,7 +7,7 @@ use algorithms::crdt::Stamp;
 use sim::bug;
 
 use super::merge::Word;
-use super::{Config, Conflicts};
+use super::{Config, Conflicts, Policy};
 
 /// The result of one write.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,15 +17,17 @@ pub(super) struct Version {
     /// The timestamp for last write wins. The counter bug stores its count here.
     pub stamp: Stamp,
     pub text: String,
-    /// The words that it took over from earlier writes. Empty unless edits are merged.
+    /// The words that it took over from earlier writes.
     pub inherited: Vec<Word>,
+    /// The policy at the time of the write. It affects only the digest.
+    pub written_under: Policy,
 }
 
-/// An empty `inherited` adds nothing to a run's digest.
+/// Word tags add nothing to the digest of a run that does not merge by words.
 impl Hash for Version {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (&self.clock, &self.stamp, &self.text).hash(state);
-        if !self.inherited.is_empty() {
+        if self.written_under == Policy::MergeWords && !self.inherited.is_empty() {
             self.inherited.hash(state);
         }
     }
@@ -100,6 +102,7 @@ mod tests {
             stamp: Stamp { time_us, node },
             text,
             inherited: Vec::new(),
+            written_under: Policy::Keep,
         }
     }
 

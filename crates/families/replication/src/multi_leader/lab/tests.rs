@@ -188,6 +188,35 @@ fn merging_can_be_switched_on_and_off_during_a_run() {
 }
 
 #[test]
+fn a_deletion_counts_although_merging_was_off_when_it_was_made() {
+    for settings in ["merge=words", "conflicts=merge", "conflicts=keep"] {
+        let scenario = quiet(settings)
+            .at_ms(100, write("n1", "Hot Tea"))
+            .at_ms(1_000, write("n1", "Tea"))
+            .at_ms(1_000, write("n2", "Hot Tea Now"))
+            .at_ms(2_000, cmd::set(Config::CONFLICTS, Conflicts::Merge))
+            .at_ms(2_000, cmd::set_text("merge", "words"));
+        let run = scenario.run_until_ms(4_000);
+        let state = &run.assert_no_violation().node("n3").state;
+        assert_eq!(state.title(Policy::MergeWords), "Tea Now", "{settings}");
+        assert!(run.oracle().edits.fault(&state.versions, "Hot Tea Now").is_some(), "{settings}");
+    }
+}
+
+#[test]
+fn edits_that_last_write_wins_dropped_do_not_count_in_a_later_merge() {
+    for seed in 1..=30 {
+        let run = Scenario::<LeadersLab>::new(&ENTRY)
+            .seed(seed)
+            .set("write-every-ms=200 merge=words conflicts=merge")
+            .at_ms(500, cmd::set(Config::CONFLICTS, Conflicts::LastWriteWins))
+            .at_ms(1_500, cmd::set(Config::CONFLICTS, Conflicts::Merge))
+            .run_until_ms(2_500);
+        assert!(!run.violated().contains(&"merge-keeps-edits"), "seed {seed}");
+    }
+}
+
+#[test]
 fn scripts() {
     testkit::check_folder(&testkit::OfLab::<LeadersLab>::new(&ENTRY), "src/multi_leader/scripts");
 }

@@ -19,7 +19,9 @@ struct Edit {
     step: u64,
     /// The writes that its author had seen.
     seen: VectorClock,
-    /// The title that it edited. Empty if edits were not merged then, because such a write replaces the whole title.
+    /// The versions that it replaced.
+    parents: Vec<Dot>,
+    /// The title that it edited, with any siblings merged.
     before: String,
     after: String,
 }
@@ -54,14 +56,15 @@ impl Edit {
 
 impl EditLog {
     /// Records the write, if any, that a server accepted between two of its states.
-    pub fn observe(&mut self, at: At, node: NodeId, before: &State, after: &State, policy: Policy) {
+    pub fn observe(&mut self, at: At, node: NodeId, before: &State, after: &State) {
         let is_new = |dot: Dot| dot.node == node && !dot.is_in(&before.heard);
         let Some(version) = after.versions.iter().find(|version| is_new(version.clock.dot)) else { return };
         let edit = Edit {
             dot: version.clock.dot,
             step: at.step,
             seen: context(&before.versions),
-            before: if policy == Policy::MergeWords { before.title(policy) } else { String::new() },
+            parents: before.versions.iter().map(|parent| parent.clock.dot).collect(),
+            before: before.title(Policy::MergeWords),
             after: version.text.clone(),
         };
         if let Some(oldest) = self.edits.push(edit) {
@@ -74,13 +77,27 @@ impl EditLog {
         self.edits.retain(|edit| edit.dot.node != node || edit.dot.is_in(&recovered.heard));
     }
 
+    /// The edits that led to these siblings, newest first. A version vector also covers those that last write wins dropped.
+    fn ancestors(&self, siblings: &[Version]) -> Vec<&Edit> {
+        let mut wanted: Vec<Dot> = siblings.iter().map(|sibling| sibling.clock.dot).collect();
+        let mut ancestors = Vec::new();
+        for edit in self.edits.iter().rev() {
+            if wanted.contains(&edit.dot) {
+                wanted.retain(|&dot| dot != edit.dot);
+                wanted.extend(&edit.parents);
+                ancestors.push(edit);
+            }
+        }
+        ancestors
+    }
+
     /// Checks `title` as the merge of these siblings.
     pub fn fault(&self, siblings: &[Version], title: &str) -> Option<MergeFault> {
         if siblings.len() < 2 {
             return None;
         }
-        let known = context(siblings);
-        let history = || self.edits.iter().filter(|edit| edit.dot.is_in(&known));
+        let ancestors = self.ancestors(siblings);
+        let history = || ancestors.iter().rev();
         let mut expected = Vec::new();
         for edit in history() {
             for word in edit.after.split_whitespace().filter(|word| !has_word(&edit.before, word)) {
