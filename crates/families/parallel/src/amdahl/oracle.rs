@@ -1,12 +1,13 @@
 //! The checks. They time the tasks, and compare the measured speedup with the law.
 
+use algorithms::schedule::Scheduler;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Metrics, Observer, Record, World};
 
 use super::Part;
 use super::process::Process;
-use crate::jobs::oracle::{JobWatch, TERMINATION, ends};
-use crate::jobs::{Note, PROCESS};
+use crate::jobs::PROCESS;
+use crate::jobs::oracle::{JobWatch, RunsJob, TERMINATION};
 
 pub(super) const BARRIER: Property =
     Property::always("barrier", "Barrier", "The serial part starts only after every worker has finished");
@@ -41,8 +42,7 @@ impl SpeedupOracle {
     }
 
     pub fn metrics(&self) -> SpeedupMetrics {
-        let speedup_ppm = (self.work_us * 1_000_000).checked_div(self.job.elapsed_us.unwrap_or(0)).unwrap_or(0);
-        SpeedupMetrics { speedup_ppm, done_at_ms: self.job.done_at_ms() }
+        SpeedupMetrics { speedup_ppm: self.job.speedup_ppm(self.work_us), done_at_ms: self.job.done_at_ms() }
     }
 
     fn check_barrier(&mut self, at: At) {
@@ -57,24 +57,38 @@ impl SpeedupOracle {
     }
 }
 
+impl RunsJob for Process {
+    fn scheduler(&self) -> Option<&Scheduler> {
+        self.scheduler.as_ref()
+    }
+
+    fn workers(&self) -> u32 {
+        self.job.workers
+    }
+
+    fn threads(&self) -> usize {
+        self.job.workers as usize + 1
+    }
+}
+
 impl Observer<Process> for SpeedupOracle {
     fn observe(&mut self, record: &Record<Process>, world: &World<Process>) {
         let at = At::of(record);
         self.board.observe(at);
-        self.job.observe(&mut self.board, record, world);
+        let step = self.job.observe(&mut self.board, record, world);
         let workers = self.job.workers;
-        for note in record.notes() {
-            match *note {
-                Note::Started(_) => (self.work_us, self.arrived) = (0, 0),
-                Note::Took { assignment } if Part::of(assignment.task, workers) == Part::Serial => {
-                    self.check_barrier(at)
-                }
-                Note::Finished(it) if Part::of(it.task, workers) == Part::Exchange => self.arrived += 1,
-                Note::Finished(it) => self.work_us += it.end_us - it.start_us,
-                _ => {}
-            }
+        let Some(process @ Process { scheduler: Some(scheduler), .. }) = world.node(PROCESS) else { return };
+        if step.starts {
+            self.work_us = 0;
         }
-        if let Some(process) = world.node(PROCESS).filter(|_| ends(record) && !self.job.disturbed) {
+        let work = step.finished.iter().filter(|it| Part::of(it.task, workers) != Part::Exchange);
+        self.work_us += work.map(|it| it.end_us - it.start_us).sum::<u64>();
+        let has_arrived = |&worker: &usize| scheduler.current(worker).is_none() && scheduler.queue(worker).is_empty();
+        self.arrived = (0..workers as usize).filter(has_arrived).count() as u32;
+        if step.taken.iter().any(|it| Part::of(it.task, workers) == Part::Serial) {
+            self.check_barrier(at);
+        }
+        if step.ends {
             let (speedup, bound) = (self.metrics().speedup_ppm, process.job.bound_ppm(workers.into()));
             if speedup > bound {
                 self.board.violate_with(&SPEEDUP_BOUND, at, |_| {

@@ -1,12 +1,13 @@
 //! The checks. They look every contig up in the genome.
 
+use algorithms::schedule::Scheduler;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Metrics, Observer, Record, World};
 
 use super::process::Process;
 use super::{FRAGMENT_LETTERS, GENOME_LETTERS};
-use crate::jobs::oracle::{JobWatch, TERMINATION};
-use crate::jobs::{Note, PROCESS};
+use crate::jobs::PROCESS;
+use crate::jobs::oracle::{JobWatch, RunsJob, TERMINATION};
 
 pub(super) const FAITHFUL_CONTIGS: Property =
     Property::always("faithful-contigs", "Faithful Contigs", "Every contig occurs in the genome");
@@ -48,16 +49,25 @@ impl AssemblyOracle {
     }
 }
 
+impl RunsJob for Process {
+    fn scheduler(&self) -> Option<&Scheduler> {
+        self.scheduler.as_ref()
+    }
+
+    fn workers(&self) -> u32 {
+        self.job.workers
+    }
+}
+
 impl Observer<Process> for AssemblyOracle {
     fn observe(&mut self, record: &Record<Process>, world: &World<Process>) {
         let at = At::of(record);
         self.board.observe(at);
-        self.job.observe(&mut self.board, record, world);
+        let step = self.job.observe(&mut self.board, record, world);
         let Some(process) = world.node(PROCESS) else { return };
         let lengths = || process.pieces.iter().flatten().map(|piece| piece.len() as u64);
         (self.contigs, self.longest) = (lengths().count() as u64, lengths().max().unwrap_or(0));
-        for note in record.notes() {
-            let Note::Finished(finished) = note else { continue };
+        for finished in step.finished {
             for contig in process.pieces[finished.worker].iter().filter(|piece| piece.len() > FRAGMENT_LETTERS) {
                 if position(&process.genome, contig).is_none() {
                     self.board.violate_with(&FAITHFUL_CONTIGS, at, |_| {

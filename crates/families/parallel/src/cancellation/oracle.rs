@@ -2,6 +2,7 @@
 
 use check::works::Bounds;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use sim::clock::Clock;
 use sim::{Metrics, Observer, Record, World};
 
 use super::process::Process;
@@ -44,13 +45,17 @@ pub(super) struct Request {
     /// The wasted work up to the latest step, and that step's time.
     wasted_us: u64,
     observed_us: u64,
+    /// The process's clock, which measures work, or `None` while the process is paused.
+    clock: Option<Clock>,
 }
 
 impl Request {
     /// Returns the total work between the cancellation and `now_us`.
     pub fn wasted_us(&self, now_us: u64) -> u64 {
+        let Some(clock) = &self.clock else { return self.wasted_us };
+        let worked_us = clock.monotonic_us(now_us.max(self.observed_us)) - clock.monotonic_us(self.observed_us);
         let wasting = if self.canceled_us.is_some() { self.metrics.running } else { 0 };
-        self.wasted_us + wasting * now_us.saturating_sub(self.observed_us)
+        self.wasted_us + wasting * worked_us
     }
 }
 
@@ -111,6 +116,7 @@ impl Observer<Process> for CancellationOracle {
         let running = world.node(PROCESS).map_or(0, |process| process.running().count() as u64);
         let request = &mut self.request;
         (request.wasted_us, request.observed_us) = (request.wasted_us(at.time_us), at.time_us);
+        request.clock = (!world.is_paused(PROCESS)).then(|| world.clock(PROCESS).clone());
         (request.metrics.wasted_ms, request.metrics.running) = (request.wasted_us / 1_000, running);
         for note in notes(record) {
             self.on_note(at, note);

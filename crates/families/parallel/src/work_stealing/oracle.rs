@@ -1,11 +1,12 @@
 //! The checks. They compare the tasks that ran with the list, and the job's time with Graham's bound.
 
+use algorithms::schedule::{Assignment, Scheduler};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
-use sim::{Metrics, Observer, Record, World};
+use sim::{Command, Event, Metrics, Observer, Record, World};
 
-use super::Policy;
-use super::process::Process;
-use crate::jobs::oracle::{JobWatch, TERMINATION, ends};
+use super::process::{Process, SLOWDOWN};
+use super::{Op, Policy};
+use crate::jobs::oracle::{JobWatch, RunsJob, TERMINATION};
 use crate::jobs::{Note, PROCESS};
 
 pub(super) const EXACTLY_ONCE: Property =
@@ -34,6 +35,8 @@ pub(super) struct StealingOracle {
     board: Board,
     pub job: JobWatch,
     has_run: Vec<bool>,
+    /// The number of tasks in the queues now, and when the job was stopped.
+    queued: usize,
     dropped: usize,
     steals: u64,
     stop_step: Option<u64>,
@@ -44,7 +47,7 @@ pub(super) struct StealingOracle {
 impl StealingOracle {
     pub fn new(names: Names) -> Self {
         let (board, job) = (Board::new(&PROPERTIES, names), JobWatch::default());
-        Self { board, job, has_run: Vec::new(), dropped: 0, steals: 0, stop_step: None, exemption: None }
+        Self { board, job, has_run: Vec::new(), queued: 0, dropped: 0, steals: 0, stop_step: None, exemption: None }
     }
 
     fn tasks_run(&self) -> usize {
@@ -56,36 +59,29 @@ impl StealingOracle {
         StealingMetrics { done_at_ms, steals: self.steals, tasks_run: self.tasks_run() as u64, utilisation_ppm }
     }
 
-    fn on_note(&mut self, at: At, note: Note, process: &Process) {
-        match note {
-            Note::Started(_) => {
-                (self.has_run, self.dropped, self.steals, self.stop_step) =
-                    (vec![false; process.tasks.len()], 0, 0, None);
-                self.exemption = match process.job.policy {
-                    Policy::Static => Some("not claimed for a static split"),
-                    _ => (process.job.take_us > 0).then_some("not claimed while a take costs time"),
-                };
-            }
-            Note::Slowed => self.exemption = Some("not claimed with a slow worker"),
-            Note::Stopped(count) => (self.dropped, self.stop_step) = (count as usize, Some(at.step)),
-            Note::Took { assignment } => {
-                let worker = assignment.worker + 1;
-                let problem = match self.has_run.get_mut(assignment.task) {
-                    Some(has_run) => std::mem::replace(has_run, true).then_some("a task for the second time"),
-                    None => Some("a task that is not in the list"),
-                };
-                if let Some(problem) = problem {
-                    self.board.violate_with(&EXACTLY_ONCE, at, |_| {
-                        let stop_step = self.stop_step.filter(|&step| step < at.step);
-                        Reason::new(format!("worker {worker} runs {problem}")).blames([PROCESS]).cites(stop_step)
-                    });
-                }
-                if let Some(victim) = assignment.victim {
-                    self.steals += 1;
-                    self.board.see(&STEAL, at, |_| format!("worker {worker} steals from worker {}", victim + 1));
-                }
-            }
-            Note::Finished(_) | Note::Done => {}
+    fn on_start(&mut self, process: &Process) {
+        (self.has_run, self.dropped, self.steals, self.stop_step) = (vec![false; process.tasks.len()], 0, 0, None);
+        self.exemption = match process.job.policy {
+            Policy::Static => Some("not claimed for a static split"),
+            _ => (process.job.take_us > 0).then_some("not claimed while a take costs time"),
+        };
+    }
+
+    fn on_take(&mut self, at: At, assignment: Assignment) {
+        let worker = assignment.worker + 1;
+        let problem = match self.has_run.get_mut(assignment.task) {
+            Some(has_run) => std::mem::replace(has_run, true).then_some("a task for the second time"),
+            None => Some("a task that is not in the list"),
+        };
+        if let Some(problem) = problem {
+            self.board.violate_with(&EXACTLY_ONCE, at, |_| {
+                let stop_step = self.stop_step.filter(|&step| step < at.step);
+                Reason::new(format!("worker {worker} runs {problem}")).blames([PROCESS]).cites(stop_step)
+            });
+        }
+        if let Some(victim) = assignment.victim {
+            self.steals += 1;
+            self.board.see(&STEAL, at, |_| format!("worker {worker} steals from worker {}", victim + 1));
         }
     }
 
@@ -112,16 +108,44 @@ impl StealingOracle {
     }
 }
 
+impl RunsJob for Process {
+    fn scheduler(&self) -> Option<&Scheduler> {
+        self.scheduler.as_ref()
+    }
+
+    fn workers(&self) -> u32 {
+        self.job.workers
+    }
+
+    fn lock_wait_us(&self) -> u64 {
+        u64::from(self.job.workers) * self.job.take_us
+    }
+}
+
 impl Observer<Process> for StealingOracle {
     fn observe(&mut self, record: &Record<Process>, world: &World<Process>) {
         let at = At::of(record);
         self.board.observe(at);
-        self.job.observe(&mut self.board, record, world);
-        let Some(process) = world.node(PROCESS) else { return };
-        for note in record.notes() {
-            self.on_note(at, *note, process);
+        if let Event::Command(Command::Request { op: Op::Slow, .. }) = record.event {
+            self.job.slowdown = Some(SLOWDOWN);
         }
-        if ends(record) {
+        let step = self.job.observe(&mut self.board, record, world);
+        let Some(process) = world.node(PROCESS) else { return };
+        if step.starts {
+            self.on_start(process);
+        }
+        if record.notes().any(|note| *note == Note::Slowed) {
+            self.exemption = Some("not claimed with a slow worker");
+        }
+        if process.is_stopped && self.stop_step.is_none() {
+            (self.dropped, self.stop_step) = (self.queued, Some(at.step));
+        }
+        let queues = if process.job.policy == Policy::SharedQueue { 1 } else { process.threads() };
+        self.queued = process.scheduler().map_or(0, |it| (0..queues).map(|worker| it.queue(worker).len()).sum());
+        for assignment in step.taken {
+            self.on_take(at, assignment);
+        }
+        if step.ends {
             self.on_end(at, process);
         }
     }

@@ -10,7 +10,7 @@ use crate::jobs::{self, Note, Timer, Unused};
 
 /// RNG stream id.
 const DRAW_SELECT: u32 = 11;
-const SLOWDOWN: u64 = 4;
+pub(super) const SLOWDOWN: u64 = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Process {

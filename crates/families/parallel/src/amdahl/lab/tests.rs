@@ -117,3 +117,28 @@ fn the_sparkline_ends_at_the_current_speedup_and_the_callout_points_at_the_excha
     assert_eq!(shown.headlines[0].history.last(), Some(&speedup(&fewer)));
     assert!(matches!(shown.callout.unwrap().target, lab::scene::Target::Board(place) if place.row == 1));
 }
+
+#[test]
+fn a_drifting_clock_changes_neither_the_speedup_nor_its_check() {
+    for drift_ppm in [-500_000, 500_000] {
+        let drifting = job("workers=64").at_ms(0, cmd::clock("n1", 0, drift_ppm));
+        assert_eq!(speedup(&drifting) / 1_000, 8_767);
+        assert!(drifting.variant("no-barrier").run_until_ms(3_000).violated().contains(&SPEEDUP_BOUND.id));
+    }
+}
+
+#[test]
+fn the_checks_need_no_notes() {
+    for (variant, violated) in [("correct", &[][..]), ("no-barrier", &[BARRIER.id, SPEEDUP_BOUND.id])] {
+        let mut run = job("workers=16").variant(variant).start();
+        run.tamper(|record, _| record.outcomes.clear()).run_until_ms(5_000);
+        assert_eq!(run.violated(), violated);
+    }
+}
+
+#[test]
+fn announcing_the_end_does_not_satisfy_termination() {
+    let mut trace = job("workers=4").run_until_ms(10).into_trace();
+    trace.note("n1", crate::jobs::Note::Done).at_ms(5_000);
+    assert_eq!(trace.violated(), [TERMINATION.id]);
+}

@@ -119,3 +119,12 @@ fn an_added_machine_does_not_count() {
     let run = steps().at_ms(250, cmd::add_node("n2")).run_until_ms(3_000);
     assert_eq!(run.assert_no_violation().metrics(FIGURES), [4, 450, 0, 0]);
 }
+
+#[test]
+fn neither_a_pause_nor_a_slow_clock_adds_wasted_work() {
+    let scenario = || steps().set("check-every-ms=100");
+    let paused = scenario().at_ms(460, cmd::pause("n1")).at_ms(5_000, cmd::resume("n1"));
+    assert_eq!(paused.run_until_ms(6_000).metric("wasted-ms"), 60, "six tasks work for 10 ms");
+    let slow = scenario().at_ms(0, cmd::clock("n1", 0, -500_000));
+    assert_eq!(slow.run_until_ms(6_000).metric("wasted-ms"), 300);
+}

@@ -104,3 +104,14 @@ fn the_job_times_are_in_the_order_of_their_bars() {
         shared.set("policy=shared-queue").at_ms(900, cmd::set_text("policy", "stealing")).session_at_ms(1_200);
     assert_eq!(testkit::scene::scene(&session).headlines[0].history, [820_000, 200_000]);
 }
+
+#[test]
+fn tasks_are_counted_without_notes_and_on_any_clock() {
+    let figures = ["tasks-run", "steals", "utilisation-ppm"];
+    let slow = job("workload=skewed").at_ms(0, cmd::clock("n1", 0, -500_000));
+    let run = slow.mutant_until_ms(10_000, |record, _| record.outcomes.clear());
+    assert_eq!(
+        run.assert_no_violation().metrics(figures),
+        job("workload=skewed").run_until_ms(10_000).metrics(figures)
+    );
+}
