@@ -20,7 +20,7 @@ pub static PANES: Panes = Panes::of::<ChainLab>(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "chain",
-    revision: 2,
+    revision: 3,
     title: "Chain replication",
     aliases: &["chain-replication", "craq"],
     family: "Replication",

@@ -10,7 +10,7 @@
 //! A config service decides the chain's members, in numbered *epochs*. A server accepts updates only from its predecessor in
 //! the same epoch, and answers clients only while it holds a *lease*, which heartbeats renew. The service removes a server only
 //! after its lease has expired, so a removed server is fenced even if it does not know. A removed or new server copies the tail
-//! and joins after it (§3).
+//! and joins after it (§3). A server that sends heartbeats but never receives the renewals is removed too.
 //!
 //! Tolerates: server crashes and pauses, partitions, lost or reordered messages, slow disks, and clock drift of 10 %.
 //! Left out: multiple objects and chains, server load, and replication of the config service. It is one durable process, and no
@@ -30,7 +30,7 @@ mod words;
 mod workload;
 
 use algorithms::client::Origin;
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Variants};
+use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Variants};
 
 use client::Client;
 use history::History;
@@ -166,8 +166,8 @@ enum Msg {
     /// The answer.
     Version { epoch: u64, origin: Origin, version: u64 },
     /// From a server to the service: when it asks for a lease, by its clock in µs; the epoch in which it has every write that is
-    /// done; and whether the next one is silent.
-    Heartbeat { asked_us: u64, complete: u64, next_is_silent: bool },
+    /// done; whether the next one is silent; and the end of the lease that it has.
+    Heartbeat { asked_us: u64, complete: u64, next_is_silent: bool, lease_us: Aside<u64> },
     /// From a client to the service.
     WhichView,
     /// From the service. It renews the lease that was asked for then, or none where that is 0.

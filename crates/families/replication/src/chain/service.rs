@@ -1,15 +1,25 @@
 //! The configuration service: it decides the chain's members and their order.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Cell, Msg, Node, Note, Op, Ret, Timer, View};
+
+/// A member is given up once its renewals have been lost for this many leases.
+const LOST_LEASES_MAX: u64 = 3;
+
+/// The end of the lease that a server reports, and the time since which it has done so, by the service's clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct ReportedLease {
+    end_us: u64,
+    since_us: u64,
+}
 
 /// The service's record of a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Member {
     /// Its last heartbeat that counts, by the service's clock, in µs.
     heard_us: u64,
-    /// Its predecessor has reported it as silent, so its lease is no longer renewed.
+    /// Its predecessor has reported it as silent, or renewals do not reach it, so its lease is no longer renewed.
     accused: bool,
 }
 
@@ -20,6 +30,7 @@ pub(super) struct Service {
     /// The last to join, until it has every committed write. The chain must not depend on it alone.
     pub newcomer: Option<NodeId>,
     members: Map<NodeId, Member>,
+    leases: Aside<Map<NodeId, ReportedLease>>,
 }
 
 impl Service {
@@ -36,6 +47,23 @@ impl Service {
         fx.note(Note::NewChain(self.view.clone()));
         for &node in &self.view.chain {
             fx.send_durable(node, Msg::View { view: self.view.clone(), asked_us: 0 });
+        }
+    }
+
+    /// Accuses a member whose heartbeats keep arriving with the same lease. It cannot hear the service, so it cannot serve.
+    fn check_renewals(&mut self, from: NodeId, end_us: u64, fx: &Fx<'_, Node>) {
+        let (now_us, lease_us) = (fx.monotonic_us(), fx.config().lease_us);
+        let Some(member) = self.members.get_mut(&from).filter(|it| !it.accused && now_us <= it.heard_us + lease_us)
+        else {
+            // No renewal was sent lately.
+            self.leases.0.remove(&from);
+            return;
+        };
+        match self.leases.0.get(&from) {
+            Some(known) if known.end_us == end_us => {
+                member.accused = now_us > known.since_us + LOST_LEASES_MAX * lease_us
+            }
+            _ => _ = self.leases.0.insert(from, ReportedLease { end_us, since_us: now_us }),
         }
     }
 
@@ -80,12 +108,13 @@ impl Actor<Node> for Service {
             members.insert(node, member);
         }
         fx.set_timer(Timer::Check, fx.config().beat_us());
-        Self { view, newcomer, members }
+        Self { view, newcomer, members, leases: Aside(Map::new()) }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
         let asked_us = match msg {
-            Msg::Heartbeat { asked_us, complete, next_is_silent } => {
+            Msg::Heartbeat { asked_us, complete, next_is_silent, lease_us } => {
+                self.check_renewals(from, lease_us.0, fx);
                 if self.on_heartbeat(from, complete, next_is_silent, fx) { asked_us } else { 0 }
             }
             Msg::WhichView => 0,

@@ -71,3 +71,16 @@ fn violates_availability_when_one_client_is_never_answered() {
     };
     assert_eq!(chain("").at_ms(1_000, cmd::crash("n2")).mutant_until_ms(20_000, starve).violated(), ["availability"]);
 }
+
+#[test]
+fn a_server_that_cannot_hear_the_service_is_replaced_and_rejoins_later() {
+    for server in ["n1", "n2", "n4"] {
+        let mut run = chain("").at_ms(2_003, cmd::cut("cfg", server).one_way()).run_until_ms(7_000);
+        let before = run.metric("writes");
+        assert!(run.run_until_ms(12_000).metric("writes") > before + 5, "{server}");
+        assert!(run.suspended().is_empty(), "{server}");
+        assert_eq!(run.node("cfg").service().unwrap().view.place(run.id(server)), None);
+        run.apply(cmd::heal_all()).run_until_ms(15_000).assert_no_violation();
+        assert_eq!(run.node("cfg").service().unwrap().view.tail(), Some(run.id(server)));
+    }
+}

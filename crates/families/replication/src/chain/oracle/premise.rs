@@ -33,8 +33,8 @@ pub(super) fn of_request(health: &Health<'_, Node>, client: NodeId, op: Op) -> R
     health.process(client)?;
     health.link(client, cfg)?;
 
-    // The service removes the silent servers, so nothing depends on them.
-    let is_heard = |node: &NodeId| health.runs(*node) && world.link_up(*node, cfg);
+    // The service removes the servers that it cannot hear or reach, so nothing depends on them.
+    let is_heard = |node: &NodeId| health.runs(*node) && world.link_up(*node, cfg) && world.link_up(cfg, *node);
     let chain: Vec<NodeId> = service.view.chain.iter().copied().filter(is_heard).collect();
     if chain.iter().all(|&node| service.newcomer == Some(node)) {
         return Err("no server that has every write is running and reaches cfg");
