@@ -9,9 +9,10 @@
 //! primary here; in Raft the servers elect it themselves.
 //!
 //! Tolerates: crashes, pauses, partitions, torn and slow disks, and lost, duplicated or delayed messages. Commits need a
-//! majority, and there is no failover while the monitor is down. Left out: leases and quorum reads (a replaced primary can
-//! serve stale reads), in-sync replica sets, falling back to asynchronous replication, and replacing a server that is gone
-//! for good.
+//! majority, and there is no failover while the monitor is down. The monitor replaces only a silent primary: one that still
+//! answers it, but has a full disk or is cut off from its replicas or clients, blocks writes until that is repaired. Left out:
+//! leases and quorum reads (a replaced primary can serve stale reads), in-sync replica sets, falling back to asynchronous
+//! replication, and replacing a server that is gone for good.
 
 mod lab;
 

@@ -136,3 +136,12 @@ fn the_layout_holds_for_every_cluster() {
         save(&session, name);
     }
 }
+
+#[test]
+fn a_primary_that_reaches_the_monitor_but_no_replica_blocks_writes_until_the_cut_heals() {
+    let mut run = majority().at_ms(2_003, cmd::partition(&[&["n1"], &["n2", "n3", "n4", "n5"]])).run_until_ms(2_500);
+    let before = run.metric("acknowledged");
+    assert_eq!(run.run_until_ms(8_000).metric("acknowledged"), before);
+    assert!(run.suspended().contains(&"availability"));
+    assert!(run.apply(cmd::heal_all()).run_until_ms(12_000).assert_no_violation().metric("acknowledged") > before);
+}
