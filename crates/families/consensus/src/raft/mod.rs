@@ -334,7 +334,8 @@ pub enum Op {
     #[inner]
     Kv(KvOp),
     /// The election timer runs out now. Whoever orders this wants an election, so servers that hear
-    /// a leader take part, except where leases rest on their not doing so.
+    /// a leader take part, except where leases rest on their not doing so. With pre-vote the server
+    /// asks first, as after any timeout, so a healthy leader stays; [`Op::Transfer`] replaces one.
     TimeOut,
     /// The leader hands its leadership over.
     Transfer(NodeId),

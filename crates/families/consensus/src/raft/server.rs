@@ -169,6 +169,14 @@ impl Actor<Raft> for Server {
             fx.note(Note::RefusedVote { term: self.term, candidate: from, why: Refusal::HearsLeader, pre: false });
             return;
         }
+        // A removed server's late reply carries the term of its futile campaigns, and must not depose the leader either.
+        if matches!(msg, Msg::PreVoteReply { .. } | Msg::RequestVoteReply { .. } | Msg::AppendEntriesReply { .. })
+            && msg.term() > Some(self.term)
+            && !self.members().contains(&from)
+            && self.ignores_vote_requests(fx)
+        {
+            return;
+        }
         // "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert
         // to follower" (Figure 2, all servers).
         if let Some(term) = msg.term()

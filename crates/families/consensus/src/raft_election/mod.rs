@@ -1,8 +1,9 @@
 //! Raft: leader election. The algorithm is [`crate::raft`]; here is what this lab makes of it.
 //!
-//! Tolerates: crashes, pauses, partitions, clock drift, and lost, duplicated or delayed messages. An election needs a
-//! majority of the servers. Left out: Byzantine faults, and the loss of a disk, after which a server could vote twice
-//! in a term.
+//! Tolerates: crashes, pauses, partitions, clock drift, and lost, duplicated or delayed messages. An election needs a majority
+//! of the servers. A partial partition needs `check-quorum` and `pre-vote`: without them, a half-connected server can keep
+//! deposing leaders, or stay leader without a majority. Left out: Byzantine faults, and the loss of a disk, after which a
+//! server could vote twice in a term.
 
 mod lab;
 

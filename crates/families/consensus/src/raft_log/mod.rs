@@ -1,8 +1,9 @@
 //! Raft: the replicated log. The algorithm is [`crate::raft`]; here is what this lab makes of it.
 //!
-//! Tolerates: crashes, pauses, partitions, and lost, duplicated or delayed messages. A commit needs a majority of the
-//! servers. Left out: Byzantine faults, non-voting members that catch up before they join, chunked snapshots, flow
-//! control, and the expiry of client sessions.
+//! Tolerates: crashes, pauses, partitions, and lost, duplicated or delayed messages. A commit needs a majority of the servers.
+//! A partial partition needs `check-quorum` and `pre-vote`: without them, a leader that has lost its majority can keep the
+//! followers that still hear it from voting, and nothing commits. Left out: Byzantine faults, non-voting members that catch up
+//! before they join, chunked snapshots, flow control, and the expiry of client sessions.
 
 mod lab;
 

@@ -2,6 +2,8 @@
 
 #[cfg(test)]
 mod client_tests;
+#[cfg(test)]
+mod disruption_tests;
 pub mod guide;
 mod log_source;
 pub mod panes;
@@ -138,7 +140,7 @@ pub const TIME_OUT: OpInfo = op(
     "time-out",
     "Time out now",
     "The server's election timer fires now. Because you forced it, servers that still hear a leader vote too, unless \
-     lease reads rely on their refusal.",
+     lease reads rely on their refusal. With pre-vote the server asks first, so a healthy leader stays.",
 );
 pub const TRANSFER: OpInfo =
     op("transfer", "Transfer leadership", "The leader hands over to another server.").with(&[node("To", "n2")]);

@@ -94,7 +94,8 @@ impl Liveness {
             } else {
                 Some(NO_MAJORITY)
             };
-            self.expect_leader(board, at, obstacle, led, net.nodes());
+            let present = net.nodes().filter(|&node| world.presence(node) == Presence::Present);
+            self.expect_leader(board, at, obstacle, led, present);
             self.steady.look(at, net.is_whole(world), disturbed);
         }
         if let Some(node) = record.event.node() {
@@ -198,7 +199,7 @@ impl Network {
         for (place, &node) in servers.iter().enumerate() {
             let runs = world.is_up(node) && !world.is_paused(node);
             running |= u64::from(runs) << place;
-            timely |= u64::from(bounds.runs(world, node) && !backlogs.contains(node)) << place;
+            timely |= u64::from(runs && bounds.runs(world, node) && !backlogs.contains(node)) << place;
             speaking |= u64::from(runs && !is_blocked(world, node)) << place;
         }
         let alone = |set: u64| -> Vec<u64> { (0..servers.len()).map(|place| set & 1 << place).collect() };
@@ -293,7 +294,7 @@ impl Network {
 
 /// All members, by anybody's reckoning, in order; blank machines that nobody counts as members neither vote nor stand for
 /// election. None where there are too many: nothing is promised to them, and looking for a majority that is fully
-/// connected would take too long.
+/// connected would take too long. A member without a machine counts as down.
 fn members(world: &World<Raft>) -> Set<NodeId> {
     let mut members = Set::new();
     for node in world.node_ids() {
@@ -301,7 +302,6 @@ fn members(world: &World<Raft>) -> Set<NodeId> {
         members.extend(server.members());
         members.extend((!server.members().is_empty()).then_some(node));
     }
-    members.retain(|&node| world.presence(node) == Presence::Present);
     if members.len() > SERVERS_MAX {
         members.clear();
     }

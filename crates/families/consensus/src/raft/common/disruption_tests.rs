@@ -1,0 +1,49 @@
+//! Tests of odd memberships and partial partitions, in the lab's cluster. n3 is its first leader.
+
+use lab::cmd;
+use sim::NodeId;
+use testkit::Scenario;
+
+use super::RaftLab;
+use crate::raft::Op;
+use crate::raft_log::ENTRY;
+
+fn cluster(settings: &str) -> Scenario<RaftLab> {
+    Scenario::new(&ENTRY).set(settings)
+}
+
+#[test]
+fn members_that_do_not_exist_count_as_down() {
+    for members in [&[7, 8][..], &[2, 7, 8]] {
+        let change = Op::ChangeMembers(members.iter().copied().map(NodeId).collect());
+        let run = cluster("nodes=3").at_ms(1_000, cmd::request("n3", change)).run_until_ms(10_000);
+        assert_eq!(run.assert_no_violation().suspended(), ["eventually-a-leader"], "{members:?}");
+    }
+}
+
+#[test]
+fn a_late_reply_from_a_removed_server_does_not_depose_the_leader() {
+    let run = cluster("nodes=3")
+        .at_ms(1_000, cmd::hold("n3", "n1").one_way())
+        .at_ms(1_100, cmd::request("n3", Op::RemoveServer(NodeId(0))))
+        .at_ms(3_000, cmd::release("n3", "n1").one_way())
+        .run_until_ms(5_000);
+    let [removed, leader] = ["n1", "n3"].map(|name| run.node(name).server().unwrap());
+    assert!(leader.leads() && leader.term < removed.term);
+    assert_eq!(run.assert_no_violation().metric("leaders"), 1);
+}
+
+#[test]
+fn a_leader_that_keeps_one_follower_blocks_the_majority_unless_it_checks_its_quorum() {
+    let commits = |settings| {
+        let mut run = cluster(settings)
+            .at_ms(1_000, cmd::partition(&[&["n5"], &["n1", "n2", "n3", "n4"]]))
+            .at_ms(1_000, cmd::cut("n3", "n1"))
+            .at_ms(1_000, cmd::cut("n3", "n2"))
+            .run_until_ms(2_000);
+        let before = run.metric("entries-committed");
+        run.run_until_ms(10_000).assert_no_violation().metric("entries-committed") - before
+    };
+    assert_eq!(commits(""), 0);
+    assert!(commits("check-quorum=on pre-vote=on") > 20);
+}
