@@ -1,8 +1,10 @@
 //! The liveness check of a cache: reads stop failing once the faults have ended and the database can refill it.
+//!
+//! Without single-flight, a load may be too much by itself. But if it was served before a fault, it has to be served after it.
 
 use check::works::Bounds;
 use check::{At, Board, Property, Reason};
-use sim::{Event, NodeId, Outcome, Record, World};
+use sim::{Command, Event, NodeId, Outcome, Record, World};
 
 use super::{CACHE, Config, DATABASE, Node, SERVERS};
 use crate::serving::CLIENTS;
@@ -10,7 +12,7 @@ use crate::serving::CLIENTS;
 pub(super) const AVAILABILITY: Property = Property::eventually(
     "availability",
     "Availability",
-    "With single-flight and a database that can refill the cache, no read fails ten seconds after the last fault",
+    "If the load fits, no read fails ten seconds after the last fault",
 );
 
 /// The ten seconds of the claim, in µs.
@@ -32,13 +34,18 @@ pub(super) struct Availability {
     command_step: u64,
     /// The last failed read, unless reads are available again, in µs.
     failed_us: Option<u64>,
+    has_fault: bool,
+    /// The last change of a setting, in µs.
+    configured_us: u64,
+    /// The settings that worked without single-flight until a fault began. Kept until reads have recovered from it.
+    worked_with: Option<Config>,
 }
 
 impl Availability {
     /// Follows a step, before its reads are judged.
     pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>, board: &mut Board) {
         if matches!(record.event, Event::Command(_) | Event::Boot(_)) {
-            self.excuse = fault(world).or_else(|| overload(world.config()));
+            self.on_command(record, world);
             self.command_step = record.step;
             self.disturbed_us = self.disturbed_us.max(record.time_us);
         }
@@ -54,6 +61,26 @@ impl Availability {
         if self.failed_us.take_if(|failed_us| record.time_us > *failed_us + QUIET_US).is_some() {
             board.meet(&AVAILABILITY);
         }
+        let has_recovered =
+            !self.has_fault && self.failed_us.is_none() && record.time_us > self.disturbed_us + 2 * QUIET_US;
+        if has_recovered && self.worked_with.take().is_some() {
+            self.excuse = overload(world.config());
+        }
+    }
+
+    /// Decides whether failing reads are excused from now on.
+    fn on_command(&mut self, record: &Record<Node>, world: &World<Node>) {
+        let (config, fault) = (world.config(), fault(world));
+        if matches!(record.event, Event::Command(Command::Set { .. })) {
+            self.configured_us = record.time_us;
+            self.worked_with.take_if(|before| before != config);
+        }
+        let has_worked = !self.has_fault && self.failed_us.is_none() && record.time_us >= self.configured_us + QUIET_US;
+        if fault.is_some() && has_worked && !config.single_flight && 2 * refill_us(config) <= RECOVERY_US {
+            self.worked_with = Some(config.clone());
+        }
+        self.has_fault = fault.is_some();
+        self.excuse = if self.worked_with.is_some() { fault } else { fault.or_else(|| overload(config)) };
     }
 
     /// A client has given up on the read that began in `read_step`.
@@ -82,9 +109,14 @@ fn fault(world: &World<Node>) -> Option<&'static str> {
     pairs.find_map(|pair| BOUNDS.fault(world, &pair))
 }
 
+/// The time that the database needs to read every key once.
+fn refill_us(config: &Config) -> u64 {
+    config.keys.div_ceil(config.workers.into()) * config.service_us
+}
+
 /// A setting under which the database may never catch up.
 fn overload(config: &Config) -> Option<&'static str> {
-    let refill_us = config.keys.div_ceil(config.workers.into()) * config.service_us;
+    let refill_us = refill_us(config);
     if !config.single_flight {
         Some("single-flight is off, so cache misses can overload the database")
     } else if refill_us > REFILL_US {

@@ -76,6 +76,7 @@ static INFO: LabInfo = LabInfo {
             "No fills, so more misses, so a long queue. Break the loop with one query per key.",
         )
         .within_ms(QUEUE_WAIT_MS)
+        .expecting_violation()
         .with_actions(&[action("Turn on single-flight", || vec![cmd::set(Config::SINGLE_FLIGHT, true)])]),
         hint(
             Trigger::Note("filled"),
@@ -83,6 +84,7 @@ static INFO: LabInfo = LabInfo {
             "A reply came in time and filled an entry. Each hit now spares the database a query.",
         )
         .within_ms(QUEUE_WAIT_MS)
+        .expecting_violation()
         .leads_to("everybody-at-once"),
     ],
     variants: &[

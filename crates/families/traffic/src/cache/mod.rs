@@ -13,7 +13,8 @@
 //! "Metastable Failures in Distributed Systems", HotOS 2021).
 //!
 //! Tolerates: crashes, pauses, clock faults, and lost, late or duplicated messages. The database keeps its data on disk, and
-//! the cache restarts empty. Left out: eviction, TTL jitter, stale-while-revalidate, several cache servers, and read retries.
+//! the cache restarts empty. Without single-flight, an overload can outlast the fault that caused it, which violates
+//! Availability. Left out: eviction, TTL jitter, stale-while-revalidate, several cache servers, and read retries.
 
 mod availability;
 mod cache_server;

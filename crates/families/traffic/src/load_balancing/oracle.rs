@@ -73,6 +73,8 @@ pub(super) struct Seen {
     /// The number of its crashes, and the unanswered calls and the sessions that it has got since the last one.
     incarnation: u32,
     backlog: u64,
+    /// The start of the period in which its long backlog has to shrink, and the backlog then.
+    draining: Option<(At, u64)>,
     pub sessions: u64,
 }
 
@@ -394,7 +396,7 @@ impl Observer<Node> for BalanceOracle {
             self.count_backlog(record, world, number);
         }
         if matches!(record.event, Event::Command(_) | Event::Timer { timer: Timer::Check, .. }) {
-            self.check_queues(world);
+            self.check_queues(record, world);
         }
     }
 }

@@ -42,6 +42,16 @@ fn single_flight_late_fills_and_load_shedding_each_break_the_loop() {
     }
 }
 
+#[test]
+fn violates_availability_when_an_overload_outlasts_its_trigger() {
+    let unprotected = scenario().set("single-flight=off ttl-from=fill late-fill=off");
+    unprotected.run_until_ms(20_000).assert_no_violation();
+    let crashed = unprotected.at_ms(5_000, cmd::crash("n1")).at_ms(7_000, cmd::restart("n1"));
+    assert_eq!(crashed.run_until_ms(20_000).violated(), ["availability"]);
+    let busier = crashed.at_ms(8_000, cmd::set(Config::ARRIVALS_PER_S, 200)).run_until_ms(20_000);
+    assert_eq!(busier.assert_no_violation().suspended(), ["availability"], "this load was never served");
+}
+
 fn take_lease(bench: &mut Bench<Node>, client: NodeId, read: u64) -> u64 {
     match bench.message(client, Msg::Get { read, key: 1 }).sent()[0].msg {
         Msg::Miss { lease_us, .. } => lease_us,

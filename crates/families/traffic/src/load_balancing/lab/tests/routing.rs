@@ -35,6 +35,14 @@ fn one_overloaded_server_suspends_the_queue_check() {
 }
 
 #[test]
+fn violates_queues_drain_when_users_stay_pinned_after_an_outage() {
+    let outage =
+        scenario().set("servers=2 arrivals-per-s=30").at_ms(0, cmd::crash("n2")).at_ms(100_000, cmd::restart("n2"));
+    assert_eq!(outage.run_until_ms(400_000).status(&QUEUES), Status::Met);
+    assert_eq!(outage.set("sessions=sticky").run_until_ms(200_000).violated(), [QUEUES.id]);
+}
+
+#[test]
 fn violates_queues_drain_by_never_answering() {
     let run = scenario().mutant_until_ms(1_000, |record, world| {
         replace_sent(record, world, |msg| matches!(msg, Msg::Result { .. }).then_some(Msg::Check(0)));
