@@ -279,7 +279,11 @@ impl Observer<Node> for GatewayOracle {
         }
         match record.event {
             Event::Deliver { id, msg: Msg::Request } => {
-                let Some((_, &Msg::Call { page, .. })) = sent(record, world).next() else { return };
+                let page = match sent(record, world).next() {
+                    Some((_, &Msg::Call { page, .. })) => page,
+                    // A request without calls has a deadline too. It gets an id that no page has.
+                    _ => u64::MAX - at.step,
+                };
                 let (config, request) = (world.config(), RequestKey::delivered(record, id));
                 let (parts, due_us) = (vec![None; config.parts as usize], clock_us + config.timeout_us + ROUNDING_US);
                 let trace = Trace {
@@ -298,6 +302,7 @@ impl Observer<Node> for GatewayOracle {
                 self.open.insert(page, trace);
                 self.calls += u64::from(config.parts);
                 self.next_due_us = self.next_due_us.min(due_us);
+                self.check_page(page, record, world);
             }
             Event::Deliver { msg: ref msg @ (Msg::Part { page, part } | Msg::HedgedPart { page, part }), .. } => {
                 self.on_part(at, page, part, matches!(msg, Msg::HedgedPart { .. }));

@@ -77,6 +77,16 @@ fn violates_deadline_by_ignoring_its_timeout() {
 }
 
 #[test]
+fn violates_deadline_by_dropping_requests() {
+    let run = late_parts().mutant_until_ms(4_000, |record, _| {
+        if matches!(record.event, Event::Deliver { msg: Msg::Request, .. }) {
+            record.outcomes.clear();
+        }
+    });
+    assert_eq!(run.violated(), ["deadline"]);
+}
+
+#[test]
 fn violates_bounded_hedging_by_hedging_at_once() {
     let run = scenario().set("hedge-ms=50").mutant_until_ms(1_000, |record, world| {
         replace_sent(record, world, |msg| match *msg {
