@@ -108,7 +108,7 @@ test("two clicks give a verdict on the stage, and a double click crashes", async
   await expectAccessible(page);
   await page.locator(".stage .st-badge").nth(1).dblclick();
   await expect(page.locator(".stage .st-header").nth(1)).toContainText("crashed");
-  await expect(page.getByRole("slider", { name: "Network delay" })).toBeVisible();
+  await expect(page.getByRole("slider", { name: "Latency" })).toBeVisible();
 });
 
 test("by keyboard: choose a clock, skew one, delay a message and cut", async ({ page }) => {

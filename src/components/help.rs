@@ -95,10 +95,14 @@ fn key() -> Option<AnyView> {
     // Cards and the ring say in words what round nodes show with these signs.
     let is_mesh = playground.stage.with_untracked(|stage| stage.scene.as_ref().is_some_and(|it| it.flow == Flow::Mesh));
     let nodes = (is_mesh && playground.picture.get() != Picture::Ring).then(|| {
+        let has_roles =
+            untrack(|| playground.with_scene(|it| it.cards.iter().any(|card| card.role.is_some()))) == Some(true);
         let roles =
             lab.roles.iter().flat_map(|it| [(NodeSign::InCharge, it.holder), (NodeSign::Contending, it.seeker)]);
         let signs = roles.chain([(NodeSign::Timer, TIMER), (NodeSign::Crashed, "crashed")]);
-        let signs = signs.map(|(sign, meaning)| entry("-28 -28 56 56", &draw::node_sign(sign), meaning)).collect_view();
+        let signs = signs
+            .map(|(sign, meaning)| entry("-28 -28 56 56", &draw::node_sign(sign, has_roles), meaning))
+            .collect_view();
         let colors = lab.roles.map(|roles| format!(": one colour, one {}", roles.number));
         view! { <h3>"On the stage"{colors}</h3><dl class="signs">{signs}</dl> }
     });

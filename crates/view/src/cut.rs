@@ -18,8 +18,8 @@ pub struct CutPreview {
 }
 
 impl CutPreview {
-    /// A lasso around some of the nodes partitions them. If the stage draws links, so does a line right through the cluster, and
-    /// any other stroke cuts the working links that it visibly crosses.
+    /// A lasso around some of the nodes partitions them. So does a line right through the cluster. Any other stroke
+    /// cuts the working links that it visibly crosses.
     #[must_use]
     pub fn of_stroke(stage: &Stage, stroke: &[Spot], links_drawn: bool) -> Self {
         if geometry::is_slip(stroke) {
@@ -32,11 +32,11 @@ impl CutPreview {
                 return Self::partition(stage, nodes);
             }
         }
-        if !links_drawn {
-            return Self::default();
-        }
         let crossed = |link: &&Link| {
-            route(stage, link.a, link.b).windows(2).any(|piece| geometry::stroke_crosses(stroke, [piece[0], piece[1]]))
+            links_drawn
+                && route(stage, link.a, link.b)
+                    .windows(2)
+                    .any(|piece| geometry::stroke_crosses(stroke, [piece[0], piece[1]]))
         };
         let links: Vec<_> = cuttable(stage).filter(crossed).map(|link| (link.a, link.b)).collect();
         let is_aimed = links.len() <= 1 && geometry::stroke_length(stroke) < DIVIDING_LENGTH_MIN;
@@ -126,6 +126,8 @@ mod tests {
         let down_to = |y| CutPreview::of_stroke(&stage, &[(400.0, -100.0), (400.0, 100.0), (400.0, y)], true);
         assert_eq!(down_to(150.0), CutPreview { links: vec![(1, 2)], nodes: vec![] });
         assert_eq!(down_to(400.0), CutPreview { links: vec![(1, 2)], nodes: vec![2] });
+        let without_links = CutPreview::of_stroke(&stage, &[(400.0, -100.0), (400.0, 400.0)], false);
+        assert_eq!(without_links.nodes, [2]);
     }
 
     #[test]

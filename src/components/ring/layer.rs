@@ -34,8 +34,12 @@ pub fn RingLayer() -> impl IntoView {
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
     let layers =
         LAYERS.into_iter().map(|layer| if layer == WALK_LAYER { walk(state).into_any() } else { group(layer) });
+    let sides = Memo::new(move |_| {
+        playground.with_layout(|stage, it| (renderer().markup)(&(renderer().sides)(stage, it))).unwrap_or_default()
+    });
     // The base is an element of its own, so that the browser does not paint it again during a drag.
     view! {
+        <svg class="layer ring-sides" viewBox=view_box aria-hidden="true" inner_html=move || sides.get()></svg>
         <svg class="layer ring-below" viewBox=view_box aria-hidden="true">{group(BASE_LAYER)}</svg>
         <svg class="layer ring-art" viewBox=view_box aria-hidden="true">{layers.collect_view()}</svg>
     }

@@ -64,8 +64,12 @@ pub fn DiagramToolsButton() -> impl IntoView {
     move || {
         offered.get().then(|| {
             view! {
-                <button aria-expanded=move || open.get().to_string() on:click=move |_| open.update(|open| *open = !*open)>
-                    "Diagram tools"
+                <button
+                    aria-label="Diagram tools"
+                    aria-expanded=move || open.get().to_string()
+                    on:click=move |_| open.update(|open| *open = !*open)
+                >
+                    "Tools"
                 </button>
             }
         })

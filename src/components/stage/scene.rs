@@ -28,14 +28,12 @@ fn figures(class: &'static str, draw: Box<Draw>) -> AnyView {
 /// The sides of a partition, groups, shelves and board, below the links.
 #[component]
 pub fn Backdrop() -> impl IntoView {
-    // A custom picture has a component of its own for its layers.
-    let backdrop = figures(
-        "backdrop",
-        in_step_with_board(
-            |stage, layout| if layout.custom.is_some() { Vec::new() } else { (renderer().backdrop)(stage, layout) },
-        ),
-    );
-    (figures("sides", in_step_with_board(renderer().sides)), backdrop)
+    // A custom picture has a component of its own for these layers.
+    let unless_custom = |draw| -> Box<Draw> {
+        let draw = in_step_with_board(draw);
+        Box::new(move |stage, layout| if layout.custom.is_some() { Vec::new() } else { draw(stage, layout) })
+    };
+    (figures("sides", unless_custom(renderer().sides)), figures("backdrop", unless_custom(renderer().backdrop)))
 }
 
 /// Makes a part follow each step that changes the board or the callout's target.

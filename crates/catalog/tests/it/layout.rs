@@ -1,6 +1,6 @@
 //! Audits every lab's scene for overlap, clipping and small text, as it opens and at each step of its tours.
 
-use render::{Arranger, Viewport, audit};
+use render::{Arranger, Figure, Viewport, audit, draw};
 use session::{Run, Session};
 
 use crate::systems::entries;
@@ -56,5 +56,17 @@ fn no_link_passes_behind_a_node_in_raft() {
             let layout = Arranger::default().arrange(&mut stage, viewport).unwrap();
             assert_eq!(audit::hidden_links(&stage, &layout), [""; 0], "{} in {viewport:?}", entry.info.id);
         }
+    }
+}
+
+#[test]
+fn physical_clocks_keeps_its_names_and_its_ruler_on_a_phone_and_a_laptop() {
+    let entry = catalog::catalog().find("physical-clocks").unwrap().entry().unwrap();
+    let session = Run::of_opening(entry).unwrap().open().unwrap();
+    for (width, height) in [(390.0, 336.0), (1058.0, 409.0)] {
+        let mut stage = session.stage();
+        let layout = Arranger::default().arrange(&mut stage, Viewport::new(width, height)).unwrap();
+        let is_name = |figure: &Figure| matches!(figure, Figure::Text { text, .. } if text == "Client A");
+        assert!(layout.shows_part(0) && draw::node(&stage, &layout, 1).iter().any(is_name), "{width} × {height}");
     }
 }

@@ -4,7 +4,7 @@ use view::scene::{CallOutcome, Card, Status, StatusKind};
 use view::{Message, Node};
 
 use super::motion::{Kind, dot};
-use super::round;
+use super::{peer, round};
 use crate::color::Color;
 use crate::figure::{Drawing, Figure, stroke};
 use crate::layout::detail::Detail;
@@ -25,16 +25,21 @@ pub enum NodeSign {
     Crashed,
 }
 
-/// Draws a round node in this state, within 28 units of the origin.
+/// Draws a round node in this state, within 28 units of the origin. A node with a role has a look of its own.
 #[must_use]
-pub fn node_sign(sign: NodeSign) -> Vec<Figure> {
+pub fn node_sign(sign: NodeSign, has_role: bool) -> Vec<Figure> {
     const RADIUS: f64 = 19.0;
     let (in_charge, contends) = (sign == NodeSign::InCharge, sign == NodeSign::Contending);
     let node = Node { hue: Some(0), in_charge, contends, ..Node::default() };
     let status = (sign == NodeSign::Crashed).then(|| Status::new(StatusKind::Crashed, ""));
     let seat = Seat::new(0, Detail::Round, Rect::default().grown(RADIUS));
     drawn(|out| {
-        round::draw(out, &node, &Card { status, ..Card::new(0, 0) }, &seat);
+        let card = Card { status, ..Card::new(0, 0) };
+        if has_role {
+            peer::draw(out, &node, &card, "", &seat);
+        } else {
+            round::draw(out, &node, &card, &seat);
+        }
         if sign == NodeSign::Timer {
             out.arc((0.0, 0.0), RADIUS + round::TIMER_GAP, 0.66, stroke(Color::Mute, 3.5));
         }

@@ -50,7 +50,7 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// A link, or nothing if it is not in use.
 #[must_use]
 pub fn link(stage: &Stage, layout: &Layout, link: &Link) -> Vec<Figure> {
-    // A custom picture has no border for such a link to cross.
+    // In a custom picture, the border alone shows that such a link is cut.
     if layout.custom.is_some() && stage.sides.separate(link.a, link.b) {
         return Vec::new();
     }

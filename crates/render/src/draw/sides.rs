@@ -20,11 +20,13 @@ const NEUTRAL_HUES: [u32; 4] = [0, 1, 3, 4];
 
 pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     let Some(regions) = &layout.regions else { return };
-    for (side, outlines) in regions.outlines.iter().enumerate() {
+    for (side, outlines) in regions.outlines.iter().enumerate().filter(|(_, outlines)| !outlines.is_empty()) {
         let hue = NEUTRAL_HUES[side % NEUTRAL_HUES.len()];
         let (ground, edge) = match SideSummary::of(stage, side).has_quorum {
             Some(true) => (Color::OkGround, Color::Ok),
             Some(false) => (Color::FaultGround, Color::Fault),
+            // On the ring, hues stand for servers.
+            None if layout.custom.is_some() => (Color::FaultGround, Color::Fault),
             None => (Color::Wash(hue), Color::Hue(hue)),
         };
         out.polygons(outlines, fill(ground).stroke(edge, 0.7));

@@ -78,7 +78,8 @@ impl Arranger {
         let mut layout = Layout::new(plan.clone(), *scale, spec, &wishes);
         match self.layout.take() {
             Some(old) if self.held.is_some() => {
-                (layout.regions, layout.headings) = (old.regions.clone(), old.headings.clone());
+                layout.regions.clone_from(&old.regions);
+                layout.set_headings(old.headings.clone());
             }
             _ => self.sides = Sides::default(),
         }
@@ -90,15 +91,17 @@ impl Arranger {
         let is_new = stage.sides != self.sides;
         if is_new {
             let layout = Rc::make_mut(layout);
+            layout.regions = None;
+            layout.set_headings(Vec::new());
             layout.regions = (stage.sides.count() > 0).then(|| Rc::new(Regions::new(&layout.plan, &stage.sides)));
-            layout.headings.clear();
             (self.sides, self.callout) = (stage.sides.clone(), None);
         }
         let Some(regions) = &layout.regions else { return };
         let summaries = (0..stage.sides.count()).map(|side| SideSummary::of(stage, side)).collect();
         let input = (summaries, layout.heading_obstacles(stage, scene));
         if is_new || input != self.headings && self.held.is_none() {
-            Rc::make_mut(layout).headings = headings::place(stage, &layout.plan, regions, input.1.clone());
+            let headings = headings::place(stage, &layout.plan, regions, input.1.clone());
+            Rc::make_mut(layout).set_headings(headings);
             (self.headings, self.callout) = (input, None);
         }
     }

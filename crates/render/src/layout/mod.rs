@@ -120,6 +120,9 @@ impl Layout {
     fn heading_obstacles(&self, stage: &Stage, scene: &Scene) -> Vec<Rect> {
         let mut taken = self.taken();
         taken.extend(groups::place(&self.plan, scene).iter().map(|group| group.label));
+        if peers::notes_yield(&self.plan) {
+            taken.retain(|room| self.plan.seats.iter().all(|seat| seat.note != Some(*room)));
+        }
         // A client that reaches several sides has its label in the room for its token, unless it holds one.
         for node in stage.sides.bridges().filter(|&node| scene.card(node).is_some_and(|card| card.token.is_none())) {
             let (slot, body) = (self.slot(node), self.plan.seats[node].body);
@@ -127,6 +130,16 @@ impl Layout {
             taken.push(Rect { y: body.y, height: slot.bottom() - body.y, ..slot });
         }
         taken
+    }
+
+    fn set_headings(&mut self, headings: Vec<Heading>) {
+        if peers::notes_yield(&self.plan) {
+            let border = self.regions.iter().flat_map(|regions| regions.borders.iter().flatten());
+            let border = border.map(|&point| Rect::around(point, 2.0, 2.0));
+            let rects: Vec<Rect> = headings.iter().map(|heading| heading.rect).chain(border).collect();
+            peers::place_notes(&mut self.plan.seats, self.plan.nodes_area.grown(-2.0), &rects);
+        }
+        self.headings = headings;
     }
 
     /// The rectangles of everything that a label or callout must not cover, except groups.
@@ -152,7 +165,7 @@ impl Layout {
             }
         }
         if plan.has_roles {
-            peers::place_notes(&mut plan.seats, plan.nodes_area.grown(-2.0));
+            peers::place_notes(&mut plan.seats, plan.nodes_area.grown(-2.0), &[]);
         } else if plan.flow == Flow::Mesh {
             let below_band = Rect { y: plan.band_height, height: plan.bounds.height - plan.band_height, ..plan.bounds };
             mesh::size_badges(&mut plan.seats, below_band);
@@ -179,12 +192,8 @@ impl Layout {
                 Some(seat) => {
                     let end = scene.shelves.iter().find(|shelf| shelf.owner == node).map_or(0, |shelf| shelf.end());
                     let cell = ShelfWindow::new(scene, &seat).cell(end.saturating_sub(1));
-                    // In a table, the tail stops above the positions.
-                    if seat.style == ShelfStyle::Beside {
-                        cell
-                    } else {
-                        cell.union(&Rect { y: seat.room.y.max(cell.y - 18.0), ..cell })
-                    }
+                    // In a table, the tail stops above the title and the positions.
+                    if seat.style == ShelfStyle::Beside { cell } else { cell.union(&Rect { y: seat.room.y, ..cell }) }
                 }
                 None => self.plan.seats[node].body,
             },

@@ -56,7 +56,7 @@ fn plan_with_radius(spec: &Spec, area: Rect, radius: f64, link_min: f64) -> Opti
     for (peer, disc) in peers.iter().zip(discs) {
         seats[peer.node] = disc;
     }
-    place_notes(&mut seats, area);
+    place_notes(&mut seats, area, &[]);
     Some(Plan { flow: Flow::Mesh, has_roles: true, seats, map, score, group_padding: 4.0, ..Plan::default() })
 }
 
@@ -78,9 +78,14 @@ fn fit_map(area: Rect, radius: f64, circle: &[Point], to_scale: bool) -> Option<
     (down > 0.1).then(|| Rect::around(center, across * f64::from(WIDTH), down * f64::from(HEIGHT)))
 }
 
+/// Whether notes make way for the headings of a partition, because there is no room for both in the corners.
+pub fn notes_yield(plan: &Plan) -> bool {
+    plan.has_roles && plan.nodes_area.width < WIDE_NOTES_FROM
+}
+
 /// Gives each round node the largest note that fits beside it, facing away from the others so that few links pass behind it.
-pub fn place_notes(seats: &mut [Seat], area: Rect) {
-    let mut taken: Vec<Rect> = seats.iter().map(footprint).collect();
+pub fn place_notes(seats: &mut [Seat], area: Rect, obstacles: &[Rect]) {
+    let mut taken: Vec<Rect> = seats.iter().map(footprint).chain(obstacles.iter().copied()).collect();
     let sizes = if area.width < WIDE_NOTES_FROM { &NOTE_SIZES[1..] } else { &NOTE_SIZES[..] };
     let middle = area.center();
     for seat in seats.iter_mut().filter(|seat| seat.detail == Detail::Round) {

@@ -21,6 +21,8 @@ const PEERS_BAND_HEIGHT_MIN: f64 = 310.0;
 const DIRECTION_SCORE: f64 = 45.0;
 /// The score that room for a callout is worth.
 const CALLOUT_SCORE: f64 = 190.0;
+/// The score for the first part of the board in a scene with few nodes. It outweighs their names.
+const MAIN_PART_SCORE: f64 = 600.0;
 /// The score that doubling the scale is worth.
 const SCALE_SCORE: f64 = 50.0;
 
@@ -86,7 +88,10 @@ fn plan(spec: &Spec, bounds: Rect, band_height: f64) -> Option<Plan> {
     let area = usable(bounds, band_height);
     let choices =
         if spec.board.is_empty() { vec![Rows::none(&[], area)] } else { (renderer().rows)(&spec.board, area, false) };
-    for rows in choices {
+    for mut rows in choices {
+        if spec.has_few_nodes() && matches!(rows.parts.first(), Some(Some(_))) {
+            rows.score += MAIN_PART_SCORE;
+        }
         if let Some(plan) = plan_nodes(spec, Rect { height: rows.rest.height - between, ..rows.rest })
             && best.as_ref().is_none_or(|best| plan.score + rows.score > best.score)
         {

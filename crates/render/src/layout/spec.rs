@@ -45,6 +45,11 @@ pub struct NodeSpec {
 }
 
 impl Spec {
+    /// Whether there are so few nodes that the name of each matters more than room for links or callouts.
+    pub const fn has_few_nodes(&self) -> bool {
+        self.nodes.len() <= 4
+    }
+
     pub fn of(stage: &Stage, scene: &Scene) -> Self {
         let nodes = scene.cards.iter().map(|card| {
             let node = &stage.nodes[card.node];

@@ -21,6 +21,9 @@ const LOG_GAP: f64 = 14.0;
 /// The score for a part of the board that has an owner, on top of its fit. Its full width earns as much again.
 const ANNEX_SCORE: f64 = 120.0;
 
+/// The score that a tier loses without its names, in a scene with few nodes. It outweighs room for a callout.
+const NAMES_SCORE: f64 = 300.0;
+
 /// One way to draw a tier.
 #[derive(Clone)]
 struct Choice {
@@ -184,8 +187,9 @@ impl Tiers<'_> {
             _ if nodes.iter().any(|node| node.queue) => 100.0 + 1.5 * cells as f64,
             _ => 190.0 + 2.0 * cells as f64,
         };
-        let score =
-            weight * nodes.iter().map(|node| detail.score(node)).sum::<f64>() / count as f64 + shelves + annexes;
+        let cards = weight * nodes.iter().map(|node| detail.score(node)).sum::<f64>() / count as f64;
+        let lost_names = if detail == Detail::Dot && self.spec.has_few_nodes() { NAMES_SCORE } else { 0.0 };
+        let score = cards + shelves + annexes - lost_names;
         Some(Choice { seats, depth, breadth, lanes: count.div_ceil(per_lane), score })
     }
 

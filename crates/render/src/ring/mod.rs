@@ -25,6 +25,7 @@ use view::{Condition, Stage};
 
 use crate::figure::{Drawing, Figure};
 use crate::layout::custom::CustomPicture;
+use crate::layout::regions::{ISLAND_MARGIN, Regions};
 use crate::layout::{Layout, Viewport};
 use crate::rect::Rect;
 use band::Band;
@@ -166,6 +167,8 @@ impl RingArranger {
         let hub = lookup::draw_hub(&model, &mut taken);
         let dots = keys::place(&model, &mut taken);
         let mut names = nodes::draw_captions(&model, &seats, &mut taken);
+        let is_island = |node: &usize| model.sides[*node] > 0;
+        taken.extend((0..bodies.len()).filter(is_island).map(|node| bodies[node].grown(ISLAND_MARGIN)));
         keys::draw_names(&mut names, &model, &dots, &mut taken);
         let transfers = transfers::draw(&model, &bodies, &mut taken);
         taken.extend([frame.loads, frame.moves, frame.callout].into_iter().flatten());
@@ -191,6 +194,9 @@ impl RingArranger {
             nodes: seats.iter().enumerate().map(|(index, seat)| nodes::draw(&model, index, seat).0).collect(),
             taken,
         };
-        Layout::of_custom(picture, frame.bounds, frame.scale, &bodies, seats::routes(&frame, &bodies))
+        let mut layout = Layout::of_custom(picture, frame.bounds, frame.scale, &bodies, seats::routes(&frame, &bodies));
+        let largest = (0..bodies.len()).filter(|node| !is_island(node)).find_map(|node| stage.sides.of(node));
+        layout.regions = largest.map(|side| Rc::new(Regions::islands(&layout.plan, &stage.sides, side, frame.area)));
+        layout
     }
 }

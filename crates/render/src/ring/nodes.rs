@@ -8,20 +8,14 @@ use super::Model;
 use super::seats::Seat;
 use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
+use crate::layout::regions::ISLAND_MARGIN;
 use crate::marks;
 use crate::rect::Rect;
 use crate::text::Font;
 
-/// The distance from a tile to the border that shows that it is cut off.
-const BORDER_GAP: f64 = 5.0;
-
 pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) -> Drawing {
     let (mut out, node) = (Drawing::default(), &model.stage.nodes[index]);
     let corner = 0.22 * body.height;
-    if model.sides[index] > 0 {
-        let border = fill(Color::FaultGround).stroke(Color::Fault, 2.0).dashed_if(true);
-        out.rect(body.grown(BORDER_GAP), corner + BORDER_GAP, border);
-    }
     let (style, ink) = match (node.condition, node.hue, model.circle.member(&node.id)) {
         (Condition::Crashed, ..) => (fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(true), Color::Fault),
         (_, Some(hue), Some(_)) => (fill(Color::Hue(hue)).stroke(Color::Ink, 1.6), Color::OnHue),
@@ -81,10 +75,12 @@ pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -
             Condition::Up => continue,
         };
         let (width, (x, y)) = (Font::SMALL_BOLD.width(&text), body.center());
+        let margin = if *side > 0 { ISLAND_MARGIN + 5.0 } else { 0.2 * body.width };
         let room = if position.is_some() {
-            model.frame.place_label((x, y), 0.7 * body.width + BORDER_GAP, width, taken)
+            model.frame.place_label((x, y), body.width / 2.0 + margin, width, taken)
         } else {
-            let places = [1.0, -1.0].map(|side| Rect::around((x, y + side * (body.height / 2.0 + 15.0)), width, 14.0));
+            let places =
+                [1.0, -1.0].map(|side| Rect::around((x, y + side * (body.width / 2.0 + margin + 7.0)), width, 14.0));
             places.into_iter().find(|rect| model.frame.is_free(*rect, taken))
         };
         if let Some(rect) = room {

@@ -1,4 +1,4 @@
-//! Ranks the sides of a partition. Servers keep their positions on the ring, so it marks the smaller sides and draws no regions.
+//! Ranks the sides of a partition. Servers keep their positions on the ring, so the smaller sides are islands in the largest.
 
 use view::Stage;
 

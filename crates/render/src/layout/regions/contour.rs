@@ -45,8 +45,8 @@ impl Grid {
             }
         }
         let mut outlines = Vec::new();
-        for mut edge in 0..next_edge.len() {
-            let mut outline = Vec::new();
+        for start in 0..next_edge.len() {
+            let (mut outline, mut edge) = (Vec::new(), start);
             while let Some(next) = next_edge[edge].take() {
                 outline.push(self.zero_on(edge, values));
                 edge = next;

@@ -12,6 +12,8 @@ const DIRECTIONS: u32 = 48;
 const GAP_MIN: f64 = 4.0;
 /// A horizontal or vertical border with this much space beats any slanted one.
 const GAP_AMPLE: f64 = 16.0;
+/// The distance from a node to the border of its island.
+pub const ISLAND_MARGIN: f64 = 17.0;
 
 /// A part of a node: the points within `radius` of `core`.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,6 +23,12 @@ pub struct Part {
     radius: f64,
 }
 
+impl Part {
+    fn distance(&self, point: Spot) -> f64 {
+        self.core.distance(point) - self.radius
+    }
+}
+
 /// The rule that divides the stage.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Divider {
@@ -28,6 +36,8 @@ pub enum Divider {
     Line { normal: Spot, offset: f64 },
     /// Each point belongs to the side of the nearest node.
     Nearest(Vec<Part>),
+    /// The same within [`ISLAND_MARGIN`] of a node. All other points belong to the surrounding side.
+    Islands { parts: Vec<Part>, surrounding: usize },
 }
 
 impl Divider {
@@ -56,6 +66,14 @@ impl Divider {
         line.unwrap_or(Self::Nearest(parts))
     }
 
+    pub fn islands(seats: &[Seat], sides: &Sides, surrounding: usize) -> Self {
+        let part = |(node, seat): (usize, &Seat)| {
+            let radius = seat.body.height / 4.0;
+            Some(Part { side: sides.of(node)?, core: seat.body.grown(-radius), radius })
+        };
+        Self::Islands { parts: seats.iter().enumerate().filter_map(part).collect(), surrounding }
+    }
+
     /// The side that a point belongs to, and roughly its distance from the border.
     pub fn locate(&self, point: Spot) -> (usize, f64) {
         match self {
@@ -63,21 +81,32 @@ impl Divider {
                 let distance = point.0 * normal.0 + point.1 * normal.1 - offset;
                 (usize::from(distance > 0.0), distance.abs())
             }
-            Self::Nearest(parts) => {
-                let (mut side, mut nearest, mut nearest_other) = (0, f64::MAX, f64::MAX);
-                for part in parts {
-                    let distance = part.core.distance(point) - part.radius;
-                    if part.side != side {
-                        nearest_other = nearest_other.min(nearest.max(distance));
-                    }
-                    if distance < nearest {
-                        (side, nearest) = (part.side, distance);
-                    }
+            Self::Nearest(parts) => nearest_side(parts, point),
+            Self::Islands { parts, surrounding } => {
+                let islands = parts.iter().filter(|part| part.side != *surrounding);
+                let beyond = islands.map(|part| part.distance(point)).fold(f64::MAX, f64::min) - ISLAND_MARGIN;
+                match nearest_side(parts, point) {
+                    (side, depth) if side == *surrounding => (side, depth.max(beyond)),
+                    _ if beyond > 0.0 => (*surrounding, beyond),
+                    (side, depth) => (side, depth.min(-beyond)),
                 }
-                (side, (nearest_other - nearest) / 2.0)
             }
         }
     }
+}
+
+fn nearest_side(parts: &[Part], point: Spot) -> (usize, f64) {
+    let (mut side, mut nearest, mut nearest_other) = (0, f64::MAX, f64::MAX);
+    for part in parts {
+        let distance = part.distance(point);
+        if part.side != side {
+            nearest_other = nearest_other.min(nearest.max(distance));
+        }
+        if distance < nearest {
+            (side, nearest) = (part.side, distance);
+        }
+    }
+    (side, (nearest_other - nearest) / 2.0)
 }
 
 /// The line between two sides that leaves the most space, if there is one.

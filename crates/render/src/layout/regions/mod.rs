@@ -13,6 +13,7 @@ use super::plan::Plan;
 use crate::rect::Rect;
 use contour::Grid;
 use divider::Divider;
+pub use divider::ISLAND_MARGIN;
 
 /// The space between a region and the border.
 const INSET: f64 = 8.0;
@@ -35,7 +36,18 @@ pub struct Regions {
 
 impl Regions {
     pub fn new(plan: &Plan, sides: &Sides) -> Self {
-        let (area, divider) = (plan.nodes_area, Divider::new(&plan.seats, sides));
+        Self::trace(plan, sides, plan.nodes_area, Divider::new(&plan.seats, sides))
+    }
+
+    /// Draws the border closely around the nodes of every side but `surrounding`, which has no outline. This suits a picture
+    /// in which the space between the nodes has a meaning of its own.
+    pub fn islands(plan: &Plan, sides: &Sides, surrounding: usize, area: Rect) -> Self {
+        let mut regions = Self::trace(plan, sides, area, Divider::islands(&plan.seats, sides, surrounding));
+        regions.outlines[surrounding].clear();
+        regions
+    }
+
+    fn trace(plan: &Plan, sides: &Sides, area: Rect, divider: Divider) -> Self {
         let bridges = sides.bridges().map(|node| plan.seats[node].slot()).collect();
         let mut regions = Self { outlines: Vec::new(), borders: Vec::new(), area, divider, bridges };
         let grid = Grid::around(area);

@@ -251,6 +251,24 @@ fn crashes_cuts_and_partitions_are_visible() {
 }
 
 #[test]
+fn every_partition_gives_each_node_the_region_of_its_side() {
+    let ids = ["n1", "n2", "n3", "n4", "c1", "a1"];
+    for mask in 1..32 {
+        let group = |bit| (0..6).filter(|index| mask >> index & 1 == bit).map(|index| ids[index]).collect::<Vec<_>>();
+        let mut session = open("correct", "");
+        session.apply(&json!({"do": "partition", "groups": [group(0), group(1)]})).unwrap();
+        for viewport in [DESKTOP, SMALL_STAGES[0]] {
+            let Drawn { stage, layout } = Drawn::new(&session, &Input::default(), viewport);
+            assert!(stage.sides.count() >= 2 && !draw::sides(&stage, &layout).is_empty(), "{:?}", group(1));
+            for node in 0..ids.len() {
+                assert_eq!(layout.side_at(layout.slot(node).center()), stage.sides.of(node), "{:?}", group(1));
+            }
+            assert_eq!(audit::problems(&stage, &layout), [""; 0], "{:?}", group(1));
+        }
+    }
+}
+
+#[test]
 fn the_ring_fits_every_stage() {
     let mut problems = Vec::new();
     for settings in
