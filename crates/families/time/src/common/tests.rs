@@ -182,3 +182,18 @@ fn no_text_overlaps_or_leaves_a_busy_stage() {
         }
     }
 }
+
+#[test]
+fn a_chat_converges_without_anti_entropy_until_a_message_is_lost() {
+    let status = |session: &Session| {
+        let verdict = session.state().verdicts.into_iter().find(|it| it.property == "convergence").unwrap();
+        verdict.suspended.unwrap_or(verdict.status)
+    };
+    let mut session = opening(&vector_clocks::ENTRY, "correct");
+    assert_eq!(status(&session), "met");
+    session.apply(&json!({"do": "cut", "from": "n1", "to": "n3"})).unwrap();
+    session.apply(&json!({"do": "request", "node": "n1", "op": {"post": "photo"}})).unwrap();
+    assert_eq!(status(&session), "pending");
+    session.seek(2_000_000);
+    assert_eq!(status(&session), "anti-entropy is off");
+}

@@ -88,6 +88,9 @@ impl Convergence {
             }
             _ => {}
         }
+        if self.obstacle == Some(NOBODY_ASKS) && world.config().chat {
+            return self.judge_chat(board, at, world, registers, delivery);
+        }
         // What was shown early may depend on what is lost, and nobody who keeps to the rule would ever show it.
         if let Some(why) = self.obstacle.or((delivery.unordered && world.config().causal_delivery).then_some(UNORDERED))
         {
@@ -114,6 +117,25 @@ impl Convergence {
                 self.begin(board, self.next_round(at, world));
             }
             Some(_) => {}
+        }
+    }
+
+    /// A chat has no anti-entropy, and needs none until a message goes missing.
+    fn judge_chat(
+        &self,
+        board: &mut Board,
+        at: At,
+        world: &World<Process>,
+        registers: &Registers,
+        delivery: &Delivery,
+    ) {
+        let processes: Vec<&Process> = running(world).filter_map(|id| world.node(id)).collect();
+        if apart(&self.next_round(at, world), &processes, registers, delivery).is_none() {
+            board.meet(&CONVERGENCE);
+        } else if world.flights().is_empty() {
+            board.excuse(&CONVERGENCE, NOBODY_ASKS);
+        } else {
+            board.lack(&CONVERGENCE);
         }
     }
 

@@ -77,7 +77,7 @@ fn failure_headline(label: &'static str, events: &Events, now_us: u64) -> Headli
 }
 
 fn controls(world: &World<Process>) -> Vec<Control> {
-    let rate = Control::slider("act-every-ms", "Random event every", (0, 1_000), 100);
+    let rate = Control::slider("act-every-ms", "Chatter every", (0, 1_000), 100);
     if world.config().bugs.no_causal_delivery {
         // This bug ignores the setting, so its switch would be on while posts appear out of order.
         return vec![rate];

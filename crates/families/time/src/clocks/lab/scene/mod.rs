@@ -219,7 +219,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
                 headline("Misordered by wall clock", &self.wall_errors, self.received_us),
                 headline("Misordered by Lamport", &self.lamport_errors, self.received_us),
             ],
-            controls: vec![Control::slider(LATENCY.key, "Network delay", (10, 150), 10)],
+            controls: vec![Control::slider(LATENCY.key, "Latency", (10, 150), 10)],
             key_moment: self.question.is_some() && world.flights().iter().any(|flight| is_users(flight.msg)),
             ..Scene::default()
         }
