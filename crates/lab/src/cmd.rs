@@ -38,7 +38,7 @@ pub const LEADER: NodeRef = NodeRef::Leader;
 /// The node that has been in charge for longest: `{old}` in a hint's text.
 pub const OLD_LEADER: NodeRef = NodeRef::OldLeader;
 
-/// A client that reaches [`LEADER`] but not [`OLD_LEADER`], or else that leader itself.
+/// A client that reaches [`LEADER`] but no older leader, or else that leader itself.
 pub const LEADER_CLIENT: NodeRef = NodeRef::LeaderClient;
 
 /// A client that reaches [`OLD_LEADER`] but not [`LEADER`], or else that leader itself.

@@ -151,10 +151,15 @@ impl Progress {
         from_us.max(self.shown_us) + within_us.max((PATIENCE_US * speed) as u64)
     }
 
-    /// The first running client that reaches `server` but not `rival`.
-    pub fn client_of(&self, net: &Net, server: NodeId, rival: NodeId) -> Option<NodeId> {
-        let mut clients = net.node_ids().filter(|&node| node.0 >= self.servers && net.is_up(node));
-        clients.find(|&client| net.link_up(client, server) && !net.link_up(client, rival))
+    /// A client for each of the old and the new leader, who are given with their terms.
+    pub fn clients_of(&self, net: &Net, [old, new]: [Option<(NodeId, u64)>; 2]) -> [Option<NodeId>; 2] {
+        [(old, new), (new, old)].map(|(own, rival)| self.client_of(net, own?.0, rival?.0))
+    }
+
+    /// The last running client that reaches `server`, and not `rival` if that is another node.
+    fn client_of(&self, net: &Net, server: NodeId, rival: NodeId) -> Option<NodeId> {
+        let clients = net.node_ids().filter(|&node| node.0 >= self.servers && net.is_up(node));
+        clients.filter(|&client| net.link_up(client, server) && (rival == server || !net.link_up(client, rival))).last()
     }
 
     /// Whether a node lacks two-way links to a majority of the servers, counting itself.

@@ -49,6 +49,13 @@ fn every_cluster_stays_readable_after_random_gestures() {
         for gesture in 1..=GESTURES {
             random_gesture(&mut session, &mut random);
             session.seek(session.time_us() + (entry.info.speed * 1e6) as u64);
+            let stage = session.stage();
+            for wire in &stage.scene.as_ref().unwrap().wires {
+                let ends = (wire.from.min(wire.to), wire.from.max(wire.to));
+                if !stage.links.iter().any(|link| (link.a, link.b) == ends) {
+                    found.push(format!("{}, gesture {gesture}: the wire {ends:?} has no link", entry.info.id));
+                }
+            }
             for (viewport, arranger) in &mut windows {
                 let mut stage = session.stage();
                 let layout = arranger.arrange(&mut stage, *viewport).unwrap();
@@ -76,4 +83,15 @@ fn one_undo_takes_back_a_change_of_sides() {
     untouched.seek(900_000);
     assert_eq!(session.run().to_json(), untouched.run().to_json());
     assert!(session.undo() && session.state().sides.is_empty());
+}
+
+#[test]
+fn a_button_leaves_out_a_setting_that_already_has_its_value() {
+    let entry = catalog::catalog().find("vector-clocks").unwrap().entry().unwrap();
+    for (run, applied) in [(Run::of_entry(entry), 3), (Run::of_opening(entry).unwrap(), 2)] {
+        let mut session = run.open().unwrap();
+        session.go_to_opening();
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        assert_eq!(session.applied(), applied);
+    }
 }

@@ -24,7 +24,7 @@ use Try::{Do, Press, Watch};
 fn way(lab: &str) -> Vec<Try> {
     match lab {
         "raft-election" => vec![Do(cut_off), Watch, Press(1)],
-        "raft-log" => vec![Press(0), Press(0), Watch],
+        "raft-log" => vec![Press(0), Press(0), Watch, Press(1)],
         "amdahl" | "assembly" | "own-node" | "work-stealing" => vec![Press(0), Press(0)],
         "race" => vec![Press(0), Press(0)],
         "dining-philosophers" => vec![Press(0)],
@@ -96,9 +96,7 @@ fn cut_off(session: &mut Session) {
 
 fn press(session: &mut Session, button: usize) {
     assert!(session.violation().is_none() || session.goal().expects_violation, "hidden: {:?}", session.goal());
-    for command in &session.goal().actions[button].1 {
-        session.execute(command).unwrap();
-    }
+    session.execute_all(&session.goal().actions[button].1).unwrap();
 }
 
 /// Presses the button once the abort has reached the other banks.

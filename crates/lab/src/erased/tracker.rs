@@ -135,8 +135,7 @@ impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
         if let Some(who) = trigger.and_then(|trigger| self.check_trigger(trigger, record, world)) {
             let [old, new] = self.spans.in_charge();
             let next = self.next_to_time_out(world);
-            let clients =
-                [(old, new), (new, old)].map(|(own, rival)| self.progress.client_of(world.net(), own?.0, rival?.0));
+            let clients = self.progress.clients_of(world.net(), [old, new]);
             self.progress.reach(Cast { who, old, new, next, clients }, record.time_us);
         }
     }

@@ -2,6 +2,7 @@
 
 use lab::command::{LinkRef, NamedCommand};
 use lab::error::InputError;
+use lab::hints::Trigger;
 use sim::{BranchId, NodeId};
 use view::layout::Point;
 
@@ -26,10 +27,19 @@ impl Session {
         self.check_capacity(commands.len())?;
         let (first, mut result) = (self.applied(), Ok(()));
         for command in commands {
-            result = result.and(self.execute(command));
+            if !self.is_redundant_setting(command) {
+                result = result.and(self.execute(command));
+            }
         }
         self.record_gesture(first, None);
         result
+    }
+
+    /// Whether a command repeats a setting's value, so that it would only clutter the timeline. A hint may still wait for it.
+    fn is_redundant_setting(&self, command: &NamedCommand) -> bool {
+        let NamedCommand::Set { key, .. } = command else { return false };
+        self.run.entry.info.hints.iter().all(|hint| hint.when != Trigger::Given(key))
+            && self.resolve(command).is_ok_and(|command| !self.core.would_change(&command))
     }
 
     /// Moves a node to a position on another side of the partition. It cuts the node's links to the other sides and heals

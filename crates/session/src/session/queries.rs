@@ -162,7 +162,8 @@ impl Session {
     #[must_use]
     pub fn goal(&self) -> Goal {
         let [old, new] = self.core.spans().in_charge();
-        let now = Cast { old, new, ..Cast::default() };
+        let clients = self.core.progress().clients_of(self.core.net(), [old, new]);
+        let now = Cast { old, new, clients, ..Cast::default() };
         let existing = self.names.first(self.core.net().machine_count());
         let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
         // The text uses display names, and the buttons' commands use ids.

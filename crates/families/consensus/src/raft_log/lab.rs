@@ -24,7 +24,7 @@ static INFO: LabInfo = LabInfo {
         "Watch a write commit.",
         "The leader copies it to every log, and replies once a majority has it on disk.",
     ),
-    actions: &[action("Write x = 1", || vec![put(cmd::LEADER, 1)])],
+    actions: &[action("Write x = 1", || vec![put(cmd::LEADER_CLIENT, 1)])],
     hints: &[
         hint(
             Trigger::Given("put"),

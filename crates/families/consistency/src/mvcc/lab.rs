@@ -264,7 +264,7 @@ impl Lab for MvccLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the database.
-        link.a == DATABASE.index()
+        link.ids.contains(&DATABASE)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

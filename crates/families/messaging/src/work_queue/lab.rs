@@ -181,7 +181,7 @@ impl Lab for QueueLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // The producer and the consumers talk only to the broker.
-        link.a == BROKER.index()
+        link.ids.contains(&BROKER)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

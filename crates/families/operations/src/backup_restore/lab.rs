@@ -179,7 +179,7 @@ impl Lab for BackupLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // The others talk only to the primary.
-        link.a == PRIMARY.index()
+        link.ids.contains(&PRIMARY)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

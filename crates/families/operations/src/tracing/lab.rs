@@ -179,7 +179,7 @@ impl Lab for TracingLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Calls go only between neighbors in the chain.
-        link.a == COLLECTOR.index() || link.a + 1 == link.b || link.is_cut_or_busy()
+        link.ids.contains(&COLLECTOR) || link.a + 1 == link.b || link.is_cut_or_busy()
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -180,7 +180,7 @@ impl Lab for BulkheadLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Everybody talks to n1 only.
-        link.a == CALLER.index()
+        link.ids.contains(&CALLER)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -162,7 +162,7 @@ impl Lab for BreakerLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients and services talk only to the caller.
-        link.a == super::CALLER.index()
+        link.ids.contains(&super::CALLER)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -217,7 +217,7 @@ impl Lab for FailoverLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the router.
-        link.a == ROUTER.index() || link.b < SERVERS as usize
+        link.ids.contains(&ROUTER) || link.b < SERVERS as usize
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -226,7 +226,7 @@ impl Lab for PagesLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Every node talks only to the server.
-        link.a == SERVER.index()
+        link.ids.contains(&SERVER)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -176,7 +176,7 @@ impl Lab for CanaryLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // All traffic goes through the router.
-        link.a == ROUTER.index()
+        link.ids.contains(&ROUTER)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

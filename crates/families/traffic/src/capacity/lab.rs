@@ -145,7 +145,7 @@ impl Lab for CapacityLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the server.
-        link.a == SERVER.index()
+        link.ids.contains(&SERVER)
     }
 
     fn busy_ppm(context: LabContext<'_, Self>, node: NodeId) -> Option<u32> {

@@ -179,7 +179,7 @@ impl Lab for GatewayLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // All traffic goes through the gateway.
-        link.a == GATEWAY.index()
+        link.ids.contains(&GATEWAY)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

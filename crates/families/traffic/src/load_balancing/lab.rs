@@ -187,7 +187,7 @@ impl Lab for BalanceLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients and servers talk only to the balancer.
-        link.a == BALANCER.index()
+        link.ids.contains(&BALANCER)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -190,7 +190,7 @@ impl Lab for RpcLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the server.
-        link.a == SERVER.index()
+        link.ids.contains(&SERVER)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

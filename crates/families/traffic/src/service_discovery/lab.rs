@@ -189,7 +189,7 @@ impl Lab for DiscoveryLab {
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         // Instances do not talk to each other, and neither do clients.
         let is_instance = |place: usize| world.config().number_of(NodeId(place as u32)).is_some();
-        link.a == REGISTRY.index() || is_instance(link.a) != is_instance(link.b)
+        link.ids.contains(&REGISTRY) || is_instance(link.a) != is_instance(link.b)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -182,7 +182,7 @@ impl Lab for IdempotencyLab {
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
-        link.a == SERVER.index()
+        link.ids.contains(&SERVER)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -170,7 +170,7 @@ impl Lab for BankLab {
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
-        link.a == DATABASE.index()
+        link.ids.contains(&DATABASE)
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -30,7 +30,7 @@ pub const TWO_LEADERS: Hint = hint(
 pub const ONE_LEADER: Hint = hint(
     Trigger::InCharge(1),
     "One leader again.",
-    "A leader steps down when it sees a higher term. Writes that it could not commit are overwritten.",
+    "A leader steps down when it sees a higher term. Its uncommitted writes are overwritten.",
 );
 
 /// Returns a minority of neighboring servers that includes `leader`, and the client in the corner nearest to them.

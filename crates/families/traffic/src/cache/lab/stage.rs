@@ -53,7 +53,7 @@ pub(super) fn summarizer(world: &World<Node>) -> impl Fn(NodeId, &mut view::Node
 pub(super) fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
     // Clients do not talk to each other, and the cache talks to the database only in write-through.
     let (database, through) = (DATABASE.index(), world.config().policy == WritePolicy::WriteThrough);
-    link.a <= database && (link.b > database || through && link.a == CACHE.index())
+    link.a <= database && (link.b > database || through && link.ids.contains(&CACHE))
 }
 
 /// The reads that wait at the cache for a fill.
