@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 use sim::{Command, LossReason, MessageId, NodeId, RequestId};
-use view::narration::Sentence;
+use view::narration::{Sentence, SentenceKind};
 
 use crate::narration::Narration;
 
@@ -75,7 +75,9 @@ impl PlainRecord {
     /// Converts the step to a line of the story.
     #[must_use]
     pub fn into_sentence(self) -> Sentence {
-        Sentence::new(self.step, self.time_us, self.narration.weight, self.narration.statement)
+        let kind =
+            if matches!(self.event, PlainEvent::Command(_)) { SentenceKind::Command } else { SentenceKind::Step };
+        Sentence { kind, ..Sentence::new(self.step, self.time_us, self.narration.weight, self.narration.statement) }
     }
 
     /// Returns the node at which the step ran, or `None` for commands on links.

@@ -59,6 +59,8 @@ impl Statement {
 pub enum SentenceKind {
     /// A step of the run.
     Step,
+    /// A step that applied a command. It is never folded, so that readers find their own actions.
+    Command,
     /// A violation that showed at that step.
     Violation,
 }
@@ -87,6 +89,10 @@ impl Sentence {
     #[must_use]
     pub fn new(step: u64, time_us: u64, weight: Weight, statement: Statement) -> Self {
         Self { step, time_us, text: statement.text(), weight, kind: SentenceKind::Step, statement }
+    }
+
+    fn stands_alone(&self) -> bool {
+        self.weight == Weight::Milestone || self.kind == SentenceKind::Command
     }
 
     /// A summary that starts at the same step.
@@ -151,7 +157,7 @@ pub fn lines(story: &[Sentence], names: &[String], detail: Detail) -> Vec<Line> 
     let mut lines: Vec<Line> = Vec::new();
     let mut between = Vec::new();
     for line in steps {
-        if line.told.weight == Weight::Milestone {
+        if line.told.stands_alone() {
             lines.extend(in_short(std::mem::take(&mut between)));
             lines.push(line);
         } else {
@@ -162,7 +168,7 @@ pub fn lines(story: &[Sentence], names: &[String], detail: Detail) -> Vec<Line> 
     lines
 }
 
-/// What lies between two turning points: what most have done of it, and how much else there is.
+/// Folds the lines between two turning points into the one that the most nodes share, with the time of that line.
 fn in_short(mut parts: Vec<Line>) -> Option<Line> {
     if parts.len() < 2 {
         return parts.pop();
@@ -171,7 +177,7 @@ fn in_short(mut parts: Vec<Line>) -> Option<Line> {
     let more = parts.len() - 1;
     let steps = if more == 1 { "step" } else { "steps" };
     let text = format!("{}, and {more} more {steps}", common.told.statement.headline());
-    Some(Line { told: parts[0].told.summary(text), parts })
+    Some(Line { told: Sentence { time_us: common.told.time_us, ..parts[0].told.summary(text) }, parts })
 }
 
 /// Sentences that differ only in the node that is their subject.
@@ -187,7 +193,7 @@ fn steps(story: &[Sentence], names: &[String]) -> Vec<Line> {
     for sentence in story {
         let node = groupable_node(sentence, names);
         let near = groups.iter_mut().rev().take(NEAR_LINES);
-        let mut since_milestone = near.take_while(|group| group.sentences[0].weight < Weight::Milestone);
+        let mut since_milestone = near.take_while(|group| !group.sentences[0].stands_alone());
         match node.and_then(|node| since_milestone.find(|group| group.accepts(node, sentence))) {
             Some(group) => {
                 group.nodes.extend(node);
@@ -199,9 +205,9 @@ fn steps(story: &[Sentence], names: &[String]) -> Vec<Line> {
     groups.into_iter().map(|group| group.line(names)).collect()
 }
 
-/// The index of the node that is the sentence's subject. Milestones are never grouped.
+/// The index of the node that is the sentence's subject. Milestones and commands are never grouped.
 fn groupable_node(sentence: &Sentence, names: &[String]) -> Option<usize> {
-    if sentence.weight == Weight::Milestone {
+    if sentence.stands_alone() {
         return None;
     }
     let subject = sentence.statement.subject.as_ref()?;
@@ -354,5 +360,16 @@ mod tests {
         ];
         assert_eq!(texts(&story, Detail::TurningPoints), lines);
         assert_eq!(texts(&story[..1], Detail::TurningPoints), lines[..1], "a story without a turning point has steps");
+    }
+
+    #[test]
+    fn a_command_is_never_folded_and_a_folded_line_has_the_time_of_its_words() {
+        let at = |time_us, action| Sentence { time_us, ..event(says("n1", action, None, None)) };
+        let command = Sentence { kind: SentenceKind::Command, ..at(2, "hangs") };
+        let story =
+            [milestone(says("n1", "leads", None, None)), at(1, "reads"), command, at(3, "waits"), at(4, "fails")];
+        let lines = lines(&story, &[], Detail::TurningPoints);
+        let dated: Vec<_> = lines.iter().map(|line| (line.told.time_us, &*line.told.text)).collect();
+        assert_eq!(dated[1..], [(1, "n1 reads"), (2, "n1 hangs"), (4, "n1 fails, and 1 more step")]);
     }
 }
