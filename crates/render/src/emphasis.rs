@@ -1,7 +1,7 @@
 //! Emphasis that lasts for viewing time, not simulated time: marks on changed values, and callouts that stay long enough to read.
 
-use view::Stage;
 use view::scene::{Callout, Mark, Scene};
+use view::{Condition, Stage};
 
 /// The time for which a changed value stays marked, in ms.
 const CHANGED_MS: f64 = 1_000.0;
@@ -19,6 +19,26 @@ pub struct Emphasis {
     rows: Vec<Vec<SeenRow>>,
     /// The latest callout, and the viewing time until which it stays.
     callout: Option<(Callout, f64)>,
+    facts: Facts,
+}
+
+/// The state that callouts commonly describe. A callout that the scene has dropped is held only while this stays the same.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Facts {
+    /// Each node's condition, and whether it is in charge.
+    nodes: Vec<(Condition, bool)>,
+    token_holders: Vec<usize>,
+    cut_links: usize,
+}
+
+impl Facts {
+    fn of(stage: &Stage, scene: &Scene) -> Self {
+        Self {
+            nodes: stage.nodes.iter().map(|node| (node.condition, node.in_charge)).collect(),
+            token_holders: scene.cards.iter().filter(|card| card.token.is_some()).map(|card| card.node).collect(),
+            cut_links: stage.links.iter().filter(|link| !link.up() || link.held).count(),
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -39,8 +59,13 @@ impl Emphasis {
         let ids = || stage.nodes.iter().map(|node| &node.id);
         if !ids().eq(&self.ids) {
             let rows = vec![Vec::new(); stage.nodes.len()];
-            *self = Self { now_ms: self.now_ms, ids: ids().cloned().collect(), rows, callout: None };
+            *self = Self { now_ms: self.now_ms, ids: ids().cloned().collect(), rows, ..Self::default() };
         }
+        let facts = Facts::of(stage, scene);
+        if facts != self.facts && scene.callout.is_none() {
+            self.callout = None;
+        }
+        self.facts = facts;
         for card in &scene.cards {
             let seen = &mut self.rows[card.node];
             for (index, row) in card.rows.iter().enumerate() {
@@ -138,6 +163,18 @@ mod tests {
             show(&mut emphasis, 10.0, "n1", Row::default(), Some("first"));
             emphasis.release_callout();
             assert_eq!(show(&mut emphasis, 0.0, "n1", Row::default(), title).1.as_deref(), title);
+        }
+    }
+
+    #[test]
+    fn a_held_callout_goes_when_a_node_crashes_or_takes_charge() {
+        let n1 = Node { id: "n1".into(), ..Node::default() };
+        for node in [Node { condition: Condition::Crashed, ..n1.clone() }, Node { in_charge: true, ..n1 }] {
+            let (mut emphasis, mut scene) = (Emphasis::default(), Scene::default());
+            show(&mut emphasis, 0.0, "n1", Row::default(), Some("n1 is waiting"));
+            emphasis.observe(&Stage { nodes: vec![node], scene: Some(scene.clone()), ..Stage::default() });
+            emphasis.apply(&mut scene);
+            assert_eq!(scene.callout, None);
         }
     }
 
