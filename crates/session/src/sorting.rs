@@ -64,7 +64,7 @@ fn sort(entries: &[Entry<'_>], clock: Clock) -> Sorting {
     let fault = pairs.filter_map(|(a, b)| fault(a, b, clock)).min();
     let verdict = fault.unwrap_or(match clock {
         _ if entries.len() < 2 => "Nothing to sort yet",
-        Clock::Wall => "Right, this time",
+        Clock::Wall => "No cause reversed",
         Clock::Lamport => "Causes come first",
         Clock::Hybrid => "Causal, near real time",
         Clock::Vector => "Shows concurrency",

@@ -38,7 +38,7 @@ fn answer(model: &Model<'_>) -> Vec<Line> {
     let (ring, replicas) = (model.ring, replicas(model));
     let position = ring.looked_up().position;
     let percent = (u64::from(position) * 100) >> 32;
-    let mut lines = vec![line(&format!("hashes to {percent}% of the ring"), &format!("is at {percent}%"), Color::Mute)];
+    let mut lines = vec![line(&format!("hashes to the {percent}% mark"), &format!("is at {percent}%"), Color::Mute)];
     let names: Vec<&str> = replicas.iter().map(|&server| &*ring.servers[server].name).collect();
     let Some((owner, copies)) = names.split_first() else {
         lines.push(line("The lookup finds no server", "No owner", Color::Fault));
@@ -46,6 +46,7 @@ fn answer(model: &Model<'_>) -> Vec<Line> {
     };
     let servers = model.circle.of.servers.len().max(1);
     let rule = match ring.scheme {
+        Scheme::Clockwise if model.circle.tokens.len() > servers => "Next virtual node".to_owned(),
         Scheme::Clockwise => "Next server clockwise".to_owned(),
         Scheme::Unsorted => "First match in the list".to_owned(),
         Scheme::Rendezvous => "Highest score".to_owned(),

@@ -32,7 +32,8 @@ pub fn draw(model: &Model<'_>, bodies: &[Rect], taken: &mut Vec<Rect>) -> Drawin
         if is_under_way {
             continue;
         }
-        let text = count(keys, "key");
+        // With replicas, the new owner may have had the data already.
+        let text = if model.ring.count > 1 { format!("owns {keys} more") } else { count(keys, "key") };
         let pill = |share: f64| Rect::around(along(&route, share), Font::SMALL_BOLD.width(&text) + 16.0, 21.0);
         let mut places = [0.5, 0.6, 0.7, 0.4, 0.8, 0.3].into_iter().map(pill);
         if let Some(rect) = places.find(|rect| model.frame.is_free(*rect, taken)) {

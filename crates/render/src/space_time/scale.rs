@@ -94,9 +94,11 @@ impl TimeScale {
         self.break_before(time_us).filter(|it| time_us < it.times_us[1]).map(|it| it.moments[1])
     }
 
-    /// The middle of each shortened pause between two moments.
+    /// The middle of each shortened pause between two moments, and the place where the axis stops.
     pub(super) fn breaks_within(&self, from: f64, until: f64) -> impl Iterator<Item = f64> {
         let middles = self.breaks.iter().map(|it| f64::midpoint(it.moments[0], it.moments[1]));
-        middles.filter(move |middle| (from..until).contains(middle))
+        middles
+            .chain(self.end_us.map(|end_us| self.moment(end_us)))
+            .filter(move |middle| (from..until).contains(middle))
     }
 }

@@ -77,7 +77,7 @@ fn shifting_a_clock_restamps_the_chat_as_previewed_and_can_be_undone() {
     session.shift_clock("n2", 50_000).unwrap();
     assert_eq!(session.commands().len(), 1);
     assert_eq!(scene(&session).conversation.unwrap().skews_ms, [0, 0, 0]);
-    assert_eq!(orders(&session)[0], "Lunch? / Yes, at noon / I’m out today: Right, this time");
+    assert_eq!(orders(&session)[0], "Lunch? / Yes, at noon / I’m out today: No cause reversed");
     assert_eq!(orders(&session)[1..], before[1..]);
     assert_eq!(session.displayed_space_time(), preview.displayed_space_time());
     assert!(session.undo() && session.undo());
@@ -91,7 +91,7 @@ fn the_first_button_makes_the_wall_clock_right() {
     session.goal().actions[0].1.iter().for_each(|command| session.execute(command).unwrap());
     session.seek(600_000);
     assert_eq!(callout_title(&session), "Bob’s reply sorts after the question.");
-    assert!(orders(&session)[0].ends_with("Coffee? / Yes, please: Right, this time"));
+    assert!(orders(&session)[0].ends_with("Coffee? / Yes, please: No cause reversed"));
 }
 
 #[test]

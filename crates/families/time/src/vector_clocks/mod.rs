@@ -19,7 +19,8 @@
 //! A broadcast is sent once and may be lost. Anti-entropy repairs that: each process asks its peers in turn for missed
 //! updates, and a restarted process asks all of them.
 //!
-//! Tolerates: crashes, pauses, partitions, any wall clock, and lost, duplicated or delayed messages. A restarted
+//! Tolerates: crashes, pauses, partitions, any wall clock, and lost, duplicated or delayed messages. Recovering a lost
+//! message takes anti-entropy, which is off in the opening chat. A restarted
 //! machine is a new process with its own clock entry. It fetches what the others have, and posts that reached nobody
 //! else are lost. Left out: acknowledgments, membership changes, message stability (only each author's newest posts are
 //! kept), deletes, and request ids, so a duplicated write is applied twice.

@@ -90,7 +90,7 @@ impl RaftScene {
             && let Some(write) = self.writes.overwritten(node, world.time_us())
         {
             let title = format!("{}'s {write} was overwritten.", names.of(node));
-            let text = "That entry never committed, so the new leader's log replaced it. A client may retry.";
+            let text = "It was uncommitted and conflicted with the new leader's log. A client may retry.";
             return Some(Callout::new(Target::Node(node.index()), title, text));
         }
         let fill = |template: &str| template.replace('@', names.of(node)).replace('#', &number.to_string());

@@ -126,18 +126,21 @@ impl RaftScene {
         server.leads() && server.term < self.led_term
     }
 
-    /// The members as the newest leader knows them. A joint configuration has no single majority.
+    /// The members as the newest leader knows them. There is no single majority in a joint configuration, or while they
+    /// disagree about who is a member.
     fn quorum(&self, world: &World<Raft>) -> Option<Quorum> {
         let informed = self.leader.and_then(|leader| server(world, leader));
         let informed =
             informed.or_else(|| running_servers(world).map(|(_, it)| it).max_by_key(|it| it.commit_index))?;
         let voters = informed.members().iter().map(|member| member.index()).collect();
         let (with, without) = if world.config().bugs == Bugs::default() {
-            ("Can elect a leader and commit", "Cannot commit anything")
+            ("Can elect a leader and commit", "Cannot commit new writes")
         } else {
-            ("Enough to elect a leader", "Should not commit anything")
+            ("Enough to elect a leader", "Should not commit new writes")
         };
-        informed.log.members().next().is_none().then(|| Quorum::majority(voters, with, without))
+        let mut members = running_servers(world).filter(|(node, _)| informed.members().contains(node));
+        let is_agreed = members.all(|(_, member)| member.members() == informed.members());
+        (is_agreed && informed.log.members().next().is_none()).then(|| Quorum::majority(voters, with, without))
     }
 
     fn headlines(&self, context: LabContext<'_, RaftLab>) -> Vec<Headline> {

@@ -234,3 +234,15 @@ fn showcases_and_extreme_clusters_fit_the_stage() {
         testkit::scene::check(&mut scenario.session_at_ms(305), 1_000_000);
     }
 }
+
+#[test]
+fn no_side_is_called_the_majority_while_the_members_disagree_about_the_configuration() {
+    let mut session = log()
+        .at_ms(100, cmd::request("n1", Op::TimeOut))
+        .at_ms(200, cmd::partition(&[&["n1", "n2"], &["n3", "n4", "n5"]]))
+        .at_ms(210, cmd::request("n1", Op::RemoveServer(NodeId(4))))
+        .session_at_ms(205);
+    assert_eq!(scene(&session).quorum.map(|quorum| quorum.needed), Some(3));
+    session.seek(240_000);
+    assert_eq!(scene(&session).quorum, None);
+}

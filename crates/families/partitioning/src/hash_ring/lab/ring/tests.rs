@@ -219,7 +219,7 @@ fn a_lookup_names_the_servers_that_a_write_reaches() {
     assert_eq!(holders.map(|node| node.id).collect::<Vec<_>>(), ["n2", "n4"]);
     let hub =
         |key: &str| Drawn::new(&session, &Input { key: key.into(), ..Input::default() }, DESKTOP).texts("ring-hub");
-    assert_eq!(hub("pizza")[2..], ["hashes to 83% of the ring", "Next server clockwise: n4", "Copies on n2"]);
+    assert_eq!(hub("pizza")[2..], ["hashes to the 83% mark", "Next server clockwise: n4", "Copies on n2"]);
     assert_eq!(hub(&"é".repeat(17))[2..], ["This key is too long"]);
 }
 

@@ -143,7 +143,7 @@ impl RingScene {
     fn headlines(&self, now_us: u64) -> Vec<Headline> {
         vec![
             Headline {
-                label: "Largest ring share",
+                label: "Busiest server’s share",
                 value: format!("{}%", self.busiest_percent.get()),
                 history: self.busiest_percent.history(now_us),
                 warning: self.busiest.is_some_and(Busiest::is_overloaded),
