@@ -96,6 +96,18 @@ impl Playground {
         undone
     }
 
+    /// Goes back to where the reader left the guide. Playback goes on if it was running.
+    pub fn return_to_guide(self) {
+        let was_playing = self.is_playing_freely();
+        self.log.set(Vec::new());
+        self.player.update_value(|player| player.logged_step = 0);
+        self.stop_and(Session::return_to_guide);
+        self.update_crash_link();
+        if was_playing {
+            self.play();
+        }
+    }
+
     /// Shows another branch, at the present time.
     pub fn show_branch(self, id: &str) -> Result<(), InputError> {
         self.settle();

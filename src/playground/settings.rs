@@ -1,7 +1,7 @@
 //! Reads and changes a single setting, for the controls on the stage.
 
 use lab::command::NamedCommand;
-use lab::params::{DISTANCE, ParamInfo, Setting};
+use lab::params::{ParamInfo, Setting};
 use serde_json::Value;
 
 use super::Playground;
@@ -17,7 +17,7 @@ impl Playground {
         })
     }
 
-    /// Changes a live parameter with a command. Any other parameter restarts the run, with the live ones as they are now.
+    /// Changes a live parameter with a command. Any other parameter restarts the run: see `Session::restarted_with`.
     pub fn change_setting(self, param: &'static ParamInfo, setting: Setting) {
         if param.live {
             let value = match param.to_json(setting) {
@@ -26,17 +26,7 @@ impl Playground {
             };
             return self.execute(&NamedCommand::Set { key: param.key, value });
         }
-        let (mut run, live) = self.read(|session| (session.run(), session.live_settings()));
-        for (param, setting) in live {
-            if param.key != DISTANCE.key && setting != run.settings.get(run.variant.overrides, param) {
-                run.settings.put(param, setting);
-            }
-        }
-        run.settings.put(param, setting);
-        run.commands.clear();
-        // The setting may change which nodes there are.
-        run.layout.clear();
-        run.end = None;
+        let run = self.read(|session| session.restarted_with(param, setting));
         match run.open() {
             Ok(_) => {
                 self.archive_if_changed();

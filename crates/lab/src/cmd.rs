@@ -98,13 +98,14 @@ impl<'a> Resolver<'a> {
 }
 
 /// An operation without its Rust type.
+#[derive(PartialEq)]
 pub(crate) struct ErasedOp {
     pub id: &'static str,
     pub args: Vec<Arg>,
 }
 
 impl ErasedOp {
-    fn of(op: &impl Operation) -> Self {
+    pub(crate) fn of(op: &impl Operation) -> Self {
         Self { id: op.name(), args: op.args() }
     }
 }

@@ -23,6 +23,8 @@ pub struct Goal {
     pub text: String,
     /// Its buttons: each label, with its commands.
     pub actions: Vec<(&'static str, Vec<NamedCommand>)>,
+    /// The label of the button that has been pressed during this step, or empty.
+    pub pressed: &'static str,
     /// The id of the tour that continues from here, or empty.
     pub tour: &'static str,
     /// See [`Hint::expects_violation`](crate::hints::Hint::expects_violation).
@@ -51,6 +53,8 @@ impl Goal {
             Some((hint, cast)) => (hint.text, hint.actions, *cast, hint.tour),
             None => (prompt_text, info.actions, now, ""),
         };
+        let (pressed, watch) = progress.pressed().map_or(("", ""), |action| (action.label, action.watch));
+        let text = if watch.is_empty() { text } else { watch };
         let resolver = Resolver { params: info.params, names, cast };
         Self {
             count: progress.hints.len() + 1,
@@ -60,6 +64,7 @@ impl Goal {
                 .iter()
                 .filter_map(|action| Some((action.label, button_commands(action, &resolver)?)))
                 .collect(),
+            pressed,
             tour,
             done,
             expects_violation: last.is_some_and(|(hint, _)| hint.expects_violation),

@@ -5,6 +5,7 @@
 
 use sim::{Net, NodeId};
 
+use crate::adherence::Adherence;
 use crate::cast::Cast;
 use crate::cmd::LabCommand;
 
@@ -23,6 +24,9 @@ pub struct Hint {
     pub text: &'static str,
     /// Its buttons: at most two.
     pub actions: &'static [Action],
+    /// Other commands that keep it true, by their word (`cut`, `request`), operation or parameter. Any command that is neither
+    /// listed nor given by a button leads to free play.
+    pub allows: &'static [&'static str],
     /// The id of the tour that continues from here, or empty.
     pub tour: &'static str,
     /// Whether a check is meant to fail during this hint. If so, the violation does not replace it.
@@ -38,6 +42,8 @@ pub struct Action {
     pub label: &'static str,
     /// Builds its commands. The button is hidden while a role that they refer to is vacant.
     pub commands: fn() -> Vec<LabCommand>,
+    /// The text from the press until the next hint. If it is empty, the step's text stays.
+    pub watch: &'static str,
 }
 
 /// The condition that shows a hint.
@@ -57,13 +63,21 @@ pub enum Trigger {
 /// A hint without buttons.
 #[must_use]
 pub const fn hint(when: Trigger, title: &'static str, text: &'static str) -> Hint {
-    Hint { when, title, text, actions: &[], tour: "", expects_violation: false, within_us: 0 }
+    Hint { when, title, text, actions: &[], allows: &[], tour: "", expects_violation: false, within_us: 0 }
 }
 
 /// A button: `action("Crash n2", || vec![cmd::crash("n2")])`.
 #[must_use]
 pub const fn action(label: &'static str, commands: fn() -> Vec<LabCommand>) -> Action {
-    Action { label, commands }
+    Action { label, commands, watch: "" }
+}
+
+impl Action {
+    /// Says what to watch while a slow effect builds up.
+    #[must_use]
+    pub const fn then_watch(self, watch: &'static str) -> Self {
+        Self { watch, ..self }
+    }
 }
 
 impl Hint {
@@ -71,6 +85,12 @@ impl Hint {
     #[must_use]
     pub const fn with_actions(self, actions: &'static [Action]) -> Self {
         Self { actions, ..self }
+    }
+
+    /// Sets [`Hint::allows`].
+    #[must_use]
+    pub const fn allowing(self, allows: &'static [&'static str]) -> Self {
+        Self { allows, ..self }
     }
 
     /// Marks that a check is meant to fail during this hint.
@@ -106,12 +126,21 @@ pub struct Progress {
     has_acted: bool,
     /// The time at which the current step appeared, in µs.
     shown_us: u64,
+    pub(crate) adherence: Adherence,
 }
 
 impl Progress {
     /// The progress at the start of a run. `actions` are the buttons of the opening prompt.
-    pub const fn new(actions: &'static [Action], hints: &'static [Hint], servers: u32) -> Self {
-        Self { hints, servers, casts: Vec::new(), actions, has_acted: false, shown_us: 0 }
+    pub fn new(actions: &'static [Action], hints: &'static [Hint], servers: u32) -> Self {
+        Self {
+            hints,
+            servers,
+            casts: Vec::new(),
+            actions,
+            has_acted: false,
+            shown_us: 0,
+            adherence: Adherence::default(),
+        }
     }
 
     fn next_hint(&self) -> Option<&'static Hint> {
@@ -151,9 +180,10 @@ impl Progress {
         from_us.max(self.shown_us) + within_us.max((PATIENCE_US * speed) as u64)
     }
 
-    /// A client for each of the old and the new leader, who are given with their terms.
-    pub fn clients_of(&self, net: &Net, [old, new]: [Option<(NodeId, u64)>; 2]) -> [Option<NodeId>; 2] {
-        [(old, new), (new, old)].map(|(own, rival)| self.client_of(net, own?.0, rival?.0))
+    /// The cast with these leaders and a client for each.
+    pub fn cast_of(&self, net: &Net, [old, new]: [Option<(NodeId, u64)>; 2]) -> Cast {
+        let clients = [(old, new), (new, old)].map(|(own, rival)| self.client_of(net, own?.0, rival?.0));
+        Cast { old, new, clients, ..Cast::default() }
     }
 
     /// The last running client that reaches `server`, and not `rival` if that is another node.

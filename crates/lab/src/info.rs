@@ -35,6 +35,8 @@ pub struct LabInfo {
     pub actions: &'static [Action],
     /// The hints shown after the user follows the prompt.
     pub hints: &'static [Hint],
+    /// The commands that keep the opening prompt true, besides those of its buttons: see [`Hint::allows`].
+    pub prompt_allows: &'static [&'static str],
     /// The lab's challenges.
     pub challenges: &'static [Challenge],
     /// The variants: `correct` first, then the classic bugs.
@@ -165,6 +167,7 @@ impl LabInfo {
         prompt: ("", ""),
         actions: &[],
         hints: &[],
+        prompt_allows: &[],
         challenges: &[],
         variants: &[],
         params: &[],

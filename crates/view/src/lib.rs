@@ -5,6 +5,7 @@
 pub mod axis;
 pub mod cut;
 pub mod description;
+pub mod faults;
 pub mod geometry;
 pub mod hand;
 pub mod layout;

@@ -23,6 +23,10 @@ pub fn Hint() -> impl IntoView {
     let playground = use_playground();
     let ring = use_ring();
     let is_embedded = use_router().chrome != Chrome::Full;
+    let is_free_play = Memo::new(move |_| {
+        playground.revision.track();
+        !is_embedded && playground.read(Session::is_free_play)
+    });
     let goal = Memo::new(move |_| {
         playground.revision.track();
         let (lab, variant) = (playground.lab.get(), playground.variant.get());
@@ -35,6 +39,10 @@ pub fn Hint() -> impl IntoView {
             // The host page tells the rest, so an embed stays on the opening prompt.
             return if goal.done.is_empty() { goal } else { words(lab.prompt) };
         }
+        if is_free_play.get() {
+            let text = playground.stage.with(|stage| playground.read(|session| session.free_play_text(stage)));
+            return words(("Free play", &text.unwrap_or_default()));
+        }
         let instead = ring.ring.with(|ring| ring.as_ref().and_then(|ring| ring.prompt()));
         instead.filter(|_| goal.done.is_empty()).map_or(goal, words)
     });
@@ -44,10 +52,12 @@ pub fn Hint() -> impl IntoView {
         (!done.is_empty())
             .then(|| view! { <ol class="unseen" aria-label="Done">{done.into_iter().map(item).collect_view()}</ol> })
     };
-    let act = |(label, commands)| view! { <ActButton label=label commands=commands /> };
+    // The buttons keep their elements, and so the focus, when only the text changes.
+    let buttons =
+        Memo::new(move |_| goal.with(|goal| (goal.actions.clone(), tour_after(goal, playground.lab.get().id))));
+    let act = move |(label, commands)| view! { <ActButton label commands goal /> };
     let acts = move || {
-        let (acts, tour) =
-            goal.with(|goal| (goal.actions.clone(), tour_after(goal, playground.lab.get_untracked().id)));
+        let (acts, tour) = buttons.get();
         let tour = tour.map(|id| view! { <TourButton id=id /> });
         view! {
             {acts.into_iter().map(act).collect_view()}
@@ -66,6 +76,7 @@ pub fn Hint() -> impl IntoView {
             <div class="acts">
                 <TryAgain goal=goal />
                 {acts}
+                {move || is_free_play.get().then(BackToGuide)}
                 <Demonstrate />
             </div>
         </div>
@@ -106,13 +117,25 @@ fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
     move || missed.get().then(|| view! { <button class="try-again" on:click=restart>"Try again"</button> })
 }
 
+/// Leaves free play.
+#[component]
+fn BackToGuide() -> impl IntoView {
+    let playground = use_playground();
+    let go_back = move |_| {
+        focus::by_id(HINT_ID);
+        playground.return_to_guide();
+    };
+    view! { <button class="secondary" title="Rewinds to where you left it" on:click=go_back>"Back to the guide"</button> }.into_any()
+}
+
 /// Applies the commands of one of the hint's actions.
 #[component]
-fn ActButton(label: &'static str, commands: Vec<NamedCommand>) -> impl IntoView {
+fn ActButton(label: &'static str, commands: Vec<NamedCommand>, goal: Memo<Goal>) -> impl IntoView {
     let playground = use_playground();
     let tried = commands.clone();
     view! {
         <button
+            class:secondary=move || goal.with(|goal| !goal.pressed.is_empty())
             disabled=move || !tried.iter().any(|command| playground.has_effect(command))
             on:click=move |_| playground.execute_all(&commands)
         >

@@ -96,7 +96,9 @@ fn cut_off(session: &mut Session) {
 
 fn press(session: &mut Session, button: usize) {
     assert!(session.violation().is_none() || session.goal().expects_violation, "hidden: {:?}", session.goal());
-    session.execute_all(&session.goal().actions[button].1).unwrap();
+    let (goal, was_free_play) = (session.goal(), session.is_free_play());
+    session.execute_all(&goal.actions[button].1).unwrap();
+    assert_eq!(session.is_free_play(), was_free_play, "a button leaves the guide: {goal:?}");
 }
 
 /// Presses the button once the abort has reached the other banks.

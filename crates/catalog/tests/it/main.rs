@@ -14,6 +14,7 @@ mod edits;
 mod evidence;
 mod explain;
 mod fixtures;
+mod free_play;
 mod gestures;
 mod goals;
 mod hash_ring;

@@ -6,6 +6,7 @@ use sim::{Observer, Record, World};
 
 use super::tracker::Tracker;
 use crate::definition::{Lab, LabContext, SceneModel};
+use crate::info::LabInfo;
 use crate::names::Names;
 
 /// The lab's oracle and scene model, and the tracker that every lab has.
@@ -13,6 +14,7 @@ pub(super) struct Observers<L: Lab> {
     pub(super) oracle: L::Oracle,
     pub(super) tracker: Tracker<L>,
     pub(super) model: Box<dyn SceneModel<L>>,
+    pub(super) info: &'static LabInfo,
     /// The names of the initial nodes.
     pub(super) names: Rc<Names>,
 }
@@ -23,6 +25,7 @@ impl<L: Lab> Clone for Observers<L> {
             oracle: self.oracle.clone(),
             tracker: self.tracker.clone(),
             model: self.model.clone_model(),
+            info: self.info,
             names: Rc::clone(&self.names),
         }
     }
@@ -31,6 +34,7 @@ impl<L: Lab> Clone for Observers<L> {
 impl<L: Lab> Observer<L::Protocol> for Observers<L> {
     fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         self.oracle.observe(record, world);
+        self.tracker.observe_adherence(record, world.net(), self.info, &self.names);
         self.tracker.observe(record, world);
         self.model.observe(record, LabContext { world, oracle: &self.oracle, names: &self.names });
         let (model, names) = (&self.model, &self.names);

@@ -1,14 +1,19 @@
 //! The observer that tracks roles, hint progress and lost messages during simulation.
 
+use std::convert::Infallible;
 use std::rc::Rc;
 
-use sim::{Command, Event, Named, NodeId, Observer, Outcome, Record, World};
+use check::verdict::At;
+use sim::{Command, Event, Named, Net, NodeId, Observer, Outcome, Record, World};
 
 use crate::bands::{RoleChange, Spans};
 use crate::cast::Cast;
+use crate::cmd::ErasedOp;
 use crate::command;
 use crate::definition::Lab;
 use crate::hints::{Progress, Trigger};
+use crate::info::LabInfo;
+use crate::names::Names;
 
 use super::losses::{Losses, Lost};
 
@@ -51,6 +56,19 @@ impl<L: Lab> Tracker<L> {
 
     pub(super) fn losses(&self) -> &[Lost] {
         self.losses.all()
+    }
+
+    /// Checks whether the guide asked for a step's command. Call it before [`Observer::observe`], which moves the guide on.
+    pub(super) fn observe_adherence(&mut self, record: &Record<L::Protocol>, net: &Net, info: &LabInfo, names: &Names) {
+        let Event::Command(command) = &record.event else { return };
+        // Dragging a node contradicts no hint.
+        if self.progress.hints.is_empty() || matches!(command, Command::Move { .. }) {
+            return;
+        }
+        let Ok(command) = command.clone().try_map_op(|op| Ok::<_, Infallible>(ErasedOp::of(&op)));
+        let names = names.with_added(net.machine_count().saturating_sub(names.len()) as u32);
+        let now = self.progress.cast_of(net, self.spans.in_charge());
+        self.progress.compare(&command, At::of(record), now, info, &names);
     }
 
     /// Records the messages that a step lost.
@@ -133,10 +151,8 @@ impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
         }
         let trigger = self.progress.awaits();
         if let Some(who) = trigger.and_then(|trigger| self.check_trigger(trigger, record, world)) {
-            let [old, new] = self.spans.in_charge();
-            let next = self.next_to_time_out(world);
-            let clients = self.progress.clients_of(world.net(), [old, new]);
-            self.progress.reach(Cast { who, old, new, next, clients }, record.time_us);
+            let leaders = self.progress.cast_of(world.net(), self.spans.in_charge());
+            self.progress.reach(Cast { who, next: self.next_to_time_out(world), ..leaders }, record.time_us);
         }
     }
 }

@@ -42,8 +42,13 @@ pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Va
     // Hints describe the correct variant, so the other variants get none.
     let hints = if run.variant.kind == VariantKind::Correct { run.info.hints } else { &[] };
     let tracker = Tracker::new(Progress::new(run.info.actions, hints, setup.fault_model.servers));
-    let observers =
-        Observers { oracle: setup.oracle, tracker, model: L::scene_model(run), names: Rc::new(names.clone()) };
+    let observers = Observers {
+        oracle: setup.oracle,
+        tracker,
+        model: L::scene_model(run),
+        info: run.info,
+        names: Rc::new(names.clone()),
+    };
     let timeline = Timeline::new(seed, setup.config, setup.cluster, observers, commands);
     let opening_us = L::opening_us(timeline.world());
     Ok(Opened { core: Box::new(TypedCore::<L> { timeline }), names, layout: setup.layout, opening_us })

@@ -12,8 +12,10 @@ pub mod diff;
 mod display_names;
 mod edits;
 mod gestures;
+mod guide;
 mod handled;
 mod queries;
+mod restart;
 mod stage;
 
 pub use board::BoardEffect;

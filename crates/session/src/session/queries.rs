@@ -16,11 +16,9 @@ use crate::inspector;
 use crate::moment::{self, Moment};
 use lab::Violation;
 use lab::bands::{self, Course};
-use lab::cast::Cast;
 use lab::command::write_message_id;
 use lab::command_text::{self, Words};
 use lab::erased::{InFlightMessage, NodeSnapshot};
-use lab::goal::Goal;
 use lab::plain::PlainRecord;
 use lab::state::{
     BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, branch_name,
@@ -156,25 +154,6 @@ impl Session {
     #[must_use]
     pub fn first_fault(&self) -> Option<(u64, String)> {
         command_text::first_fault(&self.run().commands, |command| self.words(command))
-    }
-
-    /// Returns the lab's current prompt or hint.
-    #[must_use]
-    pub fn goal(&self) -> Goal {
-        let [old, new] = self.core.spans().in_charge();
-        let clients = self.core.progress().clients_of(self.core.net(), [old, new]);
-        let now = Cast { old, new, clients, ..Cast::default() };
-        let existing = self.names.first(self.core.net().machine_count());
-        let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
-        // The text uses display names, and the buttons' commands use ids.
-        Goal { actions: goal(&existing).actions, ..goal(self.sentence_names()) }
-    }
-
-    /// The time from which a goal that [can stall](Goal::can_stall) counts as missed, in µs.
-    #[must_use]
-    pub fn goal_deadline_us(&self) -> u64 {
-        let latest_us = self.applied().checked_sub(1).map_or(0, |latest| self.command_times_us()[latest]);
-        self.core.progress().deadline_us(latest_us.max(self.opening_us()), self.run.entry.info.speed)
     }
 
     /// The story's lines for the violations of this branch, as far as it has been simulated.

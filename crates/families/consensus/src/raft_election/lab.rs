@@ -25,6 +25,7 @@ static INFO: LabInfo = LabInfo {
         "Draw a line through the cluster. Will the leader notice when the others elect a new one?",
     ),
     actions: &[guide::PARTITION],
+    prompt_allows: &["cut", "partition", "heal", "put"],
     hints: &[guide::CUT_OFF, guide::TWO_LEADERS, guide::ONE_LEADER.leads_to("cut-the-leader-off")],
     challenges: &[
         challenge("split-a-vote", "Let an election end without a winner: split the vote.", ("split-vote", "met"), 3),

@@ -25,12 +25,13 @@ static INFO: LabInfo = LabInfo {
         "The leader copies it to every log, and replies once a majority has it on disk.",
     ),
     actions: &[action("Write x = 1", || vec![put(cmd::LEADER_CLIENT, 1)])],
+    prompt_allows: &["put"],
     hints: &[
         hint(
             Trigger::Given("put"),
             "Your write is submitted.",
             "It commits once a majority has it on disk. What if the leader cannot reach a majority?",
-        )
+        ).allowing(&["cut", "partition", "put"])
         .with_actions(&[guide::PARTITION]),
         guide::CUT_OFF,
         guide::TWO_LEADERS,

@@ -53,6 +53,7 @@ static INFO: LabInfo = LabInfo {
         "Cut one off and watch it catch up, or change the script and run it.",
     ),
     actions: &[action("Cut off n1", || vec![cmd::cut("n1", "n2"), cmd::cut("n1", "n3")])],
+    prompt_allows: &["cut", "partition"],
     hints: &[
         hint(
             Trigger::Given("cut"),

@@ -52,7 +52,8 @@ static INFO: LabInfo = LabInfo {
         "Each event should charge a card once.",
         "A worker charges the card, then acknowledges the event. What if it crashes in between?",
     ),
-    actions: &[action("Crash after the charge", || crash_under(Guarantee::AtLeastOnce, CrashPoint::AfterEffect))],
+    actions: &[action("Crash after the charge", || crash_under(Guarantee::AtLeastOnce, CrashPoint::AfterEffect))
+        .then_watch("The worker crashes after its next charge. Watch what becomes of that event.")],
     hints: &[
         hint(
             Trigger::Note("repeated"),

@@ -45,6 +45,7 @@ static INFO: LabInfo = LabInfo {
             "The balance is a fold over the events.",
             "Drag the cursor to any version. What if appends had no expected version?",
         )
+        .allowing(&["read-at"])
         .leads_to("event-sourcing"),
     ],
     variants: &[

@@ -42,7 +42,8 @@ static INFO: LabInfo = LabInfo {
         "Can you beat a limit of 10 per second?",
         "Send one burst just before the window ends, and one just after.",
     ),
-    actions: &[action("Send two bursts", || straddle(Algorithm::FixedWindow))],
+    actions: &[action("Send two bursts", || straddle(Algorithm::FixedWindow))
+        .then_watch("The bursts come as this window ends. Count the requests that get through.")],
     hints: &[
         hint(
             Trigger::Note("window-overrun"),

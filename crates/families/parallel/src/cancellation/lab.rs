@@ -53,6 +53,7 @@ static INFO: LabInfo = LabInfo {
             "The response waited for every task.",
             "A task stops only when it checks. Drag the deadline, or change how often tasks check.",
         )
+        .allowing(&["set"])
         .with_actions(&[action("Rerun with an error", || {
             vec![cmd::crash(PROCESS), cmd::restart(PROCESS), cmd::request(PROCESS, Op::Fail(1))]
         })]),

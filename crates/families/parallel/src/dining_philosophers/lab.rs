@@ -53,6 +53,7 @@ static INFO: LabInfo = LabInfo {
         "Click a philosopher to let them take one step. Can you make all five wait forever?",
     ),
     actions: &[action("Show me", || (1..=5).map(|philosopher| step(philosopher, 1)).collect())],
+    prompt_allows: &["request"],
     hints: &[hint(
         Trigger::Note("deadlocked"),
         "They are deadlocked.",

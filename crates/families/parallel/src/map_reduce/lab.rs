@@ -54,7 +54,8 @@ static INFO: LabInfo = LabInfo {
     ),
     actions: &[action("Add a hot key", || {
         run_with(&[("hot-words", HOT_WORDS), ("combiner", "off"), ("backups", "off")])
-    })],
+    })
+    .then_watch("The job runs again with a hot key. Watch which reducer gets it.")],
     hints: &[
         hint(
             Trigger::Note("skewed"),

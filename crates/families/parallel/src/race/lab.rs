@@ -52,12 +52,14 @@ static INFO: LabInfo = LabInfo {
         "Each thread adds 3. Can you make them lose an update? Press Step in any order.",
     ),
     actions: &[action("Show me", || vec![step(1, 1), step(2, 6)])],
+    prompt_allows: &["request"],
     hints: &[
         hint(
             Trigger::Note("stale"),
             "A register is out of date.",
             "One thread loaded the counter, and then another changed it.",
         )
+        .allowing(&["request"])
         .with_actions(&[action("Let them finish", || vec![cmd::set_text("scheduler", "round-robin")])])
         .expecting_violation(),
         hint(
@@ -65,6 +67,7 @@ static INFO: LabInfo = LabInfo {
             "An update is lost.",
             "Click a bar to replay another interleaving, or choose a guard.",
         )
+        .allowing(&["request"])
         .expecting_violation()
         .leads_to("race-conditions"),
     ],

@@ -55,6 +55,7 @@ static INFO: LabInfo = LabInfo {
         "Find the right pool size.",
         "Drag Workers. Each size leaves a dot. Which is the smallest that keeps the store busy?",
     )
+    .allowing(&["workers"])
     .leads_to("worker-pools")],
     variants: &[
         correct("Workers share a bounded queue. In a crawl, links that do not fit wait at the coordinator."),

@@ -50,6 +50,7 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Use timestamp keys", || {
         vec![cmd::set(Config::STRATEGY, Strategy::KeyRange), cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp)]
     })],
+    prompt_allows: &["request"],
     hints: &[
         hint(
             Trigger::Note("hot-shard"),

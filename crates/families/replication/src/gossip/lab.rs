@@ -44,6 +44,7 @@ static INFO: LabInfo = LabInfo {
         "Click any node, then start a rumor there. Each round, nodes pass it to a random peer.",
     ),
     actions: &[action("Start a rumor", || vec![cmd::request("n4", Op::Write)])],
+    prompt_allows: &["write"],
     hints: &[
         hint(
             Trigger::Given("write"),

@@ -47,8 +47,10 @@ static INFO: LabInfo = LabInfo {
         "The gateway calls it through a circuit breaker. Break it, and watch the switch.",
     ),
     actions: &[
-        action("Make Payments hang", || vec![cmd::request("n2", HANG)]),
-        action("Make it fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))]),
+        action("Make Payments hang", || vec![cmd::request("n2", HANG)])
+            .then_watch("Payments hangs now. Watch the calls time out until the breaker opens."),
+        action("Make it fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))])
+            .then_watch("Payments fails now. Watch the errors add up until the breaker opens."),
     ],
     hints: &[
         hint(

@@ -54,8 +54,9 @@ static INFO: LabInfo = LabInfo {
         "US East acknowledges writes first and replicates them later. Watch the red ones.",
     ),
     actions: &[
-        action("Crash US East", || vec![cmd::crash("n2")]),
-        action("Make it fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))]),
+        action("Crash US East", || vec![cmd::crash("n2")]).then_watch("US East is down. Watch the health checks fail."),
+        action("Make it fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))])
+            .then_watch("US East now returns errors. Watch the health checks fail."),
     ],
     hints: &[
         hint(

@@ -71,7 +71,8 @@ static INFO: LabInfo = LabInfo {
         "What if every layer retries?",
         "Each layer retries a call that fails. Break the database, and count the calls it gets.",
     ),
-    actions: &[action("Break the database", || vec![cmd::request("n1", Op::SetMode(Service::Fails))])],
+    actions: &[action("Break the database", || vec![cmd::request("n1", Op::SetMode(Service::Fails))])
+        .then_watch("The database now fails every call. Count the calls that one request causes.")],
     hints: &[
         hint(
             Trigger::Note("failed"),

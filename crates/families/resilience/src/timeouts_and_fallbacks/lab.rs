@@ -48,7 +48,8 @@ static INFO: LabInfo = LabInfo {
         "What if one service gets slow?",
         "Each page holds a thread until Catalog, Prices and Reviews have all answered.",
     ),
-    actions: &[action("Slow down Reviews", || vec![cmd::request("n4", Op::SetMode(SLOW_REVIEWS))])],
+    actions: &[action("Slow down Reviews", || vec![cmd::request("n4", Op::SetMode(SLOW_REVIEWS))])
+        .then_watch("Reviews is slow now. Watch the waiting pages use up the threads.")],
     hints: &[
         hint(
             Trigger::Note("no-thread"),

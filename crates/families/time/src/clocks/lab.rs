@@ -40,12 +40,14 @@ static INFO: LabInfo = LabInfo {
             cmd::clock("n2", 0, 0),
         ]
     })],
+    prompt_allows: &["clock", "say"],
     hints: &[
         hint(
             Trigger::Given("clock"),
             "You set {who}’s clock.",
             "Skew can fool the wall clock, but never a Lamport or vector clock.",
         )
+        .allowing(&["clock", "say"])
         .with_actions(&[action("Let both talk at once", || {
             vec![
                 cmd::request("n1", Op::Say(N2, "On my way".into())),
@@ -54,9 +56,10 @@ static INFO: LabInfo = LabInfo {
         })]),
         hint(
             Trigger::Given("say"),
-            "Did one message cause the other?",
+            "Could one have caused the other?",
             "Only vector clocks can always tell. Click two dots to compare them.",
         )
+        .allowing(&["clock", "say"])
         .leads_to("the-answer-came-first"),
     ],
     challenges: &[

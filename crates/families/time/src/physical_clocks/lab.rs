@@ -33,6 +33,7 @@ static INFO: LabInfo = LabInfo {
     topics: &["TrueTime", "Spanner", "clock skew", "clock drift", "IEEE 1588", "slewing", "chrony", "asymmetric delay"],
     prompt: ("Can a synchronized clock be wrong?", "Drag a clock off true time, or slow only the path to the server."),
     actions: &[action("Slow one direction", || vec![cmd::set(TOWARDS.id(), 50)])],
+    prompt_allows: &["clock", "towards-ms"],
     hints: &[
         hint(
             Trigger::Given("towards-ms"),

@@ -74,6 +74,7 @@ static INFO: LabInfo = LabInfo {
         let write = |node: &'static str, value| cmd::request(node, Op::Write("balance".into(), value));
         vec![cmd::set(Config::ACT_EVERY_MS, 0), write("n1", 120), write("n2", 70)]
     })],
+    prompt_allows: &["clock"],
     hints: &[
         hint(
             Trigger::Note("kept-siblings"),

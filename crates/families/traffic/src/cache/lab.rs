@@ -54,7 +54,8 @@ static INFO: LabInfo = LabInfo {
         "What happens when cache entries expire?",
         "Every miss queries the database. Watch its queue grow, then take the cache away.",
     ),
-    actions: &[action("Crash the cache", || vec![cmd::crash("n1")])],
+    actions: &[action("Crash the cache", || vec![cmd::crash("n1")])
+        .then_watch("The cache is down, so every read goes to the database. Watch its queue.")],
     hints: &[
         hint(
             Trigger::Note("failed"),

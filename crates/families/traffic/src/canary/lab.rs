@@ -58,7 +58,8 @@ static INFO: LabInfo = LabInfo {
         "What if the next release is broken?",
         "Ship it to 5 % of users first, as a canary. The router watches its error rate.",
     ),
-    actions: &[action("Ship a bad canary", || ship_broken_version(5))],
+    actions: &[action("Ship a bad canary", || ship_broken_version(5))
+        .then_watch("The canary is out. Watch its error rate while the router collects samples.")],
     hints: &[
         hint(
             Trigger::Note("rolled-back"),

@@ -15,13 +15,15 @@ pub const CUT_OFF: Hint = hint(
     Trigger::CutOff,
     "{who} is cut off.",
     "The majority misses its heartbeats. {next} will time out first, and ask for votes.",
-);
+)
+.allowing(&["cut", "put"]);
 
 pub const TWO_LEADERS: Hint = hint(
     Trigger::InCharge(2),
     "Two leaders.",
     "{old} leads term {old#} and {new} leads term {new#}. Which one can commit a write?",
 )
+.allowing(&["put", "heal"])
 .with_actions(&[
     action("Write to both", || vec![put(cmd::OLD_LEADER_CLIENT, 7), put(cmd::LEADER_CLIENT, 9)]),
     action("Heal", || vec![cmd::heal_all()]),
@@ -30,7 +32,7 @@ pub const TWO_LEADERS: Hint = hint(
 pub const ONE_LEADER: Hint = hint(
     Trigger::InCharge(1),
     "One leader again.",
-    "A leader steps down when it sees a higher term. Its uncommitted writes are overwritten.",
+    "The higher term wins. Conflicting entries are overwritten, and clients retry those writes.",
 );
 
 /// Returns a minority of neighboring servers that includes `leader`, and the client in the corner nearest to them.

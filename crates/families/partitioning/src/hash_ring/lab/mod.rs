@@ -32,18 +32,21 @@ static INFO: LabInfo = LabInfo {
     topics: &["hash ring", "Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],
     prompt: ("Which keys move when a server joins?", "Each key belongs to the next server clockwise."),
     actions: &[action("Add a server", add_server)],
+    prompt_allows: &["add-node", "add-server"],
     hints: &[
         hint(
             Trigger::Note("change-ended"),
             "Only keys on the changed arcs moved.",
             "Virtual nodes give each server many arcs, to even out the load.",
         )
+        .allowing(&["virtual-nodes"])
         .with_actions(&[action("Use 32 each", || vec![change_ring(Change::Vnodes(32))])]),
         hint(
             Trigger::Given("virtual-nodes"),
             "Virtual nodes even out the shares.",
             "The more arcs a server has, the less chance matters. Now remove a server.",
         )
+        .allowing(&["virtual-nodes", "remove-server"])
         .with_actions(&[action("Remove n2", || vec![change_ring(Change::Remove(N2))])]),
         hint(
             Trigger::Given("remove-server"),

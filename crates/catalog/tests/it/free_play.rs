@@ -1,0 +1,115 @@
+//! The guide gives way to free play after any command that it did not ask for, and leads back.
+
+use lab::params::Setting;
+use serde_json::{Value, json};
+use session::{Run, Session};
+
+use crate::systems::entries;
+
+fn opened(lab: &str) -> Session {
+    let mut session = Run::of_opening(catalog::catalog().find(lab).unwrap().entry().unwrap()).unwrap().open().unwrap();
+    session.seek(session.opening_us().max(300_000));
+    session
+}
+
+/// Presses the first button, if there is one, and plays until the next hint or for 20 s.
+fn follow_one_step(session: &mut Session) {
+    let (goal, until_us) = (session.goal(), session.time_us() + 20_000_000);
+    if let Some((label, commands)) = goal.actions.first() {
+        session.execute_all(commands).unwrap();
+        assert!(session.goal().pressed == *label || session.goal().done != goal.done, "no response to {label}");
+    }
+    while session.goal().done == goal.done && session.time_us() < until_us {
+        session.seek(session.time_us() + 100_000);
+    }
+}
+
+fn text_after(session: &mut Session, command: &Value) -> Option<String> {
+    session.apply(command).unwrap();
+    session.free_play_text(&session.stage())
+}
+
+#[test]
+fn no_button_leaves_the_guide_and_a_stray_command_leaves_it_at_every_step() {
+    for info in entries().into_iter().map(|entry| entry.info).filter(|info| !info.hints.is_empty()) {
+        let mut session = opened(info.id);
+        let node = session.stage().nodes.remove(0).id;
+        for _ in 0..=info.hints.len() {
+            let (goal, applied) = (session.goal(), session.applied());
+            assert!(!session.is_free_play(), "{}: {goal:?}", info.id);
+            let text = text_after(&mut session, &json!({"do": "disk", "node": node, "mode": "full"}));
+            assert!(text.is_some_and(|text| !text.is_empty()), "{}: {goal:?}", info.id);
+            session.seek(session.time_us() + 100_000);
+            session.return_to_guide();
+            assert_eq!((session.goal(), session.run().commands.len()), (goal.clone(), applied), "{}", info.id);
+            if goal.done.len() < info.hints.len() {
+                follow_one_step(&mut session);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_same_kind_of_command_with_another_value_is_free_play() {
+    let set = |key: &str, value: u64| json!({"do": "set", "key": key, "value": value});
+    for (lab, command) in [
+        ("capacity", set("arrivals-per-s", 5)),
+        ("quorum", set("w", 5)),
+        ("fan-out-fan-in", set("window", 20)),
+        ("load-balancing", json!({"do": "crash", "node": "n1"})),
+    ] {
+        let mut session = opened(lab);
+        follow_one_step(&mut session);
+        assert!(text_after(&mut session, &command).is_some(), "{lab}");
+    }
+}
+
+#[test]
+fn a_step_stays_while_the_reader_does_by_hand_what_it_says() {
+    let mut session = opened("raft-election");
+    for other in ["n1", "n2", "n4", "n5"] {
+        assert_eq!(text_after(&mut session, &json!({"do": "cut", "from": "n3", "to": other})), None);
+        session.seek(session.time_us() + 1_000);
+    }
+    assert_eq!(session.goal().title, "n3 is cut off.");
+}
+
+#[test]
+fn free_play_describes_the_present_faults() {
+    let mut session = opened("raft-election");
+    for (command, text) in [
+        (json!({"do": "crash", "node": "n1"}), "n1 is down."),
+        (json!({"do": "cut", "from": "n2", "to": "n3"}), "n1 is down. The link between n2 and n3 is cut."),
+        (json!({"do": "restart", "node": "n1"}), "The link between n2 and n3 is cut."),
+        (
+            json!({"do": "partition", "groups": [["n4", "c1"], ["n1", "n2", "n3", "n5", "c2"]]}),
+            "n4 and Alice are cut off from the rest.",
+        ),
+    ] {
+        assert_eq!(text_after(&mut session, &command).unwrap(), text);
+    }
+    assert!(text_after(&mut session, &json!({"do": "heal-all"})).unwrap().starts_with("Your latest change: "));
+    session.seek(200_000);
+    assert!(!session.is_free_play());
+}
+
+#[test]
+fn a_slow_effect_is_announced_at_the_press() {
+    let mut session = opened("cache");
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    assert_eq!(session.goal().text, "The cache is down, so every read goes to the database. Watch its queue.");
+}
+
+#[test]
+fn a_setting_that_restarts_the_run_replays_the_faults_if_the_nodes_stay() {
+    let mut session = opened("hash-ring");
+    session.apply(&json!({"do": "crash", "node": "n2"})).unwrap();
+    let text_after_restart = |key: &str| {
+        let param = session.run().entry.info.params.iter().find(|param| param.key == key).unwrap();
+        let mut restarted = session.restarted_with(param, Setting::number(3)).open().unwrap();
+        restarted.seek(session.time_us() + 1);
+        restarted.free_play_text(&restarted.stage())
+    };
+    assert_eq!(text_after_restart("replicas").unwrap(), "n2 is down.");
+    assert_eq!(text_after_restart("nodes"), None);
+}

@@ -1,0 +1,47 @@
+//! The guide's current step, and free play.
+
+use lab::Goal;
+use view::Stage;
+
+use super::Session;
+
+impl Session {
+    /// Returns the lab's current prompt or hint.
+    #[must_use]
+    pub fn goal(&self) -> Goal {
+        let now = self.core.progress().cast_of(self.core.net(), self.core.spans().in_charge());
+        let existing = self.names.first(self.core.net().machine_count());
+        let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
+        // The text uses display names, and the buttons' commands use ids.
+        Goal { actions: goal(&existing).actions, ..goal(self.sentence_names()) }
+    }
+
+    /// The time from which a goal that [can stall](Goal::can_stall) counts as missed, in µs.
+    #[must_use]
+    pub fn goal_deadline_us(&self) -> u64 {
+        let latest_us = self.applied().checked_sub(1).map_or(0, |latest| self.command_times_us()[latest]);
+        self.core.progress().deadline_us(latest_us.max(self.opening_us()), self.run.entry.info.speed)
+    }
+
+    /// Whether the reader has given a command that the guide did not ask for. [`Session::goal`] may then be false.
+    #[must_use]
+    pub fn is_free_play(&self) -> bool {
+        self.core.progress().departure().is_some()
+    }
+
+    /// The text in place of the guide's step during free play: the faults on `stage`, or else the latest command.
+    #[must_use]
+    pub fn free_play_text(&self, stage: &Stage) -> Option<String> {
+        let latest_step = self.core.progress().departure()?.latest_step;
+        let latest = || Some(format!("Your latest change: {}.", self.sentence(latest_step)?.statement.headline()));
+        Some(view::faults::describe(stage).or_else(latest).unwrap_or_default())
+    }
+
+    /// Goes back to the moment before the reader left the guide, in a new branch. The free play stays in the old one.
+    pub fn return_to_guide(&mut self) {
+        if let Some(departure) = self.core.progress().departure() {
+            self.seek_step(departure.first_step - 1);
+            self.fork();
+        }
+    }
+}
