@@ -1,0 +1,19 @@
+// The guide when the reader leaves it, and the way back.
+import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { nodeButton } from "./stage.mjs";
+
+test("a crash that the guide did not ask for leads to free play, and the keyboard leads back", async ({ page }) => {
+  await open(page, "?lab=raft-election&t=300ms&paused=1");
+  const guide = page.locator(".invitation");
+  await guide.getByRole("button", { name: "Partition" }).click();
+  await page.evaluate(() => window.netsplit.seek(1_000_000));
+  await nodeButton(page, "n3").dblclick();
+  await expect(guide.getByRole("heading")).toHaveText("Free play");
+  await expect(guide).toContainText("n3 is down. 3 nodes are cut off from the rest.");
+  await expectAccessible(page);
+
+  await guide.getByRole("button", { name: "Back to the guide" }).press("Enter");
+  await expect(guide.getByRole("heading")).toHaveText("Two leaders.");
+  await expect(page.locator("#hint")).toBeFocused();
+  expect(await page.evaluate(() => window.netsplit.run().commands.map((command) => command.do))).toEqual(["partition"]);
+});
