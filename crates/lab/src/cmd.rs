@@ -38,7 +38,7 @@ pub const LEADER: NodeRef = NodeRef::Leader;
 /// The node that has been in charge for longest: `{old}` in a hint's text.
 pub const OLD_LEADER: NodeRef = NodeRef::OldLeader;
 
-/// A client that reaches [`LEADER`] but not [`OLD_LEADER`], or else that leader itself.
+/// A client that reaches [`LEADER`] but no older leader, or else that leader itself.
 pub const LEADER_CLIENT: NodeRef = NodeRef::LeaderClient;
 
 /// A client that reaches [`OLD_LEADER`] but not [`LEADER`], or else that leader itself.
@@ -98,13 +98,14 @@ impl<'a> Resolver<'a> {
 }
 
 /// An operation without its Rust type.
+#[derive(PartialEq)]
 pub(crate) struct ErasedOp {
     pub id: &'static str,
     pub args: Vec<Arg>,
 }
 
 impl ErasedOp {
-    fn of(op: &impl Operation) -> Self {
+    pub(crate) fn of(op: &impl Operation) -> Self {
         Self { id: op.name(), args: op.args() }
     }
 }

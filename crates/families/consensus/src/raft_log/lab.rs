@@ -24,13 +24,14 @@ static INFO: LabInfo = LabInfo {
         "Watch a write commit.",
         "The leader copies it to every log, and replies once a majority has it on disk.",
     ),
-    actions: &[action("Write x = 1", || vec![put(cmd::LEADER, 1)])],
+    actions: &[action("Write x = 1", || vec![put(cmd::LEADER_CLIENT, 1)])],
+    prompt_allows: &["put"],
     hints: &[
         hint(
             Trigger::Given("put"),
             "Your write is submitted.",
             "It commits once a majority has it on disk. What if the leader cannot reach a majority?",
-        )
+        ).allowing(&["cut", "partition", "put"])
         .with_actions(&[guide::PARTITION]),
         guide::CUT_OFF,
         guide::TWO_LEADERS,

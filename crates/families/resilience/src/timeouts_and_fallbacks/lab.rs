@@ -48,7 +48,8 @@ static INFO: LabInfo = LabInfo {
         "What if one service gets slow?",
         "Each page holds a thread until Catalog, Prices and Reviews have all answered.",
     ),
-    actions: &[action("Slow down Reviews", || vec![cmd::request("n4", Op::SetMode(SLOW_REVIEWS))])],
+    actions: &[action("Slow down Reviews", || vec![cmd::request("n4", Op::SetMode(SLOW_REVIEWS))])
+        .then_watch("Reviews is slow now. Watch the waiting pages use up the threads.")],
     hints: &[
         hint(
             Trigger::Note("no-thread"),
@@ -226,7 +227,7 @@ impl Lab for PagesLab {
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Every node talks only to the server.
-        link.a == SERVER.index()
+        link.ids.contains(&SERVER)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

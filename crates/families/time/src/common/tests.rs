@@ -77,7 +77,7 @@ fn shifting_a_clock_restamps_the_chat_as_previewed_and_can_be_undone() {
     session.shift_clock("n2", 50_000).unwrap();
     assert_eq!(session.commands().len(), 1);
     assert_eq!(scene(&session).conversation.unwrap().skews_ms, [0, 0, 0]);
-    assert_eq!(orders(&session)[0], "Lunch? / Yes, at noon / I’m out today: Right, this time");
+    assert_eq!(orders(&session)[0], "Lunch? / Yes, at noon / I’m out today: No cause reversed");
     assert_eq!(orders(&session)[1..], before[1..]);
     assert_eq!(session.displayed_space_time(), preview.displayed_space_time());
     assert!(session.undo() && session.undo());
@@ -91,7 +91,7 @@ fn the_first_button_makes_the_wall_clock_right() {
     session.goal().actions[0].1.iter().for_each(|command| session.execute(command).unwrap());
     session.seek(600_000);
     assert_eq!(callout_title(&session), "Bob’s reply sorts after the question.");
-    assert!(orders(&session)[0].ends_with("Coffee? / Yes, please: Right, this time"));
+    assert!(orders(&session)[0].ends_with("Coffee? / Yes, please: No cause reversed"));
 }
 
 #[test]
@@ -181,4 +181,19 @@ fn no_text_overlaps_or_leaves_a_busy_stage() {
             }
         }
     }
+}
+
+#[test]
+fn a_chat_converges_without_anti_entropy_until_a_message_is_lost() {
+    let status = |session: &Session| {
+        let verdict = session.state().verdicts.into_iter().find(|it| it.property == "convergence").unwrap();
+        verdict.suspended.unwrap_or(verdict.status)
+    };
+    let mut session = opening(&vector_clocks::ENTRY, "correct");
+    assert_eq!(status(&session), "met");
+    session.apply(&json!({"do": "cut", "from": "n1", "to": "n3"})).unwrap();
+    session.apply(&json!({"do": "request", "node": "n1", "op": {"post": "photo"}})).unwrap();
+    assert_eq!(status(&session), "pending");
+    session.seek(2_000_000);
+    assert_eq!(status(&session), "anti-entropy is off");
 }

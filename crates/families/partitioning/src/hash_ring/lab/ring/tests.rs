@@ -219,7 +219,7 @@ fn a_lookup_names_the_servers_that_a_write_reaches() {
     assert_eq!(holders.map(|node| node.id).collect::<Vec<_>>(), ["n2", "n4"]);
     let hub =
         |key: &str| Drawn::new(&session, &Input { key: key.into(), ..Input::default() }, DESKTOP).texts("ring-hub");
-    assert_eq!(hub("pizza")[2..], ["hashes to 83% of the ring", "Next server clockwise: n4", "Copies on n2"]);
+    assert_eq!(hub("pizza")[2..], ["hashes to the 83% mark", "Next server clockwise: n4", "Copies on n2"]);
     assert_eq!(hub(&"é".repeat(17))[2..], ["This key is too long"]);
 }
 
@@ -248,6 +248,24 @@ fn crashes_cuts_and_partitions_are_visible() {
     assert_eq!(faults(json!({"do": "cut", "from": "n1", "to": "n2"})), (String::new(), 1));
     let partition = json!({"do": "partition", "groups": [["n1", "n4"], ["n2", "n3", "c1", "a1"]]});
     assert_eq!(faults(partition), ("Cut off, Cut off".into(), 0));
+}
+
+#[test]
+fn every_partition_gives_each_node_the_region_of_its_side() {
+    let ids = ["n1", "n2", "n3", "n4", "c1", "a1"];
+    for mask in 1..32 {
+        let group = |bit| (0..6).filter(|index| mask >> index & 1 == bit).map(|index| ids[index]).collect::<Vec<_>>();
+        let mut session = open("correct", "");
+        session.apply(&json!({"do": "partition", "groups": [group(0), group(1)]})).unwrap();
+        for viewport in [DESKTOP, SMALL_STAGES[0]] {
+            let Drawn { stage, layout } = Drawn::new(&session, &Input::default(), viewport);
+            assert!(stage.sides.count() >= 2 && !draw::sides(&stage, &layout).is_empty(), "{:?}", group(1));
+            for node in 0..ids.len() {
+                assert_eq!(layout.side_at(layout.slot(node).center()), stage.sides.of(node), "{:?}", group(1));
+            }
+            assert_eq!(audit::problems(&stage, &layout), [""; 0], "{:?}", group(1));
+        }
+    }
 }
 
 #[test]
