@@ -23,6 +23,7 @@ pub mod ring;
 pub mod space_time;
 pub mod svg;
 mod text;
+pub mod time_axis;
 
 pub use color::Color;
 pub use figure::Figure;

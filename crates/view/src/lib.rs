@@ -2,7 +2,6 @@
 //!
 //! This crate knows no algorithm and no browser. A lab fills in a [`Stage`], and the `render` crate draws it.
 
-pub mod axis;
 pub mod cut;
 pub mod description;
 pub mod faults;

@@ -3,8 +3,8 @@
 use leptos::ev;
 use leptos::html::{Div, Input};
 use leptos::prelude::*;
+use render::time_axis::{self as drawing, Bands, Flag, Sizes};
 use session::Edit;
-use view::axis::{self as drawing, Bands, Flag, Sizes};
 use view::seconds;
 use view::shapes::HUES;
 use view::timeline::MarkKind;

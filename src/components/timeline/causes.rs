@@ -2,8 +2,8 @@
 //! for the keyboard and for screen readers too.
 
 use leptos::prelude::*;
+use render::time_axis::spread;
 use view::Sentence;
-use view::axis::spread;
 
 use crate::playground::use_playground;
 use crate::reactive::Memo;

@@ -2,8 +2,8 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use render::time_axis::tenth;
 use session::Contrast;
-use view::axis::tenth;
 use view::seconds;
 use view::timeline::Branch;
 

@@ -10,7 +10,7 @@ mod speed;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use view::axis::{Sizes, Window};
+use render::time_axis::{Sizes, Window};
 use view::seconds;
 use view::timeline::Strip;
 

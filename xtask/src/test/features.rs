@@ -65,7 +65,7 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "guide",
-        suite: Suite::Specs(&["goal", "try-again", "suspended"]),
+        suite: Suite::Specs(&["goal", "free-play", "try-again", "suspended"]),
         sources: &[
             "src/components/guide/",
             "src/components/first_visit",

@@ -1,13 +1,13 @@
-//! Where everything on the time axis goes: pure functions from what is known of a run to places in pixels.
+//! Lays out the timeline's ticks, bands and marks, in pixels.
 
-use crate::seconds;
-use crate::shapes::HUES;
-use crate::timeline::{Band, BandKind, Mark, MarkKind, Strip, Target};
+use view::seconds;
+use view::shapes::HUES;
+use view::timeline::{Band, BandKind, Mark, MarkKind, Strip, Target};
 
 /// The axis is never shorter than this, in µs.
 const LENGTH_US_MIN: u64 = 1_000_000;
 const SLOW_LENGTH_US_MIN: u64 = 40_000;
-/// How wide a letter is at most, on average, in pixels.
+/// A generous average width of a letter, in pixels.
 const LETTER: f64 = 6.6;
 /// Marks nearer to each other than this are drawn as one, in pixels.
 const APART: f64 = 15.0;
@@ -56,7 +56,7 @@ impl Window {
         Self { from_us: 0, to_us: round_length(explored_us.max(SLOW_LENGTH_US_MIN) * 11 / 10) }
     }
 
-    /// Where a time is, on an axis this wide; beyond its ends for what is outside.
+    /// The position of a time on an axis of this width. It may lie beyond the ends.
     pub fn place(self, at_us: u64, width: f64) -> f64 {
         (at_us as f64 - self.from_us as f64) / (self.to_us - self.from_us) as f64 * width
     }
@@ -74,13 +74,13 @@ fn round_length(least_us: u64) -> u64 {
     steps.map(|(digit, power)| digit * power * 10_000).find(|&us| us > least_us).unwrap_or(least_us)
 }
 
-/// How big everything is, in pixels.
+/// The dimensions of the axis, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Sizes {
     pub width: f64,
     /// The middle of the marks.
     pub marks: f64,
-    /// Where bands begin, how high reigns are, and how high candidacies below them.
+    /// The top of the bands, and the heights of leaders' and candidates' bands.
     pub bands: f64,
     pub leads: f64,
     pub stands: f64,
@@ -124,7 +124,7 @@ impl Sizes {
     }
 }
 
-/// A text and where it stands.
+/// A text with its position.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Label {
     pub x: f64,
@@ -144,7 +144,7 @@ pub struct Bands {
     pub labels: Vec<Label>,
 }
 
-/// Draws who led and who wanted to.
+/// Draws the bands of leaders and candidates.
 pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> Bands {
     let mut drawn = Bands::default();
     let flags = flags(strip, window, sizes);
@@ -196,7 +196,7 @@ fn label_x(text: &str, left: f64, right: f64, flags: &[Flag]) -> Option<f64> {
     (x + width_of(text) + LABEL_MARGIN <= right).then_some(x)
 }
 
-/// What is under the pointer, in words.
+/// Describes the band under the pointer.
 pub fn describe(strip: &Strip, at_us: u64, y: f64, explored_us: u64, sizes: Sizes) -> Option<String> {
     let here = |band: &&Band| {
         let (top, height) = sizes.lane(band);
@@ -215,14 +215,14 @@ pub struct Flag {
     pub x: f64,
     pub kind: MarkKind,
     pub planned: bool,
-    /// What it is, in full.
+    /// The full description.
     pub text: String,
     /// The same in a word or two, if there is room.
     pub word: Option<String>,
     pub target: Target,
 }
 
-/// Draws what was done to the cluster and what was violated.
+/// Draws the marks of commands and violations.
 pub fn flags(strip: &Strip, window: Window, sizes: Sizes) -> Vec<Flag> {
     let mut flags: Vec<(Flag, usize)> = Vec::new();
     let inside = |mark: &&Mark| (window.from_us..=window.to_us).contains(&mark.at_us);
@@ -266,7 +266,7 @@ pub fn flags(strip: &Strip, window: Window, sizes: Sizes) -> Vec<Flag> {
     flags
 }
 
-/// Round times, and where they stand.
+/// The ticks: round times with their positions.
 pub fn ticks(window: Window, sizes: Sizes) -> Vec<(f64, String)> {
     let length_us = window.to_us - window.from_us;
     let fits = |step_us: u64| length_us.div_ceil(step_us) as f64 * TICKS_APART <= sizes.width;
@@ -291,7 +291,7 @@ pub fn tenth(pixels: f64) -> f64 {
     (pixels * 10.0).round() / 10.0
 }
 
-/// Where numbers go that want to be at these places, in order: as near as they can without hiding each other.
+/// Spreads ordered positions just enough that numbers at them do not overlap.
 #[must_use]
 pub fn spread(wanted: &[f64], width: f64) -> Vec<f64> {
     let mut places = wanted.to_vec();
