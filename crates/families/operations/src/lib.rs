@@ -11,8 +11,6 @@ pub mod service_mesh;
 
 pub mod backup_restore;
 
-mod unhashed;
-
 #[test]
 fn recorded_runs_replay() {
     testkit::check_family(&[&rate_limiting::ENTRY, &tracing::ENTRY, &service_mesh::ENTRY, &backup_restore::ENTRY]);

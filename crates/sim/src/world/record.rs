@@ -181,8 +181,8 @@ impl<P: Protocol> Hash for Outcome<P> {
     }
 }
 
-/// What a note tells people beside what it says. It follows from the state, so it stays out of the digest.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// A value that stays out of the digest, such as a note's details or a node's bookkeeping. It must follow from earlier steps.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Aside<T>(pub T);
 
 impl<T> Hash for Aside<T> {

@@ -2,9 +2,9 @@
 
 use std::collections::VecDeque;
 
-use sim::{Actor, Disk, Fx, NodeId, RequestId, bug};
+use sim::{Actor, Aside, Disk, Fx, NodeId, RequestId, bug};
 
-use super::{BROKER, Delivery, INBOX_MAX, Msg, Node, Note, Op, Timer, Unhashed};
+use super::{BROKER, Delivery, INBOX_MAX, Msg, Node, Note, Op, Timer};
 
 /// The RNG stream that decides whether an attempt fails.
 const FAILURES: u32 = 0;
@@ -89,5 +89,5 @@ impl Consumer {
 }
 
 fn subscribe(fx: &mut Fx<'_, Node>) {
-    fx.send(BROKER, Msg::Subscribe { incarnation: Unhashed(fx.incarnation()) });
+    fx.send(BROKER, Msg::Subscribe { incarnation: Aside(fx.incarnation()) });
 }

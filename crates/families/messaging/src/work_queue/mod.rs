@@ -20,19 +20,17 @@ mod oracle;
 mod panes;
 mod producer;
 mod scene;
-mod unhashed;
 mod words;
 
 use std::collections::VecDeque;
 
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Storage, Variants};
+use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Storage, Variants};
 
 use algorithms::queue::{Entry, Fate, Receipt};
 use broker::Broker;
 use consumer::Consumer;
 pub use lab::{ENTRY, PANES};
 use producer::{Outbox, Producer};
-use unhashed::Unhashed;
 
 const BROKER: NodeId = NodeId(0);
 const PRODUCER: NodeId = NodeId(1);
@@ -150,7 +148,7 @@ enum Msg {
     /// Broker to a consumer that is not subscribed.
     Ping,
     /// Consumer to broker: it is alive and wants jobs. The incarnation counts its restarts.
-    Subscribe { incarnation: Unhashed<u32> },
+    Subscribe { incarnation: Aside<u32> },
     /// Broker to consumer.
     Deliver(Delivery),
     /// Consumer to broker: the job with this id is done.

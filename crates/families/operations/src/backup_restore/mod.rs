@@ -25,9 +25,8 @@ mod store;
 mod words;
 mod workload;
 
-use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
+use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
-use crate::unhashed::Unhashed;
 pub use lab::{ENTRY, PANES};
 use log::{Fork, Log, Snapshot, Table};
 use primary::{Primary, PrimaryState};
@@ -98,11 +97,11 @@ struct Backup {
     /// The log position at its start.
     lsn: u64,
     /// The position of the newest data in it. In a snapshot, that is `lsn`.
-    end_lsn: Unhashed<u64>,
+    end_lsn: Aside<u64>,
     table: Table,
     is_corrupt: bool,
     /// Whether a later restore has discarded some of its writes.
-    is_abandoned: Unhashed<bool>,
+    is_abandoned: Aside<bool>,
 }
 
 impl Backup {
@@ -121,7 +120,7 @@ struct Plan {
     /// The number of writes between the restore point and the drop.
     rewind: u64,
     /// The records that the previous restore discarded, if a backup has any of them.
-    fork: Unhashed<Option<Fork>>,
+    fork: Aside<Option<Fork>>,
 }
 
 impl Plan {

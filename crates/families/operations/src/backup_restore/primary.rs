@@ -1,10 +1,9 @@
 //! The primary: it logs and ships every change, takes periodic backups, and restores a dropped table.
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug, cell};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, bug, cell};
 
 use super::log::{Change, Fork, Log, Snapshot};
 use super::{Backup, Cell, Msg, Node, Note, Op, Plan, REPLICA, RETRY_US, STORE, Source, Timer, workload};
-use crate::unhashed::Unhashed;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Primary {
@@ -23,9 +22,9 @@ pub(super) struct PrimaryState {
     pub backups_started: u64,
     /// The start of the last backup, on this node's clock.
     last_backup_us: u64,
-    last_backup_lsn: Unhashed<u64>,
+    last_backup_lsn: Aside<u64>,
     /// The records that the last restore discarded, if a backup has any of them.
-    fork: Unhashed<Option<Fork>>,
+    fork: Aside<Option<Fork>>,
     /// The backup that the store has not answered yet.
     pub job: Option<BackupJob>,
     /// Whether the last backup failed its test restore.
@@ -157,10 +156,10 @@ impl Primary {
         let backup = Backup {
             number: state.backups_started,
             lsn,
-            end_lsn: Unhashed(lsn),
+            end_lsn: Aside(lsn),
             table,
             is_corrupt: workload::corrupts_backup(fx),
-            is_abandoned: Unhashed(false),
+            is_abandoned: Aside(false),
         };
         state.job = Some(BackupJob { backup, is_copied: false });
         self.save(fx);

@@ -1,18 +1,18 @@
 //! Recognizes requests that the network has duplicated, so that each spends the quota once.
 
 use algorithms::bounded::LastN;
+use sim::Aside;
 
 use super::PENDING_MAX;
-use crate::unhashed::Unhashed;
 
 /// The ids of a node's latest requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct SeenRequests(Unhashed<LastN<u64, PENDING_MAX>>);
+pub(super) struct SeenRequests(Aside<LastN<u64, PENDING_MAX>>);
 
 impl SeenRequests {
     /// Records a request, and returns whether it is new.
     pub fn insert(&mut self, id: u64) -> bool {
-        let Unhashed(ids) = &mut self.0;
+        let Aside(ids) = &mut self.0;
         let is_new = !ids.contains(&id);
         if is_new {
             ids.push(id);

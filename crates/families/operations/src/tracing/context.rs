@@ -3,10 +3,9 @@
 use std::fmt;
 
 use algorithms::traffic::random;
-use sim::Fx;
+use sim::{Aside, Fx};
 
 use super::{IDS, Node};
-use crate::unhashed::Unhashed;
 
 /// A random 16-byte id that all spans of a trace share. It is never all zeros.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -80,7 +79,7 @@ pub(super) struct Span {
     /// The reading of the service's wall clock.
     pub start_us: u64,
     /// The reading of its monotonic clock at the same moment.
-    pub monotonic_start_us: Unhashed<u64>,
+    pub monotonic_start_us: Aside<u64>,
     pub duration_us: u64,
     pub status: Status,
 }

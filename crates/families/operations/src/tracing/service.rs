@@ -2,11 +2,10 @@
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Histogram;
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, bug};
 
 use super::context::{Span, SpanId, Status, TraceId, TraceParent};
 use super::{COLLECTOR, Msg, Node, Note, Op, Report, Request, SAMPLING, Sampling, Timer, chance, workload};
-use crate::unhashed::Unhashed;
 
 /// The most calls in progress. Any more are refused.
 const OPEN_MAX: usize = 4_096;
@@ -91,7 +90,7 @@ impl Service {
             parent,
             request: number,
             start_us: fx.wall_us(),
-            monotonic_start_us: Unhashed(fx.monotonic_us()),
+            monotonic_start_us: Aside(fx.monotonic_us()),
             duration_us: 0,
             status: Status::Ok,
         };
