@@ -130,7 +130,7 @@ impl<L: Lab> Trial<L> {
     pub fn metric(&self, id: &str) -> u64 {
         let known = self.info.metrics;
         let Some(index) = known.iter().position(|known| *known == id) else { panic!("no metric {id} in {known:?}") };
-        L::metrics(self.oracle())[index]
+        L::metrics_at(self.oracle(), self.now_us)[index]
     }
 
     /// The values of several metrics.

@@ -243,6 +243,11 @@ pub trait Lab: Sized + 'static {
     /// The values of [`LabInfo::metrics`], in that order: see [`sim::Metrics`].
     fn metrics(oracle: &Self::Oracle) -> Vec<u64>;
 
+    /// The metrics at a time that may be after the latest step. Override it for a duration that grows while nothing happens.
+    fn metrics_at(oracle: &Self::Oracle, _now_us: u64) -> Vec<u64> {
+        Self::metrics(oracle)
+    }
+
     /// Returns the time at which the lab opens, in µs, given the world at time 0.
     fn opening_us(world: &World<Self::Protocol>) -> u64;
 

@@ -250,7 +250,7 @@ impl<L: Lab> Core for TypedCore<L> {
     }
 
     fn metrics(&self) -> Vec<u64> {
-        L::metrics(&self.timeline.observer().oracle)
+        L::metrics_at(&self.timeline.observer().oracle, self.net().time_us())
     }
 
     fn extra_work(&self) -> u64 {

@@ -226,6 +226,14 @@ impl Lab for BackupLab {
         oracle.metrics.values()
     }
 
+    fn metrics_at(oracle: &RecoveryOracle, now_us: u64) -> Vec<u64> {
+        let mut metrics = oracle.metrics;
+        if let Some(incident) = oracle.open_incident() {
+            metrics.downtime_ms = now_us.saturating_sub(incident.at.time_us) / 1_000;
+        }
+        metrics.values()
+    }
+
     /// The lab opens a while after its first backup, so that there is something to lose and something to restore.
     fn opening_us(world: &World<Node>) -> u64 {
         let config = world.config();

@@ -33,7 +33,7 @@ pub(super) struct RecoveryMetrics {
     pub failed_tests: u64,
     /// Restores that brought a table back.
     pub restores: u64,
-    /// The time from the last drop until its restore, or until the latest step if there is none yet.
+    /// The time from the last drop until its restore, or until now if there is none yet.
     pub downtime_ms: u64,
 }
 
@@ -43,7 +43,7 @@ pub(super) struct Incident {
     lsn: u64,
     /// The writes that the table held.
     pub writes: u64,
-    at: At,
+    pub at: At,
 }
 
 /// The loosest schedule over a period. Backups or writes that are off have an infinite interval.

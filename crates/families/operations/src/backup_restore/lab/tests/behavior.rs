@@ -130,3 +130,9 @@ fn bad_settings_and_operations_are_refused() {
         assert_eq!((session.digest(), session.run().to_json()), before);
     }
 }
+
+#[test]
+fn downtime_grows_while_nothing_happens() {
+    let dropped = scenario("latency-ms=0..0").at_ms(2_050, drop_table());
+    assert_eq!(dropped.run_until_ms(110_000).metric("downtime-ms"), 107_950);
+}
