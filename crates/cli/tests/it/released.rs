@@ -305,7 +305,7 @@ fn the_link_of_each_variant_opens_and_replays() {
     }
 }
 
-/// Raft's revision 2 changes only runs in which a client is redirected in a loop.
+/// Raft's revision 2 changes only runs in which a client is redirected in a loop, or a removed server deposes the leader.
 #[test]
 fn the_raft_links_of_revision_1_keep_their_digests() {
     let mut changed = Vec::new();
