@@ -160,6 +160,7 @@ test("clips are files that a browser plays", async ({ page, context }) => {
     return decoder.tracks.selectedTrack.frameCount;
   }, gif.toString("base64"));
   expect(frames).toBe(20);
+  expect(gif.length, "later frames hold only what changed").toBeLessThan(200_000);
   await page.keyboard.press("Escape");
   await expect(page.getByRole("button", { name: "Share", exact: true })).toBeFocused();
   const free = await context.newPage();

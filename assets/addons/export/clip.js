@@ -12,6 +12,9 @@ export const VIDEO_FORMATS = [
   .map(({ types, ...format }) => ({ ...format, mimeType: types.find((type) => globalThis.MediaRecorder?.isTypeSupported(type)) }))
   .filter(({ mimeType }) => mimeType);
 
+/** The GIF disposal method that leaves a frame in place below the next. */
+const KEEP_FRAME = 1;
+
 const after = (ms) => new Promise((done) => setTimeout(done, ms));
 
 /** `progress` hears how many frames are done, and throws to give up. */
@@ -19,12 +22,18 @@ export async function gif(pictures, captions, progress) {
   const { GIFEncoder, quantize, applyPalette } = await import("gifenc/dist/gifenc.esm.js");
   const { canvas, context, paint } = frames(pictures, captions, 1);
   const encoder = GIFEncoder();
+  let previous;
   for (const done of pictures.keys()) {
     progress(done);
     paint(done);
     const { data, width, height } = context.getImageData(0, 0, canvas.width, canvas.height);
-    const palette = quantize(data, 128);
-    encoder.writeFrame(applyPalette(data, palette), width, height, { palette, delay: 1000 / RATE });
+    const palette = quantize(data, 127);
+    const [indices, pixels] = [applyPalette(data, palette), new Uint32Array(data.buffer)];
+    // Unchanged pixels are transparent and show the frame below, so they compress to almost nothing.
+    const transparentIndex = palette.push([0, 0, 0]) - 1;
+    for (let at = 0; previous && at < pixels.length; at += 1) if (pixels[at] === previous[at]) indices[at] = transparentIndex;
+    encoder.writeFrame(indices, width, height, { palette, delay: 1000 / RATE, transparent: true, transparentIndex, dispose: KEEP_FRAME });
+    previous = pixels;
     await after(0);
   }
   encoder.finish();
