@@ -58,7 +58,7 @@ test("state has the fields of the contract", async ({ page }) => {
   await value(page, "seek", 700_000);
   const now = await state(page);
   expect(Object.keys(now).sort()).toEqual(
-    "branch branches digest in_flight lab links nodes panes playing scene seed set speed step time_us variant verdicts".split(" ").sort(),
+    "branch branches digest in_flight lab links nodes panes playing scene seed set sides speed step time_us variant verdicts".split(" ").sort(),
   );
   expect(now).toMatchObject({ lab: "raft-log", variant: "correct", seed: 3, set: {}, time_us: 700_000, playing: false, branch: "a" });
   expect(now.digest).toMatch(/^[0-9a-f]{16}$/);
@@ -509,6 +509,8 @@ test("distance becomes latency by one button, and by name", async ({ page }) => 
   );
   expect(took).toBeGreaterThanOrEqual(80_000);
   expect(took).toBeLessThanOrEqual(90_000);
+  // Once a node has moved, the switch is below the stage as well as in the menu.
+  await page.keyboard.press("Escape");
   await use(page, "Distance is latency");
   await expect(await button()).toHaveAttribute("aria-pressed", "false");
   expect((await state(page)).nodes.find((node) => node.id === far)).toMatchObject({ x: leader.x + 2_000, y: leader.y });

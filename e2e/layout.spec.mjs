@@ -153,7 +153,7 @@ test("the search for overlaps finds text on a node and on other text", async ({ 
     const stray = Object.assign(document.createElement("span"), { textContent: "stray text on a node" });
     Object.assign(document.body.appendChild(stray).style, { position: "fixed", ...place });
   }, { left: `${x}px`, top: `${y + height / 2 - 16}px` });
-  expect(await overlaps(page)).toEqual(expect.arrayContaining(['"n1" overlaps "stray text on a node"', '"stray text on a node" overlaps node n1']));
+  expect(await overlaps(page)).toEqual(expect.arrayContaining(['"Follower" overlaps "stray text on a node"', '"stray text on a node" overlaps node n1']));
 });
 
 test("the search for overlaps finds text on a card, and text that is small or clipped", async ({ page }) => {
@@ -171,7 +171,7 @@ test("the search for overlaps finds text on a card, and text that is small or cl
 test("the ring around what is picked stands free of badges", async ({ page }) => {
   // In a scene, all badges are drawn above all rings.
   await open(page, "?lab=raft-election&paused=1&t=0.6s");
-  await expect(page.locator(".node ~ .scene-node"), "five servers and a client").toHaveCount(6);
+  await expect(page.locator(".node ~ .scene-node"), "five servers and two clients").toHaveCount(7);
   await expect(page.locator(".scene-node ~ .node")).toHaveCount(0);
 });
 

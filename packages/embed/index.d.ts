@@ -115,6 +115,8 @@ export interface Scene {
     status: { kind: string; text: string } | null;
     token: { kind: unknown; label: string; hue: number | null; valid: boolean } | null;
     outcomes: string[] | null;
+    role?: string;
+    tally?: { text: string; count: number; needed: number; of: number };
   }[];
   wires: { from: number; to: number; hue: number | null; busy: boolean; gate: Record<string, unknown> | null }[];
   groups: { label: string; members: number[]; hue: number | null }[];
@@ -124,6 +126,7 @@ export interface Scene {
   headlines: { label: string; value: string; history: number[]; warning: boolean }[];
   controls: { key: string; label: string; min: number; max: number; step: number }[];
   key_moment: boolean;
+  conversation?: { skews_ms: number[] };
 }
 
 export interface State {
