@@ -50,7 +50,7 @@ test("a run with settings and commands has the command line's figures, and its h
 test("another lab: results come in live, Stop and Escape end the worker, and a missing worker is reported", async ({ page, context, complaints }) => {
   complaints.allow(/Failed to load/);
   await context.route(/statistics-worker/, (route) => route.fulfill({ status: 404, body: "gone" }));
-  await open(page, "?lab=raft-log&lens=metrics&paused=1");
+  await open(page, "?lab=raft-log&variant=correct&lens=metrics&paused=1");
   const dialog = await statistics(page);
   await expect(dialog.getByRole("status")).toContainText("The measurement failed");
   await expect(dialog.getByRole("button", { name: /Figure/ })).toHaveCount(0);

@@ -22,17 +22,6 @@ async function expectRestart(page) {
   expect(await commands(page)).toEqual([]);
 }
 
-test("two-phase-commit: after a crash at the wrong moment", async ({ page }) => {
-  await open(page, "?lab=two-phase-commit&seed=3&paused=1&t=0ms");
-  await page.evaluate(() => window.netsplit.apply({ do: "crash", node: "n1" }));
-  await button(page, "Stop after the votes").click();
-  await expect(button(page, "Try again"), "the next hint may still come").toHaveCount(0);
-  await keepWatching(page);
-  await expectAccessible(page, ".invitation");
-  await expectRestart(page);
-  expect(await page.evaluate(() => window.netsplit.getState().seed)).toBe(3);
-});
-
 test("cap: after healing at once", async ({ page }) => {
   await open(page, "?lab=cap&paused=1&set.seating=general");
   await button(page, "Cut London off").click();
@@ -44,10 +33,13 @@ test("cap: after healing at once", async ({ page }) => {
 });
 
 test("cap: after waiting until the tickets are sold", async ({ page }) => {
-  await open(page, "?lab=cap&paused=1&set.stock=6&t=30s");
+  await open(page, "?lab=cap&seed=3&paused=1&set.stock=6&t=30s");
   await button(page, "Cut London off").click();
+  await expect(button(page, "Try again"), "the next hint may still come").toHaveCount(0);
   await keepWatching(page);
+  await expectAccessible(page, ".invitation");
   await expectRestart(page);
+  expect(await page.evaluate(() => window.netsplit.getState().seed)).toBe(3);
 });
 
 for (const [lab, presses, title, settings = ""] of [
