@@ -6,7 +6,7 @@ use sim::{Command, ParamKey};
 use crate::cast::Cast;
 use crate::cmd::{ErasedOp, Resolver};
 use crate::command;
-use crate::hints::{Action, Progress};
+use crate::hints::{Action, Departure, Progress};
 use crate::info::LabInfo;
 use crate::names::Names;
 
@@ -41,58 +41,44 @@ impl Step {
     }
 }
 
-/// The commands that the guide did not ask for, as steps of the run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Departure {
-    /// The command with which the reader left the guide.
-    pub first_step: u64,
-    /// The latest command since.
-    pub latest_step: u64,
-}
-
-/// The reader's commands, compared with the guide.
+/// Compares the reader's commands with the guide.
 #[derive(Clone, Default)]
 pub(crate) struct Adherence {
-    pub(crate) departure: Option<Departure>,
-    /// The button that was pressed last, with the index of its step.
-    pressed: Option<(usize, &'static Action)>,
     /// The step that asked for the latest command, and the time of that command in µs.
     latest: Option<(Step, u64)>,
 }
 
-impl Progress {
-    /// The point at which the reader left the guide, if they have.
-    pub const fn departure(&self) -> Option<Departure> {
-        self.adherence.departure
-    }
-
-    /// The current step's button that has been pressed, if any.
-    pub(crate) fn pressed(&self) -> Option<&'static Action> {
-        let (index, action) = self.adherence.pressed?;
-        (index == self.casts.len()).then_some(action)
-    }
-
+impl Adherence {
     /// Compares a command with the current step, before it can trigger a hint. `now` is the cast for the opening prompt.
-    pub(crate) fn compare(&mut self, command: &Command<ErasedOp>, at: At, now: Cast, info: &LabInfo, names: &Names) {
-        if let Some(departure) = &mut self.adherence.departure {
+    pub(crate) fn compare(
+        &mut self,
+        progress: &mut Progress,
+        command: &Command<ErasedOp>,
+        at: At,
+        now: Cast,
+        info: &LabInfo,
+        names: &Names,
+    ) {
+        if let Some(departure) = &mut progress.departure {
             departure.latest_step = at.step;
             return;
         }
-        let (index, machines) = (self.casts.len(), names.len() - usize::from(matches!(command, Command::AddNode(_))));
-        let current = match self.hints.iter().zip(&self.casts).next_back() {
+        let (index, machines) =
+            (progress.casts.len(), names.len() - usize::from(matches!(command, Command::AddNode(_))));
+        let current = match progress.hints.iter().zip(&progress.casts).next_back() {
             Some((hint, &cast)) => Step { index, actions: hint.actions, allows: hint.allows, cast, machines },
             None => Step { index, actions: info.actions, allows: info.prompt_allows, cast: now, machines },
         };
         // A button's first command may trigger the next hint before the others are applied.
-        let unfinished = self.adherence.latest.and_then(|(step, time_us)| (time_us == at.time_us).then_some(step));
+        let unfinished = self.latest.and_then(|(step, time_us)| (time_us == at.time_us).then_some(step));
         for step in unfinished.into_iter().chain([current]) {
             let button = step.button_for(command, info, names);
             if button.is_some() || step.allows(command) {
-                self.adherence.pressed = button.map(|button| (step.index, button));
-                self.adherence.latest = Some((step, at.time_us));
+                progress.pressed = if step.index == index { button } else { None };
+                self.latest = Some((step, at.time_us));
                 return;
             }
         }
-        self.adherence.departure = Some(Departure { first_step: at.step, latest_step: at.step });
+        progress.departure = Some(Departure { first_step: at.step, latest_step: at.step });
     }
 }

@@ -53,7 +53,7 @@ impl Goal {
             Some((hint, cast)) => (hint.text, hint.actions, *cast, hint.tour),
             None => (prompt_text, info.actions, now, ""),
         };
-        let (pressed, watch) = progress.pressed().map_or(("", ""), |action| (action.label, action.watch));
+        let (pressed, watch) = progress.pressed.map_or(("", ""), |action| (action.label, action.watch));
         let text = if watch.is_empty() { text } else { watch };
         let resolver = Resolver { params: info.params, names, cast };
         Self {

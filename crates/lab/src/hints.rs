@@ -5,7 +5,6 @@
 
 use sim::{Net, NodeId};
 
-use crate::adherence::Adherence;
 use crate::cast::Cast;
 use crate::cmd::LabCommand;
 
@@ -112,6 +111,15 @@ impl Hint {
     }
 }
 
+/// The commands that the guide did not ask for, as steps of the run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Departure {
+    /// The command with which the reader left the guide.
+    pub first_step: u64,
+    /// The latest command since.
+    pub latest_step: u64,
+}
+
 /// The hints that a run has triggered so far.
 #[derive(Clone)]
 pub struct Progress {
@@ -126,12 +134,15 @@ pub struct Progress {
     has_acted: bool,
     /// The time at which the current step appeared, in µs.
     shown_us: u64,
-    pub(crate) adherence: Adherence,
+    /// The current step's button that has been pressed, if any.
+    pub(crate) pressed: Option<&'static Action>,
+    /// The point at which the reader left the guide, if they have.
+    pub departure: Option<Departure>,
 }
 
 impl Progress {
     /// The progress at the start of a run. `actions` are the buttons of the opening prompt.
-    pub fn new(actions: &'static [Action], hints: &'static [Hint], servers: u32) -> Self {
+    pub const fn new(actions: &'static [Action], hints: &'static [Hint], servers: u32) -> Self {
         Self {
             hints,
             servers,
@@ -139,7 +150,8 @@ impl Progress {
             actions,
             has_acted: false,
             shown_us: 0,
-            adherence: Adherence::default(),
+            pressed: None,
+            departure: None,
         }
     }
 
@@ -170,6 +182,7 @@ impl Progress {
         self.has_acted = self.has_acted && self.next_repeats_action();
         self.actions = self.next_hint().map_or(&[], |hint| hint.actions);
         self.shown_us = time_us;
+        self.pressed = None;
         self.casts.push(cast);
     }
 

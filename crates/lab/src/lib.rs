@@ -3,7 +3,7 @@
 //!
 //! [`Entry`] and [`erased`] hide a lab's types behind one interface, so that sessions and searches are compiled once for all labs.
 
-pub mod adherence;
+mod adherence;
 pub mod bands;
 pub mod cast;
 pub mod challenge;

@@ -15,8 +15,7 @@ impl Broken {
         Self(Memo::new(move |before: Option<&Option<Violation>>| {
             playground.revision.track();
             let (known, now_us) = playground.read(|session| (session.violation(), session.time_us()));
-            let known = known
-                .filter(|_| !playground.read(|session| !session.is_free_play() && session.goal().expects_violation));
+            let known = known.filter(|known| !playground.read(|session| session.is_expected(known)));
             let explained = playground.explanation.with(Option::is_some);
             known.filter(|known| explained || known.time_us <= now_us || before.and_then(Option::as_ref) == Some(known))
         }))

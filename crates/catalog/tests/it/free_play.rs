@@ -113,3 +113,15 @@ fn a_setting_that_restarts_the_run_replays_the_faults_if_the_nodes_stay() {
     assert_eq!(text_after_restart("replicas").unwrap(), "n2 is down.");
     assert_eq!(text_after_restart("nodes"), None);
 }
+
+#[test]
+fn only_a_violation_from_before_free_play_counts_as_the_guides() {
+    for (wait_us, is_expected) in [(0, false), (3_000_000, true)] {
+        let mut session = opened("quorum");
+        follow_one_step(&mut session);
+        session.seek(session.time_us() + wait_us);
+        session.apply(&json!({"do": "set", "key": "r", "value": 1})).unwrap();
+        session.seek(8_000_000);
+        assert_eq!(session.is_expected(&session.violation().unwrap()), is_expected);
+    }
+}

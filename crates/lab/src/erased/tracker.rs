@@ -6,6 +6,7 @@ use std::rc::Rc;
 use check::verdict::At;
 use sim::{Command, Event, Named, Net, NodeId, Observer, Outcome, Record, World};
 
+use crate::adherence::Adherence;
 use crate::bands::{RoleChange, Spans};
 use crate::cast::Cast;
 use crate::cmd::ErasedOp;
@@ -25,6 +26,7 @@ pub(super) struct Tracker<L: Lab> {
     spans: Spans,
     losses: Losses,
     progress: Progress,
+    adherence: Adherence,
     /// Cached records. The story shows them after every seek, however old they are, and each would otherwise need its
     /// own replay.
     turning_points: Vec<Rc<Record<L::Protocol>>>,
@@ -35,6 +37,7 @@ impl<L: Lab> Clone for Tracker<L> {
         Self {
             spans: self.spans.clone(),
             progress: self.progress.clone(),
+            adherence: self.adherence.clone(),
             losses: self.losses.clone(),
             turning_points: self.turning_points.clone(),
         }
@@ -43,7 +46,13 @@ impl<L: Lab> Clone for Tracker<L> {
 
 impl<L: Lab> Tracker<L> {
     pub(super) fn new(progress: Progress) -> Self {
-        Self { spans: Spans::default(), progress, losses: Losses::default(), turning_points: Vec::new() }
+        Self {
+            spans: Spans::default(),
+            progress,
+            adherence: Adherence::default(),
+            losses: Losses::default(),
+            turning_points: Vec::new(),
+        }
     }
 
     pub(super) const fn progress(&self) -> &Progress {
@@ -68,7 +77,7 @@ impl<L: Lab> Tracker<L> {
         let Ok(command) = command.clone().try_map_op(|op| Ok::<_, Infallible>(ErasedOp::of(&op)));
         let names = names.with_added(net.machine_count().saturating_sub(names.len()) as u32);
         let now = self.progress.cast_of(net, self.spans.in_charge());
-        self.progress.compare(&command, At::of(record), now, info, &names);
+        self.adherence.compare(&mut self.progress, &command, At::of(record), now, info, &names);
     }
 
     /// Records the messages that a step lost.

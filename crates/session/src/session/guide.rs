@@ -1,6 +1,6 @@
 //! The guide's current step, and free play.
 
-use lab::Goal;
+use lab::{Goal, Violation};
 use view::Stage;
 
 use super::Session;
@@ -26,20 +26,26 @@ impl Session {
     /// Whether the reader has given a command that the guide did not ask for. [`Session::goal`] may then be false.
     #[must_use]
     pub fn is_free_play(&self) -> bool {
-        self.core.progress().departure().is_some()
+        self.core.progress().departure.is_some()
     }
 
     /// The text in place of the guide's step during free play: the faults on `stage`, or else the latest command.
     #[must_use]
     pub fn free_play_text(&self, stage: &Stage) -> Option<String> {
-        let latest_step = self.core.progress().departure()?.latest_step;
+        let latest_step = self.core.progress().departure?.latest_step;
         let latest = || Some(format!("Your latest change: {}.", self.sentence(latest_step)?.statement.headline()));
         Some(view::faults::describe(stage).or_else(latest).unwrap_or_default())
     }
 
+    /// Whether the guide led to a violation on purpose, so that it needs no notice of its own.
+    #[must_use]
+    pub fn is_expected(&self, violation: &Violation) -> bool {
+        self.goal().expects_violation && self.core.progress().departure.is_none_or(|it| violation.step < it.first_step)
+    }
+
     /// Goes back to the moment before the reader left the guide, in a new branch. The free play stays in the old one.
     pub fn return_to_guide(&mut self) {
-        if let Some(departure) = self.core.progress().departure() {
+        if let Some(departure) = self.core.progress().departure {
             self.seek_step(departure.first_step - 1);
             self.fork();
         }

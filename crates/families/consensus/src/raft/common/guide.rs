@@ -25,7 +25,8 @@ pub const TWO_LEADERS: Hint = hint(
 )
 .allowing(&["put", "heal"])
 .with_actions(&[
-    action("Write to both", || vec![put(cmd::OLD_LEADER_CLIENT, 7), put(cmd::LEADER_CLIENT, 9)]),
+    action("Write to both", || vec![put(cmd::OLD_LEADER_CLIENT, 7), put(cmd::LEADER_CLIENT, 9)])
+        .then_watch("Only a majority can commit. What becomes of x=7 when the network heals?"),
     action("Heal", || vec![cmd::heal_all()]),
 ]);
 
