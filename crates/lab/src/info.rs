@@ -130,7 +130,8 @@ pub struct Roles {
 /// A short, looping excerpt of a run that shows the lab's main idea.
 #[derive(Clone, Copy, Debug)]
 pub struct Showcase {
-    /// Builds the run's commands, in time order. The run uses the `correct` variant and seed 1.
+    /// Builds the run's commands, in time order. The run uses the `correct` variant and seed 1. Without commands, it is the
+    /// run that the lab opens with.
     pub commands: fn() -> Vec<TimedCommand>,
     /// The start of the excerpt, in simulated µs.
     pub from_us: u64,

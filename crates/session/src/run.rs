@@ -91,7 +91,8 @@ impl Run {
     /// Creates the showcase run that a lab's card shows. A parameter that is not live can be set by its first commands, at
     /// time 0, and becomes a setting of the run.
     pub fn of_showcase(entry: &'static Entry) -> Result<Self, InputError> {
-        Self::of_entry(entry).restarted_with((entry.info.showcase.commands)())
+        let commands = (entry.info.showcase.commands)();
+        if commands.is_empty() { Self::of_opening(entry) } else { Self::of_entry(entry).restarted_with(commands) }
     }
 
     /// Replaces the run's commands. Those that set a parameter that is not live, at time 0, become settings.

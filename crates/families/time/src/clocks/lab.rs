@@ -108,15 +108,7 @@ static INFO: LabInfo = LabInfo {
     roles: None,
     picture: Picture::SpaceTime,
     showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::ACT_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 40).at_ms(0),
-                cmd::set(Config::CHAT, true).at_ms(0),
-                cmd::set(Config::SKEW_MS, 0).at_ms(0),
-                cmd::set(Config::LAG_MS, 90).at_ms(0),
-            ]
-        },
+        commands: Vec::new,
         from_us: chat::START_US,
         until_us: OPENING_US,
         still_us: OPENING_US,

@@ -197,3 +197,8 @@ fn a_chat_converges_without_anti_entropy_until_a_message_is_lost() {
     session.seek(2_000_000);
     assert_eq!(status(&session), "anti-entropy is off");
 }
+
+#[test]
+fn the_thumbnail_shows_only_the_chat() {
+    assert_eq!(orders(&testkit::scene::still(&clocks::ENTRY)), orders(&chat()));
+}
