@@ -1,4 +1,4 @@
-//! What a lab is told about a link when it decides whether the link belongs on the stage.
+//! The context for `Lab::uses_link`, which selects the links on the stage.
 
 use sim::NodeId;
 use view::Stage;
