@@ -12,7 +12,7 @@ import { make } from "../kit/dom.js";
  * @property {string[]} consistency_models
  */
 
-export const WORKLOADS = ["counter", "set-full", "bank", "list-append", "rw-register"];
+export const WORKLOADS = ["counter", "set-full", "bank", "list-append", "rw-register", "g-set", "pn-counter", "broadcast", "kafka", "echo", "unique-ids"];
 
 const ISOLATION_LEVELS = [
   "strict-serializable",

@@ -2,8 +2,8 @@
 
 use std::io::{self, Write};
 
-use checkers::{Analysis, Anomaly};
 use console::style;
+use histories::{Analysis, Anomaly};
 use lab::text::escape_controls;
 
 /// Prints the verdict, then a witness for each kind of anomaly.

@@ -1,8 +1,7 @@
 //! A client: it has one request open at a time, and reports each to the history.
 
-use checkers::quote;
+use histories::{Completion, Generator, Request, Workload, quote};
 use sim::Fx;
-use workloads::{Completion, Generator, Request, Workload};
 
 use crate::final_polls::FinalPolls;
 use crate::node::{Invocation, Node, Note, Timer};
@@ -121,10 +120,10 @@ impl Client {
         // A reply to an earlier request came after its timeout, or twice.
         let Some(request) = self.open.as_ref().filter(|_| message.body["in_reply_to"] == self.msg_id) else { return };
         let (workload, reply) = (fx.config().workload, &*message.body);
-        let mut completion = workloads::interpret(workload, request, reply);
+        let mut completion = histories::interpret(workload, request, reply);
         if matches!(completion, Completion::Ok(_))
             && reply["type"] != "error"
-            && let Some(field) = workloads::extra_field(workload, request.f, reply)
+            && let Some(field) = histories::extra_field(workload, request.f, reply)
         {
             completion =
                 Completion::Malformed(format!("the field {} is not allowed: {}", quote(&field.into()), quote(reply)));

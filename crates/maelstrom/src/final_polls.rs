@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use checkers::Op;
+use histories::{Op, Request};
 use serde_json::{Map, Value};
-use workloads::Request;
 
 /// The most keys in one poll, so that a node that asks a service for each can answer in time.
 const KEYS_PER_POLL: usize = 16;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use checkers::{Event, Locator, Op, Outcome};
+use histories::errors::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
+use histories::performance::Timings;
+use histories::{Completion, Event, Locator, Op, Outcome, Workload};
 use serde_json::{Value, json};
-use workloads::Completion;
-use workloads::errors::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
 
 use crate::node::Invocation;
 use crate::numbers;
@@ -38,8 +38,8 @@ pub struct History {
     pub ops: Vec<Op>,
     /// The outcomes by function.
     pub stats: BTreeMap<&'static str, FunctionStats>,
-    /// The first error of each function.
-    pub(crate) first_errors: BTreeMap<&'static str, (usize, String)>,
+    /// The times of the operations and the partitions.
+    pub timings: Timings,
     /// The operations with a malformed reply, each with the problem.
     pub(crate) malformed: Vec<(usize, String)>,
     /// The time of each line.
@@ -52,6 +52,7 @@ impl History {
     fn append(&mut self, time_us: u64, mut entry: Value) -> Event {
         self.times_us.push(time_us);
         entry["time"] = (time_us * 1_000).into();
+        self.timings.add(&entry);
         self.text += &numbers::unwrap_text(&entry.to_string());
         self.text.push('\n');
         Event { order: self.times_us.len() as u32, line: self.times_us.len(), value: entry["value"].take() }
@@ -60,18 +61,14 @@ impl History {
     pub(crate) fn invoke(&mut self, test: &Test, client: u32, time_us: u64, invocation: &Invocation) {
         let &Invocation { f, ref value, is_final } = invocation;
         let (name, node) = (test.name(test.id(Role::Client(client))), test.name(test.server_of(client)));
-        let call =
-            self.append(time_us, json!({"process": name, "node": node, "type": "invoke", "f": f, "value": value}));
+        let mut entry = json!({"process": name, "node": node, "type": "invoke", "f": f, "value": value});
+        if is_final {
+            entry["final?"] = true.into();
+        }
+        let mut op = Op::invoked(format!("{name} at {node}"), f, self.append(time_us, entry), Locator::Line);
+        op.is_final = is_final;
         self.open.insert(client, self.ops.len());
-        self.ops.push(Op {
-            process: format!("{name} at {node}"),
-            f,
-            call,
-            end: None,
-            outcome: Outcome::Unknown,
-            is_final,
-            locator: Locator::Line,
-        });
+        self.ops.push(op);
     }
 
     pub(crate) fn complete(&mut self, test: &Test, client: u32, time_us: u64, completion: &Completion) {
@@ -103,9 +100,15 @@ impl History {
         let mut entry = json!({"process": name, "node": node, "type": kind, "f": f, "value": value});
         if let Some(error) = error {
             entry["error"] = error.as_str().into();
-            self.first_errors.entry(f).or_insert((index, error));
+            self.ops[index].error = Some(error.into());
         }
-        let end = self.append(time_us, entry);
+        if self.ops[index].is_final {
+            entry["final?"] = true.into();
+        }
+        let mut end = self.append(time_us, entry);
+        if test.workload == Workload::LinKv {
+            numbers::round_whole_doubles(&mut end.value);
+        }
         (self.ops[index].end, self.ops[index].outcome) = (Some(end), outcome);
     }
 

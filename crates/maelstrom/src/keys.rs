@@ -1,6 +1,6 @@
 //! Moves the keys in use on as operations accumulate, which keeps each key's history short.
 
-use workloads::Workload;
+use histories::Workload;
 
 use crate::history::History;
 use crate::settings::Test;

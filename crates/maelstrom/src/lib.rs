@@ -20,9 +20,9 @@ mod settings;
 mod tests;
 mod verdict;
 
+pub use histories::{Topology, Workload};
 pub use history::{FunctionStats, History};
 pub use recorder::Traffic;
 pub use runner::{Abort, Host, LoggedMessage, Output, Phase, Recording, run};
 pub use settings::Test;
 pub use verdict::{Report, analyze};
-pub use workloads::{Topology, Workload};

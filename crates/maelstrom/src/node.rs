@@ -1,8 +1,8 @@
 //! The simulator's view of a test: every participant is a [`Node`].
 
+use histories::{Completion, SERVICES, Service};
 use serde_json::Value;
 use sim::{Disk, Fx, Named, NodeId, ParamKey, Params, Protocol, RequestId};
-use workloads::{Completion, SERVICES, Service};
 
 use crate::client::Client;
 use crate::final_polls::FinalPolls;

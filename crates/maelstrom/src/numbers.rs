@@ -55,6 +55,17 @@ pub(crate) fn unwrap_doubles(value: &mut Value) {
     }
 }
 
+/// Turns 5.0 into 5, as `check-history` does: some languages have only doubles.
+pub(crate) fn round_whole_doubles(value: &mut Value) {
+    if let Value::Array(items) = value {
+        items.iter_mut().for_each(round_whole_doubles);
+    } else if let (true, Some(double)) = (value.is_f64(), value.as_f64())
+        && (double as i64) as f64 == double
+    {
+        *value = (double as i64).into();
+    }
+}
+
 /// Restores the wrapped numbers in JSON, or in a sentence that quotes JSON.
 pub(crate) fn unwrap_text(text: &str) -> String {
     let mut parts = text.split(MARK);

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use checkers::quote;
+use histories::quote;
 use serde_json::{Value, json};
 use sim::{Named, NodeId};
 
@@ -66,7 +66,7 @@ impl Message {
 
 #[cfg(test)]
 mod tests {
-    use workloads::Service;
+    use histories::Service;
 
     use super::*;
 

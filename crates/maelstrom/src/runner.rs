@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use checkers::quote;
+use histories::{Workload, quote};
 use serde_json::{Value, json};
 use sim::random::{Domain, Stream};
 use sim::{ClusterConfig, Command, LinkChange, NodeId, World};
-use workloads::Workload;
 
 use crate::final_polls::FinalPolls;
 use crate::history::History;
@@ -275,7 +274,7 @@ impl<H: Host> Runner<'_, H> {
         for (node, id) in ids.enumerate() {
             let problem = match self.setup_replies.get(&id) {
                 Some(reply) if reply.body["type"] == format!("{kind}_ok") => {
-                    match workloads::extra_field(test.workload, &kind, &reply.body) {
+                    match histories::extra_field(test.workload, &kind, &reply.body) {
                         // Maelstrom has no schema for `init_ok`.
                         Some(field) if kind != "init" => {
                             format!("answered {kind} with the field {}, which is not allowed", quote(&field.into()))

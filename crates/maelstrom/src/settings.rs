@@ -1,8 +1,7 @@
 //! The settings of a test, and the addresses that follow from them.
 
-use checkers::txn::Isolation;
+use histories::{Isolation, Mix, SERVICES, Topology, Workload};
 use sim::NodeId;
-use workloads::{Mix, SERVICES, Topology, Workload};
 
 /// The settings of a test. The defaults are Maelstrom's, except for the keys.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

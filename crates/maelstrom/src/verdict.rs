@@ -1,12 +1,8 @@
 //! Judges the recording of a test.
 
-use std::collections::BTreeMap;
-
-use checkers::txn::{self, Datatype};
-use checkers::{Analysis, Malformed, Outcome, counter, kafka, replies, set};
-use formats::jepsen::{self, Format, Object};
+use histories::performance::quantiles_us;
+use histories::{Analysis, Malformed, Options, Stable, availability};
 use serde_json::{Value, json};
-use workloads::Workload;
 
 use crate::history::{FunctionStats, History};
 use crate::numbers;
@@ -36,21 +32,27 @@ pub struct Report {
 pub fn analyze(test: &Test, recording: &Recording) -> Report {
     let history = &recording.history;
     let mut report = Report::default();
-    if history.ops.iter().all(|op| op.outcome != Outcome::Ok) {
-        report.analysis.inconclusive = Some("no operation succeeded".into());
-    } else if let Err(Malformed { line, problem }) = check_workload(test, history, &mut report) {
+    let options = Options { isolation: test.isolation.clone(), ..Options::default() };
+    if let Err(Malformed { line, problem }) =
+        histories::check_workload(test.workload, &history.ops, &options, &mut report.analysis)
+    {
         report.analysis.report("malformed-reply", line, || format!("line {line}: {problem}"));
     }
     if test.interval_us.is_none() {
-        report.analysis.inconclusive = None;
+        // Without a load, only a failed final read leaves something unchecked.
+        if history.ops.iter().rev().take(test.clients as usize).all(|read| read.result().is_some()) {
+            report.analysis.inconclusive = None;
+        }
         report.analysis.warnings.push("the rate is 0, so only the setup and any final reads were tested".into());
     }
-    check_final_reads(history, &mut report.analysis);
+    if recording.abort.is_some() || !history.malformed.is_empty() {
+        // The cause is reported instead.
+        report.analysis.anomalies.retain(|anomaly| anomaly.kind != "missing-echo");
+    }
     check_replies(history, &mut report.analysis);
     match &recording.abort {
         None => {
-            replies::availability(&history.ops, test.availability_ppm, &mut report.analysis);
-            check_missing_echoes(history, &mut report.analysis);
+            availability::check(&history.ops, test.availability_ppm, &mut report.analysis);
             check_rate(test, history, &mut report.analysis);
         }
         Some(Abort::Interrupted) => report.analysis.inconclusive = Some("the test was interrupted".into()),
@@ -73,47 +75,10 @@ pub fn analyze(test: &Test, recording: &Recording) -> Report {
     report.latencies_us =
         history.ops.iter().filter_map(|op| Some(history.span_us(op.call.order, op.result()?.order))).collect();
     report.latencies_us.sort_unstable();
+    let spread_us = |stable: &Stable| stable.last_missed.map_or(0, |missed| history.span_us(stable.known, missed));
+    report.stable_latencies_us = report.analysis.stable.iter().map(spread_us).collect();
     report.stable_latencies_us.sort_unstable();
     report
-}
-
-fn check_workload(test: &Test, history: &History, report: &mut Report) -> Result<(), Malformed> {
-    let (ops, analysis) = (&history.ops, &mut report.analysis);
-    match test.workload {
-        Workload::Echo => replies::echo(ops, analysis),
-        Workload::UniqueIds => replies::unique_ids(ops, analysis),
-        Workload::Broadcast | Workload::GSet => {
-            let latency_us = |it: set::Stable| it.last_missed.map_or(0, |missed| history.span_us(it.known, missed));
-            report.stable_latencies_us = set::check(ops, false, analysis)?.into_iter().map(latency_us).collect();
-        }
-        Workload::GCounter | Workload::PnCounter => counter::converged(ops, analysis)?,
-        Workload::LinKv => check_linearizability(history, analysis),
-        Workload::Kafka => kafka::check(ops, analysis)?,
-        Workload::TxnRwRegister => txn::check(ops, Datatype::Register, &test.isolation, analysis)?,
-        Workload::TxnListAppend => txn::check(ops, Datatype::List, &test.isolation, analysis)?,
-    }
-    Ok(())
-}
-
-/// Leaves the verdict open if a client's last attempt at a final read failed, because its node may not have converged.
-fn check_final_reads(history: &History, analysis: &mut Analysis) {
-    let mut last_attempts = BTreeMap::new();
-    for read in history.ops.iter().filter(|op| op.is_final && op.f == "read") {
-        last_attempts.insert(&read.process, read);
-    }
-    if let Some(read) = last_attempts.values().find(|read| read.outcome != Outcome::Ok) {
-        analysis.inconclusive = Some(format!("{} did not succeed", read.name()));
-    }
-}
-
-/// Reports each echo that did not come back, unless [`check_replies`] has reported the cause.
-fn check_missing_echoes(history: &History, analysis: &mut Analysis) {
-    let Some((first, error)) = history.first_errors.get("echo") else { return };
-    if history.stats["echo"].ok > 0 && history.malformed.is_empty() {
-        for op in history.ops.iter().filter(|op| op.outcome != Outcome::Ok) {
-            analysis.report("missing-echo", op.line(), || format!("{} got {error}", history.ops[*first].name()));
-        }
-    }
 }
 
 /// Warns if the clients sent less than half of the load.
@@ -128,34 +93,18 @@ fn check_rate(test: &Test, history: &History, analysis: &mut Analysis) {
     }
 }
 
-fn check_linearizability(history: &History, analysis: &mut Analysis) {
-    let parsed = jepsen::History::read(&history.text, Some(Format::Jsonl), Some(Object::CasRegister));
-    match parsed.and_then(|parsed| parsed.judge(&Value::Null, jepsen::STATES_MAX)) {
-        Ok(verdict) => match verdict.report.first_unexplained {
-            Some(line) => analysis.report_steps("not-linearizable", line, || {
-                let sentence = format!("no order of the operations explains line {line}");
-                [Some(sentence), verdict.reason().map(str::to_owned)].into_iter().flatten().collect()
-            }),
-            None if verdict.report.complete => {}
-            None => {
-                analysis.inconclusive = Some("the linearizability search ran out of budget; try fewer clients".into())
-            }
-        },
-        Err(error) => analysis.inconclusive = Some(format!("the history cannot be checked: {error}")),
-    }
-}
-
 /// Reports malformed replies, and functions that the nodes never carried out.
 fn check_replies(history: &History, analysis: &mut Analysis) {
     for (index, problem) in &history.malformed {
         let op = &history.ops[*index];
         analysis.report("malformed-reply", op.line(), || format!("in the reply to {}, {problem}", op.name()));
     }
-    for (f, (index, error)) in &history.first_errors {
-        let (op, stats) = (&history.ops[*index], history.stats[f]);
-        if stats.ok > 0 || !history.malformed.is_empty() {
-            continue;
-        }
+    if !history.malformed.is_empty() {
+        return;
+    }
+    for (f, stats) in history.stats.iter().filter(|(_, stats)| stats.ok == 0) {
+        let first_error = history.ops.iter().filter(|op| op.f == *f).find_map(|op| Some((op, op.error.as_ref()?)));
+        let Some((op, error)) = first_error else { continue };
         if (1..MISMATCHES_MAX).contains(&stats.mismatched) {
             analysis.inconclusive = Some("no cas succeeded, which may be chance in so short a test".into());
         } else {
@@ -177,18 +126,11 @@ impl Report {
         }
     }
 
-    /// Returns the median, the 99th percentile and the maximum of some ascending latencies.
-    #[must_use]
-    pub fn quantiles_us(latencies_us: &[u64]) -> Option<[u64; 3]> {
-        let at = |percent: usize| latencies_us[(latencies_us.len() * percent).div_ceil(100) - 1];
-        (!latencies_us.is_empty()).then(|| [50, 99, 100].map(at))
-    }
-
     /// Returns the output of `netsplit test --json`.
     #[must_use]
     pub fn to_json(&self, test: &Test, recording: &Recording) -> Value {
         let quantiles = |latencies_us| {
-            Self::quantiles_us(latencies_us).map(|[median, p99, max]| json!({"median": median, "p99": p99, "max": max}))
+            quantiles_us(latencies_us).map(|[median, p99, max]| json!({"median": median, "p99": p99, "max": max}))
         };
         let mut json = self.analysis.to_json();
         json["workload"] = test.workload.name().into();

@@ -34,9 +34,11 @@ pub fn looks_like_link(text: &str) -> bool {
         || (!is_json && (text.contains("#v1.") || text.contains("%23v1.")))
 }
 
-/// Returns the text after a URL's `#`, which chat and mail programs may have escaped as `%23`.
+/// Returns the text after a URL's `#`, which chat and mail programs may have escaped as `%23`. A run
+/// link wins over any earlier `#` in the text around it.
 #[must_use]
 pub fn fragment(text: &str) -> Option<&str> {
+    let text = text.find("#v1.").map_or(text, |link| &text[link..]);
     text.split_once('#').or_else(|| text.split_once("%23")).map(|(_, fragment)| fragment)
 }
 

@@ -12,22 +12,21 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Each package of the workspace with those it may depend on. Order matters: tests may use whatever stands further up.
-const ARROWS: [(&str, &[&str]); 34] = [
+const ARROWS: [(&str, &[&str]); 33] = [
     ("derive", &[]),
     ("sim", &["derive"]),
     ("view", &[]),
     ("render", &["view"]),
     ("check", &["sim"]),
-    ("checkers", &[]),
-    ("workloads", &["checkers"]),
+    ("histories", &["sim", "check"]),
     ("sandbox", &[]),
     ("algorithms", &["sim", "check"]),
     ("lab", &["sim", "check", "algorithms", "view"]),
     ("session", &["sim", "check", "algorithms", "view", "render", "lab"]),
     ("search", &["sim", "check", "lab", "session"]),
     ("tours", &["sim", "view", "lab", "session"]),
-    ("formats", &["sim", "check", "checkers", "algorithms", "view", "render", "lab", "session"]),
-    ("maelstrom", &["sim", "checkers", "workloads", "formats"]),
+    ("formats", &["sim", "histories", "algorithms", "view", "render", "lab", "session"]),
+    ("maelstrom", &["sim", "histories"]),
     ("testkit", &["sim", "check", "view", "render", "lab", "session", "search"]),
     ("consensus", FAMILY),
     ("time", FAMILY),
@@ -41,7 +40,7 @@ const ARROWS: [(&str, &[&str]); 34] = [
     ("storage", FAMILY),
     ("parallel", FAMILY),
     ("operations", FAMILY),
-    ("custom", &["sim", "check", "checkers", "workloads", "sandbox", "algorithms", "lab", "view"]),
+    ("custom", &["sim", "check", "histories", "sandbox", "algorithms", "lab", "view"]),
     (
         "catalog",
         &[
@@ -65,7 +64,7 @@ const ARROWS: [(&str, &[&str]); 34] = [
             "custom",
         ],
     ),
-    ("cli", &["checkers", "sandbox", "view", "lab", "session", "search", "tours", "formats", "maelstrom", "catalog"]),
+    ("cli", &["histories", "sandbox", "view", "lab", "session", "search", "tours", "formats", "maelstrom", "catalog"]),
     ("app", &["sandbox", "view", "render", "lab", "session", "search", "tours", "formats", "catalog"]),
     ("example", &["sim", "check"]),
     ("xtask", &[]),

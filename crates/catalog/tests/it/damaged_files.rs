@@ -3,8 +3,9 @@
 //! Each file of `fixtures/corpus` is read as it is (`ok-*` must be accepted, the others refused), and the good ones again with
 //! random edits. `decoders.rs` does the same for links and commands.
 
-use formats::jepsen::{self, Format, Object};
+use formats::jepsen::{self, Format};
 use formats::shiviz;
+use histories::Object;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use serde_json::Value;

@@ -1,6 +1,8 @@
 //! The linearizability checker by history length: five clients read and write one register.
 
-use formats::jepsen::{self, Format, Object, STATES_MAX};
+use formats::jepsen::{self, Format};
+use histories::Object;
+use histories::linearizability::STATES_MAX;
 use serde_json::{Value, json};
 use sim::hash::mix;
 

@@ -2,10 +2,11 @@
 
 use std::io::Write;
 
-use checkers::txn::Isolation;
 use clap::ValueHint;
 use console::style;
-use formats::jepsen::{self, Format, History, Model, Options, Parsed, Report, Verdict, Workload, WorkloadHistory};
+use formats::jepsen::{self, Format, History, Parsed, Verdict, WorkloadHistory};
+use histories::linearizability::{Report, STATES_MAX};
+use histories::{Checker, InitError, Isolation, Model, Options};
 use serde_json::Value;
 
 use crate::args::values;
@@ -19,7 +20,8 @@ skipped. If it is not, prints the first line that no order of the operations exp
 with 1. An operation that ends in `info` may take effect later or never; one that fails never did.
 
 The models `counter`, `set-full`, `bank`, `list-append` and `rw-register` have checks of their
-own. For them it prints whether the history is valid, and a witness for each kind of anomaly.
+own, and so do the workloads of `netsplit test` except `lin-kv`. For them it prints whether the
+history is valid, and a witness for each kind of anomaly.
 
 Past the budget of `--states`, the verdict is unknown and the exit code is 0. A history may have
 64 MiB and 500,000 operations, 10,000 of them open at once.";
@@ -67,7 +69,7 @@ pub struct Args {
     negative_balances: bool,
 
     /// The budget of states; large ones count for more
-    #[arg(long, value_name = "N", default_value_t = jepsen::STATES_MAX, value_parser = values::number)]
+    #[arg(long, value_name = "N", default_value_t = STATES_MAX, value_parser = values::number)]
     states: u64,
 
     /// Print the verdict as JSON
@@ -78,14 +80,14 @@ pub struct Args {
 pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     let text = input::read_at_most(&args.file, input::LOG_BYTES_MAX)?;
     let parsed = jepsen::parse(&text, args.format, args.model).map_err(|error| input::in_file(&args.file, &error))?;
-    let workload = match &parsed {
+    let checker = match &parsed {
         Parsed::Object(_) => None,
-        Parsed::Workload(history) => Some(history.workload()),
+        Parsed::Workload(history) => Some(history.checker()),
     };
-    if !args.consistency_models.is_empty() && workload.and_then(Workload::datatype).is_none() {
+    if !args.consistency_models.is_empty() && !checker.is_some_and(Checker::has_transactions) {
         return Err(Failure::input("--consistency-models: applies only to the models list-append and rw-register"));
     }
-    if args.negative_balances && workload != Some(Workload::Bank) {
+    if args.negative_balances && checker != Some(Checker::Bank) {
         return Err(Failure::input("--negative-balances: applies only to the model bank"));
     }
     let init = args.init.as_deref().map(jepsen::initial).unwrap_or_default();
@@ -96,7 +98,7 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
 }
 
 fn check_workload(args: &Args, history: &WorkloadHistory, init: Value, out: &mut impl Write) -> Result<u8, Failure> {
-    history.check_init(&init).map_err(|error| Failure::Input(format!("--{error}")))?;
+    history.checker().check_init(&init).map_err(|InitError(problem)| Failure::Input(format!("--init: {problem}")))?;
     let options =
         Options { init, negative_balances: args.negative_balances, isolation: args.consistency_models.clone() };
     let verdict = history.judge(&options).map_err(|error| input::in_file(&args.file, &error))?;

@@ -9,6 +9,7 @@ use lab::json;
 
 /// The names of the loggers that Jepsen uses to print operations as they happen.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
+const LEVELS: [&str; 5] = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR"];
 
 /// The lines of a log that are not entries.
 #[derive(Default)]
@@ -78,7 +79,6 @@ fn read_log(text: &str, sink: Sink<'_>) -> Result<Skipped, InputError> {
     let lines = || (1..).zip(text.lines()).filter(|(_, text)| !text.trim().is_empty());
     // After the last logged operation, the checker's report repeats operations without a logger
     // name.
-    let is_logged = |text| after_logger(text).is_some() && log_entry(text).is_some();
     let last_line = lines().filter(|&(_, text)| is_logged(text)).last().map_or(usize::MAX, |(line, _)| line);
     let (mut skipped, mut found) = (Skipped::default(), false);
     for (line, text) in lines() {
@@ -98,6 +98,17 @@ fn read_log(text: &str, sink: Sink<'_>) -> Result<Skipped, InputError> {
         return Err(at_line(1, "neither this nor any other line looks like \"jepsen.util - 3 :invoke :write 5\""));
     }
     Ok(skipped)
+}
+
+/// Returns whether a line has an entry after a log level or the name of any logger, such as `shop.client`.
+fn is_logged(line: &str) -> bool {
+    let Some((_, rest)) = log_entry(line) else { return false };
+    let is_logger = |word: &str| {
+        let word = word.trim_matches(['[', ']', ':']);
+        LEVELS.contains(&word) || (word.starts_with(char::is_alphabetic) && word.contains('.'))
+    };
+    // The last word before the entry's type is its process.
+    after_logger(line).is_some() || line[..line.len() - rest.len()].split_whitespace().rev().skip(1).any(is_logger)
 }
 
 fn after_logger(line: &str) -> Option<&str> {

@@ -1,4 +1,4 @@
-//! Checks histories in Jepsen's formats: for linearizability, or against a workload's own invariants.
+//! Reads histories in Jepsen's formats, and reports the verdicts of the crate `histories` on them.
 //!
 //! An operation is an `invoke` followed by a completion from the same process:
 //!
@@ -6,87 +6,28 @@
 //! - `fail`: it never took effect, and is ignored.
 //! - `info`, or no completion: it may take effect at any later time, or never.
 //!
-//! Fault injectors are skipped. Line order defines event order; `time` is only checked for
+//! Fault injectors are skipped. Line order defines event order; `time` and `index` are only checked for
 //! consistency with it.
 
 mod analyzed;
-mod describe;
 mod edn;
 mod entries;
-mod explain;
-mod fifo;
-mod grow_set;
-mod model;
-mod models;
 mod numbers;
-mod objects;
 pub mod page;
 mod read;
 #[cfg(test)]
 mod tests;
 mod times;
 mod verdict;
-mod workload;
 
+use histories::linearizability::Report;
+use histories::{InitError, Malformed, Model, Object};
 use serde_json::Value;
 
-pub use self::analyzed::{Options, WorkloadHistory, WorkloadVerdict};
-pub use self::model::{Model, Parsed, Workload, parse};
+pub use self::analyzed::{WorkloadHistory, WorkloadVerdict};
 pub use self::verdict::{History, Verdict};
 use lab::error::InputError;
-use lab::text::escape_controls;
-
-/// The default budget, in states.
-pub const STATES_MAX: u64 = 10_000_000;
-
-/// The functions of all models.
-const FUNCTIONS: [&str; 13] = [
-    "read", "write", "cas", "get", "put", "append", "acquire", "release", "enqueue", "dequeue", "add", "transfer",
-    "txn",
-];
-
-/// The data type that a history is checked against. Values may be any JSON.
-///
-/// If operations have a `key` field, or `[key, value]` values as in `jepsen.independent`, each key
-/// is a separate object.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Object {
-    /// `read` and `write`. The value starts as null.
-    Register,
-    /// A register that also has `cas` of `[from, to]`.
-    CasRegister,
-    /// `get`, `put` and `append` of `[key, value]`. Appends build a string or a list; null counts as an empty one.
-    Kv,
-    /// `acquire` when it is free and `release` when it is held, by any process.
-    Mutex,
-    /// `enqueue` and `dequeue` in FIFO order. An empty queue returns null.
-    Queue,
-    /// `add`, and `read`, which returns each member once, in any order.
-    Set,
-}
-
-impl Object {
-    /// Every model, with its name.
-    pub const ALL: [(&str, Self); 6] = [
-        ("register", Self::Register),
-        ("cas-register", Self::CasRegister),
-        ("kv", Self::Kv),
-        ("mutex", Self::Mutex),
-        ("queue", Self::Queue),
-        ("set", Self::Set),
-    ];
-
-    const fn functions(self) -> &'static [&'static str] {
-        match self {
-            Self::Register => &["read", "write"],
-            Self::CasRegister => &["read", "write", "cas"],
-            Self::Kv => &["get", "put", "append"],
-            Self::Mutex => &["acquire", "release"],
-            Self::Queue => &["enqueue", "dequeue"],
-            Self::Set => &["read", "add"],
-        }
-    }
-}
+use lab::text::{escape_controls, normalize};
 
 /// The file format of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,29 +64,59 @@ impl Format {
     }
 }
 
-/// The result of a check.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Report {
-    /// Whether the history is linearizable, or `None` if the budget ran out first.
-    pub linearizable: Option<bool>,
-    /// The number of invocations, regardless of outcome.
-    pub operations: usize,
-    /// States explored.
-    pub states: u64,
-    /// The 1-based line of the first completion that no linearization explains.
-    pub first_unexplained: Option<usize>,
-    /// False if the budget ran out. A reported violation is still certain, but there may be an
-    /// earlier one.
-    pub complete: bool,
+/// A history that is ready to be checked.
+pub enum Parsed<'a> {
+    /// One to check for linearizability.
+    Object(History<'a>),
+    /// One with a check of its own.
+    Workload(WorkloadHistory),
 }
 
-/// Checks a history.
+/// The facts about a file that its verdict repeats.
+struct Source {
+    format: Format,
+    is_model_detected: bool,
+    /// The number of lines without a client event.
+    skipped_lines: usize,
+    warnings: Vec<String>,
+}
+
+impl Source {
+    /// Returns the assumptions behind a verdict.
+    fn warnings(&self, model: Model, is_violated: bool) -> Vec<String> {
+        let mut warnings = self.warnings.clone();
+        if self.is_model_detected {
+            warnings.extend(model.caveat(is_violated).map(str::to_owned));
+        }
+        warnings
+    }
+}
+
+/// Parses a history, detecting the format and model if they are not given.
+///
+/// # Errors
+///
+/// Fails if a line cannot be parsed, the history does not fit the model, or no operation succeeded.
+pub fn parse(text: &str, format: Option<Format>, model: Option<Model>) -> Result<Parsed<'_>, InputError> {
+    let text = normalize(text);
+    let format = format.unwrap_or_else(|| Format::of(&text));
+    let read::Paired { operations, skipped_lines, warnings } = read::pair(&text, format, model)?;
+    let source = Source { format, is_model_detected: model.is_none(), skipped_lines, warnings };
+    let parsed = match model.unwrap_or_else(|| Model::detect(&operations)) {
+        Model::Object(object) => History::new(text, source, operations, object).map(Parsed::Object),
+        Model::Checker(checker) => WorkloadHistory::new(source, operations, checker).map(Parsed::Workload),
+    };
+    parsed.map_err(malformed)
+}
+
+/// Checks a history for linearizability, without explaining the verdict.
 ///
 /// `init` is the initial state: the value of a register or of every key, whether a mutex is held,
 /// or the list of items in a queue or set. Null means that the object starts empty.
 pub fn check(text: &str, format: Format, object: Object, init: &Value, states_max: u64) -> Result<Report, InputError> {
-    let history = History::read(text, Some(format), Some(object))?;
-    Ok(objects::verdict(&history.operations, object, init, states_max)?.report)
+    let operations = read::pair(&normalize(text), format, Some(Model::Object(object)))?.operations;
+    let history = histories::linearizability::History::new(operations, object, &mut Vec::new()).map_err(malformed)?;
+    history.decide(init, states_max).map_err(bad_init)
 }
 
 /// Parses a user-supplied initial value: JSON, `nil`, or an unquoted string.
@@ -159,4 +130,12 @@ pub fn initial(text: &str) -> Value {
 
 fn at_line(line: usize, problem: impl Into<String>) -> InputError {
     InputError::new(format!("line {line}"), escape_controls(&problem.into()))
+}
+
+fn malformed(Malformed { line, problem }: Malformed) -> InputError {
+    if line == 0 { InputError::new("", problem) } else { at_line(line, problem) }
+}
+
+fn bad_init(InitError(problem): InitError) -> InputError {
+    InputError::new("init", problem)
 }

@@ -2,108 +2,24 @@
 
 use std::collections::BTreeMap;
 
+use histories::{Event, Locator, Model, OPERATIONS_MAX, Op, Outcome, is_transaction, quote};
 use serde_json::{Map, Value};
 
 use super::entries::{self, normalize_name, word};
 use super::times::Times;
-use super::workload::is_transaction;
-use super::{FUNCTIONS, Format, Object, at_line};
+use super::{Format, at_line};
 use lab::error::InputError;
 use lab::json;
 
-/// The maximum number of operations in a history. It is half the checker's limit, because each key
-/// may need an extra operation for its initial value.
-pub(super) const OPERATIONS_MAX: usize = check::operations::OPERATIONS_MAX as usize / 2;
 /// The maximum number of operations pending at once.
 const PENDING_MAX: usize = 10_000;
-/// Jepsen fields that the check ignores.
-const IGNORED_FIELDS: [&str; 3] = ["index", "error", "node"];
-
-/// An invocation or a completion.
-#[derive(Clone)]
-pub(super) struct Event {
-    /// The 1-based position among all events. One line of EDN may hold several events.
-    pub(super) order: u32,
-    pub(super) line: usize,
-    pub(super) value: Value,
-}
-
-impl Event {
-    /// Splits a two-element value. `shape` describes the expected form in the error.
-    pub(super) fn pair(&self, shape: &str) -> Result<(&Value, &Value), InputError> {
-        match self.value.as_array().map(Vec::as_slice) {
-            Some([first, second]) => Ok((first, second)),
-            _ => Err(at_line(self.line, format!("value: must be {shape}, not {}", self.value))),
-        }
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Outcome {
-    Ok,
-    /// A `cas` found a different value.
-    Mismatch,
-    Failed,
-    Unknown,
-    /// Unknown but irrelevant, because the value it wrote was never read.
-    Unseen,
-}
-
-#[derive(Clone)]
-pub(super) struct Operation {
-    pub(super) process: String,
-    /// The key of the independent object that it uses, or null.
-    pub(super) key: Value,
-    pub(super) f: &'static str,
-    pub(super) call: Event,
-    pub(super) end: Option<Event>,
-    pub(super) outcome: Outcome,
-}
-
-impl Operation {
-    /// Returns the completion if it reports a definite result.
-    pub(super) fn answer(&self) -> Option<&Event> {
-        self.end.as_ref().filter(|_| matches!(self.outcome, Outcome::Ok | Outcome::Mismatch))
-    }
-
-    /// Returns whether the operation can have changed or observed anything.
-    pub(super) fn is_relevant(&self) -> bool {
-        self.answer().is_some() || (self.outcome == Outcome::Unknown && !matches!(self.f, "read" | "get"))
-    }
-
-    /// Returns whether the operation's completion carries a result.
-    pub(super) fn is_query(&self) -> bool {
-        matches!(self.f, "read" | "get" | "dequeue")
-    }
-
-    /// Returns the value that the operation writes or received.
-    pub(super) fn payload(&self) -> &Value {
-        match self.f {
-            "cas" => &self.call.value[1],
-            _ if self.is_query() => self.answer().map_or(&Value::Null, |end| &end.value),
-            _ => &self.call.value,
-        }
-    }
-
-    /// Returns the value that the operation observed, if its completion reveals one.
-    pub(super) fn observed(&self) -> Option<&Value> {
-        match (self.f, self.outcome) {
-            ("cas", Outcome::Ok) => Some(&self.call.value[0]),
-            (_, Outcome::Ok) if self.is_query() => Some(self.payload()),
-            _ => None,
-        }
-    }
-
-    /// Returns whether the operation can have stored a value.
-    pub(super) fn may_write(&self) -> bool {
-        !self.is_query() && !matches!(self.outcome, Outcome::Failed | Outcome::Mismatch)
-    }
-}
+/// Jepsen's fields that cannot be a misnamed `value`.
+const OTHER_FIELDS: [&str; 4] = ["index", "error", "node", "final?"];
 
 /// A parsed history that has not been fitted to a model yet.
 pub(super) struct Paired {
     /// The operations, in invocation order.
-    pub(super) operations: Vec<Operation>,
+    pub(super) operations: Vec<Op>,
     /// The number of lines without a client event.
     pub(super) skipped_lines: usize,
     pub(super) warnings: Vec<String>,
@@ -111,8 +27,9 @@ pub(super) struct Paired {
 
 #[derive(Default)]
 struct Pairing {
-    object: Option<Object>,
-    operations: Vec<Operation>,
+    model: Option<Model>,
+    functions: Vec<&'static str>,
+    operations: Vec<Op>,
     /// Every client seen so far, with the index of its pending operation.
     clients: BTreeMap<String, Option<usize>>,
     pending: usize,
@@ -137,7 +54,7 @@ fn take(entry: &mut Map<String, Value>, name: &str) -> Option<Value> {
 
 /// Returns the remaining fields of an entry that are not Jepsen's.
 fn unknown_fields(entry: &Map<String, Value>) -> Vec<&str> {
-    entry.keys().map(String::as_str).filter(|name| !IGNORED_FIELDS.contains(&normalize_name(name).as_str())).collect()
+    entry.keys().map(String::as_str).filter(|name| !OTHER_FIELDS.contains(&normalize_name(name).as_str())).collect()
 }
 
 fn not_invoked(line: usize, process: &str) -> InputError {
@@ -151,19 +68,28 @@ fn missing_value(line: usize, entry: &Map<String, Value>) -> InputError {
     }
 }
 
-/// Builds the error for a function that `object` lacks, or that every model lacks.
-pub(super) fn unknown_function(line: usize, f: &Value, object: Option<Object>) -> InputError {
-    let workload = match word(f).as_str() {
-        "txn" => "transactions need the model list-append or rw-register, and ",
-        "transfer" => "transfers need the model bank, and ",
+/// Builds the error for a function that every model lacks.
+fn unknown_function(line: usize, f: &Value, model: Option<Model>) -> InputError {
+    let hint = match word(f).as_str() {
         "inc" | "incr" | "increment" | "dec" | "decr" | "decrement" => "a counter's updates must be called add, and ",
         _ => "",
     };
-    let problem = match object {
-        Some(object) => format!("this model has no {f}; it has {}", object.functions().join(", ")),
-        None => format!("no model has {f}; they have {}", FUNCTIONS.join(", ")),
+    let problem = match model {
+        Some(model) => format!("this model has no {f}; it has {}", model.functions().join(", ")),
+        None => format!("no model has {f}; they have {}", functions().join(", ")),
     };
-    at_line(line, format!("f: {workload}{problem}"))
+    at_line(line, format!("f: {hint}{problem}"))
+}
+
+/// Returns the functions of all models.
+fn functions() -> Vec<&'static str> {
+    let mut functions = Vec::new();
+    for f in Model::ALL.iter().flat_map(|(_, model)| model.functions()) {
+        if !functions.contains(f) {
+            functions.push(f);
+        }
+    }
+    functions
 }
 
 impl Pairing {
@@ -192,19 +118,19 @@ impl Pairing {
         let lacks_function = written_f.as_ref().ok().is_none_or(Value::is_null);
         let written_f = if lacks_function && has_steps() { "txn".into() } else { written_f? };
         let (kind, f) = (word(&written_kind), word(&written_f));
-        let f = FUNCTIONS.into_iter().find(|known| f == *known);
+        let f = self.functions.iter().copied().find(|known| f == *known);
         // A fault injector logs `info` without ever invoking anything.
         if kind == "info" && !self.clients.contains_key(&process) && (is_named || f.is_none()) && f != Some("txn") {
             self.skipped += 1;
             return Ok(());
         }
-        let f = f.ok_or_else(|| unknown_function(line, &written_f, self.object))?;
+        let f = f.ok_or_else(|| unknown_function(line, &written_f, self.model))?;
         match (kind.as_str(), f, &value) {
-            ("invoke", "write" | "cas" | "put" | "append" | "enqueue" | "add" | "txn", None) => {
+            ("invoke", "write" | "cas" | "put" | "append" | "enqueue" | "add" | "txn" | "broadcast" | "send", None) => {
                 return Err(missing_value(line, &entry));
             }
-            ("ok", "read" | "get" | "dequeue", Some(_)) => self.has_results = true,
-            ("ok", "read" | "get" | "dequeue", None) if !unknown_fields(&entry).is_empty() => {
+            ("ok", "read" | "get" | "dequeue" | "generate", Some(_)) => self.has_results = true,
+            ("ok", "read" | "get" | "dequeue" | "generate", None) if !unknown_fields(&entry).is_empty() => {
                 self.misnamed_result.get_or_insert_with(|| missing_value(line, &entry));
             }
             _ => {}
@@ -231,13 +157,21 @@ impl Pairing {
             "info" => (self.complete(&process, f, &key, event)?, Outcome::Unknown),
             _ => return refuse(format!("type: must be invoke, ok, fail or info, not {written_kind}")),
         };
-        self.operations[index].outcome = outcome;
+        let op = &mut self.operations[index];
+        op.outcome = outcome;
+        op.is_final |= take(&mut entry, "final?").is_some_and(|mark| mark == true);
+        op.error =
+            take(&mut entry, "error").map(|error| error.as_str().map_or_else(|| quote(&error).into(), Box::from));
         if is_anonymous {
             // Nothing says that two such transactions share a session.
-            self.operations[index].process = format!("unnamed-{}", index + 1);
+            op.process = format!("unnamed-{}", index + 1);
+        }
+        if f == "txn" && op.end.is_some() {
+            op.compact();
         }
         if self.uninvoked.is_none() {
             self.times.add(index, line, time.unwrap_or_default());
+            self.times.add_index(line, take(&mut entry, "index").and_then(|index| index.as_u64()));
         }
         Ok(())
     }
@@ -258,7 +192,9 @@ impl Pairing {
             format!("more than {PENDING_MAX} processes wait at once")
         } else {
             self.pending += 1;
-            self.operations.push(Operation { process, key, f, call, end: None, outcome: Outcome::Unknown });
+            let mut op = Op::invoked(process, f, call, Locator::Line);
+            op.key = key;
+            self.operations.push(op);
             return Ok(index);
         };
         Err(at_line(call.line, problem))
@@ -286,36 +222,28 @@ impl Pairing {
     }
 }
 
-/// Pairs the events of a history. `object` affects only the message for an unknown function.
-pub(super) fn pair(text: &str, format: Format, object: Option<Object>) -> Result<Paired, InputError> {
-    let mut pairing = Pairing { object, ..Pairing::default() };
+/// Pairs the events of a history. `model` affects only the message for an unknown function.
+pub(super) fn pair(text: &str, format: Format, model: Option<Model>) -> Result<Paired, InputError> {
+    let mut pairing = Pairing { model, functions: functions(), ..Pairing::default() };
     let skipped = entries::read(text, format, &mut |line, entry| pairing.add(line, entry))?;
     if !pairing.has_results
         && let Some(error) = pairing.misnamed_result
     {
         return Err(error);
     }
+    let skipped_lines = skipped.lines + pairing.skipped;
+    if pairing.operations.is_empty() {
+        let problem = format!("there are no operations to check: none was invoked (lines skipped: {skipped_lines})");
+        return Err(InputError::new("", problem));
+    }
     let mut warnings = Vec::new();
     if pairing.uninvoked.is_some() {
         warnings.push("there are no invocations, so the transactions have no real-time order".into());
     }
     warnings.extend(pairing.times.check()?);
+    warnings.extend(pairing.times.check_indices());
     warnings.extend(skipped.first_repeat.map(|line| {
         format!("line {line}: from here on operations name no logger, and are skipped as the checker's report")
     }));
-    Ok(Paired { operations: pairing.operations, skipped_lines: skipped.lines + pairing.skipped, warnings })
-}
-
-/// Returns the items of a list, treating null as empty.
-pub(super) fn items(value: &Value) -> Option<&[Value]> {
-    if value.is_null() { Some(&[]) } else { value.as_array().map(Vec::as_slice) }
-}
-
-/// Returns the history as it stood before `event`. Indices are preserved.
-pub(super) fn before(operations: &[Operation], event: u32) -> Vec<Operation> {
-    let mut prefix = operations[..operations.partition_point(|it| it.call.order < event)].to_vec();
-    for open in prefix.iter_mut().filter(|it| it.answer().is_some_and(|end| end.order >= event)) {
-        (open.end, open.outcome) = (None, Outcome::Unknown);
-    }
-    prefix
+    Ok(Paired { operations: pairing.operations, skipped_lines, warnings })
 }

@@ -1,9 +1,11 @@
 //! Tests with fixed histories, random histories checked against brute force, and corrupted input.
 
+use histories::Object;
+use histories::linearizability::STATES_MAX;
 use serde_json::{Value, json};
 use sim::hash::mix;
 
-use super::{Format, Object, STATES_MAX, check, page};
+use super::{Format, check, page};
 
 struct Rng(u64);
 
@@ -382,4 +384,39 @@ fn page_detects_the_model_and_explains_the_violation() {
         let shown = on_page(&text, "");
         assert!(shown["model"] == model && shown["reason"].as_str().unwrap().contains(why), "{why}: {shown}");
     }
+}
+
+#[test]
+fn operations_count_under_any_logger_but_not_in_the_report() {
+    let written = "INFO  jepsen.util - 0 :invoke :write 6\nINFO  jepsen.util - 0 :ok :write 6\n";
+    for (prefix, line) in [
+        ("INFO  shop.client - ", Some(4)),
+        ("shop.client: ", Some(4)),
+        ("[WARN] ", Some(4)),
+        ("", None),
+        ("12:00:01.5 ", None),
+    ] {
+        let shown = on_page(&format!("{written}{prefix}1 :invoke :read nil\n{prefix}1 :ok :read 8"), "register");
+        assert_eq!(shown["first_unexplained"], json!(line), "{prefix}");
+        assert_eq!(shown["warnings"].to_string().contains("are skipped"), line.is_none(), "{prefix}");
+    }
+}
+
+#[test]
+fn warns_of_indices_out_of_order() {
+    let warnings = |indices: [u32; 4]| {
+        let entry = |(index, kind)| format!("{{:process 0 :type :{kind} :f :read :value nil :index {index}}}\n");
+        let text: String = indices.into_iter().zip(["invoke", "ok", "invoke", "ok"]).map(entry).collect();
+        on_page(&text, "")["warnings"].to_string()
+    };
+    assert_eq!(warnings([0, 1, 5, 6]), "[]");
+    assert!(warnings([4, 5, 2, 3]).contains("line 3: index is lower than on line 2"));
+}
+
+#[test]
+fn a_stale_read_of_a_detected_set_names_the_weaker_model() {
+    let text = sequential_log(&["add 1", "read []", "read [1]"]);
+    assert!(on_page(&text, "")["warnings"][0].as_str().unwrap().ends_with("needs the model g-set"));
+    assert_eq!(on_page(&text, "set")["warnings"], json!([]));
+    assert_eq!(on_page(&text, "g-set")["valid"], true);
 }

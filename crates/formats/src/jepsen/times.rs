@@ -1,4 +1,4 @@
-//! Checks the `time` field against the line order, which is authoritative.
+//! Checks the fields `time` and `index` against the line order, which is authoritative.
 
 use serde_json::Value;
 
@@ -14,6 +14,10 @@ pub(super) struct Times {
     latest: (Value, usize),
     first_step_back: Option<StepBack>,
     largest_step_back: Option<StepBack>,
+    /// The latest index, and its line.
+    latest_index: (u64, usize),
+    /// The first line whose index is lower than the one before, and the line of that one.
+    first_lower_index: Option<(usize, usize)>,
 }
 
 #[derive(Clone, Copy)]
@@ -50,6 +54,24 @@ impl Times {
         if self.largest_step_back.is_none_or(|largest| largest.length < length) {
             self.largest_step_back = Some(step);
         }
+    }
+
+    /// Records the field `index` of an event.
+    pub(super) fn add_index(&mut self, line: usize, index: Option<u64>) {
+        let Some(index) = index else { return };
+        let (latest, other_line) = std::mem::replace(&mut self.latest_index, (index, line));
+        if index < latest {
+            self.first_lower_index.get_or_insert((line, other_line));
+        }
+    }
+
+    /// Returns a warning if the indices do not ascend. They are not sorted, because joined files each count from zero.
+    pub(super) fn check_indices(&self) -> Option<String> {
+        let (line, other_line) = self.first_lower_index?;
+        Some(format!(
+            "line {line}: index is lower than on line {other_line}; the check follows the order of the lines, so sort \
+             them if the index gives the real order"
+        ))
     }
 
     /// Rejects a history in which time goes back by more than the longest operation lasts. A

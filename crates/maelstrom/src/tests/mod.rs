@@ -4,6 +4,7 @@ mod host;
 mod nodes;
 mod verdicts;
 
+use histories::performance::quantiles_us;
 use serde_json::json;
 
 use self::host::{Handler, SimulatedHost};
@@ -100,7 +101,7 @@ fn counts_messages_and_the_time_until_stable() {
     // Each broadcast goes to all three nodes. Each node also gets `init` and `topology`.
     assert_eq!(recording.traffic.server_messages, 3 * recording.history.stats["broadcast"].ok);
     assert_eq!(recording.traffic.client_messages, 2 * (operations + 6));
-    assert_eq!(Report::quantiles_us(&report.latencies_us), Some([0, 0, 0]));
+    assert_eq!(quantiles_us(&report.latencies_us), Some([0, 0, 0]));
     assert!((80_000..=100_000).contains(report.stable_latencies_us.last().unwrap()));
 }
 
@@ -109,7 +110,7 @@ fn exponential_latencies_keep_their_mean_and_have_a_long_tail() {
     let test = Test { is_latency_exponential: true, interval_us: Some(10_000), ..test_of(Workload::LinKv) };
     let latencies_us = judge(&test, nodes::lin_kv, false).1.latencies_us;
     let mean_us = latencies_us.iter().sum::<u64>() / latencies_us.len() as u64;
-    let [median, p99, _] = Report::quantiles_us(&latencies_us).unwrap();
+    let [median, p99, _] = quantiles_us(&latencies_us).unwrap();
     assert!((9_000..11_000).contains(&mean_us) && (6_000..8_000).contains(&median) && p99 > 35_000);
 }
 

@@ -137,6 +137,23 @@ fn wide_ids_are_compared_and_reported_exactly() {
 }
 
 #[test]
+fn a_register_may_return_an_integer_as_a_double() {
+    let handler: Handler = |peer, message| {
+        let (body, key) = (&message["body"], message["body"]["key"].to_string());
+        let held = peer.state.get(&key).and_then(Value::as_f64);
+        if body["type"] == "read" {
+            reply_to_requests(peer, &message, json!({"value": held}));
+        } else if body["type"] == "cas" && held != body["from"].as_f64() {
+            fail(peer, &message, 22);
+        } else {
+            peer.state.insert(key, body.get("to").unwrap_or(&body["value"]).clone());
+            reply_to_requests(peer, &message, json!({}));
+        }
+    };
+    assert_eq!(verdict(&single(Workload::LinKv), handler), "valid");
+}
+
+#[test]
 fn transactions_write_from_one() {
     let history = judge(&test_of(Workload::TxnRwRegister), nodes::txn, false).0.history;
     let steps = history.ops.iter().flat_map(|op| op.call.value.as_array().unwrap());
@@ -148,6 +165,14 @@ fn a_rate_of_zero_tests_the_setup() {
     let idle = Test { interval_us: None, ..single(Workload::Broadcast) };
     assert_eq!(verdict(&idle, nodes::set), "valid");
     assert_eq!(verdict(&idle, |_, _| {}), "setup-failed");
+    let refuses_reads: Handler = |peer, message| {
+        if message["body"]["type"] == "read" && peer.name == "n1" {
+            fail(peer, &message, 11)
+        } else {
+            nodes::set(peer, message)
+        }
+    };
+    assert_eq!(verdict(&Test { interval_us: None, ..test_of(Workload::Broadcast) }, refuses_reads), "unknown");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Maelstrom's flags, and the test that they describe.
 
-use checkers::txn::Isolation;
+use histories::Isolation;
 use maelstrom::{Test, Topology, Workload};
 
 use crate::args::values;

@@ -3,12 +3,13 @@
 use std::io::{self, Write};
 use std::path::Path;
 
+use histories::performance::quantiles_us;
 use maelstrom::{FunctionStats, Recording, Report, Test, Traffic};
 
 use crate::anomalies;
 
 fn latencies(latencies_us: &[u64]) -> Option<String> {
-    let [median, p99, max] = Report::quantiles_us(latencies_us)?.map(|us| us as f64 / 1_000.0);
+    let [median, p99, max] = quantiles_us(latencies_us)?.map(|us| us as f64 / 1_000.0);
     Some(format!("median {median:.1} ms, p99 {p99:.1} ms, max {max:.1} ms"))
 }
 

@@ -1,8 +1,8 @@
 //! A client. It has one request open at a time, and follows the rounds by its own clock.
 
+use histories::{Completion, Generator, Request};
 use serde_json::Value;
 use sim::{Actor, Disk, Fx, NodeId, RequestId};
-use workloads::{Completion, Generator, Request};
 
 use super::{Config, Invocation, LOAD_US, Msg, Node, Note, Op, Timer, Workload};
 
@@ -48,7 +48,7 @@ impl Actor<Node> for Client {
         let completion = match serde_json::from_str::<Value>(&msg.body) {
             // A reply to an earlier request came after its timeout, or twice.
             Ok(body) if body["in_reply_to"] != self.msg_id => return,
-            Ok(body) => workloads::interpret(fx.config().mix().workload, request, &body),
+            Ok(body) => histories::interpret(fx.config().mix().workload, request, &body),
             Err(_) => Completion::Malformed("it is nested too deeply, or has invalid text".into()),
         };
         if let Completion::Ok(result) = &completion {

@@ -1,8 +1,8 @@
 //! Requests in the client ledger. The faults that a script tolerates are unknown, so only a healthy cluster has to serve.
 
+use histories::errors::{ABORT, TXN_CONFLICT};
 use lab::prelude::*;
 use sim::Set;
-use workloads::errors::{ABORT, TXN_CONFLICT};
 
 use super::lab::ScriptLab;
 use super::oracle::{ScriptOracle, is_result};

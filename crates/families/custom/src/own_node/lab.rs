@@ -5,12 +5,12 @@ mod tests;
 
 use std::any::Any;
 
+use histories::SERVICES;
 use lab::InputError;
 use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 use view::lens::script;
-use workloads::SERVICES;
 
 use super::client_model::ScriptClients;
 use super::oracle::{ScriptMetrics, ScriptOracle};

@@ -26,11 +26,10 @@ mod words;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use checkers::txn::Isolation;
+use histories::{Completion, Isolation, Mix};
 use sandbox::ScriptError;
 use serde_json::Value;
 use sim::{Actor, Disk, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
-use workloads::{Completion, Mix};
 
 use client::Client;
 pub use lab::{ENTRY, PANES};
@@ -121,16 +120,16 @@ const LOAD_US: u64 = 2_000_000;
 impl Config {
     const fn mix(&self) -> Mix {
         let workload = match self.workload {
-            Workload::Echo => workloads::Workload::Echo,
-            Workload::UniqueIds => workloads::Workload::UniqueIds,
-            Workload::Broadcast => workloads::Workload::Broadcast,
-            Workload::GSet => workloads::Workload::GSet,
-            Workload::GCounter => workloads::Workload::GCounter,
-            Workload::PnCounter => workloads::Workload::PnCounter,
-            Workload::Register | Workload::LinKv => workloads::Workload::LinKv,
-            Workload::Kafka => workloads::Workload::Kafka,
-            Workload::TxnRwRegister => workloads::Workload::TxnRwRegister,
-            Workload::TxnListAppend => workloads::Workload::TxnListAppend,
+            Workload::Echo => histories::Workload::Echo,
+            Workload::UniqueIds => histories::Workload::UniqueIds,
+            Workload::Broadcast => histories::Workload::Broadcast,
+            Workload::GSet => histories::Workload::GSet,
+            Workload::GCounter => histories::Workload::GCounter,
+            Workload::PnCounter => histories::Workload::PnCounter,
+            Workload::Register | Workload::LinKv => histories::Workload::LinKv,
+            Workload::Kafka => histories::Workload::Kafka,
+            Workload::TxnRwRegister => histories::Workload::TxnRwRegister,
+            Workload::TxnListAppend => histories::Workload::TxnListAppend,
         };
         let without_cas = matches!(self.workload, Workload::Register);
         Mix { workload, clients: self.clients, key_count: 2, txn_length_max: 3, without_cas }

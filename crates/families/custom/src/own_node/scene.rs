@@ -1,10 +1,10 @@
 //! The stage: the fields that each node shows, the clients' latest requests, and errors with their line.
 
 use algorithms::bounded::LastN;
+use histories::Completion;
 use lab::prelude::*;
 use lab::scene::*;
 use view::layout::Point;
-use workloads::Completion;
 
 use super::lab::ScriptLab;
 use super::oracle::is_result;

@@ -5,11 +5,11 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
+use histories::Topology;
 use sandbox::{Effect, Event, Machine, ScriptError};
 use serde_json::{Value, json};
 use sim::hash::StableHasher;
 use sim::{Actor, Disk, Fx, NodeId, RequestId, Set};
-use workloads::Topology;
 
 use super::limits::{self, Budget};
 use super::{Cell, Msg, Node, Note, Op, Role, Timer, intern};

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use histories::errors::{TEMPORARILY_UNAVAILABLE, error};
 use serde_json::Value;
 use sim::hash::StableHasher;
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId};
-use workloads::errors::{TEMPORARILY_UNAVAILABLE, error};
 
 use super::limits::SERVICE_BYTES_MAX;
 use super::{Cell, Msg, Node, Op, Timer};
@@ -18,7 +18,7 @@ const DRAW_STALENESS: u32 = 1;
 
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Service {
-    store: Rc<workloads::Service>,
+    store: Rc<histories::Service>,
     /// The most bytes that each key may hold, by the key's hash.
     sizes: Map<u64, u64>,
     bytes: u64,
@@ -30,7 +30,7 @@ impl Actor<Node> for Service {
         if let Some(Cell::Service(saved)) = disk.cells().first() {
             return saved.clone();
         }
-        let store = Rc::new(workloads::Service::named(&fx.config().addresses[fx.me().index()]));
+        let store = Rc::new(histories::Service::named(&fx.config().addresses[fx.me().index()]));
         Self { store, sizes: Map::new(), bytes: 0, requests: 0 }
     }
 

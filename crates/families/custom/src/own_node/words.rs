@@ -1,8 +1,7 @@
 //! Narration: one sentence per step, and short forms of JSON for the stage.
 
-use checkers::quote;
+use histories::{Completion, quote};
 use lab::prelude::*;
-use workloads::Completion;
 
 use super::{Invocation, Node, Note, Role};
 

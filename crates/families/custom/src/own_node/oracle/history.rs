@@ -7,10 +7,8 @@
 use std::rc::Rc;
 
 use check::{At, Property};
-use checkers::txn::{self, Datatype};
-use checkers::{Analysis, Event, Locator, Malformed, Op, Outcome, counter, kafka, replies, set};
+use histories::{Analysis, Checker, Completion, Event, Locator, Malformed, Model, Op, Options, Outcome};
 use sim::Map;
-use workloads::Completion;
 
 use super::super::{Config, Invocation, Workload};
 use super::{CONVERGENCE, ECHO, ISOLATION, LOG_ORDER, NO_PHANTOMS, Reply, UNIQUE_IDS, VALID_REPLIES};
@@ -67,15 +65,8 @@ impl History {
         }
         self.events += 1;
         let call = Event { order: self.events, line: at.step as usize, value: invocation.value.clone() };
-        Rc::make_mut(self.rounds.entry(round).or_default()).ops.push(Op {
-            process: client.to_owned(),
-            f: invocation.f,
-            call,
-            end: None,
-            outcome: Outcome::Unknown,
-            is_final: false,
-            locator: Locator::Step,
-        });
+        let op = Op::invoked(client.to_owned(), invocation.f, call, Locator::Step);
+        Rc::make_mut(self.rounds.entry(round).or_default()).ops.push(op);
     }
 
     /// Records the end of a client's open operation. `is_final` says that the cluster had time to converge before it.
@@ -114,29 +105,22 @@ impl History {
 
 /// Returns the first violation in a history whose latest operation has succeeded.
 fn check(ops: &[Op], is_final: bool, config: &Config) -> Option<(Property, String)> {
-    let mut analysis = Analysis::default();
-    let (property, result) = match config.workload {
-        Workload::Echo => {
-            replies::echo(ops, &mut analysis);
-            (ECHO, Ok(()))
-        }
-        Workload::UniqueIds => {
-            replies::unique_ids(ops, &mut analysis);
-            (UNIQUE_IDS, Ok(()))
-        }
-        Workload::Broadcast | Workload::GSet => {
-            let result = set::check(ops, false, &mut analysis).map(drop);
-            // Only a final read has to be complete.
-            analysis.anomalies.retain(|anomaly| is_final || anomaly.kind != "lost");
-            (if analysis.kinds().first() == Some(&"lost") { CONVERGENCE } else { NO_PHANTOMS }, result)
-        }
-        Workload::GCounter | Workload::PnCounter if is_final => (CONVERGENCE, counter::converged(ops, &mut analysis)),
-        Workload::Kafka => (LOG_ORDER, kafka::check(ops, &mut analysis)),
-        Workload::TxnRwRegister => {
-            (ISOLATION, txn::check(ops, Datatype::Register, &[config.isolation()], &mut analysis))
-        }
-        Workload::TxnListAppend => (ISOLATION, txn::check(ops, Datatype::List, &[config.isolation()], &mut analysis)),
-        _ => return None,
+    let Model::Checker(checker) = config.mix().workload.model() else { return None };
+    if checker == Checker::EventualCounter && !is_final {
+        return None;
+    }
+    let (options, mut analysis) =
+        (Options { isolation: vec![config.isolation()], ..Options::default() }, Analysis::default());
+    let result = checker.check(ops, &options, &mut analysis);
+    // Only a final read has to be complete.
+    analysis.anomalies.retain(|anomaly| is_final || anomaly.kind != "lost");
+    let property = match checker {
+        Checker::Echo => ECHO,
+        Checker::UniqueIds => UNIQUE_IDS,
+        Checker::Kafka => LOG_ORDER,
+        Checker::ListAppend | Checker::RwRegister => ISOLATION,
+        _ if analysis.kinds().first() == Some(&"unexpected") => NO_PHANTOMS,
+        _ => CONVERGENCE,
     };
     match result {
         Ok(()) => analysis.anomalies.first().map(|anomaly| (property, anomaly.witness.join("; "))),

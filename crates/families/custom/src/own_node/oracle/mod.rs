@@ -9,10 +9,10 @@ use algorithms::bounded::LastN;
 use check::clients::{ClientHistory, LINEARIZABILITY};
 use check::works::{Backlogs, Bounds};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use histories::errors::{ABORT, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT};
+use histories::{Completion, Request};
 use sandbox::ScriptError;
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
-use workloads::errors::{ABORT, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT};
-use workloads::{Completion, Request};
 
 use self::history::History;
 use self::register::Registers;

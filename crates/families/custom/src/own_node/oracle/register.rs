@@ -4,10 +4,9 @@ use check::clients::ClientHistory;
 use check::linearizability::Model;
 use check::models::{Register, RegisterOp, RegisterRet};
 use check::{At, Reason};
-use checkers::quote;
+use histories::errors::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
+use histories::{Completion, quote};
 use sim::NodeId;
-use workloads::Completion;
-use workloads::errors::{KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
 
 use super::super::Invocation;
 use super::Reply;
