@@ -121,6 +121,12 @@ impl History {
         self.times_us.len()
     }
 
+    /// Returns the time of a line, counted from 1.
+    #[must_use]
+    pub fn time_us(&self, line: usize) -> Option<u64> {
+        self.times_us.get(line.checked_sub(1)?).copied()
+    }
+
     /// Returns the time between two events.
     pub(crate) fn span_us(&self, from: u32, until: u32) -> u64 {
         self.times_us[until as usize - 1] - self.times_us[from as usize - 1]

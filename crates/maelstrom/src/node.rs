@@ -22,7 +22,7 @@ pub(crate) enum Node {
 
 #[derive(Clone, Debug, Hash, Named)]
 pub(crate) enum Op {
-    /// Sends a message from an external node.
+    /// Sends a message from an external node, or one that it forwards in a client's name.
     Send(NodeId, Message),
     /// Starts a client's load.
     Start,
@@ -106,7 +106,7 @@ impl Protocol for Node {
 
     fn on_request(&mut self, _: RequestId, op: Op, fx: &mut Fx<'_, Self>) {
         match (self, op) {
-            (Self::External, Op::Send(dest, message)) => fx.send(dest, message),
+            (_, Op::Send(dest, message)) => fx.send(dest, message),
             (Self::Client(client), Op::Start) => client.start(fx),
             (Self::Client(client), Op::MoveKeys(first_key)) => client.move_keys(first_key),
             (Self::Client(client), Op::Stop) => client.stop(fx),

@@ -14,6 +14,8 @@ use crate::settings::Test;
 pub(crate) struct Message {
     /// The sender that the message names. A node that forwards a request may keep its client here.
     pub src: NodeId,
+    /// The node that really sent a message whose `src` is a client.
+    pub forwarder: Option<NodeId>,
     /// The body for services and clients. Integers beyond 64 bits are [wrapped](numbers).
     pub body: Rc<Value>,
     /// The body for nodes, with each number as its sender wrote it.
@@ -30,7 +32,7 @@ impl Message {
     pub fn new(src: NodeId, mut body: Value) -> Self {
         let text = numbers::unwrap_text(&body.to_string()).into();
         numbers::unwrap_doubles(&mut body);
-        Self { src, body: Rc::new(body), text }
+        Self { src, forwarder: None, body: Rc::new(body), text }
     }
 
     /// Parses a line that a node printed, and returns its destination and message.

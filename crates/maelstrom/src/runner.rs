@@ -351,11 +351,12 @@ impl<H: Host> Runner<'_, H> {
         for Transit { sent_us, time_us, id, message, is_lost } in std::mem::take(&mut self.recorder.transits) {
             self.messages += 1;
             let json = message.to_json(self.messages, id.to, self.test);
-            self.host.log(&LoggedMessage { sent_us, time_us, from: &self.test.name(id.from), json: &json, is_lost });
+            let from = message.forwarder.unwrap_or(id.from);
+            self.host.log(&LoggedMessage { sent_us, time_us, from: &self.test.name(from), json: &json, is_lost });
             match (self.test.role(id.to), message.body["in_reply_to"].as_u64()) {
                 _ if is_lost => {}
                 (Role::Server(node), _) => {
-                    if matches!(self.test.role(id.from), Role::Client(_)) {
+                    if matches!(self.test.role(from), Role::Client(_)) {
                         self.note_request(node, time_us);
                     }
                     if self.phase != Phase::Setup {
@@ -379,14 +380,19 @@ impl<H: Host> Runner<'_, H> {
             return Ok(());
         }
         self.silences.remove(&node);
-        let (dest, message) = Message::parse(line, self.test).map_err(|problem| {
+        let (dest, mut message) = Message::parse(line, self.test).map_err(|problem| {
             let problem = format!("printed {}, which {problem}", quote(&line.into()));
             Abort::Node { node, kind: "invalid-output", problem }
         })?;
-        if self.test.is_latency_exponential && matches!(self.test.role(dest), Role::Server(_) | Role::Service(_)) {
-            self.redraw_latency(self.test.id(Role::Server(node)), dest);
+        let mut from = self.test.id(Role::Server(node));
+        if matches!(self.test.role(message.src), Role::Client(_)) {
+            // As in Maelstrom, it travels on the client's link, which has no latency and is never cut.
+            (message.forwarder, from) = (Some(from), message.src);
+        } else if self.test.is_latency_exponential && matches!(self.test.role(dest), Role::Server(_) | Role::Service(_))
+        {
+            self.redraw_latency(from, dest);
         }
-        self.command(&Command::Request { node: self.test.id(Role::Server(node)), op: Op::Send(dest, message) });
+        self.command(&Command::Request { node: from, op: Op::Send(dest, message) });
         if self.world.queue_len() > IN_FLIGHT_MAX {
             let problem = format!("keeps sending while {IN_FLIGHT_MAX} messages are in flight");
             return Err(Abort::Node { node, kind: "message-flood", problem });

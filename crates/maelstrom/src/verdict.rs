@@ -144,6 +144,7 @@ impl Report {
         let traffic = recording.traffic;
         json["messages"] = json!({"clients": traffic.client_messages, "servers": traffic.server_messages, "lost": traffic.lost_messages});
         json["messages_per_operation"] = recording.messages_per_operation().into();
+        json["messages_per_maelstrom_operation"] = recording.messages_per_maelstrom_operation().into();
         json["latency_us"] = quantiles(&self.latencies_us).into();
         json["stable_latency_us"] = quantiles(&self.stable_latencies_us).into();
         json
@@ -164,5 +165,12 @@ impl Recording {
     #[must_use]
     pub fn messages_per_operation(&self) -> f64 {
         self.traffic.server_messages as f64 / self.history.ops.len().max(1) as f64
+    }
+
+    /// Like [`messages_per_operation`](Self::messages_per_operation), as Maelstrom counts: a commit is part of its poll.
+    #[must_use]
+    pub fn messages_per_maelstrom_operation(&self) -> f64 {
+        let operations = self.history.ops.iter().filter(|op| op.f != "commit_offsets").count();
+        self.traffic.server_messages as f64 / operations.max(1) as f64
     }
 }

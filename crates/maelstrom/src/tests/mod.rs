@@ -88,7 +88,12 @@ fn transactions() {
 #[test]
 fn nodes_that_cannot_keep_up_with_the_rate_still_get_conflicts() {
     let slow = |workload| Test { interval_us: Some(100), latency_us: (100_000, 200_000), ..test_of(workload) };
-    assert_tells_apart(&slow(Workload::LinKv), nodes::lin_kv, "not-linearizable", "no order of the operations");
+    assert_tells_apart(
+        &Test { clients: 3, latency_us: (50_000, 100_000), ..slow(Workload::LinKv) },
+        nodes::lin_kv,
+        "not-linearizable",
+        "no order of the operations",
+    );
     assert_tells_apart(&slow(Workload::TxnListAppend), nodes::txn, "incompatible-order", "neither is a prefix");
 }
 
@@ -111,7 +116,8 @@ fn exponential_latencies_keep_their_mean_and_have_a_long_tail() {
     let latencies_us = judge(&test, nodes::lin_kv, false).1.latencies_us;
     let mean_us = latencies_us.iter().sum::<u64>() / latencies_us.len() as u64;
     let [median, p99, _] = quantiles_us(&latencies_us).unwrap();
-    assert!((9_000..11_000).contains(&mean_us) && (6_000..8_000).contains(&median) && p99 > 35_000);
+    // A round trip is the sum of two latencies with a mean of 10 ms. Uniform ones would never exceed 40 ms.
+    assert!((18_000..22_000).contains(&mean_us) && (15_000..19_000).contains(&median) && p99 > 55_000);
 }
 
 #[test]

@@ -123,11 +123,11 @@ pub fn g_counter(peer: &mut Peer, message: Value) {
     }
 }
 
-/// Forwards each request with its client as the source. The bug: the backing store is only sequentially consistent.
-pub fn lin_kv(peer: &mut Peer, mut message: Value) {
+/// Passes each request on to a service. The bug: that is only sequentially consistent.
+pub fn lin_kv(peer: &mut Peer, message: Value) {
     if kind(&message) != "tick" {
-        message["dest"] = if peer.is_buggy { "seq-kv" } else { "lin-kv" }.into();
-        peer.printed.push(message.to_string());
+        let service = if peer.is_buggy { "seq-kv" } else { "lin-kv" };
+        peer.call(service, message["body"].clone(), move |peer, reply| peer.reply(&message, reply));
     }
 }
 

@@ -161,6 +161,65 @@ fn transactions_write_from_one() {
 }
 
 #[test]
+fn a_request_forwarded_in_its_clients_name_is_not_delayed_cut_or_counted() {
+    let handler: Handler = |peer, mut message| {
+        if peer.name == "n0" {
+            nodes::echo(peer, message);
+        } else if message["body"]["type"] == "echo" {
+            message["dest"] = "n0".into();
+            peer.printed.push(message.to_string());
+        }
+    };
+    let (recording, report) = judge(&test_of(Workload::Echo), handler, false);
+    assert_eq!((report.analysis.valid(), report.latencies_us.last()), (Some(true), Some(&0)));
+    assert!(recording.partitions > 0 && recording.traffic.server_messages == 0);
+}
+
+#[test]
+fn a_commit_is_part_of_its_poll_in_maelstroms_count() {
+    let test = test_of(Workload::Kafka);
+    let (recording, report) = judge(&test, nodes::kafka, false);
+    let others = recording.history.ops.iter().filter(|op| op.f != "commit_offsets").count();
+    assert!(others < recording.history.ops.len());
+    let expected = recording.traffic.server_messages as f64 / others as f64;
+    assert_eq!(report.to_json(&test, &recording)["messages_per_maelstrom_operation"], expected);
+}
+
+#[test]
+fn the_saved_history_gets_the_same_verdict() {
+    let handlers: [Handler; 10] = [
+        nodes::echo,
+        nodes::unique_ids,
+        nodes::set,
+        nodes::set,
+        nodes::g_counter,
+        nodes::pn_counter,
+        nodes::lin_kv,
+        nodes::kafka,
+        nodes::txn,
+        nodes::txn,
+    ];
+    for ((name, workload), handler) in Workload::ALL.into_iter().zip(handlers) {
+        for is_buggy in [false, true] {
+            let (recording, report) = judge(&test_of(workload), handler, is_buggy);
+            let request = json!({"text": recording.history.text}).to_string();
+            let saved: Value = serde_json::from_str(&formats::jepsen::page::answer(&request).unwrap()).unwrap();
+            assert_eq!(saved["model"], workload.model().name());
+            let anomalies = &report.analysis.anomalies;
+            if workload == Workload::LinKv {
+                assert_eq!(saved["first_unexplained"], json!(anomalies.first().map(|anomaly| anomaly.line)));
+                continue;
+            }
+            let found =
+                saved["anomalies"].as_array().unwrap().iter().map(|it| json!([it["kind"], it["count"], it["line"]]));
+            let expected = anomalies.iter().map(|it| json!([it.kind, it.count, it.line]));
+            assert_eq!(found.collect::<Value>(), expected.collect::<Value>(), "{name}");
+            assert_eq!(saved["valid"], json!(report.analysis.valid()), "{name}");
+        }
+    }
+}
+
+#[test]
 fn a_rate_of_zero_tests_the_setup() {
     let idle = Test { interval_us: None, ..single(Workload::Broadcast) };
     assert_eq!(verdict(&idle, nodes::set), "valid");
@@ -181,7 +240,7 @@ fn warns_when_the_load_falls_behind() {
         judge(&Test { latency_us, ..single(Workload::LinKv) }, nodes::lin_kv, false).1.analysis.warnings.concat()
     };
     assert_eq!(warnings((0, 0)), "");
-    assert!(warnings((100_000, 100_000)).starts_with("the clients sent only 100 of about 1000 requests"));
+    assert!(warnings((50_000, 50_000)).starts_with("the clients sent only 100 of about 1000 requests"));
 }
 
 #[test]
