@@ -17,7 +17,8 @@ use crate::output::say;
 
 const NOTES: &str = "\
 Reads a log in the format of ShiViz, and counts its hosts, events, messages and concurrent pairs
-of events. Indented lines continue the text of an event. The files may have 64 MiB together.
+of events. Indented lines and stack traces continue the text of an event. The files may have
+64 MiB together.
 
 `--regex` needs the groups `(?<host>…)`, `(?<clock>…)` and `(?<event>…)`. `--delimiter` may name
 each execution with `(?<trace>…)`.

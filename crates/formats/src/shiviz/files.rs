@@ -188,8 +188,9 @@ fn read_sources(sources: &[Source<'_>], regex: Option<&str>, delimiter: Option<&
             }
             let continued = reader.read(file, part.text, part.first_line, by).map_err(|error| source.in_file(error))?;
             if let Some(line) = continued {
-                warnings
-                    .push(source.warning(&format!("line {line}: indented lines are read as part of an event's text")));
+                warnings.push(source.warning(&format!(
+                    "line {line}: indented lines and stack traces are read as part of an event's text"
+                )));
             }
         }
     }

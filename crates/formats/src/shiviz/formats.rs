@@ -206,6 +206,28 @@ mod tests {
     }
 
     #[test]
+    fn a_stack_trace_belongs_to_its_event() {
+        let (a, b) = ("a {\"a\":1}", "b {\"b\":1}");
+        for text in [
+            "fails\ngoroutine 1 [running]:",
+            "panic: boom\n\ngoroutine 1 [running]:\nmain.main()\n\tmain.go:7 +0x1d\nexit status 2",
+            "fails\nTraceback (most recent call last):\n  File \"a.py\", line 1\nKeyError: 'x'",
+            "fails\njava.io.IOException: closed\n\tat A.run(A.java:3)\nCaused by: timeout\n\t... 2 more",
+        ] {
+            for log in [
+                format!("{a}\nboots\n{b}\n{text}\n"),
+                format!("boots\n{a}\n{text}\n{b}\n"),
+                format!("{a} boots\n{b} {text}\n"),
+            ] {
+                assert_eq!(texts(&log), ["boots", text], "{log}");
+                assert_eq!(import(&log, None).expect("a log").malformed, [], "{log}");
+            }
+        }
+        let damaged = import(&format!("{a}\npanic: boom\nc {{\"c\":\nlost\n{b}\nhears\n"), None).expect("a log");
+        assert_eq!((damaged.events[0].text.as_str(), damaged.malformed[0].line), ("panic: boom", 3));
+    }
+
+    #[test]
     fn line_ends_and_trailing_blanks_change_nothing() {
         for log in SAMPLES.map(str::to_owned).into_iter().chain([format!("{HOST_FIRST_REGEX}\n\n{}", SAMPLES[1])]) {
             for line_end in ["\r\n", "\r", " \t\n"] {

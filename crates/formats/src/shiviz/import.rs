@@ -22,6 +22,9 @@ const EVENTS_MAX: usize = 200_000;
 /// The maximum number of malformed lines in an execution.
 const MALFORMED_MAX: usize = 1_000_000;
 
+/// The words with which common runtimes begin a stack trace, besides the name of an exception.
+const TRACE_STARTS: [&str; 6] = ["goroutine ", "panic: ", "Traceback (", "Caused by: ", "thread '", "stack backtrace:"];
+
 /// An imported execution.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Imported {
@@ -115,13 +118,42 @@ pub(super) struct Reader {
     pub(super) malformed: Vec<Malformed>,
 }
 
-/// Returns whether a line continues the previous line's text, as in a stack trace.
+/// Returns whether a line is indented, and so continues the previous line's text.
 fn is_continuation(line: &str) -> bool {
     line.starts_with([' ', '\t']) && !line.trim().is_empty() && after_clock(line).is_none()
 }
 
-/// Extends an event's text over its indented continuation lines. `free` is the range that no other
-/// event occupies.
+/// Returns whether a line begins a stack trace, whose later lines may be blank or not indented.
+fn starts_trace(line: &str) -> bool {
+    let first_word = line.split([':', ' ']).next().unwrap_or_default();
+    TRACE_STARTS.iter().any(|start| line.starts_with(start))
+        || first_word.ends_with("Error")
+        || first_word.ends_with("Exception")
+}
+
+/// Returns whether a line has a clock, or begins like one that is damaged.
+fn may_be_event(line: &str) -> bool {
+    after_clock(line).is_some() || line.split_once(" {\"").is_some_and(|(host, _)| !host.contains(' '))
+}
+
+/// Returns the length of the indented lines and stack traces that follow a text, each with the line feed before it.
+fn continuation_length<'a>(text: &str, lines: impl Iterator<Item = &'a str>) -> usize {
+    let (mut length, mut blanks, mut in_trace) = (0, 0, starts_trace(text));
+    for line in lines {
+        in_trace |= starts_trace(line);
+        if line.trim().is_empty() {
+            blanks += 1 + line.len();
+        } else if (blanks == 0 && is_continuation(line)) || (in_trace && !may_be_event(line)) {
+            length += std::mem::take(&mut blanks) + 1 + line.len();
+        } else {
+            break;
+        }
+    }
+    length
+}
+
+/// Extends an event's text over its continuation lines. `free` is the range that no other event
+/// occupies.
 fn extend_over_continuations(
     log: &str,
     mut text: Range<usize>,
@@ -132,12 +164,21 @@ fn extend_over_continuations(
         let following = log[text.end..free.end].strip_prefix('\n').unwrap_or_default().split_inclusive('\n');
         // A line that runs into the next event belongs to that event.
         let lines = following.map_while(|line| line.strip_suffix('\n').or((free.end == log.len()).then_some(line)));
-        text.end += lines.take_while(|line| is_continuation(line)).map(|line| 1 + line.len()).sum::<usize>();
+        text.end += continuation_length(&log[text.clone()], lines);
     }
-    while text.start <= whole.start && is_continuation(log[text.start..text.end].lines().next().unwrap_or_default()) {
-        let above = log[free.start..text.start].strip_suffix('\n').and_then(|before| before.rsplit('\n').next());
-        let Some(above) = above.filter(|line| !line.trim().is_empty() && after_clock(line).is_none()) else { break };
-        text.start -= above.len() + 1;
+    if text.start > whole.start || !log[free.start..text.start].ends_with('\n') {
+        return text;
+    }
+    // The text comes first, so the regex has matched only its last line.
+    let last_line = log[text.clone()].lines().next().unwrap_or_default();
+    let (mut at, mut is_continued, mut below_trace) = (text.start, is_continuation(last_line), starts_trace(last_line));
+    for line in log[free.start..text.start - 1].rsplit('\n').take_while(|line| !may_be_event(line)) {
+        at = at.saturating_sub(line.len() + 1);
+        if line.trim().is_empty() {
+            is_continued = false;
+        } else if is_continued || below_trace || starts_trace(line) {
+            (text.start, is_continued, below_trace) = (at, is_continuation(line), starts_trace(line));
+        }
     }
     text
 }
