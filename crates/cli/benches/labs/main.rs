@@ -5,6 +5,7 @@ mod checker;
 mod ledger;
 #[path = "../../../sim/benches/common/measure.rs"]
 mod measure;
+mod transactions;
 
 use std::hint::black_box;
 
@@ -25,6 +26,7 @@ fn main() {
         "scrub" => [10_000, 100_000, 1_000_000].into_iter().map(scrub).collect(),
         "checker" => checker::bench(),
         "ledger" => return ledger::bench(),
+        "transactions" => return transactions::bench(path),
         "memory" => json!([memory()]),
         other => return eprintln!("there is no part `{other}`"),
     };
@@ -129,7 +131,7 @@ fn memory() -> Value {
     let mut session = open(&run);
     for minute in minutes {
         seek_and_read(&mut session, minute * 60 * SECOND_US);
-        let Some(mb) = peak_resident_mb() else {
+        let Some(mb) = peak_resident_mb("self") else {
             println!("note\tNative memory is left out: it is only measured on Linux.");
             break;
         };
@@ -138,8 +140,9 @@ fn memory() -> Value {
     json!({"name": case, "run": run.to_json(), "minutes": minutes})
 }
 
-fn peak_resident_mb() -> Option<f64> {
-    let status = std::fs::read_to_string("/proc/self/status").ok()?;
+/// Returns the peak memory of a process, given as its id or as `self`.
+fn peak_resident_mb(process: &str) -> Option<f64> {
+    let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
     let kib: f64 = status.split_once("VmHWM:")?.1.split_whitespace().next()?.parse().ok()?;
     Some(kib * 1_024.0 / 1e6)
 }
