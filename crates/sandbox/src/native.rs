@@ -43,11 +43,12 @@ pub(crate) fn load() -> Result<fn() -> Box<dyn Instance>, String> {
     let module = MODULE.get_or_init(|| {
         let path = find().ok_or_else(|| {
             format!(
-                "scripts need the JavaScript interpreter {FILE_NAME}, which comes with the page. Install the npm package \
-                 netsplit, run `cargo xtask sandbox` in a checkout, or name the file with {VARIABLE}"
+                "scripts need the JavaScript interpreter {FILE_NAME}, which comes with the page. In a clone of \
+                 netsplit, run `cargo xtask sandbox`, then set {VARIABLE} to the path of target/{FILE_NAME} there"
             )
         })?;
-        read(&path).map_err(|problem| format!("the JavaScript interpreter {} cannot be used: {problem}", path.display()))
+        read(&path)
+            .map_err(|problem| format!("the JavaScript interpreter {} cannot be used: {problem}", path.display()))
     });
     module.as_ref().map_err(String::clone)?;
     Ok(|| {

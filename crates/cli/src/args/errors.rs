@@ -7,7 +7,7 @@ use clap::{Command, Error};
 use lab::error::closest;
 
 /// The npm package has a program of the same name.
-const NPM_HINT: &str = "`npx netsplit` serves the page, and `npx netsplit copy DIR` copies it into a site";
+const NPM_HINT: &str = "with the npm package of docs/INSTALL.md, `npx netsplit` serves the page, and `npx netsplit copy DIR` copies it into a site";
 
 /// Describes an error in the arguments of `command`, or in the choice of a command if there is none.
 pub fn describe(error: &Error, root: &Command, command: Option<&Command>) -> String {
@@ -52,7 +52,7 @@ fn command_names(root: &Command) -> Vec<&str> {
 fn unknown_command(error: &Error, root: &Command) -> String {
     let name = context(error, ContextKind::InvalidSubcommand).concat();
     let hint = if name == "serve" {
-        format!("`netsplit open store/FOLDER` shows a test; {NPM_HINT}")
+        format!("to see a test, open store/FOLDER/report.html in a browser; {NPM_HINT}")
     } else if name == "copy" {
         NPM_HINT.to_owned()
     } else if catalog::catalog().find(&name).is_ok() {

@@ -1,7 +1,10 @@
 //! `netsplit test`: runs a program that speaks Maelstrom's protocol through a workload.
 
+mod next_steps;
 mod options;
+mod plots;
 mod processes;
+mod report;
 mod stderr_tail;
 mod store;
 mod summary;
@@ -15,6 +18,7 @@ use maelstrom::{Abort, Test};
 use self::options::{Logging, Options};
 use self::processes::{Processes, Program};
 use self::store::Store;
+use self::summary::Summary;
 use crate::args::values;
 use crate::exit::{self, Failure};
 use crate::help;
@@ -27,7 +31,8 @@ stdout and logs to stderr, as under Maelstrom, whose main flags this command tak
 the clients, the partitions and services such as `lin-kv` are simulated, in real time.
 
 Each test gets a new folder in `--store`, with the history that the verdict's line numbers refer
-to, all messages, each node's stderr and the result.
+to, all messages, each node's stderr, the result, and `report.html` with the verdict and plots of
+latency and throughput.
 
 The exit code is 1 for a violation, and for a node that exits, hangs or prints anything but
 messages. It is 4 if the verdict is unknown. docs/OWN-NODE.md in the repository has the workloads.";
@@ -119,13 +124,15 @@ fn run_once(
     report.analysis.warnings.extend(args.arguments.iter().filter_map(|argument| warn_of_dash(argument)));
     let mut json = report.to_json(test, &recording);
     json["store"] = store.folder().to_string_lossy().into();
-    let saved = store.finish(&recording.history.text, &json);
+    let folder = store.folder().to_owned();
+    let summary = Summary { test, recording: &recording, report: &report, folder: &folder };
+    let saved = store.finish(&recording.history.text, &json, &report::html(&summary));
     progress.suspend(|| {
         report.analysis.warnings.iter().for_each(|warning| say(warning));
         if args.json {
             writeln!(out, "{json}")?;
         } else {
-            summary::print(test, &recording, &report, store.folder(), out)?;
+            summary.print(out)?;
         }
         out.flush()
     })?;

@@ -140,3 +140,17 @@ fn a_log_may_have_a_file_for_each_process() {
         "{err}"
     );
 }
+
+#[test]
+fn a_pasted_run_may_have_a_fence_or_a_comment_before_it() {
+    let output = data("run paxos --for 1s", 0);
+    let link = output["run"].as_str().unwrap();
+    for text in [format!("```json\n{output}\n```\n"), format!("# the run of #12\n{output}"), format!("See #12: {link}")]
+    {
+        write("inputs-pasted.txt", &text);
+        let (code, out, err) = call("replay inputs-pasted.txt");
+        assert!(code == 0 && out.contains(output["digest"].as_str().unwrap()), "{out}{err}");
+    }
+    write("inputs-pasted.txt", "```json\n{\"lab\": \"paxos\"}\n```\n");
+    refused("replay inputs-pasted.txt", "neither a link nor JSON: expected value at line 1");
+}

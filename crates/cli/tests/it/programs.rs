@@ -157,3 +157,40 @@ fn messages_are_printed_on_request() {
         assert!(err.starts_with(verb) && err.matches("init_ok").count() == 2, "{err}");
     }
 }
+
+/// Returns the commands that a report suggests.
+fn suggestions(report: &str) -> Vec<&str> {
+    report.split("<pre>").skip(1).map(|rest| rest.split_once("</pre>").unwrap().0).collect()
+}
+
+#[test]
+fn the_report_has_the_witness_and_plots_and_its_next_steps_work() {
+    let folder = folder_with("reported-node", "while read -r line; do reply | sed 's/Please/<b>/'; done");
+    let mut test = test_in(&folder, "--time-limit 1 --nemesis partition --seed=7 --test-count 3 --store");
+    let (code, out, _) = finish(test.arg("my store").env("NETSPLIT_PAGE", "missing"));
+    assert!(code == 1 && out.ends_with("report      my store/echo-1/report.html\n"), "{out}");
+    let report = fs::read_to_string(folder.join("my store/echo-1/report.html")).unwrap();
+    assert!(report.contains("<strong>invalid</strong>") && report.contains("but got back \"&lt;b&gt; echo"));
+    assert!(!report.contains("<b>") && !report.contains("<script") && !report.contains("://"));
+    for mark in [r#"<svg class="plot""#, r#"<rect class="partition" x="#, "first anomaly"] {
+        assert_eq!(report.matches(mark).count(), 2, "{mark}");
+    }
+    let commands = suggestions(&report);
+    assert!(commands.len() == 2 && commands[0].contains("--seed 7 -w") && !commands[0].contains("--test-count"));
+    for line in commands {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("\"$0\"{}", &line["netsplit".len()..]), env!("CARGO_BIN_EXE_netsplit")]);
+        let (code, out, err) = finish(shell.current_dir(&folder));
+        assert!(code == 1 && out.starts_with("invalid: wrong-echo"), "{line}: {out}{err}");
+    }
+}
+
+#[test]
+fn the_page_is_suggested_only_if_there_is_one() {
+    let folder = folder_with("node-with-page", "exit 1");
+    let (_, out, _) = finish(test_in(&folder, "--time-limit 1").env("NETSPLIT_PAGE", "https://example.org/"));
+    assert!(out.ends_with(" netsplit open store/echo-1\n"), "{out}");
+    let report = fs::read_to_string(folder.join("store/echo-1/report.html")).unwrap();
+    assert_eq!(suggestions(&report)[1..], ["netsplit open store/echo-1"]);
+    assert!(report.contains("node-exited") && report.contains("nothing to plot"));
+}

@@ -8,6 +8,9 @@ use serde_json::Value;
 
 use crate::exit::Failure;
 
+/// The file name of the HTML report.
+pub const REPORT: &str = "report.html";
+
 /// The size at which a log ends, so that a flooding node cannot fill the disk.
 const LOG_BYTES_MAX: usize = 64 << 20;
 
@@ -80,9 +83,9 @@ impl Store {
         self.folder.join(format!("{node}.log"))
     }
 
-    /// Writes the history and the result.
-    pub fn finish(&mut self, history: &str, result: &Value) -> Result<(), Failure> {
-        for (name, text) in [("history.jsonl", history), ("result.json", &format!("{result:#}\n"))] {
+    /// Writes the history, the result and the report.
+    pub fn finish(&mut self, history: &str, result: &Value, report: &str) -> Result<(), Failure> {
+        for (name, text) in [("history.jsonl", history), ("result.json", &format!("{result:#}\n")), (REPORT, report)] {
             let path = self.folder.join(name);
             fs::write(&path, text).map_err(|error| cannot_write(&path, &error))?;
         }
