@@ -110,6 +110,9 @@ impl History {
             numbers::round_whole_doubles(&mut end.value);
         }
         (self.ops[index].end, self.ops[index].outcome) = (Some(end), outcome);
+        if f == "txn" {
+            self.ops[index].compact();
+        }
     }
 
     pub(crate) fn add_fault(&mut self, time_us: u64, f: &str, value: &Value) {

@@ -156,7 +156,9 @@ fn a_register_may_return_an_integer_as_a_double() {
 #[test]
 fn transactions_write_from_one() {
     let history = judge(&test_of(Workload::TxnRwRegister), nodes::txn, false).0.history;
-    let steps = history.ops.iter().flat_map(|op| op.call.value.as_array().unwrap());
+    let events: Vec<Value> = history.text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let steps =
+        events.iter().filter(|event| event["type"] == "invoke").flat_map(|event| event["value"].as_array().unwrap());
     assert_eq!(steps.filter_map(|step| step[2].as_u64()).min(), Some(1));
 }
 

@@ -4,7 +4,7 @@ use std::env;
 use std::path::Path;
 use std::sync::LazyLock;
 
-use histories::{Checker, Model};
+use histories::Model;
 use maelstrom::Test;
 
 use crate::commands::open::page;
@@ -26,7 +26,7 @@ pub fn open(folder: &Path) -> Option<String> {
 pub fn check_history(test: &Test, folder: &Path) -> String {
     let history = quote_path(&folder.join("history.jsonl"));
     let mut command = format!("netsplit check-history {history} --model {}", test.workload.name());
-    if matches!(test.workload.model(), Model::Checker(Checker::ListAppend | Checker::RwRegister)) {
+    if matches!(test.workload.model(), Model::Checker(checker) if checker.has_transactions()) {
         let levels: Vec<&str> = test.isolation.iter().map(|level| level.name()).collect();
         command += &format!(" --consistency-models {}", levels.join(","));
     }

@@ -150,10 +150,15 @@ impl<'a> Plots<'a> {
             }
         }
         let legend = OUTCOMES.map(|(class, label)| swatch(class, label)).concat();
-        let has_final_reads = self.history.ops.iter().any(|op| op.is_final);
+        let remark = if self.history.stats.contains_key("cas") {
+            " A cas that finds another value counts as failed."
+        } else if self.history.ops.iter().any(|op| op.is_final) {
+            " The load stops for recovery, and the final reads come last."
+        } else {
+            ""
+        };
         format!(
-            "<h2>Throughput</h2><p>Completed operations per second.{}</p>{}",
-            if has_final_reads { " The load stops for recovery, and the final reads come last." } else { "" },
+            "<h2>Throughput</h2><p>Completed operations per second.{remark}</p>{}",
             self.figure(&format!("Throughput over time, at most {peak:.1} operations per second"), &svg, legend)
         )
     }

@@ -18,12 +18,16 @@ fn escape(text: &str) -> String {
     escape_controls(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
-fn verdict(analysis: &Analysis) -> (&'static str, String) {
-    match (analysis.valid(), &analysis.inconclusive) {
-        (Some(false), _) => ("invalid", format!("Found {}.", analysis.kinds().join(", "))),
-        (_, Some(reason)) => ("unknown", format!("There is no verdict: {reason}.")),
-        _ => ("valid", "The checks found no anomaly.".into()),
-    }
+fn verdict(analysis: &Analysis, operations: usize) -> (&'static str, String) {
+    let (verdict, found) = match (analysis.anomalies.iter().map(|anomaly| anomaly.count).sum(), &analysis.inconclusive)
+    {
+        (0_u64, Some(reason)) => return ("unknown", format!("There is no verdict: {reason}.")),
+        (0, None) => ("valid", "no anomaly".to_owned()),
+        (1, _) => ("invalid", "one anomaly".to_owned()),
+        (count, _) => ("invalid", format!("{count} anomalies")),
+    };
+    let plural = if operations == 1 { "" } else { "s" };
+    (verdict, format!("The test found {found} in {operations} operation{plural}."))
 }
 
 /// Lists the last lines of a history up to `last_line`.
@@ -91,7 +95,7 @@ fn next_steps(&Summary { test, recording, folder, .. }: &Summary<'_>) -> String 
 /// Returns the whole document.
 pub fn html(summary: &Summary<'_>) -> String {
     let (analysis, history) = (&summary.report.analysis, &summary.recording.history);
-    let (workload, (verdict, sentence)) = (summary.test.workload.name(), verdict(analysis));
+    let (workload, (verdict, sentence)) = (summary.test.workload.name(), verdict(analysis, history.ops.len()));
     let warnings = analysis.warnings.iter().map(|text| format!(r#"<p class="warning">Warning: {}.</p>"#, escape(text)));
     let witnesses = analysis.anomalies.iter().map(|anomaly| witness(anomaly, history));
     let violation_us = analysis.anomalies.first().and_then(|anomaly| history.time_us(anomaly.line));
