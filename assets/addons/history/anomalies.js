@@ -1,4 +1,4 @@
-// The options and the verdict of the models that have a check of their own: counters, sets, banks and transactions.
+// The options and the verdict of the models that have a check of their own: counters, sets, banks, transactions and others.
 import { make } from "../kit/dom.js";
 
 /**
@@ -12,7 +12,10 @@ import { make } from "../kit/dom.js";
  * @property {string[]} consistency_models
  */
 
-export const WORKLOADS = ["counter", "set-full", "bank", "list-append", "rw-register", "g-set", "pn-counter", "broadcast", "kafka", "echo", "unique-ids"];
+export const WORKLOADS = [
+  "counter", "set-full", "bank", "list-append", "rw-register",
+  "g-set", "pn-counter", "broadcast", "kafka", "echo", "unique-ids",
+];
 
 const ISOLATION_LEVELS = [
   "strict-serializable",
