@@ -131,13 +131,13 @@ const isFirstVisit = () => {
 // stage, or what reads a link. At home the catalogue comes first, and the main file asks for the hero's lab. It also has to find out
 // the lab of a link, of somebody's own tour, or of an alias.
 const query = new URLSearchParams(globalThis.location?.search ?? "");
-const isHome = !["lab", "tour", "embed", "present"].some((name) => query.has(name));
+const isHome = !["lab", "tour", "challenge", "embed", "present"].some((name) => query.has(name));
 const around = globalThis.location?.hash ? "shared" : isHome ? "home" : isFirstVisit() ? "" : "controls";
 // A worker shows nothing.
 if (globalThis.document && CHUNKS[around]) load(around).catch(() => {});
 const [wanted, known] = [query.get("tour"), TOURS[query.get("tour")]];
 if (globalThis.document && !location.hash && !isHome && (known || wanted === null)) {
-  const chunk = LABS[query.get("lab") ?? known?.[2] ?? LAB_DEFAULT];
+  const chunk = LABS[query.get("challenge")?.split("/")[0] ?? query.get("lab") ?? known?.[2] ?? LAB_DEFAULT];
   if (chunk) load(chunk).catch(() => {});
 }
 

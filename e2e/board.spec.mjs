@@ -104,14 +104,15 @@ for (const [hand, press] of [
   test(`the race challenge is solved by ${hand}`, async ({ page }) => {
     await open(page, "?lab=race&paused=1");
     await openTab(page, "Checks");
-    const challenge = page.locator(".challenges li", { hasText: "Two threads each add 3. End at 2." });
-    await press(challenge.getByRole("button"));
+    await press(page.getByRole("link", { name: /^End at two/ }));
+    const challenge = page.getByRole("region", { name: "Challenge", exact: true });
+    await expect(challenge).toContainText("No faults allowed");
     for (const thread of [1, 2, 2, 2, 2, 2, 2, 1, 1, 2, 1, 1, 1, 1, 1, 1, 2, 2]) {
       const step = button(page, `Step thread ${thread}`);
       await expect(step).toBeEnabled();
       await press(step);
     }
-    await expect(challenge).toHaveClass("met");
+    await expect(challenge).toContainText("Solved without a fault.");
     expect((await state(page)).scene.headlines[0].value).toBe("2 of 6");
   });
 }

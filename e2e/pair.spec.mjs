@@ -98,8 +98,8 @@ test("each has its own verdicts", async ({ page }) => {
   await seek(page, run.end.time_us);
   await expect(second.getByRole("button", { name: /is violated/ })).toBeVisible();
   await expect(first.getByRole("button", { name: /is violated/ })).toHaveCount(0);
-  await expect(second.locator(".side")).toContainText("1 violated");
-  await expect(first.locator(".side")).not.toContainText("violated");
+  await expect(second.locator(".side")).toContainText("Violated:");
+  await expect(first.locator(".side")).not.toContainText(/violated/i);
   expect((await state(page)).verdicts.filter(({ status }) => status === "violated")).toEqual([]);
   // It leads both to the step that shows it.
   await seek(page, 0);
@@ -159,4 +159,15 @@ test("a second run is chosen by hand, and the numbers of both stand beside each 
   await page.getByRole("button", { name: "Back to one run" }).click();
   await expect(page.getByRole("region", { name: "Second stage" })).toHaveCount(0);
   await expect(metrics.getByRole("columnheader")).toHaveCount(0);
+});
+
+test("a comparison keeps the guide, states the difference, and can be closed", async ({ page }) => {
+  await open(page, "?lab=hash-ring&compare=modulo-called-consistent&paused=1");
+  const bar = page.getByRole("region", { name: "Comparison" });
+  await bar.getByRole("button", { name: "Add a server" }).click();
+  await page.evaluate(() => window.netsplit.seek(window.netsplit.getState().time_us + 500_000));
+  await expect(bar).toContainText(/Only “.+” violates Minimal Movement\./i);
+  await page.getByRole("button", { name: "Close the comparison" }).click();
+  await expect(page.getByRole("region", { name: "Second stage" })).toHaveCount(0);
+  await expect(bar).toHaveCount(0);
 });

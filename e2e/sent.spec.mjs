@@ -43,23 +43,3 @@ test("an embedded page has a small way out, which carries the run as it is", asy
   // The page itself has none: it is where that leads.
   await expect(whole.getByRole("link", { name: "Open in netsplit" })).toHaveCount(0);
 });
-
-test("a challenge is ticked once its checks say so, and this browser remembers", async ({ page }) => {
-  await open(page, "?lab=raft-election&paused=1&t=500ms&lens=checks");
-  const challenge = page.getByRole("region", { name: "Checks" }).getByRole("listitem").filter({ hasText: "split the vote" });
-  await expect(challenge).not.toContainText("done");
-  for (const node of ["n1", "n2", "n4", "n5"]) {
-    await page.evaluate((node) => window.netsplit.apply({ do: "request", node, op: "time-out" }), node);
-  }
-  await page.evaluate(() => window.netsplit.seek(1_000_000));
-  await expect(challenge).toContainText("done");
-  await page.goto("about:blank");
-  await open(page, "?lab=raft-election&paused=1&lens=checks");
-  await expect(challenge).toContainText("done");
-  // Another lab has others, and a wrong variant is a click away.
-  await open(page, "?lab=raft-log&paused=1&lens=checks");
-  const lose = page.getByRole("listitem").filter({ hasText: "Lose a committed write with two faults." });
-  await lose.getByRole("button", { name: /^Open/ }).click();
-  await expect.poll(async () => (await state(page)).variant).toBe("truncates-always");
-  await expect(lose.getByRole("button")).toHaveCount(0);
-});

@@ -41,12 +41,10 @@ test("a suspended check says why, and looks neither waiting nor met", async ({ p
   expect(new Set(marks).size).toBe(3);
 });
 
-test("two runs side by side count suspended checks apart from pending ones", async ({ page }) => {
+test("each of two runs side by side shows the most severe line of its summary", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1&t=1s&compare=forgets-vote");
-  await toMajority(page, "crash", 100_000);
-  const pending = (await verdicts(page)).filter(({ status }) => status === "pending");
-  const suspended = pending.filter((verdict) => verdict.suspended).length;
-  const summary = page.locator(".side p").first();
-  await expect(summary).toContainText(`${suspended} suspended`);
-  expect(Number(/(\d+) pending/.exec(await summary.textContent())?.[1] ?? 0)).toBe(pending.length - suspended);
+  await toMajority(page, "crash", 3_000_000);
+  const { safety, service } = await page.evaluate(() => window.netsplit.getState().summary);
+  expect([safety.severity, service.severity]).toEqual(["ok", "warning"]);
+  await expect(page.locator(".side p").first()).toHaveText(service.text);
 });

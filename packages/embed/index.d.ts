@@ -16,6 +16,8 @@ export interface LabOptions {
   run?: string;
   /** The id of a built-in tour, a `.toml` path next to the app, or a `#tour1.…` link. */
   tour?: string;
+  /** The id of a challenge, such as `race/end-at-two`. It selects its lab. */
+  challenge?: string;
   /** Shows only this step of the tour, counted from 1. */
   step?: number;
   /** Display names by node id, such as `{ n1: "Frankfurt" }`. */

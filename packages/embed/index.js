@@ -3,7 +3,7 @@
 
 const ENVELOPE = { ns: "netsplit", v: 1 };
 /** Attributes that go into the app's URL as they are. */
-const PARAMETERS = ["lab", "variant", "seed", "t", "speed", "lens", "stage", "compare", "step", "caption", "loop", "guide"];
+const PARAMETERS = ["lab", "variant", "seed", "t", "speed", "lens", "stage", "compare", "challenge", "step", "caption", "loop", "guide"];
 /** Methods that the app answers. */
 const CALLS =
   "load play pause seek setSpeed apply undo setBranch getState getRun shareUrl export exportImage exportable explain " +

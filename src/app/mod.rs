@@ -1,10 +1,13 @@
 //! Page-wide state and behavior, without any markup.
 //!
 //! [`AppState`] holds the open run. `open.rs` has the ways to open one, and `restore.rs` carries it across a reload. [`Router`]
-//! follows the address, [`tour`] plays tours, and `scripting.rs` and `export.rs` implement `window.netsplit`.
+//! follows the address, [`tour`] plays tours and [`challenge`] challenges, [`progress`] remembers which are done, and
+//! `scripting.rs` and `export.rs` implement `window.netsplit`.
 
+pub mod challenge;
 mod export;
 mod open;
+pub mod progress;
 mod restore;
 mod router;
 mod scripting;

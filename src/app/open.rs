@@ -76,7 +76,8 @@ impl AppState {
             }
             self.from_link.set(opening.linked && opening.chrome == Chrome::Full);
             let reduced_motion = media::prefers_reduced_motion();
-            if !(opening.paused || opening.linked || opening.time_us.is_some() || reduced_motion) {
+            let waits = opening.paused || opening.linked || opening.time_us.is_some() || opening.challenge.is_some();
+            if !(waits || reduced_motion) {
                 playground.play();
             }
             then(&opening);
@@ -219,7 +220,7 @@ impl AppState {
     }
 
     /// Shows a run that the user asked for. Clears the error banner, and keeps the previous run if the user changed it.
-    fn switch_to(self, run: &Run, time_us: Option<u64>) -> Playground {
+    pub(super) fn switch_to(self, run: &Run, time_us: Option<u64>) -> Playground {
         self.notices.clear();
         if let Some(playground) = self.current_run() {
             playground.archive_if_changed();

@@ -11,7 +11,7 @@ use crate::reactive::{Effect, RwSignal};
 /// A handle to the page's route and display options.
 #[derive(Clone, Copy)]
 pub struct Router {
-    app: AppState,
+    pub(super) app: AppState,
     tours: Tours,
     /// Whether the home page is shown: a live lab above the catalog.
     pub home: RwSignal<bool>,
@@ -109,14 +109,14 @@ impl Router {
     /// Opens the initial address, and restores the tab's run after a reload.
     pub fn start(self, opening: StartupOptions) {
         // In an embed, the host decides what is open.
-        let saved =
-            if self.embedded || opening.home || opening.tour.is_some() { None } else { storage::saved_before_reload() };
+        let starts_fresh = self.embedded || opening.home || opening.tour.is_some() || opening.challenge.is_some();
+        let saved = if starts_fresh { None } else { storage::saved_before_reload() };
         self.app.open_address(opening, move |opening| {
             // An unreadable link may fall back to the home page.
             if self.home.get_untracked() != opening.home {
                 self.home.set(opening.home);
             }
-            self.start_tour(opening);
+            self.start_lesson(opening);
             if let Some(saved) = saved.filter(|_| !self.tours.is_running()) {
                 self.app.restore(saved);
             }
@@ -132,14 +132,17 @@ impl Router {
         self.app.open_address(opening, move |opening| {
             self.home.set(opening.home);
             self.tours.end();
-            self.start_tour(opening);
+            self.start_lesson(opening);
             dom::scroll_to_top();
         });
     }
 
-    /// Starts the tour that the address names, if it names one.
-    fn start_tour(self, opening: &StartupOptions) {
-        self.tours.open_address(opening.tour.as_deref(), &location::fragment());
+    /// Starts the challenge or the tour that the address names, if it names one.
+    fn start_lesson(self, opening: &StartupOptions) {
+        match &opening.challenge {
+            Some(id) => self.open_challenge(id, opening.linked),
+            None => self.tours.open_address(opening.tour.as_deref(), &location::fragment()),
+        }
     }
 }
 

@@ -2,12 +2,21 @@
 
 use leptos::prelude::*;
 use session::Run;
+use tours::challenge::Challenge;
 
 use crate::loader::{LoadViews, Loader};
 use crate::notices::Notices;
 use crate::platform::dom;
 use crate::playground::Playground;
 use crate::reactive::{RwSignal, StoredValue};
+
+/// An attempt at a challenge.
+#[derive(Clone, Copy)]
+pub struct Attempt {
+    pub challenge: &'static Challenge,
+    /// Whether the run is the author's solution or came from a link, and so does not count as solving the challenge.
+    pub is_replay: bool,
+}
 
 /// A handle to the page-wide state.
 #[derive(Clone, Copy)]
@@ -20,6 +29,8 @@ pub struct AppState {
     pub playground: RwSignal<Option<Playground>>,
     /// Whether the run came from a shared link and has not been played yet.
     pub from_link: RwSignal<bool>,
+    /// Set while the open run is an attempt at a challenge.
+    pub attempt: RwSignal<Option<Attempt>>,
     /// The path of a log that the address names, until the diagram has fetched it.
     pub pending_log: RwSignal<Option<String>>,
     /// Incremented whenever the theme changes.
@@ -38,6 +49,7 @@ impl AppState {
             loader: Loader::new(debug, load_views),
             playground: RwSignal::new(None),
             from_link: RwSignal::new(false),
+            attempt: RwSignal::new(None),
             pending_log: RwSignal::new(None),
             theme_version: RwSignal::new(0),
             restoring: StoredValue::new(None),
@@ -50,9 +62,15 @@ impl AppState {
         self.playground.get_untracked()
     }
 
-    /// Shows a run whose lab is loaded, at `time_us` or else at the run's own starting point.
+    /// Whether a challenge is open. Tracked.
+    pub fn in_challenge(self) -> bool {
+        self.attempt.with(Option::is_some)
+    }
+
+    /// Shows a run whose lab is loaded, at `time_us` or else at the run's own starting point. This ends a challenge.
     pub(super) fn show(self, run: &Run, time_us: Option<u64>) -> Playground {
         dom::mark_preset_settings(false);
+        self.attempt.set(None);
         if let Some(playground) = self.current_run() {
             playground.contrast.set(None);
             playground.replace(run, time_us);

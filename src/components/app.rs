@@ -59,7 +59,7 @@ pub fn App() -> impl IntoView {
             {move || (open.get() && app.from_link.get()).then(|| Part::Sent.show())}
         </div>
         // Whatever belongs to one place is made anew in another, and what it held on to is let go.
-        {move || if router.home.get() { view! { <Home open=open /> }.into_any() } else { view! { <Lab open=open idle=has_asked /> }.into_any() }}
+        {move || if router.home.get() { view! { <Home open=open idle=has_asked /> }.into_any() } else { view! { <Lab open=open idle=has_asked /> }.into_any() }}
         {move || (open.get() && router.debug).then(|| Part::Debug.show())}
         <p class="unseen" role="status" aria-live="polite">{announcement}</p>
         {move || help_wanted.get().then(|| Part::Help(help).show())}
@@ -112,11 +112,11 @@ fn Lab(open: Memo<bool>, idle: Memo<bool>) -> impl IntoView {
 
 /// The home page: a live lab, and all the others below.
 #[component]
-fn Home(open: Memo<bool>) -> impl IntoView {
+fn Home(open: Memo<bool>, idle: Memo<bool>) -> impl IntoView {
     view! {
         {Part::Introduction.show()}
         {move || open.get().then(|| (run_views().hero)())}
-        {Part::Catalog.show()}
+        {Part::Catalog(idle).show()}
     }
     .into_any()
 }

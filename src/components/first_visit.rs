@@ -16,22 +16,6 @@ const WATCHED: &str = "signs";
 /// Its value once the visitor has used the page.
 const USED: &str = "1";
 
-/// The storage key for the ids of the labs that were opened, separated by spaces.
-const OPENED: &str = "netsplit-opened";
-
-/// Whether somebody has opened a lab in this browser.
-pub fn was_opened(lab: &str) -> bool {
-    storage::get(OPENED).is_some_and(|opened| opened.split(' ').any(|opened| opened == lab))
-}
-
-/// Remembers that somebody has opened a lab.
-pub fn remember(lab: &str) {
-    if !was_opened(lab) {
-        let before = storage::get(OPENED).map_or_else(String::new, |opened| opened + " ");
-        storage::set(OPENED, &(before + lab));
-    }
-}
-
 /// Tracks whether this is still a first visit.
 #[derive(Clone, Copy)]
 pub struct FirstVisit {

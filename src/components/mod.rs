@@ -1,7 +1,9 @@
 //! The page's views. Components are thin: they render signals and pass user input on to the playground or the app.
 
 pub mod app;
+mod challenge_list;
 mod chunks;
+mod comparison_bar;
 mod debug;
 mod drawing;
 mod first_visit;

@@ -7,7 +7,7 @@ use view::PaneInfo;
 use super::more::MenuForm;
 use super::timeline::Axis;
 use crate::playground::Selection;
-use crate::reactive::RwSignal;
+use crate::reactive::{Memo, RwSignal};
 
 /// A part of the page.
 #[derive(Clone)]
@@ -16,8 +16,10 @@ pub enum Part {
     Introduction,
     /// Below the live lab of the home page.
     HeroBar,
-    /// All labs, as cards.
-    Catalog,
+    /// All labs, as cards. The memo says when it is time to fetch the sections below them.
+    Catalog(Memo<bool>),
+    /// The home page's sections below the labs.
+    Discovery,
     /// The time axis, the branches and the speed menu.
     Timeline,
     /// The items of the More menu, and the form that one of them opens.
@@ -30,6 +32,8 @@ pub enum Part {
     Sent,
     /// The stage of a second run beside the first.
     SecondStage,
+    /// The hint and the difference, above two runs.
+    ComparisonBar,
     /// The heading of one of two runs.
     Side,
     /// Figures about the engine, for `debug=1`.
@@ -87,6 +91,9 @@ pub enum Part {
     /// What scripts of other pages speak to: it installs itself, and shows nothing.
     Interface,
     TourCard,
+    ChallengeCard,
+    /// The links to the open lab's challenges.
+    LabChallenges,
     /// The help sheet, and whether it is open.
     Help(RwSignal<bool>),
     /// What can be heard of a run.

@@ -10,14 +10,14 @@ use leptos::prelude::*;
 use render::BoardRenderer;
 use session::{LabListing, Loading};
 
-use crate::app::use_router;
+use crate::app::{progress, use_app, use_router};
 use crate::loader::split_point;
 use crate::platform::renderer::{self, Renderer};
 use crate::platform::{dom, focus};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
-use super::first_visit::{self, FirstVisit};
+use super::first_visit::FirstVisit;
 use super::icons::{Glyph, Icon};
 use super::parts::Part;
 use super::play::PlayButtons;
@@ -74,16 +74,24 @@ fn lab(idle: Memo<bool>) -> AnyView {
     provide_context(space_time);
     let visit = FirstVisit::new(router, idle);
     visit.end_when_used();
-    Effect::new(move |_| first_visit::remember(playground.lab.get().id));
+    Effect::new(move |_| progress::add(progress::LABS, playground.lab.get().id));
     let around = move |part: Part| move || visit.surrounded.get().then(|| part.clone().show());
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
     // Style sheets could find this out with `:has` on the body, but every redraw would then restyle the whole page.
-    let tours = router.tours();
-    let mode = Memo::new(move |_| match tours.step.with(|step| step.as_ref().map(|step| step.shows_pane)) {
+    let (app, tours) = (use_app(), router.tours());
+    let step_shows_pane = move || tours.step.with(|step| step.as_ref().map(|step| step.shows_pane));
+    // A challenge has the layout of a tour.
+    let mode = Memo::new(move |_| match step_shows_pane().or(app.in_challenge().then_some(false)) {
         _ if paired.get() || space_time.is_logged() => None,
         None => Some("lab"),
         Some(false) if playground.explanation.with(Option::is_none) => Some("tour"),
         Some(_) => Some("tour pane"),
+    });
+    // An embed, a talk, a tour and a challenge each have their own text beside two runs.
+    let has_comparison_bar = Memo::new(move |_| {
+        paired.get()
+            && router.chrome == Chrome::Full
+            && !(router.present.get() || tours.has_card() || app.in_challenge())
     });
     Effect::new(move |_| dom::set_root_attribute("data-mode", mode.get()));
     on_cleanup(|| dom::set_root_attribute("data-mode", None));
@@ -91,6 +99,7 @@ fn lab(idle: Memo<bool>) -> AnyView {
         <main class:paired=move || paired.get()>
             <StageView />
             {around(Part::SecondStage)}
+            {move || has_comparison_bar.get().then(|| Part::ComparisonBar.show())}
         </main>
         // Before the panel, so that the keyboard comes to time right after the stage.
         {(router.chrome != Chrome::None).then(|| {

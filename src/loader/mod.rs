@@ -32,7 +32,7 @@ pub enum Resource {
     Lab(&'static LabListing),
     /// A built-in tour: its text, its lab's code, and the tour guide.
     Tour { tour: &'static TourEntry, lab: &'static LabListing, guide: LoadGuide },
-    /// The tour guide alone.
+    /// The code that plays tours and challenges, without a lab.
     Guide(LoadGuide),
     /// The [`Codec`].
     Codec,
@@ -43,7 +43,7 @@ impl Resource {
         match self {
             Self::Lab(lab) => lab.card.title,
             Self::Tour { tour, .. } => tour.title,
-            Self::Guide(_) => "The tour",
+            Self::Guide(_) => "The guide",
             Self::Codec => "The run",
         }
     }

@@ -160,17 +160,6 @@ impl Playground {
         }
     }
 
-    /// Starts the lab over with a challenge's variant and settings.
-    pub fn start_challenge(self, challenge: &lab::Challenge) {
-        match Run::of_challenge(self.with_session(|session| session.run_as_opened().entry), challenge) {
-            Ok(run) => {
-                self.archive();
-                self.restart(&run);
-            }
-            Err(error) => self.report(error.to_string()),
-        }
-    }
-
     /// Opens a run of the same lab; it plays on if it did.
     pub(super) fn restart(self, run: &Run) {
         let playing = self.is_playing_freely();

@@ -38,7 +38,7 @@ pub struct StartupOptions {
     pub lab: &'static LabListing,
     /// The requested run, which cannot be validated until the lab's code has loaded.
     request: RunRequest,
-    /// Whether to show the home page: the URL names no lab, run or tour, and asks for neither an
+    /// Whether to show the home page: the URL names no lab, run, tour or challenge, and asks for neither an
     /// embed nor a presentation.
     pub home: bool,
     /// The custom names for the run. A tour takes them from the address itself.
@@ -51,6 +51,8 @@ pub struct StartupOptions {
     pub compare: Option<String>,
     /// The tour to start.
     pub tour: Option<String>,
+    /// The challenge to start, as `LAB/ID`.
+    pub challenge: Option<String>,
     /// The path of a ShiViz log to show, relative to the page.
     pub log: Option<String>,
     /// Whether the page is embedded in another page.
@@ -161,9 +163,10 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
     let (lab, request) = if is_linked {
         (catalog().find(DEFAULT_LAB), RunRequest::Linked { text: fragment.to_owned(), query: query.to_vec() })
     } else {
-        // A built-in tour determines which lab to load.
+        // A challenge or a built-in tour determines which lab to load.
+        let challenge_lab = value("challenge").and_then(|id| Some(catalog().find(id.split_once('/')?.0).ok()?.card.id));
         let tour_lab = value("tour").and_then(|id| catalog().find_tour(id).ok()).map(|tour| tour.lab);
-        let named = value("lab").or(tour_lab).unwrap_or(DEFAULT_LAB);
+        let named = challenge_lab.or(value("lab")).or(tour_lab).unwrap_or(DEFAULT_LAB);
         let lab = catalog().find(named).or_else(|error| {
             report(error);
             catalog().find(DEFAULT_LAB)
@@ -237,9 +240,9 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
     };
     let list = |text: &str| text.split(',').map(str::trim).filter(|part| !part.is_empty()).map(String::from).collect();
     let named = |key: &str| value(key).filter(|text| !text.is_empty()).map(String::from);
-    let (tour, compare) = (named("tour"), named("compare"));
+    let (tour, challenge, compare) = (named("tour"), named("challenge"), named("compare"));
     let is_tour = tour.is_some() || tours::link::looks_like_tour(fragment);
-    let home = !is_linked && !is_tour && value("lab").is_none() && !embedded && !present;
+    let home = !is_linked && !is_tour && challenge.is_none() && value("lab").is_none() && !embedded && !present;
     StartupOptions {
         lab,
         request,
@@ -249,6 +252,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         picture,
         compare,
         tour,
+        challenge,
         log: named("log"),
         embedded,
         chrome,
@@ -276,8 +280,18 @@ const DISPLAY_PARAMS: [&str; 6] = ["theme", "paused", "embed", "chrome", "presen
 /// `query`.
 #[must_use]
 pub fn query_for_lab(lab: Option<&str>, query: &[(String, String)]) -> String {
+    with_display_params(lab.map(|lab| format!("lab={lab}")), query)
+}
+
+/// Builds the query string for a challenge, preserving the display parameters of `query`.
+#[must_use]
+pub fn query_for_challenge(id: &str, query: &[(String, String)]) -> String {
+    with_display_params(Some(format!("challenge={id}")), query)
+}
+
+fn with_display_params(first: Option<String>, query: &[(String, String)]) -> String {
     let kept = query.iter().filter(|(key, _)| DISPLAY_PARAMS.contains(&key.as_str()));
-    let mut parts: Vec<String> = lab.map(|lab| format!("lab={lab}")).into_iter().collect();
+    let mut parts: Vec<String> = first.into_iter().collect();
     // The values come from a URL and are not escaped here. Every valid one is alphanumeric.
     let plain = |value: &str| value.chars().all(|character| character.is_ascii_alphanumeric());
     parts.extend(kept.filter(|(_, value)| plain(value)).map(|(key, value)| format!("{key}={value}")));
@@ -340,6 +354,16 @@ mod tests {
         assert_eq!(open(&[("tour", "one-server-leaves"), ("lab", "raft-log")], "").lab.card.id, "raft-log");
         let opening = open(&[("lab", "2pc")], "");
         assert_eq!((opening.lab.card.id, opening.problems.len()), ("two-phase-commit", 0));
+    }
+
+    #[test]
+    fn a_challenge_resolves_to_its_lab() {
+        for query in [&[("challenge", "race/end-at-two")][..], &[("challenge", "race/end-at-two"), ("lab", "paxos")]] {
+            let opening = open(query, "");
+            assert_eq!((opening.lab.card.id, opening.home), ("race", false));
+            assert_eq!(opening.challenge.as_deref(), Some("race/end-at-two"));
+        }
+        assert_eq!(query_for_challenge("race/end-at-two", &[]), "?challenge=race/end-at-two");
     }
 
     #[test]

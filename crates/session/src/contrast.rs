@@ -1,11 +1,14 @@
 //! The difference between two runs that are shown side by side.
 
 use lab::params::ParamInfo;
+use lab::summary::{Severity, Summary, SummaryLine};
 use lab::{InputError, LabInfo};
 use serde_json::Value;
+use view::scene::Headline;
 
 use crate::catalog::Catalog;
 use crate::run::Run;
+use crate::session::Session;
 
 /// How the second of two runs differs from the first: by its variant, by settings, or as another branch.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,5 +91,58 @@ fn parse_setting(item: &str) -> Result<(String, String), InputError> {
     match item.strip_prefix("set.").and_then(|item| item.split_once(':')) {
         Some((key, value)) => Ok((key.to_owned(), value.to_owned())),
         None => Err(InputError::new("compare", format!("is a variant or set.KEY:VALUE[,…], not \"{item}\""))),
+    }
+}
+
+/// The results of one of two runs at one moment.
+#[derive(Clone, Debug)]
+pub struct Contender {
+    title: String,
+    /// The names of the violated properties.
+    violated: Vec<&'static str>,
+    worst_line: Option<SummaryLine>,
+    headlines: Vec<Headline>,
+}
+
+impl Contender {
+    /// Reads the checks of a session. `headlines` are those of its scene.
+    #[must_use]
+    pub fn new(title: String, session: &Session, headlines: Vec<Headline>) -> Self {
+        let violated = session.verdicts().into_iter().filter(|it| it.status == "violated").map(|it| it.name).collect();
+        Self { title, violated, worst_line: worst_line(&session.checks_summary()), headlines }
+    }
+
+    fn severity(&self) -> Severity {
+        self.worst_line.as_ref().map_or(Severity::Ok, |line| line.severity)
+    }
+}
+
+/// The most severe line of a summary. Of two equally severe ones, it is the line on safety.
+#[must_use]
+pub fn worst_line(summary: &Summary) -> Option<SummaryLine> {
+    summary.lines().reduce(|worst, line| if line.severity > worst.severity { line } else { worst }).cloned()
+}
+
+/// States the most important difference between two runs: a violation, else damage or an outage, else a headline figure.
+#[must_use]
+pub fn describe_difference(first: &Contender, second: &Contender) -> String {
+    let orders = [(first, second), (second, first)];
+    for (one, other) in orders {
+        if let Some(property) = one.violated.iter().find(|name| !other.violated.contains(name)) {
+            return format!("Only “{}” violates {property}.", one.title);
+        }
+    }
+    for (one, other) in orders {
+        if let Some(line) = one.worst_line.as_ref().filter(|line| line.severity > other.severity()) {
+            return format!("Only with “{}”: {}.", one.title, line.text);
+        }
+    }
+    let pairs =
+        || first.headlines.iter().zip(&second.headlines).filter(|(a, b)| a.label == b.label && a.value != b.value);
+    match pairs().find(|(a, b)| a.warning != b.warning).or_else(|| pairs().next()) {
+        Some((a, b)) => {
+            format!("{}: {} with “{}”, {} with “{}”.", a.label, a.value, first.title, b.value, second.title)
+        }
+        None => "None so far in the checks or the figures.".to_owned(),
     }
 }

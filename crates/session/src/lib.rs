@@ -6,7 +6,7 @@
 pub mod catalog;
 pub mod causes;
 pub mod comparison;
-mod contrast;
+pub mod contrast;
 pub mod custom_names;
 pub mod diagram_sheet;
 pub mod explanation;

@@ -88,6 +88,11 @@ impl Condition {
         }
     }
 
+    /// Whether a property, metric or field has the required value now.
+    pub(crate) fn holds(&self, session: &Session) -> bool {
+        self.since_us(session, 0).is_some()
+    }
+
     /// Returns the time since which the condition has held, in µs. Always `None` for notes, which
     /// [`Watch`] tracks.
     fn since_us(&self, session: &Session, from_us: u64) -> Option<u64> {

@@ -6,7 +6,11 @@
 //!
 //! [`Tour::read`] parses a tour, [`Plan`] plays it once to find where each step starts and ends,
 //! and [`Player`] tracks a reader's progress. The crate does not depend on the page.
+//!
+//! A [`challenge`] uses the same commands and conditions, and [`completion`] records which tours and challenges are done.
 
+pub mod challenge;
+pub mod completion;
 mod condition;
 mod error;
 pub mod link;

@@ -95,7 +95,7 @@ fn read_tour(catalog: &Catalog, value: &Value, lines: source::Lines) -> Result<T
     Ok(Tour { id, title, summary, saw, steps, lines })
 }
 
-fn read_run(catalog: &Catalog, fields: &mut Fields<'_>) -> Result<Run, InputError> {
+pub(crate) fn read_run(catalog: &Catalog, fields: &mut Fields<'_>) -> Result<Run, InputError> {
     let mut run = Run::of_lab(catalog, fields.text("lab")?)?;
     if fields.get("variant").is_some() {
         run.variant = run.entry.info.variant(fields.text("variant")?)?;
@@ -121,7 +121,7 @@ fn read_settings(fields: &mut Fields<'_>, run: &mut Run) -> Result<(), InputErro
 }
 
 /// Parses steps in order, carrying state from one to the next.
-struct Reader {
+pub(crate) struct Reader {
     /// The current step's run, without commands.
     base: Run,
     roster: Roster,
@@ -134,7 +134,7 @@ struct Reader {
 }
 
 impl Reader {
-    fn new(base: Run, format: u64) -> Result<Self, InputError> {
+    pub(crate) fn new(base: Run, format: u64) -> Result<Self, InputError> {
         let roster = base.config().roster(&(base.entry.names)(base.config()));
         let session = base.open()?;
         let properties = session.verdicts().iter().map(|verdict| verdict.property).collect();
@@ -306,7 +306,7 @@ impl Reader {
     }
 
     /// Parses one condition, or a list of conditions that must all hold.
-    fn conditions(&self, value: &Value) -> Result<Vec<Condition>, InputError> {
+    pub(crate) fn conditions(&self, value: &Value) -> Result<Vec<Condition>, InputError> {
         let one = |value: &Value| {
             let mut fields = Fields::of(value, "a condition")?;
             let kind = condition_kind(value, &CONDITIONS)?;
@@ -370,7 +370,7 @@ impl Reader {
         Ok(Attempt { label, commands })
     }
 
-    fn commands(&mut self, value: &Value) -> Result<Vec<StepCommand>, InputError> {
+    pub(crate) fn commands(&mut self, value: &Value) -> Result<Vec<StepCommand>, InputError> {
         let Value::Array(items) = value else {
             return Err(InputError::new("", format!("is a list, not {}", kind_of(value))));
         };
@@ -538,7 +538,7 @@ fn constraint(fields: &mut Fields<'_>) -> Result<Constraint, InputError> {
 }
 
 /// Reads a required list of at most `most` items.
-fn list<'a>(fields: &mut Fields<'a>, key: &'static str, most: usize) -> Result<&'a [Value], InputError> {
+pub(crate) fn list<'a>(fields: &mut Fields<'a>, key: &'static str, most: usize) -> Result<&'a [Value], InputError> {
     match fields.need(key)? {
         Value::Array(items) if items.len() <= most => Ok(items),
         Value::Array(items) => Err(InputError::new(key, format!("has {} entries; {most} are the most", items.len()))),
@@ -550,7 +550,7 @@ fn read_words(fields: &mut Fields<'_>) -> Result<Vec<Paragraph>, InputError> {
     words::parse(&text(fields, "words", WORDS_MAX)?).map_err(|error| error.within("words"))
 }
 
-fn read_speed(fields: &mut Fields<'_>) -> Result<Option<f64>, InputError> {
+pub(crate) fn read_speed(fields: &mut Fields<'_>) -> Result<Option<f64>, InputError> {
     let Some(value) = fields.get("speed") else { return Ok(None) };
     let (slowest, fastest) = SPEED_RANGE;
     match value.as_f64() {
@@ -560,7 +560,7 @@ fn read_speed(fields: &mut Fields<'_>) -> Result<Option<f64>, InputError> {
 }
 
 /// Reads a non-empty text of at most `most` characters, after trimming.
-fn text(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<String, InputError> {
+pub(crate) fn text(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<String, InputError> {
     let text = fields.text(key)?.trim();
     let count = text.chars().count();
     if count == 0 || count > most {
@@ -573,7 +573,7 @@ fn text(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<Strin
 }
 
 /// Reads a non-empty, single-line text.
-fn line(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<String, InputError> {
+pub(crate) fn line(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<String, InputError> {
     let text = text(fields, key, most)?;
     if text.chars().any(char::is_control) {
         return Err(InputError::new(key, "is one line"));
@@ -581,7 +581,7 @@ fn line(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<Strin
     Ok(text)
 }
 
-fn identifier(fields: &mut Fields<'_>, key: &'static str) -> Result<String, InputError> {
+pub(crate) fn identifier(fields: &mut Fields<'_>, key: &'static str) -> Result<String, InputError> {
     let text = fields.text(key)?;
     let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     if text.is_empty() || text.len() > ID_MAX || !text.bytes().all(is_allowed) {
@@ -599,7 +599,7 @@ fn within(fields: &mut Fields<'_>) -> Result<u64, InputError> {
     }
 }
 
-fn time(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<u64>, InputError> {
+pub(crate) fn time(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<u64>, InputError> {
     fields.get(key).map(|value| read_time(value).map_err(|error| error.within(key))).transpose()
 }
 

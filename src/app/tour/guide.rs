@@ -10,6 +10,7 @@ use session::Loading;
 use tours::{Player, Scene, StepStatus, Tour, TourError, link};
 
 use super::{Ending, StepContent, Tours, ids};
+use crate::app::progress;
 use crate::loader::{Resource, split_point};
 use crate::platform::api::{Settle, TourCall};
 use crate::platform::{dom, focus, location, media};
@@ -265,6 +266,10 @@ impl Tours {
     fn finish(self) {
         let ending = self.player.with_value(|player| {
             let tour = player.as_ref()?.tour();
+            let built_in = catalog::catalog().find_tour(&tour.id).ok().and_then(|entry| entry.text());
+            if self.text.with_value(|text| built_in == Some(text)) {
+                progress::add(progress::TOURS, &tour.id);
+            }
             let saw = if tour.saw.is_empty() { format!("“{}”", tour.title) } else { tour.saw.clone() };
             Some(Ending { saw, next: catalog::catalog().tour_after(&tour.id, tour.run().entry.info.id) })
         });

@@ -7,11 +7,14 @@ mod split;
 
 use leptos::prelude::*;
 
+use super::challenge_list::LabChallenges;
+use super::comparison_bar::ComparisonBar;
 use super::debug::Debug;
 use super::guide::causes::Causes;
+use super::guide::challenge::ChallengeCard;
 use super::guide::tour::TourCard;
 use super::help::Help;
-use super::home::{Catalog, HeroBar, Introduction};
+use super::home::{Catalog, Discovery, HeroBar, Introduction};
 use super::lenses::checks::Checks;
 use super::lenses::code::CodeLens;
 use super::lenses::commands::CommandList;
@@ -79,7 +82,7 @@ fn home(part: Part) -> Option<AnyView> {
     Some(match part {
         Part::Introduction => view! { <Introduction /> }.into_any(),
         Part::HeroBar => view! { <HeroBar /> }.into_any(),
-        Part::Catalog => view! { <Catalog /> }.into_any(),
+        Part::Catalog(idle) => view! { <Catalog idle /> }.into_any(),
         _ => return None,
     })
 }
@@ -175,6 +178,7 @@ fn controls(part: Part) -> Option<AnyView> {
     Some(match part {
         Part::Ghosts => view! { <Ghosts /> }.into_any(),
         Part::SecondStage => view! { <SecondStage /> }.into_any(),
+        Part::ComparisonBar => view! { <ComparisonBar /> }.into_any(),
         Part::Side => view! { <Side /> }.into_any(),
         Part::Debug => view! { <Debug /> }.into_any(),
         Part::Sent => view! { <Sent /> }.into_any(),
@@ -188,6 +192,9 @@ fn controls(part: Part) -> Option<AnyView> {
 fn asides(part: Part) -> Option<AnyView> {
     Some(match part {
         Part::TourCard => view! { <TourCard /> }.into_any(),
+        Part::ChallengeCard => view! { <ChallengeCard /> }.into_any(),
+        Part::LabChallenges => view! { <LabChallenges /> }.into_any(),
+        Part::Discovery => view! { <Discovery /> }.into_any(),
         Part::Help(open) => view! { <Help open=open /> }.into_any(),
         Part::Tones => view! { <Tones /> }.into_any(),
         _ => return None,

@@ -96,8 +96,8 @@ pub fn provide_parts() -> AnyView {
 fn show(part: Part) -> AnyView {
     use Part::*;
     let (chunk, load): (_, Load) = match &part {
-        Introduction | HeroBar | Catalog => ("home", || Box::pin(load_home())),
-        Timeline | MoreItems(_) | Panel | SecondStage | Side | Debug | Ghosts | Sent => {
+        Introduction | HeroBar | Catalog(_) => ("home", || Box::pin(load_home())),
+        Timeline | MoreItems(_) | Panel | SecondStage | ComparisonBar | Side | Debug | Ghosts | Sent => {
             ("controls", || Box::pin(load_controls()))
         }
         Checks | Metrics | CommandList | Causes | CauseMarks(_) | Inspector => ("lenses", || Box::pin(load_lenses())),
@@ -111,7 +111,9 @@ fn show(part: Part) -> AnyView {
         Actions(_) | AskForm(_) | SettingsForm | SplitForm | CompareForm | Links | WayOut | Interface => {
             ("actions", || Box::pin(load_actions()))
         }
-        TourCard | Help(_) | Tones => ("asides", || Box::pin(load_asides())),
+        TourCard | ChallengeCard | LabChallenges | Discovery | Help(_) | Tones => {
+            ("asides", || Box::pin(load_asides()))
+        }
     };
     expect_context::<Chunks>().show(part, chunk, load)
 }

@@ -96,7 +96,7 @@ fn CompareButton() -> impl IntoView {
     move || {
         let lab = playground.lab.get();
         let is_faulty = playground.variant.get().kind != VariantKind::Correct;
-        (is_faulty && playground.contrast.with(Option::is_none) && !tours.has_card()).then(|| {
+        (is_faulty && playground.contrast.with(Option::is_none) && !tours.has_card() && !app.in_challenge()).then(|| {
             let open = move |_| match playground.read(|session| read_contrast(lab.variants[0].id, &session.run())) {
                 Ok(contrast) => {
                     // The home page has room for one stage only.

@@ -15,7 +15,7 @@ use crate::playground::use_playground;
 use crate::reactive::Memo;
 
 /// The id of the hint's title and text, which take the focus after *Try again*.
-const HINT_ID: &str = "hint";
+pub const HINT_ID: &str = "hint";
 
 /// The current hint. A faulty variant shows its summary instead, with a button that plays its recorded failure.
 #[component]

@@ -1,7 +1,8 @@
-//! The guide: one card at the head of the stage that shows a hint, a violation or a tour step. `style/guide.css` fixes its
+//! The guide: one card at the head of the stage that shows a hint, a violation, a tour step or a challenge. `style/guide.css` fixes its
 //! height for each mode, so the scene below it does not move between hints or steps.
 
 pub mod causes;
+pub mod challenge;
 mod hint;
 pub mod tour;
 mod violation;
@@ -10,24 +11,29 @@ use leptos::prelude::*;
 
 use super::parts::Part;
 use crate::app::tour::Tours;
+use crate::app::use_app;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
+
+pub use hint::{HINT_ID, Hint};
 
 /// The guide of one stage. In a side-by-side comparison, each run's name takes the place of the hint.
 #[component]
 pub fn Guide() -> impl IntoView {
-    let (playground, tours) = (use_playground(), expect_context::<Tours>());
+    let (app, playground, tours) = (use_app(), use_playground(), expect_context::<Tours>());
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
-    let on_tour = Memo::new(move |_| !playground.is_second() && tours.has_card());
+    let in_challenge = Memo::new(move |_| app.in_challenge());
+    let on_tour = Memo::new(move |_| !playground.is_second() && (tours.has_card() || in_challenge.get()));
     let tour_card = move || {
         on_tour.get().then(|| {
-            view! { <div class="guide-card" class:step=move || tours.is_running()>{Part::TourCard.show()}</div> }
+            let card = if in_challenge.get() { Part::ChallengeCard } else { Part::TourCard };
+            view! { <div class="guide-card" class:step=move || tours.is_running() || in_challenge.get()>{card.show()}</div> }
         })
     };
     let run_card = move || {
         let heading = match (paired.get(), on_tour.get()) {
             (true, _) => Part::Side.show(),
-            (false, false) => view! { <hint::Hint /> }.into_any(),
+            (false, false) => view! { <Hint /> }.into_any(),
             (false, true) => return None,
         };
         Some(view! { <div class="guide-card">{heading}<violation::ViolationNotice /></div> })

@@ -188,12 +188,12 @@ fn goal_list(progress: RwSignal<Progress>, goals: Vec<String>) -> AnyView {
         .into_any()
 }
 
-fn paragraph(paragraph: &Paragraph) -> impl IntoView + use<> {
+pub(super) fn paragraph(paragraph: &Paragraph) -> impl IntoView + use<> {
     let spans: Vec<AnyView> = paragraph
         .iter()
         .map(|span| match span {
             // A number and its unit stay together.
-            Span::Plain(text) => text.replace(" %", "\u{a0}%").into_any(),
+            Span::Plain(text) => text.replace(" %", "\u{a0}%").replace(" ms", "\u{a0}ms").into_any(),
             Span::Emphasis(text) => view! { <em>{text.clone()}</em> }.into_any(),
             Span::Code(text) => view! { <code>{text.clone()}</code> }.into_any(),
         })

@@ -3,8 +3,7 @@
 use leptos::prelude::*;
 use session::LabListing;
 
-use crate::app::use_router;
-use crate::components::first_visit::was_opened;
+use crate::app::{progress, use_router};
 use crate::reactive::RwSignal;
 
 use super::in_page;
@@ -41,7 +40,7 @@ pub fn Card(lab: &'static LabListing) -> impl IntoView {
                 <Thumbnail lab=lab active=active />
                 <b>{card.title}</b>
                 <span class="summary">{card.summary}</span>
-                <span class="bugs">{bugs} {was_opened(card.id).then(|| view! { <span>"opened before"</span> })}</span>
+                <span class="bugs">{bugs} {progress::has(progress::LABS, card.id).then(|| view! { <span>"opened before"</span> })}</span>
             </a>
         </li>
     }

@@ -4,9 +4,9 @@ use catalog::StartingPoint;
 use leptos::prelude::*;
 
 use crate::app::use_router;
-use crate::platform::hooks;
+use crate::platform::{dom, focus, hooks};
 
-use super::in_page;
+use super::{DISCOVERY_ID, in_page};
 
 /// The links to the articles, if this copy of the page has them.
 pub fn article_links() -> Option<AnyView> {
@@ -25,6 +25,10 @@ pub fn Introduction() -> impl IntoView {
             </a>
         }
     };
+    let show_challenges = |_| {
+        focus::by_id(DISCOVERY_ID);
+        dom::scroll_to(DISCOVERY_ID);
+    };
     view! {
         <section class="introduction" aria-label="Introduction">
             <p class="claim">
@@ -41,6 +45,9 @@ pub fn Introduction() -> impl IntoView {
                 <div>{catalog::STARTING_POINTS.iter().map(link).collect_view()}</div>
             </nav>
             {article_links()}
+            <p class="to-challenges">
+                <button class="quiet" on:click=show_challenges>"Challenges and your progress ↓"</button>
+            </p>
         </section>
     }
     .into_any()

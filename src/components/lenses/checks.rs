@@ -6,12 +6,12 @@ use view::lens::LensKind;
 use view::seconds;
 
 use crate::components::list::For;
+use crate::components::parts::Part;
 use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::icons::{Glyph, Icon};
 use super::Frame;
-use super::challenges::Challenges;
 
 /// The verdicts: what is violated first, then by kind of property.
 #[component]
@@ -61,7 +61,7 @@ pub fn Checks() -> impl IntoView {
                     <Row property=property />
                 </For>
             </ul>
-            <Challenges />
+            {Part::LabChallenges.show()}
             {move || model_limits(playground.lab.get().id)}
         </Frame>
     }

@@ -1,6 +1,5 @@
 //! The lenses of the panel: each is a section that shows one view of the run as it is now.
 
-pub mod challenges;
 pub mod checks;
 pub mod code;
 pub mod commands;

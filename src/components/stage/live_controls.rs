@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use view::Picture;
 use view::scene::Control;
 
+use crate::app::use_app;
 use crate::components::parts::Part;
 use crate::platform::timers;
 use crate::playground::use_playground;
@@ -14,17 +15,19 @@ use crate::reactive::{Memo, RwSignal, StoredValue};
 /// A slider's value is applied when it is released, or after it has rested for this long, in ms.
 const REST_MS: f64 = 400.0;
 
-/// The controls that the scene lists.
+/// The controls that the scene lists, or those that a challenge allows.
 #[component]
 pub fn LiveControls() -> impl IntoView {
-    let playground = use_playground();
-    let has_ring = Memo::new(move |_| playground.lab.get().picture == Picture::Ring);
+    let (app, playground) = (use_app(), use_playground());
+    let has_ring = Memo::new(move |_| playground.lab.get().picture == Picture::Ring && !app.in_challenge());
     let controls = Memo::new(move |_| {
         let params = playground.lab.get().params;
         let with_param = |control: &Control| Some((*control, params.iter().find(|param| param.key == control.key)?));
-        playground
-            .with_scene(|scene| scene.controls.iter().filter_map(with_param).collect::<Vec<_>>())
-            .unwrap_or_default()
+        let with_params = |controls: &[Control]| controls.iter().filter_map(with_param).collect::<Vec<_>>();
+        match app.attempt.get() {
+            Some(attempt) => with_params(&attempt.challenge.controls),
+            None => playground.with_scene(|scene| with_params(&scene.controls)).unwrap_or_default(),
+        }
     });
     move || {
         let controls: Vec<(Control, &'static ParamInfo)> = controls.get();

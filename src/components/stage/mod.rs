@@ -26,6 +26,7 @@ use view::Stage;
 use view::placement::Placement;
 
 use crate::app::tour::Tours;
+use crate::app::use_app;
 use crate::platform::canvas::Painter;
 use crate::platform::{events, measure, media};
 use crate::playground::{Hovered, Selection, use_playground};
@@ -91,7 +92,7 @@ pub fn StageView() -> impl IntoView {
     });
     let framing = framing::Framing::new(playground);
     provide_context(framing);
-    let tours = expect_context::<Tours>();
+    let (app, tours) = (use_app(), expect_context::<Tours>());
     let zooming = zoom::Zooming::new(playground, layers);
     let zoomed = Memo::new(move |_| playground.zoom.get().scale > 1.0);
     Effect::new(move |_| {
@@ -119,7 +120,7 @@ pub fn StageView() -> impl IntoView {
     });
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
     view! {
-        <section class="stage" class:touring=move || tours.is_running() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
+        <section class="stage" class:touring=move || tours.is_running() || app.in_challenge() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
             <div class="stage-head">
                 <Guide />
                 <headlines::Headlines />

@@ -1,39 +1,45 @@
-//! What one of two runs side by side is, and how its properties stand.
+//! The heading of one of two runs side by side.
 
 use leptos::prelude::*;
 
-use crate::components::lenses::checks::status_word;
+use crate::app::use_router;
+use crate::components::icons::{Glyph, Icon};
+use crate::platform::focus;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
-/// What one of two runs is, and how its properties stand.
+/// The run's name and the most severe line of its summary. The second run also has the button that closes it.
 #[component]
 pub fn Side() -> impl IntoView {
-    let playground = use_playground();
+    let (playground, tours) = (use_playground(), use_router().tours());
     let contrast = Memo::new(move |_| playground.contrast.get());
-    let words = move || {
+    let name = move || {
         playground.variant.track();
         contrast.get().map(|contrast| playground.label_in_pair(&contrast))
     };
-    let checks = Memo::new(move |_| {
-        playground.verdicts.with(|verdicts| {
-            let of = |status: &str| verdicts.iter().filter(|verdict| status_word(verdict) == status).count();
-            let counts =
-                ["violated", "holds", "met", "pending", "suspended", "unseen"].map(|status| (of(status), status));
-            let counts = counts.into_iter().filter(|(count, _)| *count > 0);
-            counts
-                .map(|(count, status)| match status {
-                    "holds" if count > 1 => format!("{count} hold"),
-                    status => format!("{count} {status}"),
-                })
-                .collect::<Vec<_>>()
-                .join(" · ")
-        })
+    let summary = Memo::new(move |_| {
+        playground.revision.track();
+        playground.read(|session| session::contrast::worst_line(&session.checks_summary())).map(|line| line.text)
     });
+    let close = move |_| {
+        playground.contrast.set(None);
+        focus::when_rendered(crate::components::guide::HINT_ID);
+    };
+    let close_button = move || {
+        (playground.is_second() && !tours.is_running()).then(|| {
+            view! {
+                <button class="close-comparison" aria-label="Close the comparison" on:click=close>
+                    <Glyph icon=Icon::Cross />
+                    <span>"Close"</span>
+                </button>
+            }
+        })
+    };
     view! {
+        {close_button}
         <div class="side">
-            <h1>{words}</h1>
-            <p>{move || checks.get()}</p>
+            <h1>{name}</h1>
+            <p>{move || summary.get()}</p>
         </div>
     }
 }

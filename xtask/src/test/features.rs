@@ -126,7 +126,9 @@ pub const FEATURES: &[Feature] = &[
             "src/playground/pair",
             "src/playground/ghost",
             "src/playground/explain",
+            "src/components/comparison_bar",
             "style/explain",
+            "style/pair",
         ],
     },
     Feature {
@@ -144,6 +146,21 @@ pub const FEATURES: &[Feature] = &[
             "style/tour",
             "crates/tours/",
             "docs/tour.schema",
+        ],
+    },
+    Feature {
+        name: "challenges",
+        suite: Suite::Specs(&["challenges"]),
+        sources: &[
+            "src/app/challenge/",
+            "src/app/progress",
+            "src/components/challenge_list",
+            "src/components/guide/challenge",
+            "src/components/home/challenges",
+            "style/challenge",
+            "crates/tours/src/challenge/",
+            "crates/tours/src/completion",
+            "crates/catalog/challenges/",
         ],
     },
     Feature {

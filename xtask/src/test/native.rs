@@ -9,7 +9,8 @@ use crate::{parity, proc, recipes, sandbox};
 const ENGINE: [&str; 5] = ["sim", "check", "testkit", "algorithms", "catalog"];
 
 /// The tests of the crate `catalog` that look at one lab, when they are told which.
-const OF_ONE_LAB: [&str; 11] = [
+const OF_ONE_LAB: [&str; 12] = [
+    "challenges::every_",
     "systems::no_system_lacks_anything",
     "cases::every_",
     "fixtures::",

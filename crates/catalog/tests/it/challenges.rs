@@ -1,125 +1,184 @@
-//! Each challenge of a lab can be met, and is not met by doing nothing.
+//! Every challenge is won by its solution at par, is not won by doing nothing, and needs no fast reflexes.
 
-use lab::Challenge;
-use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+use catalog::challenges;
+use lab::params::Setting;
+use serde_json::json;
 use session::{Run, Session};
+use tours::challenge::{Challenge, ChallengeEntry, Judge, Score, Status};
 
-/// Longest that a solution may take, in µs of simulated time.
-const HORIZON_US: u64 = 12_000_000;
+use crate::selection;
 
-/// One way to meet a challenge: seed, settings, and commands.
-fn solution(lab: &str, challenge: &Challenge) -> (u64, Value, Value) {
-    let ask = |at_us: u64, node: &str, op: Value| json!({"at_us": at_us, "do": "request", "node": node, "op": op});
-    let crash = |at_us: u64, node: &str| json!({"at_us": at_us, "do": "crash", "node": node});
-    let by_hand =
-        |steps: &[[u32; 2]]| (1, json!({}), steps.iter().map(|step| ask(1_000, "n1", json!({"step": step}))).collect());
-    match (lab, challenge.id) {
-        ("raft-election", "split-a-vote") => (
-            1,
-            json!({}),
-            // Four candidates of five vote for themselves; the fifth vote makes nobody win.
-            ["n1", "n2", "n4", "n5"].iter().map(|node| ask(500_000, node, json!("time-out"))).collect(),
-        ),
-        ("raft-election", "two-in-one-term") => (
-            1,
-            json!({}),
-            json!([
-                {"at_us": 100_000, "do": "partition", "groups": [["n1", "n2", "n3"], ["n4", "n5"]]},
-                ask(100_000, "n1", json!("time-out")),
-                // n3 forgets that it has voted for n1, and the other side asks before it hears of n1.
-                crash(135_000, "n3"),
-                {"at_us": 136_000, "do": "restart", "node": "n3"},
-                {"at_us": 137_000, "do": "heal-all"},
-                ask(137_000, "n4", json!("time-out")),
-            ]),
-        ),
-        ("raft-log", "break-the-correct-one") => {
-            let settings = json!({
-                "nodes": 3, "election-timeout-ms": "1000..3000", "latency-ms": "10..10", "clients": 0,
-                "write-every-ms": 0, "snapshot-every": 0, "lease-reads": "on", "check-quorum": "on",
-            });
-            (1, settings, recorded("consensus/src/raft_log/bugs/lease-reads-with-drift.json")["commands"].clone())
-        }
-        ("hash-ring", "leave-a-hint") => {
-            let put = |at_us: u64, key: &str| ask(at_us, "c1", json!({"put": [key, 1]}));
-            let writes = (0..20u64).map(|count| put(700_000 + 100_000 * count, &format!("k{}", count + 1)));
-            let commands = std::iter::once(crash(600_000, "n2")).chain(writes);
-            let back = json!({"at_us": 3_500_000, "do": "restart", "node": "n2"});
-            (1, json!({}), commands.chain([back]).collect())
-        }
-        ("clocks", "reverse-time") => (1, json!({}), json!([ask(100_000, "n1", json!({"send": "n2"}))])),
-        ("vector-clocks", "keep-a-post-waiting") => (
-            1,
-            json!({}),
-            json!([
-                {"at_us": 100_000, "do": "link", "from": "n1", "to": "n3", "both": false, "latency_us": 250_000},
-                ask(100_000, "n1", json!({"post": "photo"})),
-                ask(200_000, "n2", json!({"reply": "nice"})),
-            ]),
-        ),
-        ("physical-clocks", "wrong-and-sure") => {
-            (1, json!({}), json!([{"at_us": 1_000_000, "do": "set", "key": "towards-ms", "value": 50}]))
-        }
-        ("two-phase-commit", "block-everybody") => (1, json!({}), json!([crash(163_000, "n1")])),
-        ("three-phase-commit", "carry-on") => (1, json!({}), json!([crash(170_000, "n1")])),
-        ("race", "lose-an-update") => by_hand(&[[1, 1], [2, 3], [1, 2]]),
-        ("race", "end-at-two") => by_hand(&[[1, 1], [2, 6], [1, 2], [2, 1], [1, 6], [2, 2]]),
-        ("race", "two-inside") => by_hand(&[[1, 1], [2, 1]]),
-        ("race", "three-end-at-two") => by_hand(&[[1, 2], [3, 10], [2, 5], [1, 3], [2, 2], [1, 5], [2, 3]]),
-        ("dining-philosophers", "two-eat") => by_hand(&[[1, 2], [3, 2], [2, 1]]),
-        ("dining-philosophers", "deadlock") => by_hand(&[[1, 1], [2, 1], [3, 1], [4, 1], [5, 1]]),
-        ("dining-philosophers", "deadlock-the-arbiter") => by_hand(&[[1, 2], [2, 2], [3, 2], [4, 2], [5, 2]]),
-        // The others are about known mistakes, each of which has a recorded run in which it shows.
-        _ => {
-            let family = catalog::catalog().find(lab).unwrap().family.id;
-            let path = format!("{family}/src/{}/bugs/{}.json", lab.replace('-', "_"), challenge.variant);
-            let run = recorded(&path);
-            (run["seed"].as_u64().unwrap(), run["set"].clone(), run["commands"].clone())
-        }
-    }
+/// The longest that a solution may play, in seconds at the challenge's speed.
+const WATCH_S: f64 = 40.0;
+
+/// The page scores an attempt ten times a second.
+const POLL_S: f64 = 0.1;
+
+fn load(id: &str) -> &'static Challenge {
+    challenges::find(id).unwrap().load(catalog::catalog()).unwrap_or_else(|error| panic!("{id}: {error}"))
 }
 
-fn recorded(path: &str) -> Value {
-    let file = std::path::PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../families").join(path);
-    serde_json::from_str(&std::fs::read_to_string(&file).unwrap_or_else(|error| panic!("{path}: {error}"))).unwrap()
+fn selected() -> impl Iterator<Item = &'static Challenge> {
+    let labs: Vec<_> = selection::entries().iter().map(|entry| entry.info.id).collect();
+    challenges::all().filter(move |entry| labs.contains(&entry.lab.as_str())).map(|entry| load(&entry.id))
 }
 
-fn open(lab: &str, challenge: &Challenge, (seed, settings, commands): &(u64, Value, Value)) -> Session {
-    let mut run = Run::of_challenge(catalog::catalog().find(lab).unwrap().entry().unwrap(), challenge).unwrap();
-    run.set_seed(*seed).unwrap();
-    for (key, value) in settings.as_object().unwrap() {
-        run.settings.set_json(run.entry.info.params, key, value).unwrap();
+/// Converts seconds of watching to simulated µs.
+fn watched_us(challenge: &Challenge, seconds: f64) -> u64 {
+    (seconds * challenge.speed.unwrap_or(challenge.start.entry.info.speed) * 1e6) as u64
+}
+
+fn open(challenge: &Challenge, run: &Run) -> Session {
+    let mut session = run.open().unwrap();
+    session.seek(challenge.start_us);
+    session
+}
+
+/// Plays a run as the page does, until it has a result or the player would have given up.
+fn play(challenge: &Challenge, run: &Run) -> Score {
+    let (mut session, mut judge) = (open(challenge, run), Judge::new(challenge));
+    let end_us = challenge.start_us + watched_us(challenge, WATCH_S);
+    loop {
+        let score = judge.score(&session);
+        if !matches!(score.status, Status::Open | Status::Testing) || session.time_us() >= end_us {
+            return score;
+        }
+        session.seek(session.time_us() + watched_us(challenge, POLL_S));
     }
-    run.set_commands(commands).unwrap();
-    run.open().unwrap()
 }
 
 #[test]
-fn each_challenge_can_be_met_and_counts_faults() {
-    for lab in catalog::catalog().iter() {
-        let info = lab.entry().unwrap().info;
-        for challenge in info.challenges {
-            let what = format!("{}: {}", info.id, challenge.id);
-            let solved = solution(info.id, challenge);
-            let mut session = open(info.id, challenge, &solved);
-            assert!(!session.has_met(challenge), "{what} is met before anything has happened");
-            while !session.has_met(challenge) {
-                assert!(session.time_us() < HORIZON_US, "{what} is not met");
-                session.advance(session.time_us() + 20_000, u32::MAX);
+fn every_solution_wins_at_par() {
+    for challenge in selected() {
+        let score = play(challenge, &challenge.solution_run());
+        assert_eq!((&score.status, score.spent), (&Status::Solved, challenge.par()), "{}: {score:?}", challenge.id);
+    }
+}
+
+#[test]
+fn every_challenge_is_lost_by_doing_nothing() {
+    for challenge in selected() {
+        let expected = if challenge.outage.is_some() { Status::Failed } else { Status::Open };
+        assert_eq!(play(challenge, &challenge.outage_run(&[])).status, expected, "{}", challenge.id);
+    }
+}
+
+/// A challenge opens paused, so its first moves can take any time. Each later one may be a second or two late.
+#[test]
+fn every_solution_wins_for_a_slow_player() {
+    for challenge in selected() {
+        let is_later = |at_us: u64| at_us > challenge.start_us + 1;
+        let later: BTreeSet<u64> =
+            challenge.solution.commands.iter().map(|it| it.at_us).filter(|&us| is_later(us)).collect();
+        if later.is_empty() {
+            continue;
+        }
+        assert!(challenge.speed.is_some(), "{}: without a speed, playback skips ahead", challenge.id);
+        for delay_s in [0.5, 1.0, 2.0] {
+            let mut run = challenge.solution_run();
+            for stamped in &mut run.commands {
+                stamped.at_us += later.range(..=stamped.at_us).count() as u64 * watched_us(challenge, delay_s);
             }
-            // In another variant, or with more faults than are allowed, it does not count.
-            let elsewhere = if challenge.variant == "correct" { info.variants[1].id } else { "correct" };
-            assert!(!session.has_met(&Challenge { variant: elsewhere, ..*challenge }), "{what}");
-            if !challenge.settings.is_empty() {
-                assert!(!session.has_met(&Challenge { settings: &[("scheduler", "random")], ..*challenge }), "{what}");
-            }
-            let now_us = session.time_us();
-            for _ in 0..=challenge.faults_max {
-                session.apply(&json!({"do": "pause", "node": "n1"})).unwrap();
-                session.apply(&json!({"do": "resume", "node": "n1"})).unwrap();
-            }
-            assert_eq!(session.time_us(), now_us);
-            assert!(!session.has_met(challenge), "{what}: {} faults are fine", challenge.faults_max);
+            assert_eq!(play(challenge, &run).status, Status::Solved, "{}, {delay_s} s late", challenge.id);
         }
     }
+}
+
+#[test]
+fn every_setting_of_a_solution_is_on_a_control() {
+    for challenge in selected() {
+        for (param, setting) in &challenge.solution.settings {
+            let control = challenge.controls.iter().find(|control| control.key == param.key).expect("it has a control");
+            assert_eq!((setting.low - control.min) % control.step, 0, "{}: {}", challenge.id, param.key);
+        }
+    }
+}
+
+#[test]
+fn ids_are_unique_and_every_family_has_a_challenge() {
+    let ids: BTreeSet<_> = challenges::all().map(|entry| &entry.id).collect();
+    assert_eq!(ids.len(), challenges::all().count());
+    for family in catalog::families() {
+        let has_challenge = challenges::all().any(|entry| family.iter().any(|lab| lab.card.id == entry.lab));
+        assert!(has_challenge, "{}", family[0].family.id);
+    }
+}
+
+/// Browsers have stored these ids.
+#[test]
+fn released_ids_are_still_challenges() {
+    let released = "raft-election/split-a-vote raft-election/two-in-one-term raft-log/lose-a-write \
+        raft-log/break-the-correct-one dining-philosophers/two-eat dining-philosophers/deadlock \
+        dining-philosophers/deadlock-the-arbiter race/lose-an-update race/end-at-two race/two-inside race/three-end-at-two \
+        hash-ring/leave-a-hint hash-ring/lose-a-write clocks/reverse-time clocks/count-nothing physical-clocks/wrong-and-sure \
+        vector-clocks/keep-a-post-waiting vector-clocks/lose-a-write three-phase-commit/carry-on \
+        three-phase-commit/half-a-transfer two-phase-commit/block-everybody two-phase-commit/half-a-transfer";
+    for id in released.split_whitespace() {
+        assert!(challenges::find(id).is_ok(), "{id}");
+    }
+}
+
+fn broken_rule(challenge: &Challenge, session: &Session) -> String {
+    match Judge::new(challenge).score(session).status {
+        Status::Invalid(rule) => rule,
+        other => panic!("the attempt is {other:?}"),
+    }
+}
+
+#[test]
+fn faults_count_against_the_budget_until_they_are_undone() {
+    let challenge = load("distributed-lock/wake-a-zombie");
+    let mut session = open(challenge, &challenge.start);
+    for _ in 0..=challenge.budget {
+        session.apply(&json!({"do": "pause", "node": "c2"})).unwrap();
+        session.apply(&json!({"do": "resume", "node": "c2"})).unwrap();
+    }
+    assert_eq!(broken_rule(challenge, &session), "Over budget: 3 faults used, and the limit is 2.");
+    assert!(session.undo() && session.undo());
+    let score = Judge::new(challenge).score(&session);
+    assert_eq!((score.status, score.spent), (Status::Open, challenge.budget));
+}
+
+#[test]
+fn other_settings_variants_and_seeds_do_not_count() {
+    let challenge = load("distributed-lock/wake-a-zombie");
+    let mut session = open(challenge, &challenge.start);
+    for value in ["900..900", "240..255"] {
+        session.apply(&json!({"do": "set", "key": "latency-ms", "value": value})).unwrap();
+        assert_eq!(broken_rule(challenge, &session), "“One-way latency” is fixed in this challenge.");
+    }
+    let solution = challenge.solution_run();
+    for run in [Run { seed: 99, ..solution.clone() }, Run { variant: &solution.entry.info.variants[0], ..solution }] {
+        assert_eq!(broken_rule(challenge, &open(challenge, &run)), "This is no longer the challenge’s run.");
+    }
+}
+
+#[test]
+fn an_outage_counts_only_whole_and_with_settings_in_range() {
+    let challenge = load("capacity/flash-sale");
+    let mut without_outage = challenge.solution_run();
+    without_outage.commands.clear();
+    assert_eq!(play(challenge, &without_outage).status, Status::Open);
+    let (workers, _) = challenge.solution.settings[0];
+    let too_many = challenge.outage_run(&[(workers, Setting::number(100))]);
+    assert!(broken_rule(challenge, &open(challenge, &too_many)).starts_with("“Workers” must be from 1 to"));
+}
+
+#[test]
+fn the_next_challenge_is_the_first_unsolved_one() {
+    let ids: Vec<&str> = challenges::all().map(|entry| entry.id.as_str()).collect();
+    let next = |id, solved: &[&str]| challenges::next_after(id, |it| solved.contains(&it)).map(|it| it.id.as_str());
+    assert_eq!(next(ids[0], &ids[..2]), Some(ids[2]));
+    assert_eq!(next(ids[ids.len() - 1], &ids[..1]), Some(ids[1]));
+    assert_eq!(next(ids[0], &ids), None);
+}
+
+#[test]
+fn a_mistake_in_a_file_names_its_line_and_field() {
+    let text = include_str!("../../challenges/easy.toml").replacen("budget = ", "budget = 9", 1);
+    let line = text.lines().position(|line| line.starts_with("budget = ")).unwrap() + 1;
+    let error = ChallengeEntry::read_all(&text).unwrap()[0].load(catalog::catalog()).unwrap_err().to_string();
+    assert!(error.starts_with(&format!("line {line}: challenge[0].budget: ")), "{error}");
 }

@@ -2,6 +2,7 @@
 
 use lab::InputError;
 use lab::command::NamedCommand;
+use session::contrast::{Contender, describe_difference};
 use session::{Contrast, Run};
 
 /// Five Raft servers, of which n5 crashes.
@@ -40,4 +41,40 @@ fn a_contrast_that_cannot_be_derived_is_refused() {
     assert!(error("no-such-variant").starts_with("compare"));
     assert!(error("set.color:1").starts_with("set.color: is not a parameter"));
     assert!(error("set.nodes:3").contains("there is no node \"n5\""));
+}
+
+/// The difference between a run and its contrast at a time.
+fn difference(first: &Run, contrast: &str, time_us: u64) -> String {
+    let contrast = Contrast::parse(contrast, first.entry.info).unwrap();
+    let second = contrast.derive(catalog::catalog(), first).unwrap();
+    let [first, second] = [first, &second].map(|run| {
+        let mut session = run.open().unwrap();
+        session.seek(time_us);
+        Contender::new(contrast.label(run), &session, session.stage().scene.unwrap().headlines.clone())
+    });
+    describe_difference(&first, &second)
+}
+
+#[test]
+fn the_difference_names_a_violation_then_an_outage_then_a_figure() {
+    let with_commands = |commands| {
+        let mut run = Run::of_lab(catalog::catalog(), "raft-election").unwrap();
+        run.set_commands(&commands).unwrap();
+        run
+    };
+    let split = with_commands(serde_json::json!([
+        {"at_us": 0, "do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5", "c1"]]},
+    ]));
+    assert_eq!(difference(&split, "majority-of-reachable", 0), "None so far in the checks or the figures.");
+    let text = difference(&split, "majority-of-reachable", 2_000_000);
+    assert!(text.starts_with("Only “") && text.ends_with("” violates Election Safety."), "{text}");
+
+    let crash = |node| serde_json::json!({"at_us": 500_000, "do": "crash", "node": node});
+    let two_down = with_commands(serde_json::json!([crash("n1"), crash("n2")]));
+    let text = difference(&two_down, "set.nodes:3", 5_000_000);
+    assert!(text.starts_with("Only with “Servers 3”: "), "{text}");
+
+    let ring = Run::of_lab(catalog::catalog(), "hash-ring").unwrap();
+    let text = difference(&ring, "modulo-called-consistent", 1_000_000);
+    assert!(text.contains("% with “") && !text.starts_with("Only"), "{text}");
 }

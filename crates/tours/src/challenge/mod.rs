@@ -1,0 +1,137 @@
+//! Challenges: a run, goals to reach in it, and a budget. `docs/CHALLENGES.md` documents the format.
+//!
+//! [`ChallengeEntry::read_all`] lists the challenges in a file without the code of their labs. [`ChallengeEntry::load`]
+//! validates one against its lab, and a [`Judge`] scores an attempt.
+
+mod judge;
+mod read;
+
+use serde_json::Value;
+use session::Run;
+use sim::{Command, DiskMode, MessageAct, Stamped};
+use view::scene::Control;
+
+use crate::Condition;
+use crate::words::Paragraph;
+use lab::params::{ParamInfo, Setting};
+
+pub use judge::{GoalState, Judge, Score, Status};
+pub use read::ChallengeEntry;
+
+/// A validated challenge.
+#[derive(Debug)]
+pub struct Challenge {
+    /// `LAB/ID`, as in addresses and stored progress.
+    pub id: String,
+    pub title: String,
+    /// The situation and the task.
+    pub task: Vec<Paragraph>,
+    /// The run that every attempt starts from, with the commands that set the scene.
+    pub start: Run,
+    /// The time at which an attempt begins, in µs.
+    pub start_us: u64,
+    /// Simulated seconds per real second. Without it, playback has the lab's speed and pacing.
+    pub speed: Option<f64>,
+    /// The outage to survive in a *keep it up* challenge. A *break it* challenge has none.
+    pub outage: Option<Outage>,
+    pub goals: Vec<Goal>,
+    /// The most faults and changed settings that an attempt may have.
+    pub budget: usize,
+    /// The settings that the player may change.
+    pub controls: Vec<Control>,
+    /// From a nudge to nearly the solution.
+    pub hints: Vec<Paragraph>,
+    pub solution: Solution,
+    /// The standard name of the idea that the challenge teaches.
+    pub lesson: String,
+    /// The explanation that follows a success.
+    pub explanation: Vec<Paragraph>,
+}
+
+/// The faults of a *keep it up* challenge.
+#[derive(Debug)]
+pub struct Outage {
+    commands: Vec<Stamped<Value>>,
+    /// The time at which the goals are checked, in µs.
+    pub until_us: u64,
+}
+
+/// One of the results that an attempt must have.
+#[derive(Debug)]
+pub struct Goal {
+    pub says: String,
+    when: Vec<Condition>,
+}
+
+/// The author's solution. Its cost is the par.
+#[derive(Debug)]
+pub struct Solution {
+    /// The solution in a sentence or two.
+    pub says: Vec<Paragraph>,
+    pub commands: Vec<Stamped<Value>>,
+    pub settings: Vec<(&'static ParamInfo, Setting)>,
+}
+
+impl Challenge {
+    /// The starting run with other values for the player's settings.
+    #[must_use]
+    pub fn run_with(&self, settings: &[(&'static ParamInfo, Setting)]) -> Run {
+        let mut run = self.start.clone();
+        for &(param, setting) in settings {
+            run.settings.put(param, setting);
+        }
+        run
+    }
+
+    /// The run that tests settings against the outage. It has them from time 0, so the result does not depend on when they were
+    /// chosen.
+    #[must_use]
+    pub fn outage_run(&self, settings: &[(&'static ParamInfo, Setting)]) -> Run {
+        let mut run = self.run_with(settings);
+        run.commands.extend(self.outage.iter().flat_map(|outage| &outage.commands).cloned());
+        run
+    }
+
+    /// The run of the author's solution.
+    #[must_use]
+    pub fn solution_run(&self) -> Run {
+        let mut run = self.outage_run(&self.solution.settings);
+        run.commands.extend(self.solution.commands.iter().cloned());
+        run
+    }
+
+    /// The cost of the author's solution.
+    #[must_use]
+    pub fn par(&self) -> usize {
+        let is_paid = |command: &Command<Value>| is_fault(command) || matches!(command, Command::Set { .. });
+        self.solution.settings.len() + self.solution.commands.iter().filter(|it| is_paid(&it.command)).count()
+    }
+
+    /// Formats an amount of the budget: `1 fault`, `2 settings`.
+    #[must_use]
+    pub fn count(&self, amount: usize) -> String {
+        let unit = match (self.outage.is_some(), self.controls.is_empty()) {
+            (true, _) => "setting",
+            (false, true) => "fault",
+            (false, false) => "change",
+        };
+        format!("{amount} {unit}{}", if amount == 1 { "" } else { "s" })
+    }
+}
+
+/// Whether a command is a fault. Repairs and requests are not.
+fn is_fault(command: &Command<Value>) -> bool {
+    match command {
+        Command::Crash(_)
+        | Command::Pause(_)
+        | Command::Cut { .. }
+        | Command::Partition(_)
+        | Command::Hold { .. }
+        | Command::RemoveNode(_) => true,
+        Command::Message { act, .. } => *act != MessageAct::Release,
+        Command::Link { change, .. } => !change.resets(),
+        Command::Clock { offset_us, drift_ppm, .. } => (*offset_us, *drift_ppm) != (0, 0),
+        Command::Disk { mode, sync_us, .. } => *mode != DiskMode::Normal || sync_us.is_some(),
+        _ => false,
+    }
+}

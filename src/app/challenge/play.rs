@@ -1,0 +1,113 @@
+//! Plays a challenge: opens its runs in the playground. [`tours::challenge`] has the rules.
+
+use std::cell::Cell;
+
+use lab::params::{ParamInfo, Setting};
+use session::{Loading, Run};
+use tours::challenge::Challenge;
+
+use crate::app::router::Router;
+use crate::app::state::{AppState, Attempt};
+use crate::loader::{Resource, split_point};
+use crate::platform::{dom, focus, media};
+use crate::playground::Playground;
+
+/// Element ids through which a challenge moves the focus. Its card assigns them.
+pub mod ids {
+    /// The task and the hints, which scroll if they are too long.
+    pub const TEXT: &str = "challenge-text";
+    /// The card's main button.
+    pub const ACTION: &str = "challenge-action";
+}
+
+/// The way in which the player came to a challenge.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Entrance {
+    /// A click on the page, so the card takes the focus.
+    Chosen,
+    Address,
+    /// An address with a run, which stays open.
+    Link,
+}
+
+type Start = fn(Router, &str, Entrance);
+
+thread_local! {
+    static START: Cell<Option<Start>> = const { Cell::new(None) };
+}
+
+split_point! {
+    fn load_chunk() -> Start = start;
+    chunk "asides" at asides_on_shared_on_controls_on_widgets_on_kit_on_engine
+}
+
+/// Loads the code and the text of the challenges.
+pub(super) fn load() -> Loading<()> {
+    Box::pin(async { load_chunk().await.map(|start| START.set(Some(start))) })
+}
+
+/// The function that starts a challenge, if it is loaded.
+pub(super) fn loaded() -> Option<Start> {
+    START.get()
+}
+
+fn start(router: Router, id: &str, entrance: Entrance) {
+    let app = router.app;
+    let found = catalog::challenges::find(id).and_then(|entry| Ok((entry, catalog::catalog().find(&entry.lab)?)));
+    let (entry, lab) = match found {
+        Ok(found) => found,
+        Err(error) => return app.notices.report(error.to_string()),
+    };
+    let open = move || {
+        let challenge = match entry.load(catalog::catalog()) {
+            Ok(challenge) => challenge,
+            Err(error) => return app.notices.report(format!("challenge: {error}")),
+        };
+        router.tours().end();
+        router.home.set(false);
+        let Some(playground) = app.current_run() else { return };
+        if entrance == Entrance::Link && playground.lab.get_untracked().id == entry.lab {
+            return app.attempt.set(Some(Attempt { challenge, is_replay: true }));
+        }
+        app.begin_attempt(challenge, &[]).open_default_lenses();
+        if entrance == Entrance::Chosen {
+            dom::scroll_to_top();
+            focus::when_rendered(ids::TEXT);
+        }
+    };
+    app.loader.request(Resource::Lab(lab), open, drop);
+}
+
+impl AppState {
+    /// Opens a challenge at its start, paused, with these values for the player's settings.
+    pub fn begin_attempt(
+        self,
+        challenge: &'static Challenge,
+        settings: &[(&'static ParamInfo, Setting)],
+    ) -> Playground {
+        self.show_attempt(Attempt { challenge, is_replay: false }, &challenge.run_with(settings))
+    }
+
+    /// Plays a challenge's outage against these settings.
+    pub fn play_outage(self, challenge: &'static Challenge, settings: &[(&'static ParamInfo, Setting)]) {
+        self.show_attempt(Attempt { challenge, is_replay: false }, &challenge.outage_run(settings)).play();
+    }
+
+    /// Plays the author's solution.
+    pub fn play_solution(self, challenge: &'static Challenge) {
+        let playground = self.show_attempt(Attempt { challenge, is_replay: true }, &challenge.solution_run());
+        if !media::prefers_reduced_motion() {
+            playground.play();
+        }
+    }
+
+    fn show_attempt(self, attempt: Attempt, run: &Run) -> Playground {
+        let challenge = attempt.challenge;
+        let playground = self.switch_to(run, Some(challenge.start_us));
+        dom::mark_preset_settings(true);
+        playground.set_speed(challenge.speed);
+        playground.stop_at(challenge.outage.as_ref().filter(|_| !run.commands.is_empty()).map(|it| it.until_us));
+        self.attempt.set(Some(attempt));
+        playground
+    }
+}

@@ -1,0 +1,32 @@
+//! The bar above two runs side by side: the lab's guide, whose buttons act on both, and the difference in one sentence.
+
+use leptos::prelude::*;
+use session::contrast::{Contender, describe_difference};
+
+use crate::playground::{Playground, use_playground};
+use crate::reactive::Memo;
+
+use super::guide::Hint;
+
+/// The bar. It needs the first run as its context.
+#[component]
+pub fn ComparisonBar() -> impl IntoView {
+    let first = use_playground();
+    let difference = Memo::new(move |_| {
+        let (second, contrast) = (first.beside.get()?, first.contrast.get()?);
+        let contender = |run: Playground| {
+            run.revision.track();
+            let headlines = run.with_scene(|scene| scene.headlines.clone()).unwrap_or_default();
+            let title = run.title_in_pair(&contrast);
+            run.read(|session| Contender::new(title, session, headlines))
+        };
+        Some(describe_difference(&contender(first), &contender(second)))
+    });
+    view! {
+        <section class="comparison-bar" aria-label="Comparison">
+            <div class="guide"><div class="guide-card"><Hint /></div></div>
+            <p class="difference"><b>"Difference"</b>" "{move || difference.get()}</p>
+        </section>
+    }
+    .into_any()
+}
