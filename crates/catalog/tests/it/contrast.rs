@@ -67,7 +67,7 @@ fn the_difference_names_a_violation_then_an_outage_then_a_figure() {
     ]));
     assert_eq!(difference(&split, "majority-of-reachable", 0), "None so far in the checks or the figures.");
     let text = difference(&split, "majority-of-reachable", 2_000_000);
-    assert!(text.starts_with("Only “") && text.ends_with("” violates Election Safety."), "{text}");
+    assert_eq!(text, "Only “majority of reachable servers” violates Leader Completeness.");
 
     let crash = |node| serde_json::json!({"at_us": 500_000, "do": "crash", "node": node});
     let two_down = with_commands(serde_json::json!([crash("n1"), crash("n2")]));
