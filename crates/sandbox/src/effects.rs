@@ -1,6 +1,9 @@
 //! The lines that go to `prelude.js` and come back from it. Each starts with a letter, and has fields separated by tabs.
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
+
+use crate::diagnosis;
 
 /// The most characters of an error's message, a note or a log line.
 const TEXT_CHARS_MAX: usize = 500;
@@ -100,7 +103,7 @@ impl<'a> Effect<'a> {
             "V" => Self::Show(rest),
             "X" => {
                 let [message, stack] = serde_json::from_str::<[String; 2]>(rest).ok()?;
-                Self::Fail(ScriptError { message: shorten(&message), position: innermost_position(&stack) })
+                Self::Fail(ScriptError::at(shorten(&message), innermost_position(&stack)))
             }
             _ => return None,
         })
@@ -122,19 +125,40 @@ fn innermost_position(stack: &str) -> Option<(u32, u32)> {
 }
 
 /// The reason why a script has stopped.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScriptError {
     /// The cause.
     pub message: String,
     /// The line and the column, both from 1, if they are known.
     pub position: Option<(u32, u32)>,
+    /// The message as it was thrown. Digests cover this one, so that [`ScriptError::explained`] can improve.
+    thrown: String,
 }
 
 impl ScriptError {
     /// Creates an error without a position.
     #[must_use]
     pub fn new(message: impl Into<String>) -> Self {
-        Self { message: message.into(), position: None }
+        Self::at(message.into(), None)
+    }
+
+    pub(crate) fn at(message: String, position: Option<(u32, u32)>) -> Self {
+        Self { thrown: message.clone(), message, position }
+    }
+
+    /// Adds the failed expression from the script's source to the message, and advice if the code is meant for Maelstrom.
+    #[must_use]
+    pub fn explained(mut self, source: &str) -> Self {
+        if let Some(message) = diagnosis::explain(&self.thrown, source, self.position) {
+            self.message = shorten(&message);
+        }
+        self
+    }
+}
+
+impl Hash for ScriptError {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.thrown, self.position).hash(hasher);
     }
 }
 

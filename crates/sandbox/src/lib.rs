@@ -6,6 +6,7 @@
 //! and suspended `async` functions.
 #![deny(missing_docs)]
 
+mod diagnosis;
 mod effects;
 mod instance;
 mod machine;

@@ -91,7 +91,7 @@ impl Output {
     /// Replaces the effects with the error of a limit. It keeps the position of any error among them.
     fn stopped(self, message: String) -> Self {
         let position = self.error().and_then(|error| error.position);
-        Self { text: String::new(), limit: Some(ScriptError { message, position }), ..self }
+        Self { text: String::new(), limit: Some(ScriptError::at(message, position)), ..self }
     }
 }
 

@@ -110,3 +110,58 @@ fn a_script_that_changes_built_ins_only_stops_itself() {
     let error = error_of(&boot("Array.prototype.join = () => 'Tx'").1);
     assert_eq!(error.message, "the script has broken the node API");
 }
+
+/// The explained error of a script that gets one broadcast.
+fn explained(source: &str) -> String {
+    let source = format!("const seen = new Set(), counts = {{}}; // (é\n{source}");
+    let error = Machine::compile(&source.as_str().into(), 2 << 20).err().unwrap_or_else(|| match boot(&source) {
+        (_, output) if !output.text.is_empty() => error_of(&output),
+        (mut machine, _) => error_of(&deliver(&mut machine, r#"{"type":"broadcast","message":7}"#)),
+    });
+    error.explained(&source).message
+}
+
+#[test]
+fn an_error_names_its_expression() {
+    for (source, expected) in [
+        ("seen.push(1)", "seen.push is not a function"),
+        ("node.on('broadcast', ({ message }) => { seen.push(message); })", "seen.push is not a function"),
+        ("node.on('broadcast', (body) => seen.push(String(body.message)))", "seen.push is not a function"),
+        ("if (seen.has('é)é') || seen.includes(Number(2))) {}", "seen.includes is not a function"),
+        ("console.log([...seen.sort()])", "seen.sort is not a function"),
+        ("seen.push({\n  size: seen.size,\n})", "seen.push is not a function"),
+        ("[1]\n  .map((x) => x)\n  .last()", "[1].map((x) => x).last is not a function"),
+        ("Math.maximum(1)", "Math.maximum is not a function"),
+        ("seen.add(seen.first())", "seen.first or seen.add is not a function"),
+        ("counts['n1'].sum += 1", "cannot read counts['n1'].sum, because counts['n1'] is undefined"),
+        ("counts.own.sum = 1", "cannot set counts.own.sum, because counts.own is undefined"),
+        ("`${seen.push(1)}`", "not a function"),
+    ] {
+        assert_eq!(explained(source), format!("TypeError: {expected}"), "{source}");
+    }
+}
+
+#[test]
+fn code_for_maelstrom_gets_the_equivalent() {
+    for (source, advice) in [
+        ("const node = require('./node');", "require is not defined. Delete this line"),
+        ("import readline from 'readline';", "a script has no import"),
+        ("process.stdin.on('data', () => {});", "use node.on(type, handler)"),
+        ("node.main();", "node.main is not a function. Delete this line"),
+        ("node.on('broadcast', req => {\n  seen.add(req.body.message);\n});", "write req.message"),
+        ("node.on('broadcast', req => {\n  node.reply(req, {type: 'broadcast_ok'});\n});", "replies by returning"),
+    ] {
+        let message = explained(source);
+        assert!(message.contains(advice) && message.ends_with("use netsplit test."), "{source}: {message}");
+    }
+}
+
+#[test]
+fn an_explanation_changes_no_hash() {
+    use std::hash::{BuildHasher, RandomState};
+    let (source, state) = ("[].add(1)", RandomState::new());
+    let error = error_of(&boot(source).1);
+    let released = state.hash_one((&error.message, error.position));
+    let error = error.explained(source);
+    assert_eq!((error.message.as_str(), state.hash_one(&error)), ("TypeError: [].add is not a function", released));
+}
