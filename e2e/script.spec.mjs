@@ -136,9 +136,10 @@ test("a link to a slow script leaves the page responsive while it replays", asyn
   expect(await violation(page)).toBeUndefined();
 });
 
-test("the search finds the bug of an edited template, and the same faults then test the fix", async ({ page }) => {
-  test.setTimeout(180_000);
-  await openLab(page, "variant=broadcast-template");
+test("the opening bug is found, explained, fixed and confirmed", async ({ page }) => {
+  test.setTimeout(600_000);
+  await openLab(page, "");
+  expect((await state(page)).variant).toBe("broadcast-template");
   await editor(page).press("ControlOrMeta+End");
   await page.keyboard.insertText("// Edited");
   await button(page, "Find a bug").click();
@@ -147,16 +148,24 @@ test("the search finds the bug of an edited template, and the same faults then t
   await expect(dialog).toHaveCount(0);
   const found = await page.evaluate(() => netsplit.run());
   expect(found.script).toMatch(/\/\/ Edited$/);
-  expect(found.commands.map((command) => command.do)).toContain("crash");
-  await page.evaluate(() => netsplit.step(1));
-  const { time_us } = await violation(page);
+  expect(found.set.clients).toBe(2);
+  await expect(page.getByRole("region", { name: "Why it broke" })).toContainText(/sends broadcast 7.*n2 crashes.*never forwarded it/s);
+  await expect(page.locator(".stage svg").getByText("Missing 7").first()).toBeVisible();
 
-  await write(page, found.script.replace("new Set()]", "new Set(seen)]"));
-  await button(page, "Run").click();
-  await expect(status(page)).toContainText("repeats the faults");
-  const fixed = await state(page);
-  expect(fixed.time_us).toBeGreaterThanOrEqual(time_us);
-  expect(fixed.verdicts.map(({ status }) => status)).not.toContain("violated");
+  for (const [edit, words] of [
+    ["new Set([])]", "Still broken. The same crash breaks your script."],
+    ["new Set(seen.all())]", "TypeError: seen.all"],
+    ["new Set(seen)]", "The same crash no longer breaks your script."],
+  ]) {
+    await write(page, found.script.replace("new Set()]", edit));
+    await button(page, "Run").click();
+    await expect(status(page)).toContainText(words, { timeout: 60_000 });
+  }
+  expect(await violation(page)).toBeUndefined();
+  await expectAccessible(page);
+
+  await button(page, "Search for other bugs").click();
+  await expect(dialog.getByRole("status")).toContainText("settings: workload=broadcast.");
 });
 
 test("other labs load neither the interpreter nor the editor", async ({ page }) => {
@@ -167,7 +176,7 @@ test("other labs load neither the interpreter nor the editor", async ({ page }) 
   await expect(page.getByRole("tab", { name: "Script" })).toHaveCount(0);
 });
 
-test("netsplit open shows a program's messages and stderr", async ({ page, complaints }, { outputDir }) => {
+test("netsplit open replays a program's test on the stage", async ({ page, complaints }, { outputDir }) => {
   const node = `require("readline").createInterface(process.stdin).on("line", (line) => {
     const { src, dest, body } = JSON.parse(line);
     console.error("<i>got " + body.type);
@@ -180,6 +189,18 @@ test("netsplit open shows a program's messages and stderr", async ({ page, compl
     const address = String((await once(server.stdout, "data"))[0]).trim();
     complaints.allow(new RegExp(`another origin: ${new URL(address).origin}`));
     await page.goto(address);
+    await expect(page).toHaveTitle("Test echo-1 · netsplit");
+    await expect(page.locator(".verdict-banner b")).toHaveText("Wrong echo");
+    await expect(page.getByRole("region", { name: "Stderr of the nodes" })).toContainText("<i>got init");
+    await expect(page.getByRole("region", { name: "Latency and throughput" })).toContainText("median");
+    await expect(button(page, "Find a bug")).toBeHidden();
+    await expectAccessible(page);
+    await page.getByRole("slider", { name: "Time", exact: true }).fill("0");
+    expect(await page.evaluate(async () => (await netsplit.ready).getState().summary.safety.severity)).toBe("ok");
+    await page.locator(".verdict-banner").click();
+    expect((await violation(page)).property).toBe("wrong-echo");
+
+    await page.goto(new URL("?lab=vector-clocks&log=test.log", address).href);
     const search = page.getByRole("searchbox", { name: /event/i });
     await search.fill("stderr: <i>got init");
     await expect(page.locator(".st-count")).toHaveText("2 found");

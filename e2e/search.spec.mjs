@@ -39,6 +39,7 @@ for (const [lab, variant] of [
     expect(paused.verdicts.map(({ status }) => status)).not.toContain("violated");
     const named = new RegExp(wanted.reason.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replace(/\b[a-z]\d+\b/g, "[\\w ’]+"));
     await expect(page.getByRole("region", { name: "Why it broke" })).toContainText(named);
+    await expect(page.locator(".verdict-banner b")).toContainText(/is about to (be violated|happen)$/);
     await expect(page.locator(".st-story .violation")).toBeAttached();
     // The link goes on to the violation.
     const link = await page.evaluate(() => netsplit.shareUrl());
@@ -108,6 +109,7 @@ test("no search inherits the settings of a recording or a tour, and the next run
 
 test("a search that finds nothing counts, stops, goes on, and leaves the run alone", async ({ page }) => {
   const dialog = await search(page, "lab=paxos");
+  await dialog.getByRole("combobox").selectOption("correct");
   const before = await page.evaluate(() => netsplit.shareUrl());
   await expect(dialog.locator("dd").first()).toHaveText(/\d\d/);
   await button(dialog, "Stop").click();
@@ -118,6 +120,17 @@ test("a search that finds nothing counts, stops, goes on, and leaves the run alo
   await page.keyboard.press("Escape");
   await expect.poll(() => page.workers().length).toBe(0);
   expect(await page.evaluate(() => netsplit.shareUrl())).toBe(before);
+});
+
+test("a search starts with the lab's first bug, and one of the correct variant ends with a result", async ({ page }) => {
+  test.setTimeout(300_000);
+  const dialog = await search(page, "lab=paxos");
+  await expect(dialog.getByRole("combobox")).toHaveValue("forgets-promise");
+  await dialog.getByRole("combobox").selectOption("correct");
+  await expect(dialog.getByRole("status")).toContainText(/^No bug found. This variant passed every check in [\d,]+ runs/, { timeout: 240_000 });
+  await expect.poll(() => page.workers().length).toBe(0);
+  await button(dialog, "Done").click();
+  await expect(dialog).toHaveCount(0);
 });
 
 test("a worker that does not come is said, and can be tried again", async ({ page, context, complaints }) => {

@@ -8,6 +8,7 @@ pub mod challenge;
 mod export;
 mod open;
 pub mod progress;
+mod recording;
 mod restore;
 mod router;
 mod scripting;

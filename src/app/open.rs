@@ -32,7 +32,9 @@ fn recording_speed(lab_speed: f64, end_us: u64) -> f64 {
 impl AppState {
     /// Opens the run that an address names, then calls `then`.
     pub(super) fn open_address(self, opening: StartupOptions, then: impl FnOnce(&StartupOptions) + 'static) {
-        if opening.linked || opening.compare.is_some() {
+        if opening.recording.is_some() {
+            self.open_recording(opening, Box::new(then));
+        } else if opening.linked || opening.compare.is_some() {
             self.loader.with_codec(
                 move |codec| self.open_known_lab(opening.resolve_link(codec.lab_of, codec.read), then),
                 drop,
@@ -91,7 +93,7 @@ impl AppState {
             Ok(listed) => listed,
             Err(error) => return self.notices.report(error.to_string()),
         };
-        let open = move || match listed.entry().and_then(Run::of_opening) {
+        let open = move || match listed.entry().and_then(catalog::opening_run) {
             Ok(run) => {
                 let was_playing = self.current_run().is_some_and(|playground| playground.playing.get_untracked());
                 let playground = self.switch_to(&run, None);

@@ -1,6 +1,7 @@
 //! Carries the open run, its branches and the runs before it across a reload.
 
 use lab::InputError;
+use leptos::prelude::untrack;
 use leptos::task::spawn_local;
 
 use super::state::AppState;
@@ -19,7 +20,7 @@ impl AppState {
         if let Some(saved) = self.restoring.get_value() {
             return Some(saved);
         }
-        let saved = self.current_run()?.save(codec()?).to_string();
+        let saved = self.current_run().filter(|it| !untrack(|| it.is_recording()))?.save(codec()?).to_string();
         Some(if saved.len() <= SAVED_BYTES_MAX { saved } else { String::new() })
     }
 

@@ -70,6 +70,8 @@ impl Router {
         Effect::new(move |_| dom::set_root_attribute("data-home", this.home.get().then_some("")));
         Effect::new(move |_| dom::set_root_attribute("data-present", this.present.get().then_some("")));
         Effect::new(move |_| {
+            let is_recording = app.playground.get().is_some_and(|playground| playground.is_recording());
+            dom::set_root_attribute("data-recording", is_recording.then_some(""));
             let lab = app.playground.get().filter(|_| !this.home.get()).map(|playground| playground.lab.get().title);
             dom::set_title(&lab.map_or_else(|| "netsplit".to_owned(), |lab| format!("{lab} · netsplit")));
         });
@@ -109,7 +111,11 @@ impl Router {
     /// Opens the initial address, and restores the tab's run after a reload.
     pub fn start(self, opening: StartupOptions) {
         // In an embed, the host decides what is open.
-        let starts_fresh = self.embedded || opening.home || opening.tour.is_some() || opening.challenge.is_some();
+        let starts_fresh = self.embedded
+            || opening.home
+            || opening.tour.is_some()
+            || opening.challenge.is_some()
+            || opening.recording.is_some();
         let saved = if starts_fresh { None } else { storage::saved_before_reload() };
         self.app.open_address(opening, move |opening| {
             // An unreadable link may fall back to the home page.

@@ -36,10 +36,15 @@ pub fn LabPicker() -> impl IntoView {
     let group = move |labs: &'static [LabListing]| {
         view! { <optgroup label=labs[0].card.family>{labs.iter().map(option).collect_view()}</optgroup> }
     };
+    let unlisted = move || {
+        let lab = playground.lab.get();
+        playground.is_recording().then(|| view! { <option value=lab.id selected>{lab.title}</option> })
+    };
     view! {
         // The style sheet sizes the picker to `data-title`; a select alone is as wide as its longest option.
         <div class="choice lab" data-title=move || playground.lab.get().title>
             <select node_ref=select aria-label="Lab" on:change=choose>
+                {unlisted}
                 {catalog::families().map(group).collect_view()}
             </select>
         </div>

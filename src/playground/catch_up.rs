@@ -30,7 +30,7 @@ impl Playground {
     }
 
     /// Advances the open run to `until_us`, and then calls `then`. It stops if the user plays, seeks or opens another run.
-    pub(super) fn catch_up(self, until_us: u64, then: impl FnOnce() + 'static) {
+    pub fn catch_up(self, until_us: u64, then: impl FnOnce() + 'static) {
         self.run_slice(until_us, 0, Box::new(then));
     }
 

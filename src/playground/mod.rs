@@ -350,6 +350,12 @@ impl Playground {
         self.requested_lenses.set(Vec::new());
     }
 
+    /// Whether the run is the recording of a test. Tracks the lab.
+    pub fn is_recording(self) -> bool {
+        self.lab.track();
+        self.read(|session| session.run_as_opened().is_recording())
+    }
+
     /// Whether a tour highlights the control with this id.
     pub fn is_highlighted(self, control: &str) -> bool {
         self.highlight.with(|names| names.iter().any(|name| name == control))
@@ -386,6 +392,9 @@ impl Playground {
     }
 
     fn url(self, run: &Run, encode: fn(&Run) -> Result<String, InputError>) -> Result<String, InputError> {
+        if run.is_recording() {
+            return Err(InputError::new("", "a recording has no link; share the folder of the test"));
+        }
         let contrast = self.contrast.get_untracked().filter(|contrast| !contrast.text.is_empty());
         let compare = contrast.map(|contrast| format!("?compare={}", contrast.text));
         Ok(format!("{}{}{}", location::base_url(), compare.unwrap_or_default(), encode(run)?))

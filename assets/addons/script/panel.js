@@ -2,9 +2,14 @@
 import { make, save } from "../kit/dom.js";
 import { draftTitle, loadDrafts, saveDraft } from "./drafts.js";
 import { Editor } from "./editor.js";
+import { isViolated, retest } from "./retest.js";
 import { API, TEMPLATES, WORKLOADS } from "./workloads.js";
 
+/** @import { Failure, RetestResult } from "./retest.js" */
+
 const LAB = "own-node";
+/** Marks settings that came with a recorded bug or a tour. A search leaves them out. */
+const PRESET = "data-preset-settings";
 const RUN_KEY = /Mac|iP/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
 
 /**
@@ -15,6 +20,7 @@ const RUN_KEY = /Mac|iP/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
  * @property {string} [error]
  * @property {number} [line]
  * @property {boolean} [isTour] A tour talks about the running script, so drafts stay away.
+ * @property {Failure} [failure] The run's first violation, even if it is paused before that.
  */
 
 /** @param {string} value @param {string} label */
@@ -33,6 +39,10 @@ export class ScriptPanel {
   #isStored = true;
   /** The number of commands that the run has taken over from the previous one. */
   #replayed = 0;
+  /** The violation that edits are tested against, and the run that it belongs to. @type {{ failure: Failure, key: string } | undefined} */
+  #target;
+  /** The result for the running script. @type {RetestResult | "testing" | undefined} */
+  #result;
   #editor = new Editor({ onEdit: () => this.#onEdit(), onRun: () => this.#run() });
   #workload = make("select", { onchange: () => this.#onEdit() }, ...Object.keys(WORKLOADS).map((id) => option(id, id)));
   #menu = make("select", { "aria-label": "Open or save a script", onfocus: () => this.#fillMenu(), onchange: () => this.#onMenu() });
@@ -66,6 +76,8 @@ export class ScriptPanel {
     const before = this.#running;
     this.#running = running;
     const isNew = running.source !== before.source || (running.isTour && !before.isTour);
+    // A result is about one run. Another script, or a violation after a pass, means that it is no longer open.
+    if (this.#result !== "testing" && (isNew || (this.#result?.hasPassed && running.failure))) this.#result = undefined;
     if (isNew && running.source !== this.#editor.text) {
       const draft = running.isTour ? undefined : loadDrafts().find(({ base }) => base === running.source);
       [this.#draftId, this.#draftSource, this.#replayed] = [draft?.id, draft?.source ?? "", 0];
@@ -110,6 +122,12 @@ export class ScriptPanel {
       this.#say("edited", `Edited. Press Run or ${RUN_KEY}.${warning} `, link("Revert", () => this.#revert()));
     } else if (error) {
       this.#say("error", ...(line ? [link(`Line ${line}`, () => this.#editor.goToLine(line)), " "] : []), error);
+    } else if (this.#result === "testing") {
+      this.#say("running", "Testing your script against the same run…");
+    } else if (this.#result) {
+      const { hasPassed, heading, text } = this.#result;
+      const search = make("button", { class: "primary", "data-addon": "search", "aria-haspopup": "dialog" }, "Search for other bugs");
+      this.#say(hasPassed ? "passed" : "error", make("b", {}, heading), ` ${text} `, ...(hasPassed ? [search] : []));
     } else if (this.#replayed > 0) {
       this.#say("replay", "This run repeats the faults of the previous one. ", link("Run without them", () => this.#run(false)));
     } else {
@@ -140,28 +158,40 @@ export class ScriptPanel {
     try {
       const netsplit = await window.netsplit.ready;
       netsplit.endTour();
+      this.#result = undefined;
       await load(netsplit);
-      if (!netsplit.getState().verdicts.some(isViolated)) netsplit.play();
+      if (!this.#result && !netsplit.getState().verdicts.some(isViolated)) netsplit.play();
       return true;
     } catch (error) {
+      this.#result = undefined;
       this.#say("error", `The script cannot run: ${/** @type {Error} */ (error).message}`);
       return false;
     }
   }
 
-  /** Runs the editor's script. With the previous run's faults, it also goes to the moment of that run's violation. */
+  /** Runs the editor's script. With the previous run's faults, it also says whether they still break it. */
   #run(withFaults = true) {
     const [script, workload] = [this.#editor.text, this.#workload.value];
     return this.#play(async (netsplit) => {
       const { seed, set, commands } = netsplit.run();
-      const violation = netsplit.getState().verdicts.find((/** @type {any} */ it) => isViolated(it) && it.property !== "no-errors");
-      const run = { lab: LAB, seed, set: { ...set, workload }, script };
       const isRepeat = withFaults && workload === this.#running.workload;
+      // A typo on the way to a fix does not replace the violation that is being fixed.
+      const [{ failure }, key] = [this.#running, JSON.stringify([seed, commands])];
+      if (failure && (failure.property !== "no-errors" || (commands.length > 0 && this.#target?.key !== key))) this.#target = { failure, key };
+      if (!isRepeat || this.#target?.key !== key) this.#target = undefined;
+      const hasPreset = document.documentElement.hasAttribute(PRESET);
+      const run = { lab: LAB, seed, set: { ...set, workload }, script };
       this.#replayed = isRepeat ? commands.length : 0;
+      this.#result = this.#target && "testing";
       // A command may name a service that this script no longer uses.
-      await netsplit.load({ ...run, commands: isRepeat ? commands : [] }).catch(() => ((this.#replayed = 0), netsplit.load(run)));
+      await netsplit.load({ ...run, commands: isRepeat ? commands : [] }).catch(() => {
+        [this.#replayed, this.#target] = [0, undefined];
+        return netsplit.load(run);
+      });
+      if (hasPreset) document.documentElement.setAttribute(PRESET, "inherited");
       if (this.#draftId) this.#store(script);
-      if (isRepeat && violation) netsplit.seek(violation.time_us);
+      this.#showStatus();
+      this.#result = this.#target && (await retest(netsplit, this.#target.failure));
       this.#showStatus();
     });
   }
@@ -188,7 +218,7 @@ export class ScriptPanel {
     this.#menu.value = "";
     if (kind === "save") return save("node.js", new Blob([this.#editor.text], { type: "text/javascript" }));
     if (this.#isEdited()) this.#revert();
-    this.#replayed = 0;
+    [this.#replayed, this.#target] = [0, undefined];
     const draft = loadDrafts().find((it) => it.id === id);
     if (kind === "template") return this.#play((netsplit) => netsplit.load({ lab: LAB, variant: id }));
     if (kind === "starter") return this.#play((netsplit) => netsplit.load({ lab: LAB, set: { workload: id } }));
@@ -197,9 +227,4 @@ export class ScriptPanel {
     this.#editor.open(draft.source);
     return this.#run(false);
   }
-}
-
-/** @param {{ status: string }} verdict */
-function isViolated(verdict) {
-  return verdict.status === "violated";
 }

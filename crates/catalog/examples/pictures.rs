@@ -41,6 +41,9 @@ fn main() -> Result<(), Box<dyn Error>> {
             }
         }
         let scene = opening_scene(entry).map_err(|error| format!("{}: {error}", info.id))?;
+        let variant = catalog::opening_run(entry)?.variant;
+        let invitation =
+            if variant.kind == lab::VariantKind::Correct { info.prompt } else { (variant.title, variant.summary) };
         let mut controls = Vec::new();
         for control in &scene.controls {
             let Some(param) = info.params.iter().find(|param| param.key == control.key) else { continue };
@@ -59,7 +62,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             "question": lab.family.question,
             "summary": info.summary,
             "bugs": info.card().bugs,
-            "invitation": [info.prompt.0, info.prompt.1],
+            "invitation": [invitation.0, invitation.1],
             "stage": info.picture.id(),
             "headlines": scene.headlines.len(),
             "controls": controls,

@@ -55,6 +55,8 @@ pub struct StartupOptions {
     pub challenge: Option<String>,
     /// The path of a ShiViz log to show, relative to the page.
     pub log: Option<String>,
+    /// The path of a test's recording to show, relative to the page.
+    pub recording: Option<String>,
     /// Whether the page is embedded in another page.
     pub embedded: bool,
     /// The amount of UI around the stage.
@@ -133,6 +135,9 @@ impl StartupOptions {
                 match variant.as_deref().map(|id| entry.info.variant(id)) {
                     Some(Ok(known)) => fresh.variant = known,
                     Some(Err(error)) => report(error),
+                    None if settings.is_empty() && self.compare.is_none() => {
+                        fresh = Run { seed: *seed, ..crate::opening_run(entry)? };
+                    }
                     None => fresh.settings = Run::of_opening(entry)?.settings,
                 }
                 for (key, value) in settings {
@@ -241,8 +246,15 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
     let list = |text: &str| text.split(',').map(str::trim).filter(|part| !part.is_empty()).map(String::from).collect();
     let named = |key: &str| value(key).filter(|text| !text.is_empty()).map(String::from);
     let (tour, challenge, compare) = (named("tour"), named("challenge"), named("compare"));
+    let recording = named("recording");
     let is_tour = tour.is_some() || tours::link::looks_like_tour(fragment);
-    let home = !is_linked && !is_tour && challenge.is_none() && value("lab").is_none() && !embedded && !present;
+    let home = !is_linked
+        && !is_tour
+        && challenge.is_none()
+        && recording.is_none()
+        && value("lab").is_none()
+        && !embedded
+        && !present;
     StartupOptions {
         lab,
         request,
@@ -254,6 +266,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         tour,
         challenge,
         log: named("log"),
+        recording,
         embedded,
         chrome,
         present,

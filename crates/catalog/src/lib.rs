@@ -7,11 +7,11 @@ mod lab_search;
 #[cfg(not(feature = "all-families"))]
 mod placeholder;
 
-use lab::Card;
 #[cfg(split)]
-use lab::{Entry, Panes};
+use lab::Panes;
+use lab::{Card, Entry, InputError};
 use search::experiment;
-use session::{Catalog, Code, Family, LabListing, TourEntry, TourText};
+use session::{Catalog, Code, Family, LabListing, Run, TourEntry, TourText};
 #[cfg(split)]
 use session::{Lazy, LoadError};
 
@@ -56,6 +56,39 @@ pub fn has_board(lab: &LabListing) -> bool {
 #[must_use]
 pub fn runs_scripts(lab: &LabListing) -> bool {
     lab.family.id == CUSTOM.id
+}
+
+/// Returns the run that the page opens a lab with. In a lab that runs scripts, that is the hunt for its first template's bug.
+///
+/// # Errors
+///
+/// Fails if the lab's opening settings are invalid.
+pub fn opening_run(entry: &'static Entry) -> Result<Run, InputError> {
+    let mut run = Run::of_opening(entry)?;
+    if entry.info.takes_script() {
+        run.variant = &entry.info.variants[1];
+    }
+    Ok(run)
+}
+
+/// Returns a run that replays a test, given the JSON that `netsplit open` serves.
+///
+/// # Errors
+///
+/// Fails if the text is not such a recording.
+#[cfg(feature = "all-families")]
+pub fn read_recording(text: &str) -> Result<Run, InputError> {
+    custom::recording::open(text).map(Run::of_entry)
+}
+
+/// Stands in until all families are built.
+///
+/// # Errors
+///
+/// Always fails.
+#[cfg(not(feature = "all-families"))]
+pub fn read_recording(_: &str) -> Result<Run, InputError> {
+    Err(InputError::new("", "this build of the page cannot show recordings yet"))
 }
 
 /// The limits of a lab's model, for readers. Each text continues a heading and starts in lower case.

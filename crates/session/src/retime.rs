@@ -18,6 +18,7 @@ use lab::error::InputError;
 /// message is not in flight at that time. Also fails, after making the edit, if a later command no
 /// longer applies.
 pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputError> {
+    session.check_capacity(0)?;
     let (here_us, here) = (session.time_us(), session.step_count());
     let event = session.event(step).ok_or_else(|| InputError::new("", format!("there is no step {step}")))?;
     let original_us = event["time_us"].as_u64().unwrap_or(0);

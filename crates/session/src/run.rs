@@ -134,6 +134,12 @@ impl Run {
         self.engine == ENGINE_VERSION && self.revision == self.entry.info.revision
     }
 
+    /// Returns whether the run replays the test of an outside program. It takes no commands, and has no link.
+    #[must_use]
+    pub fn is_recording(&self) -> bool {
+        self.entry.info.id == "recording"
+    }
+
     /// Returns warnings for a user who compares this run with its recording. Usually empty.
     #[must_use]
     pub fn remarks(&self) -> Vec<String> {

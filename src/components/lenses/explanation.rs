@@ -96,7 +96,7 @@ pub fn ExplanationLens() -> impl IntoView {
                     <Glyph icon=Icon::Cross />
                 </button>
             </div>
-            <p hidden=untrack(|| playground.is_one_machine())>
+            <p hidden=move || playground.picture.get() != view::Picture::SpaceTime>
                 "Bold arrows lead to the violation. Pick one to replay without that message"
                 <span class="by-key">", or press D on the event that received it"</span>"."
             </p>

@@ -1,4 +1,4 @@
-//! The script's editor. This only passes on the run's script and its error; `assets/addons/script.js` does the rest.
+//! The script's editor. This only passes on the run's script, error and violation; `assets/addons/script.js` does the rest.
 
 use leptos::prelude::*;
 use view::lens::{LensKind, script};
@@ -19,6 +19,11 @@ pub fn ScriptLens() -> impl IntoView {
         let script = playground.read(|session| session.ask(&script::Ask)).unwrap_or_default();
         (script.source.to_string(), script.workload, script.error)
     });
+    // The run's violation, even while it is paused before it. The editor tests each edit against that.
+    let violation = Memo::new(move |_| {
+        playground.revision.track();
+        playground.read(|session| session.violation()).map(|it| (it.property.id, it.time_us))
+    });
     let error = move |read: fn(&script::Error) -> Option<String>| move || script.with(|it| read(it.2.as_ref()?));
     view! {
         <section class="lens lens-script" aria-label=LensKind::Script.heading()>
@@ -27,6 +32,8 @@ pub fn ScriptLens() -> impl IntoView {
                 data-workload=move || script.with(|it| it.1)
                 data-error=error(|error| Some(error.message.clone()))
                 data-line=error(|error| Some(error.position?.0.to_string()))
+                data-violated=move || violation.get().map(|it| it.0)
+                data-violated-us=move || violation.get().map(|it| it.1.to_string())
                 data-tour=move || tours.is_running().then_some("")
             ></netsplit-script>
         </section>

@@ -12,8 +12,8 @@ const TOOL_ADDONS = /^(slides|history)[-.]/;
 const TOOL_CHUNK = "histories";
 /** Chunks that the page also loads directly, for boards and for picture export. The graph shows them only as bases of others. */
 const SHARED_BASES = ["board", "stills"];
-/** The interpreter and the editor of the lab that runs a visitor's script. */
-const SCRIPTING = { lab: "own-node", files: ["sandbox.wasm", "script.js", "script.css"] };
+/** The interpreter and the editor of the lab that runs a visitor's script, and the replay of tests, which builds on its family. */
+const SCRIPTING = { lab: "own-node", files: ["sandbox.wasm", "script.js", "script.css", "recording.js", "recording.css"], chunk: "recording" };
 /** Top-level files that neither the page nor an embed requests. */
 const FULL_SITE_ONLY = [INVENTORY, "builds.txt", "preview.png", "sandbox.wasm", "sitemap.xml"];
 
@@ -27,7 +27,7 @@ async function readChunks(page) {
   /** @type {(chunk: string) => string[]} */
   const withBases = (chunk) => (CHUNKS[chunk] ? [basename(CHUNKS[chunk][0]), ...withBases(CHUNKS[chunk][2])] : []);
   /** @param {string} id */
-  const ofLab = (id) => [LABS[id], panesOf(LABS[id])].flatMap(withBases);
+  const ofLab = (id) => [LABS[id], panesOf(LABS[id]), ...(id === SCRIPTING.lab ? [SCRIPTING.chunk] : [])].flatMap(withBases);
   const ofTools = withBases(TOOL_CHUNK);
   const claimed = new Set([...Object.keys(LABS).flatMap(ofLab), ...ofTools]);
   const roots = [...SHARED_BASES, ...Object.keys(CHUNKS).filter((chunk) => !claimed.has(withBases(chunk)[0]))];

@@ -198,6 +198,8 @@ pub const FEATURES: &[Feature] = &[
         suite: Suite::Specs(&["script"]),
         sources: &[
             "assets/addons/script",
+            "assets/addons/recording",
+            "src/app/recording",
             "src/components/lenses/script",
             "src/platform/sandbox",
             "crates/sandbox/",

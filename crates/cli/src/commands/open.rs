@@ -2,7 +2,9 @@
 
 pub mod page;
 mod recording;
+mod replay;
 mod server;
+mod shiviz;
 
 use std::env;
 use std::io::Write;
@@ -13,6 +15,8 @@ use serde_json::Value;
 use session::{Run, link};
 
 use self::page::Page;
+use self::recording::Recording;
+use self::server::Extra;
 use crate::args::run_options::RunOptions;
 use crate::args::{self, values};
 use crate::exit::{self, Failure};
@@ -22,7 +26,8 @@ use crate::output::say;
 const NOTES: &str = "\
 Serves the page on 127.0.0.1 until Ctrl-C, prints the run's address, and opens it in the default
 browser, or in the program that `BROWSER` names. Without a run, it opens the home page.
-The folder of a `netsplit test` opens as a space-time diagram of its messages and stderr.
+The folder of a `netsplit test` is replayed on the stage, with its messages, partitions, stderr,
+verdict and plots. That starts no program.
 
 The page is not part of this program. It is taken from the first of:
 
@@ -44,6 +49,10 @@ const EXAMPLES: &[(&str, &str)] = &[
         "netsplit open paxos --seed 7 --at 200ms --page https://example.org/netsplit/ --no-browser",
     ),
 ];
+
+/// The paths at which a test is served: for the stage, and as a ShiViz log.
+const REPLAY: &str = "test.json";
+const LOG: &str = "test.log";
 
 const RUN_OPTIONS: &[&str] = &["seed", "variant", "set", "script", "commands", "at"];
 
@@ -75,16 +84,11 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, matches: &ArgMatches, out: &mut impl Write) -> Result<u8, Failure> {
-    let mut log = None;
+    let mut extras = Vec::new();
     let (query, fragment) = match &args.run {
         Some(folder) if recording::is_recording(folder) => {
             args::refuse(matches, "the folder of a test", RUN_OPTIONS)?;
-            let (text, is_whole) = recording::to_log(Path::new(folder))?;
-            if !is_whole {
-                say("the test is too long for the page, which shows only its beginning");
-            }
-            log = Some(text);
-            (format!("lab=vector-clocks&stage=space-time&paused=1&log={}", server::LOG), String::new())
+            (prepare_recording(&Recording::read(Path::new(folder))?, &mut extras), String::new())
         }
         Some(source) => address_of(&args.options.run(source)?, args.at_us)?,
         None => {
@@ -93,14 +97,14 @@ pub fn run(args: &Args, matches: &ArgMatches, out: &mut impl Write) -> Result<u8
         }
     };
     let (base, server) = match page::find(args.page.as_deref())? {
-        Page::Hosted(_) if log.is_some() => {
+        Page::Hosted(_) if !extras.is_empty() => {
             return Err(Failure::input(
                 "a hosted page cannot read the folder of a test; name the page's folder with --page",
             ));
         }
         Page::Hosted(url) => (url, None),
         Page::Folder(folder) => {
-            let server = server::start(&folder, args.port.map(|port| port as u16), log)?;
+            let server = server::start(&folder, args.port.map(|port| port as u16), extras)?;
             say(&format!("serving {} until Ctrl-C", folder.display()));
             (server.url(), Some(server))
         }
@@ -118,6 +122,24 @@ pub fn run(args: &Args, matches: &ArgMatches, out: &mut impl Write) -> Result<u8
     }
     server.map_or(Ok(()), server::Server::wait)?;
     Ok(exit::OK)
+}
+
+/// Adds a test's two forms to the served files. Returns the query of the replay, or of the log if the stage cannot hold the test.
+fn prepare_recording(recording: &Recording, extras: &mut Vec<Extra>) -> String {
+    let (log, mut is_whole) = shiviz::to_log(recording);
+    extras.push(Extra { name: LOG, text: log });
+    let query = if let Some(replay) = replay::to_json(recording) {
+        is_whole = replay.is_whole;
+        extras.push(Extra { name: REPLAY, text: replay.json });
+        format!("recording={REPLAY}")
+    } else {
+        say(&format!("the stage holds {} nodes and clients, so this test opens as a diagram", replay::NODES_MAX));
+        format!("lab=vector-clocks&stage=space-time&paused=1&log={LOG}")
+    };
+    if !is_whole {
+        say("the test is too long for the page, which leaves out some of its messages or stderr");
+    }
+    query
 }
 
 /// The query and the fragment that name a run. A fresh run goes into the query, because the page then starts to play it.

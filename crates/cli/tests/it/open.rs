@@ -115,7 +115,7 @@ fn the_address_names_the_same_run() {
 
 #[cfg(unix)]
 #[test]
-fn the_folder_of_a_test_is_served_as_a_log_with_stderr() {
+fn the_folder_of_a_test_is_served_as_a_replay_and_as_a_log() {
     let folder = empty_folder("open-test");
     make_page(&folder.join("dist"), "the page");
     crate::programs::write_node(&folder, &format!("echo started >&2\n{}", crate::programs::ECHO));
@@ -133,6 +133,76 @@ fn the_folder_of_a_test_is_served_as_a_log_with_stderr() {
     );
     let execution = &imported.unwrap().executions[0].log;
     assert_eq!((execution.events.len(), execution.malformed.len()), (2 * messages + 2, 0));
+    assert_eq!(arrivals(&mut replay(&server)), recorded_arrivals(&folder.join("store/echo-1")));
     refused("open open-test/store/echo-1 --page https://example.org/", "a hosted page cannot read");
     refused("open open-test/store/echo-1 --seed 2", "--seed");
+}
+
+/// The run that the page makes of the served test.
+fn replay(server: &Server) -> session::Session {
+    let response = server.request("GET", "/test.json");
+    catalog::read_recording(response.split_once("\r\n\r\n").unwrap().1).unwrap().open().unwrap()
+}
+
+/// The time and the receiver of each delivery in a replay, sorted.
+fn arrivals(session: &mut session::Session) -> Vec<(u64, String)> {
+    let mut arrivals = Vec::new();
+    while session.step() {
+        let event = session.event(session.step_count()).unwrap();
+        if event["what"] == "deliver" {
+            arrivals.push((session.time_us(), event["node"].as_str().unwrap().to_owned()));
+        }
+    }
+    arrivals.sort();
+    arrivals
+}
+
+fn recorded_arrivals(folder: &Path) -> Vec<(u64, String)> {
+    let text = fs::read_to_string(folder.join("messages.jsonl")).unwrap();
+    let entries = text.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    let mut arrivals: Vec<_> = entries
+        .filter(|entry| entry["lost"] == false)
+        .map(|entry| (entry["time"].as_u64().unwrap() / 1_000, entry["message"]["dest"].as_str().unwrap().to_owned()))
+        .collect();
+    arrivals.sort();
+    arrivals
+}
+
+#[test]
+fn a_released_recording_replays_up_to_its_violation() {
+    let folder = empty_folder("open-released");
+    make_page(&folder.join("dist"), "the page");
+    let recording = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fixtures/released/recordings/echo-1");
+    let server = Server::start(command("open").arg(&recording).current_dir(&folder));
+    let mut session = replay(&server);
+    assert_eq!(session.run_as_opened().entry.info.title, "Test echo-1");
+    assert_eq!(arrivals(&mut session), recorded_arrivals(&recording));
+    let violation = session.violation().unwrap();
+    assert_eq!((violation.title().as_str(), violation.time_us), ("Wrong echo", 158_856));
+    assert_eq!(session.blamed(&violation), ["n1"]);
+}
+
+#[test]
+fn a_ring_partition_is_replayed_with_a_forwarded_request_that_crosses_it() {
+    let folder = empty_folder("open-ring");
+    make_page(&folder.join("dist"), "the page");
+    let message = |ms: u64, from: &str, src: &str, dest: &str, lost: bool| {
+        let message = serde_json::json!({"src": src, "dest": dest, "body": {"type": "x"}});
+        serde_json::json!({"sent": ms * 1_000_000, "time": ms * 1_000_000, "from": from, "lost": lost, "message": message})
+    };
+    let mut messages = ["n0", "n1", "n2", "n3"].map(|node| message(0, "c0", "c0", node, false)).to_vec();
+    messages.extend([
+        message(2, "c1", "c1", "n0", false),
+        message(3, "n0", "n0", "n1", false),
+        message(4, "n0", "n0", "n2", true),
+        message(5, "n0", "c1", "n2", false),
+    ]);
+    let history = r#"{"process":"nemesis","f":"start-partition","value":{"ring":["n0","n1","n2","n3"],"reach":1},"time":1000000}
+        {"process":"nemesis","f":"stop-partition","time":9000000}"#;
+    fs::write(folder.join("messages.jsonl"), messages.iter().map(|it| format!("{it}\r\n")).collect::<String>())
+        .unwrap();
+    fs::write(folder.join("history.jsonl"), history).unwrap();
+    fs::write(folder.join("result.json"), "{}").unwrap();
+    let server = Server::start(command("open .").current_dir(&folder));
+    assert_eq!(arrivals(&mut replay(&server)), recorded_arrivals(&folder));
 }

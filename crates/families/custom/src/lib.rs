@@ -1,8 +1,10 @@
 //! Your own algorithm: one folder per lab.
 //!
-//! Each `pub mod` below is a lab of the catalog.
+//! `own_node` is a lab of the catalog. `recording` is not listed, because it needs the recording of a test.
 
+mod common;
 pub mod own_node;
+pub mod recording;
 
 #[test]
 fn recorded_runs_replay() {

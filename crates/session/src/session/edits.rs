@@ -83,6 +83,7 @@ impl Session {
     /// If the command does not exist or the result is invalid, for example because it refers to a machine that is never
     /// added. The run is then unchanged.
     pub fn edit(&mut self, edit: Edit) -> Result<(), InputError> {
+        self.check_capacity(0)?;
         let mut list = self.listed();
         let exists = match edit {
             Edit::Mute(index) | Edit::Move(index, _) | Edit::Remove(index) => index < list.len(),
@@ -158,7 +159,7 @@ impl Session {
     /// Whether there is anything to undo.
     #[must_use]
     pub fn can_undo(&self) -> bool {
-        self.applied() > 0 || self.newest_edit().is_some()
+        !self.run.is_recording() && (self.applied() > 0 || self.newest_edit().is_some())
     }
 
     /// Undoes the edit that created the current branch, unless commands were added since.

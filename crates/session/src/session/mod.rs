@@ -283,7 +283,7 @@ impl Session {
     /// Whether a command is valid and would change anything now.
     #[must_use]
     pub fn has_effect(&self, command: &NamedCommand) -> bool {
-        self.resolve(command).is_ok_and(|command| self.core.would_change(&command))
+        !self.run.is_recording() && self.resolve(command).is_ok_and(|command| self.core.would_change(&command))
     }
 
     /// Whether a command in JSON would change anything now.
@@ -309,7 +309,7 @@ impl Session {
 
     /// Undoes the latest edit, gesture or command. Returns false if there is none.
     pub fn undo(&mut self) -> bool {
-        self.undo_edit() || self.undo_gesture()
+        !self.run.is_recording() && (self.undo_edit() || self.undo_gesture())
     }
 
     /// Switches to another branch.
@@ -489,8 +489,11 @@ impl Session {
         self.initial_layout.get(node.index()).copied().unwrap_or_else(|| layout::late(node.index() - self.initial))
     }
 
-    /// Fails if `more` additional commands would exceed the limit.
-    fn check_capacity(&self, more: usize) -> Result<(), InputError> {
+    /// Fails if `more` additional commands would exceed the limit, or the run takes none.
+    pub(crate) fn check_capacity(&self, more: usize) -> Result<(), InputError> {
+        if self.run.is_recording() {
+            return Err(InputError::new("", "This is the recording of a test, so it cannot be changed"));
+        }
         if self.core.command_times_us().len() + more > command::COMMANDS_MAX {
             return Err(InputError::new("", format!("a run takes at most {} commands", command::COMMANDS_MAX)));
         }

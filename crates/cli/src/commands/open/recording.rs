@@ -1,38 +1,47 @@
-//! Turns the folder of a `netsplit test` into a ShiViz log, which the page shows as a space-time diagram.
+//! Reads the folder of a `netsplit test`.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use lab::text::escape_controls;
 use serde_json::Value;
 
 use crate::exit::Failure;
 use crate::input;
 
-/// The page reads logs of up to 200,000 events and 64 MiB.
-const EVENTS_MAX: usize = 150_000;
-const BYTES_MAX: usize = 48 << 20;
-const TEXT_CHARS_MAX: usize = 400;
-
-/// The host of the partitions and the verdict.
-const TEST: &str = "test";
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Kind {
-    /// The send or the arrival of the message on this line. A send sorts before its arrival.
-    Message {
-        line: usize,
-        has_arrived: bool,
-    },
-    Local,
+/// A message that arrived or was lost.
+pub struct Message {
+    pub sent_us: u64,
+    pub ended_us: u64,
+    pub from: String,
+    /// The sender that it names. A node that forwards a request may keep its client here.
+    pub src: String,
+    pub to: String,
+    pub is_lost: bool,
+    pub kind: String,
+    /// JSON.
+    pub body: String,
 }
 
-struct Event {
-    time_us: u64,
-    kind: Kind,
-    host: String,
-    text: String,
+/// A line of a node's stderr.
+pub struct LogLine {
+    pub time_us: u64,
+    pub node: String,
+    pub text: String,
+}
+
+pub struct Recording {
+    /// The name of the folder.
+    pub title: String,
+    /// In the order of their arrival or loss.
+    pub messages: Vec<Message>,
+    /// Whether `messages.jsonl` has reached its size limit.
+    pub lacks_messages: bool,
+    /// By node, and then by time.
+    pub stderr: Vec<LogLine>,
+    /// The lines of `history.jsonl`. An empty one is null.
+    pub history: Vec<Value>,
+    /// The contents of `result.json`.
+    pub result: Value,
 }
 
 /// Whether a path is the folder of a test.
@@ -40,122 +49,82 @@ pub fn is_recording(path: &str) -> bool {
     Path::new(path).join("messages.jsonl").is_file()
 }
 
-/// Returns the log, and whether it has all events.
-pub fn to_log(folder: &Path) -> Result<(String, bool), Failure> {
-    let mut events = messages(folder)?;
-    events.extend(stderr(folder)?);
-    events.extend(partitions_and_verdict(folder)?);
-    events.sort_by_key(|event| (event.time_us, event.kind));
-    // The vector clock of each host, and of each message in flight.
-    let mut clocks: BTreeMap<&str, BTreeMap<&str, u64>> = BTreeMap::new();
-    let (mut in_flight, mut log) = (BTreeMap::new(), String::new());
-    for (count, Event { time_us, kind, host, text }) in events.iter().enumerate() {
-        if count == EVENTS_MAX || log.len() > BYTES_MAX {
-            return Ok((log, false));
-        }
-        let clock = clocks.entry(host).or_default();
-        *clock.entry(host).or_default() += 1;
-        match *kind {
-            Kind::Message { line, has_arrived: false } => drop(in_flight.insert(line, clock.clone())),
-            Kind::Message { line, has_arrived: true } => {
-                for (other, count) in in_flight.remove(&line).unwrap_or_default() {
-                    let known = clock.entry(other).or_default();
-                    *known = count.max(*known);
-                }
+/// Converts one of the files' times.
+pub fn micros(nanos: &Value) -> u64 {
+    nanos.as_u64().unwrap_or(0) / 1_000
+}
+
+impl Recording {
+    pub fn read(folder: &Path) -> Result<Self, Failure> {
+        let name = folder.canonicalize().ok().and_then(|path| Some(path.file_name()?.to_string_lossy().into_owned()));
+        let (mut messages, mut lacks_messages, mut history) = (Vec::new(), false, Vec::new());
+        each_line(&folder.join("messages.jsonl"), |entry| {
+            // A log that has reached its limit ends with a string.
+            lacks_messages |= entry.is_string();
+            if entry.is_object() {
+                messages.push(message(&entry).ok_or("it names no sender or receiver")?);
             }
-            Kind::Local => {}
-        }
-        let text = escape_controls(&text.chars().take(TEXT_CHARS_MAX).collect::<String>());
-        log += &format!("{:.6} s: {text}\n{host} {}\n", *time_us as f64 / 1e6, serde_json::json!(clock));
+            Ok(())
+        })?;
+        each_line(&folder.join("history.jsonl"), |entry| {
+            history.push(entry);
+            Ok(())
+        })?;
+        let path = folder.join("result.json");
+        let result =
+            serde_json::from_str(&read(&path)?).map_err(|error| input::in_file(&path.to_string_lossy(), &error))?;
+        let title = name.unwrap_or_else(|| folder.display().to_string());
+        Ok(Self { title, messages, lacks_messages, stderr: stderr(folder)?, history, result })
     }
-    Ok((log, true))
+
+    /// Returns each anomaly with the line of the history at which it shows, or null if it has none.
+    pub fn anomalies(&self) -> impl Iterator<Item = (&Value, &Value)> {
+        self.result["anomalies"].as_array().into_iter().flatten().map(|anomaly| {
+            let entry = anomaly["line"].as_u64().and_then(|line| self.history.get((line as usize).checked_sub(1)?));
+            (anomaly, entry.unwrap_or(&Value::Null))
+        })
+    }
 }
 
 fn read(path: &Path) -> Result<String, Failure> {
     input::read_at_most(&path.to_string_lossy(), 128 << 20)
 }
 
-fn json_lines(path: &Path) -> Result<Vec<Value>, Failure> {
-    let parse = |(index, line): (usize, &str)| {
-        let not_json = |error| Failure::Input(format!("{}: line {}: {error}", path.display(), index + 1));
-        if line.trim().is_empty() { Ok(Value::Null) } else { serde_json::from_str(line).map_err(not_json) }
-    };
-    read(path)?.lines().enumerate().map(parse).collect()
-}
-
-fn micros(nanos: &Value) -> u64 {
-    nanos.as_u64().unwrap_or(0) / 1_000
-}
-
-fn messages(folder: &Path) -> Result<Vec<Event>, Failure> {
-    let (path, mut events) = (folder.join("messages.jsonl"), Vec::new());
-    // A log that has reached its limit ends with a string.
-    for (line, entry) in json_lines(&path)?.iter().enumerate().filter(|(_, entry)| entry.is_object()) {
-        let (Some(from), Some(to)) = (entry["from"].as_str(), entry["message"]["dest"].as_str()) else {
-            return Err(Failure::Input(format!(
-                "{}: line {}: it names no sender or receiver",
-                path.display(),
-                line + 1
-            )));
-        };
-        let (body, is_lost) = (&entry["message"]["body"], entry["lost"] == true);
-        let kind = body["type"].as_str().unwrap_or("a message");
-        let text = format!("sends {kind} to {to}{}: {body}", if is_lost { ", which is lost" } else { "" });
-        let send = if is_lost { Kind::Local } else { Kind::Message { line, has_arrived: false } };
-        events.push(Event { time_us: micros(&entry["sent"]), kind: send, host: from.into(), text });
-        if !is_lost {
-            let (text, kind) =
-                (format!("receives {kind} from {from}: {body}"), Kind::Message { line, has_arrived: true });
-            events.push(Event { time_us: micros(&entry["time"]), kind, host: to.into(), text });
-        }
+fn each_line(path: &Path, mut visit: impl FnMut(Value) -> Result<(), String>) -> Result<(), Failure> {
+    for (index, line) in read(path)?.lines().enumerate() {
+        let entry = if line.trim().is_empty() { Ok(Value::Null) } else { serde_json::from_str(line) };
+        let result = entry.map_err(|error| error.to_string()).and_then(&mut visit);
+        result.map_err(|problem| Failure::Input(format!("{}: line {}: {problem}", path.display(), index + 1)))?;
     }
-    Ok(events)
+    Ok(())
 }
 
-fn stderr(folder: &Path) -> Result<Vec<Event>, Failure> {
+fn message(entry: &Value) -> Option<Message> {
+    let body = &entry["message"]["body"];
+    Some(Message {
+        sent_us: micros(&entry["sent"]),
+        ended_us: micros(&entry["time"]),
+        from: entry["from"].as_str()?.into(),
+        src: entry["message"]["src"].as_str().unwrap_or_default().into(),
+        to: entry["message"]["dest"].as_str()?.into(),
+        is_lost: entry["lost"] == true,
+        kind: body["type"].as_str().unwrap_or("a message").into(),
+        body: body.to_string(),
+    })
+}
+
+fn stderr(folder: &Path) -> Result<Vec<LogLine>, Failure> {
     let entries = fs::read_dir(folder).map_err(|error| Failure::Input(format!("{}: {error}", folder.display())))?;
     let mut names: Vec<String> = entries.flatten().filter_map(|entry| entry.file_name().into_string().ok()).collect();
     names.sort();
-    let mut events = Vec::new();
+    let mut lines = Vec::new();
     for (name, node) in names.iter().filter_map(|name| Some((name, name.strip_suffix(".log")?))) {
         for line in read(&folder.join(name))?.lines() {
             let (seconds, text) = line.trim_start().split_once(' ').unwrap_or((line, ""));
             if let Ok(seconds) = seconds.parse::<f64>() {
-                let (time_us, text) = ((seconds * 1e6).round() as u64, format!("stderr: {text}"));
-                events.push(Event { time_us, kind: Kind::Local, host: node.into(), text });
+                lines.push(LogLine { time_us: (seconds * 1e6).round() as u64, node: node.into(), text: text.into() });
             }
         }
     }
-    Ok(events)
-}
-
-fn partitions_and_verdict(folder: &Path) -> Result<Vec<Event>, Failure> {
-    let history = json_lines(&folder.join("history.jsonl"))?;
-    let event =
-        |entry: &Value, text| Event { time_us: micros(&entry["time"]), kind: Kind::Local, host: TEST.into(), text };
-    let mut events = Vec::new();
-    for entry in history.iter().filter(|entry| entry["process"] == "nemesis") {
-        let is_start = entry["f"] == "start-partition";
-        events.push(event(
-            entry,
-            if is_start { format!("partition: {}", entry["value"]) } else { "the partition heals".into() },
-        ));
-    }
-    let path = folder.join("result.json");
-    let result: Value =
-        serde_json::from_str(&read(&path)?).map_err(|error| input::in_file(&path.to_string_lossy(), &error))?;
-    for anomaly in result["anomalies"].as_array().into_iter().flatten() {
-        let entry = anomaly["line"]
-            .as_u64()
-            .and_then(|line| history.get((line as usize).checked_sub(1)?))
-            .unwrap_or(&Value::Null);
-        let [kind, sentence] = [&anomaly["kind"], &anomaly["witness"][0]].map(|text| text.as_str().unwrap_or_default());
-        let mut violation = event(entry, format!("violation ({kind}): {sentence}"));
-        // It belongs to the client that saw it.
-        if let Some(client) = entry["process"].as_str().filter(|process| *process != "nemesis") {
-            violation.host = client.into();
-        }
-        events.push(violation);
-    }
-    Ok(events)
+    Ok(lines)
 }

@@ -20,8 +20,11 @@ const CONTENT_SECURITY_POLICY: &str = "default-src 'self'; script-src 'self' 'wa
 
 const TEXT: &str = "text/plain; charset=utf-8";
 
-/// The path of the log that is served beside the page.
-pub const LOG: &str = "test.log";
+/// A text that is served beside the page.
+pub struct Extra {
+    pub name: &'static str,
+    pub text: String,
+}
 
 /// A server that runs on its own threads.
 pub struct Server {
@@ -41,15 +44,16 @@ impl Server {
     }
 }
 
-/// Serves a folder, and any log, on this port, or on the first free default port.
-pub fn start(folder: &Path, port: Option<u16>, log: Option<String>) -> Result<Server, Failure> {
-    let log: Option<Arc<str>> = log.map(Arc::from);
+/// Serves a folder, and any extra texts, on this port, or on the first free default port.
+pub fn start(folder: &Path, port: Option<u16>, extras: Vec<Extra>) -> Result<Server, Failure> {
+    let extras: Arc<[Extra]> = extras.into();
     let root = folder.canonicalize().map_err(|error| Failure::Input(format!("{}: {error}", folder.display())))?;
     if let Some(port) = port {
-        return listen(&root, log, port).map_err(|error| Failure::Input(format!("--port: cannot use {port}: {error}")));
+        return listen(&root, extras, port)
+            .map_err(|error| Failure::Input(format!("--port: cannot use {port}: {error}")));
     }
     for port in DEFAULT_PORTS {
-        match listen(&root, log.clone(), port) {
+        match listen(&root, Arc::clone(&extras), port) {
             Err(error) if error.kind() == ErrorKind::AddrInUse => {}
             result => return result.map_err(|error| Failure::Input(format!("cannot use port {port}: {error}"))),
         }
@@ -58,21 +62,22 @@ pub fn start(folder: &Path, port: Option<u16>, log: Option<String>) -> Result<Se
     Err(Failure::Input(format!("ports {first} to {last} are all in use; choose one with --port")))
 }
 
-fn listen(root: &Path, log: Option<Arc<str>>, mut port: u16) -> io::Result<Server> {
+fn listen(root: &Path, extras: Arc<[Extra]>, mut port: u16) -> io::Result<Server> {
     if port == 0 {
         // oxhttp does not tell which port it got.
         port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
     }
     let root = root.to_path_buf();
-    let server = oxhttp::Server::new(move |request| respond(&root, log.as_deref(), request));
+    let server = oxhttp::Server::new(move |request| respond(&root, &extras, request));
     Ok(Server { listening: server.bind((Ipv4Addr::LOCALHOST, port)).spawn()?, port })
 }
 
-fn respond(root: &Path, log: Option<&str>, request: &Request<Body>) -> Response<Body> {
+fn respond(root: &Path, extras: &[Extra], request: &Request<Body>) -> Response<Body> {
     let is_head = request.method() == Method::HEAD;
-    let file = match (log, request.uri().path()) {
-        (Some(log), path) if path.strip_prefix('/') == Some(LOG) => Some((TEXT, log.into())),
-        (_, path) => resolve(root, path).and_then(|path| Some((content_type(&path), fs::read(path).ok()?))),
+    let path = request.uri().path();
+    let file = match extras.iter().find(|extra| path.strip_prefix('/') == Some(extra.name)) {
+        Some(extra) => Some((content_type(Path::new(extra.name)), extra.text.clone().into_bytes())),
+        None => resolve(root, path).and_then(|path| Some((content_type(&path), fs::read(path).ok()?))),
     };
     let (status, content_type, body) = match file {
         _ if request.method() != Method::GET && !is_head => {
@@ -117,7 +122,7 @@ fn content_type(file: &Path) -> &'static str {
         "webmanifest" => "application/manifest+json",
         "xml" => "application/xml",
         "woff2" => "font/woff2",
-        "txt" | "toml" => TEXT,
+        "txt" | "toml" | "log" => TEXT,
         _ => "application/octet-stream",
     }
 }

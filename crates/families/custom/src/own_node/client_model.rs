@@ -1,4 +1,5 @@
-//! Requests in the client ledger. The faults that a script tolerates are unknown, so only a healthy cluster has to serve.
+//! Requests in the client ledger. The faults that a user's script tolerates are unknown, so only a healthy cluster has to serve.
+//! The built-in scripts that answer from one node's state have to serve whenever that node can be reached.
 
 use histories::errors::{ABORT, TXN_CONFLICT};
 use lab::prelude::*;
@@ -6,7 +7,7 @@ use sim::Set;
 
 use super::lab::ScriptLab;
 use super::oracle::{ScriptOracle, is_result};
-use super::{Config, Node, Note};
+use super::{Config, Node, Note, starters};
 
 /// A client has one request open at a time.
 const REQUEST_ID: u64 = 0;
@@ -15,13 +16,21 @@ const REQUEST_ID: u64 = 0;
 pub(super) struct ScriptClients {
     /// The clients whose latest request was aborted.
     aborted: Set<NodeId>,
+    /// The servers of each client's latest two requests.
+    servers: sim::Map<NodeId, [NodeId; 2]>,
 }
 
 impl ClientModel<ScriptLab> for ScriptClients {
+    const STORES_DATA: bool = true;
+
     fn observe(&mut self, record: &Record<Node>, _: &World<Node>, _: &ScriptOracle, ledger: &mut ClientLedger) {
         for (client, note) in record.noted() {
             match note {
-                Note::Invoked(_) => ledger.begin(client, REQUEST_ID, Self::UNIT),
+                Note::Invoked(invocation) => {
+                    let previous = self.servers.get(&client).map_or(invocation.server, |&[latest, _]| latest);
+                    self.servers.insert(client, [invocation.server, previous]);
+                    ledger.begin(client, REQUEST_ID, Self::UNIT);
+                }
                 Note::Completed(invocation, completion, _) => {
                     ledger.end(client, REQUEST_ID, Service::served_if(is_result(invocation.f, completion)));
                     if matches!(completion.error_code(), Some(ABORT | TXN_CONFLICT)) {
@@ -52,6 +61,14 @@ impl ClientModel<ScriptLab> for ScriptClients {
             return Err(Cause::Other("all nodes are down"));
         }
         if let Err(why) = oracle.health {
+            if let Some(servers) = self.servers.get(&flow.client)
+                && starters::answers_locally(config)
+            {
+                return servers.iter().try_for_each(|&server| {
+                    health.path(&[flow.client, server])?;
+                    oracle.fault_among(&[flow.client, server], world).map_or(Ok(()), |why| Err(Cause::Other(why)))
+                });
+            }
             // Name the faulty node or link if possible.
             let others = (0..config.addresses.len() as u32).map(NodeId).filter(|&node| !config.is_client(node));
             health.mesh(&others.chain([flow.client]).collect::<Vec<_>>())?;
@@ -59,6 +76,11 @@ impl ClientModel<ScriptLab> for ScriptClients {
         }
         // The check of progress requires that other transactions commit.
         if self.aborted.contains(&flow.client) { Err(Cause::Other("transactions conflict")) } else { Ok(()) }
+    }
+
+    /// The elements of a set that a final read has lacked. The other workloads cannot name a lost write.
+    fn lost_writes(&self, _: &World<Node>, oracle: &ScriptOracle) -> u64 {
+        oracle.trail.lost.len() as u64
     }
 }
 
@@ -82,6 +104,16 @@ mod tests {
         assert_eq!(run.service_text(), "No request has succeeded for 4.4 s: all nodes are down");
         assert_eq!(run.metrics(FIGURES), [9, 18, 2]);
         assert!(!run.service().is_violated());
+    }
+
+    #[test]
+    fn a_fault_elsewhere_does_not_hide_the_cause() {
+        let run = Scenario::<ScriptLab>::new(&ENTRY)
+            .set("workload=echo clients=2")
+            .at_ms(100, cmd::crash("n3"))
+            .at_ms(500, cmd::cut("c1", "n1"))
+            .run_until_ms(3_000);
+        assert!(run.service_text().ends_with("the link between c1 and n1 is cut"), "{}", run.service_text());
     }
 
     #[test]

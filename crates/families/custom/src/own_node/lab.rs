@@ -18,6 +18,7 @@ use super::panes::{self, CONSOLE};
 use super::scene::ScriptScene;
 use super::starters::{self, Template};
 use super::{Config, Faults, LOAD_US, Msg, Node, Note, Role, Timer, choice_id, words};
+use crate::common::message_shape;
 
 const WITHOUT_CHECK: Entry = Entry::of::<ScriptLab>(&INFO);
 
@@ -51,7 +52,7 @@ static INFO: LabInfo = LabInfo {
     topics: &["javascript", "editor", "gossip glomers", "jepsen", "deterministic simulation testing", "abd"],
     prompt: (
         "Every node runs the script in the editor.",
-        "Cut one off and watch it catch up, or change the script and run it.",
+        "Cut one off and watch it catch up, or let Find a bug try thousands of faults.",
     ),
     actions: &[action("Cut off n1", || vec![cmd::cut("n1", "n2"), cmd::cut("n1", "n3")])],
     prompt_allows: &["cut", "partition"],
@@ -74,11 +75,23 @@ static INFO: LabInfo = LabInfo {
         template!(
             starters::BROADCAST,
             "broadcast template",
-            "Broadcast by gossip with retries. It has one bug to find."
+            "This gossip script works on a healthy cluster, but one fault can make it lose a value. Find the bug, then fix it in the editor."
         ),
-        template!(starters::COUNTER, "counter template", "A counter as a CRDT. It has one bug to find."),
-        template!(starters::REGISTER, "register template", "A register on majorities. It has one bug to find."),
-        template!(starters::RAFT, "Raft template", "A key-value store on Raft. It has one bug to find."),
+        template!(
+            starters::COUNTER,
+            "counter template",
+            "This counter is a CRDT with one bug. Find it, then fix it in the editor."
+        ),
+        template!(
+            starters::REGISTER,
+            "register template",
+            "This register on majorities has one bug. Find it, then fix it in the editor."
+        ),
+        template!(
+            starters::RAFT,
+            "Raft template",
+            "This key-value store on Raft has one bug. Find it, then fix it in the editor."
+        ),
     ],
     params: &[
         param(Config::WORKLOAD),
@@ -196,12 +209,7 @@ impl Lab for ScriptLab {
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        let shape = match msg.kind {
-            "error" => MessageShape::Square,
-            kind if kind.ends_with("_ok") => MessageShape::Diamond,
-            _ => MessageShape::Triangle,
-        };
-        (shape, None)
+        (message_shape(msg.kind), None)
     }
 
     fn detail(node: &Node, _: &Names) -> Value {

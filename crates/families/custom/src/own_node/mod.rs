@@ -12,7 +12,6 @@
 
 mod client;
 mod client_model;
-mod intern;
 mod lab;
 mod limits;
 mod oracle;
@@ -31,6 +30,7 @@ use sandbox::ScriptError;
 use serde_json::Value;
 use sim::{Actor, Disk, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
+use crate::common::intern;
 use client::Client;
 pub use lab::{ENTRY, PANES};
 use server::Server;

@@ -1,15 +1,19 @@
 //! The stage: the fields that each node shows, the clients' latest requests, and errors with their line.
 
+mod convergence;
+
 use algorithms::bounded::LastN;
 use histories::Completion;
 use lab::prelude::*;
 use lab::scene::*;
 use view::layout::Point;
 
+use self::convergence::Rollbacks;
 use super::lab::ScriptLab;
 use super::oracle::is_result;
 use super::server::Server;
-use super::{Config, LOAD_US, Msg, Node, Note, Role, intern, words};
+use super::{Config, LOAD_US, Msg, Node, Note, Role, words};
+use crate::common::{brief, clip, intern, message_label, short_name};
 
 /// The headlines' window.
 const WINDOW_US: u64 = 2_000_000;
@@ -17,9 +21,6 @@ const WINDOW_US: u64 = 2_000_000;
 const CARDS_MAX: u32 = 5;
 const ROWS: usize = 2;
 const ROW_CHARS: usize = 16;
-const LABEL_CHARS: usize = 18;
-/// Longer messages are not parsed for their label.
-const LABELED_BYTES_MAX: usize = 2_000;
 
 /// Returns the default positions: servers on a circle, each client near its first server, and services in the middle.
 pub(super) fn layout(config: &Config) -> Vec<Point> {
@@ -54,6 +55,7 @@ pub(super) struct ScriptScene {
     messages_counted: u64,
     /// The pairs of nodes and services that have exchanged a message, the lower one first.
     links: sim::Set<(NodeId, NodeId)>,
+    rollbacks: Rollbacks,
 }
 
 impl ScriptScene {
@@ -65,6 +67,7 @@ impl ScriptScene {
             messages: Events::new(WINDOW_US),
             messages_counted: 0,
             links: sim::Set::new(),
+            rollbacks: Rollbacks::default(),
         }
     }
 
@@ -96,11 +99,12 @@ impl ScriptScene {
     }
 }
 
-fn server_card(id: NodeId, server: Option<&Server>) -> Card {
+fn server_card(id: NodeId, context: LabContext<'_, ScriptLab>) -> Card {
+    let server = context.world.node(id).and_then(Node::server);
     let shown = server.map_or(&Value::Null, Server::shown);
     let row = |label: &str, value| {
         let label = intern::word(&label.chars().take(ROW_CHARS / 2 + 1).collect::<String>());
-        Row::new(label, words::brief(value, ROW_CHARS - 1 - label.len()))
+        Row::new(label, brief(value, ROW_CHARS - 1 - label.len()))
     };
     let mut rows: Vec<Row> = match shown {
         Value::Object(fields) => fields.iter().take(ROWS).map(|(label, value)| row(label, value)).collect(),
@@ -114,6 +118,7 @@ fn server_card(id: NodeId, server: Option<&Server>) -> Card {
             error.position.map_or("Error".into(), |(line, _)| format!("Error in line {line}")),
         )
     });
+    let status = status.or_else(|| convergence::status(server?, context));
     let token = match server.map(|server| server.role) {
         Some(Role::Leader(term)) => {
             Some(Token { kind: TokenKind::Crown, label: "leader".into(), hue: hue(term.into()), valid: true })
@@ -130,7 +135,7 @@ fn client_card(id: NodeId, calls: &Calls) -> Card {
             let label = short_name(invocation.f);
             let value = match completion {
                 Completion::Ok(value) => match words::result(invocation, value) {
-                    Some(result) => words::brief(result, ROW_CHARS - 1 - label.len()),
+                    Some(result) => brief(result, ROW_CHARS - 1 - label.len()),
                     None if invocation.f == "write" => invocation.value[1].to_string(),
                     None if invocation.value.is_number() => invocation.value.to_string(),
                     None => "ok".into(),
@@ -146,20 +151,18 @@ fn client_card(id: NodeId, calls: &Calls) -> Card {
     Card { rows: vec![row], outcomes: Some(calls.outcomes.iter().copied().collect()), ..Card::new(id.index(), 0) }
 }
 
-fn short_name(f: &'static str) -> &'static str {
-    match f {
-        "broadcast" => "send",
-        "generate" => "id",
-        _ => f.split('_').next().unwrap_or(f),
-    }
-}
-
-fn callout(LabContext { world, oracle, .. }: LabContext<'_, ScriptLab>) -> Option<Callout> {
+fn callout(context: LabContext<'_, ScriptLab>, rollbacks: &Rollbacks) -> Option<Callout> {
+    let LabContext { world, oracle, .. } = context;
     if let Some((node, error)) = &oracle.first_error {
         let title = error
             .position
             .map_or("The script has stopped.".into(), |(line, _)| format!("The script stopped in line {line}."));
-        return Some(Callout::new(Target::Node(node.index()), title, words::clip(&error.message, 90)));
+        // The editor has room for the advice that may follow.
+        let cause = error.message.split(". ").next().unwrap_or_default();
+        return Some(Callout::new(Target::Node(node.index()), title, clip(cause, 90)));
+    }
+    if let Some(callout) = convergence::callout(context, rollbacks) {
+        return Some(callout);
     }
     let (config, now_us) = (world.config(), world.time_us());
     let is_recovering = config.is_paused_at(now_us) && now_us % config.round_us() < LOAD_US + config.recovery_us;
@@ -171,6 +174,7 @@ fn callout(LabContext { world, oracle, .. }: LabContext<'_, ScriptLab>) -> Optio
 
 impl SceneModel<ScriptLab> for ScriptScene {
     fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, ScriptLab>) {
+        self.rollbacks.observe(record, context);
         for _ in self.messages_counted..context.oracle.metrics.messages {
             self.messages.add(record.time_us, 1);
         }
@@ -217,7 +221,7 @@ impl SceneModel<ScriptLab> for ScriptScene {
         let (world, config) = (context.world, context.world.config());
         let card = |id: NodeId| match self.calls(id) {
             Some(calls) => client_card(id, calls),
-            None if config.is_server(id) => server_card(id, world.node(id).and_then(Node::server)),
+            None if config.is_server(id) => server_card(id, context),
             None if id.index() < config.addresses.len() => Card::new(id.index(), 2),
             None => Card { status: Some(Status::new(StatusKind::Idle, "Not a member")), ..Card::new(id.index(), 2) },
         };
@@ -225,26 +229,14 @@ impl SceneModel<ScriptLab> for ScriptScene {
             flow: if config.servers <= CARDS_MAX { Flow::Down } else { Flow::Mesh },
             wires: self.wires(config),
             cards: world.node_ids().map(card).collect(),
-            callout: callout(context),
+            callout: callout(context, &self.rollbacks),
             headlines: self.headlines(world.time_us()),
             controls: vec![Control::slider("request-every-ms", "Request every", (20, 500), 10)],
             ..Scene::default()
         }
     }
 
-    /// The type of the message and its first field.
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
-        let body =
-            (msg.body.len() <= LABELED_BYTES_MAX).then(|| serde_json::from_str::<Value>(&msg.body).ok()).flatten();
-        let fields = body.as_ref().and_then(Value::as_object).into_iter().flatten();
-        let mut payload = fields.filter(|(name, _)| !["type", "msg_id", "in_reply_to", "key"].contains(&name.as_str()));
-        let room = LABEL_CHARS.saturating_sub(msg.kind.len() + 1);
-        let text = match payload.next() {
-            Some((_, value)) if room >= 3 && !value.is_object() => {
-                format!("{} {}", msg.kind, words::brief(value, room))
-            }
-            _ => words::clip(msg.kind, LABEL_CHARS),
-        };
-        Some(MessageLabel::new(text.trim_end()))
+        Some(message_label(msg.kind, &msg.body))
     }
 }

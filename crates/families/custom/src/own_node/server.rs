@@ -12,7 +12,8 @@ use sim::hash::StableHasher;
 use sim::{Actor, Disk, Fx, NodeId, RequestId, Set};
 
 use super::limits::{self, Budget};
-use super::{Cell, Msg, Node, Note, Op, Role, Timer, intern};
+use super::{Cell, Msg, Node, Note, Op, Role, Timer};
+use crate::common::intern;
 
 /// RNG stream ids.
 const DRAW_SEED: u32 = 1;
@@ -37,6 +38,8 @@ pub(super) struct Server {
     entry_bytes: usize,
     /// The result of `node.show` since the latest event.
     shown: OnceCell<Rc<Value>>,
+    /// The reply that a read would get since the latest event.
+    readable: OnceCell<Rc<Value>>,
 }
 
 impl Actor<Node> for Server {
@@ -55,6 +58,7 @@ impl Actor<Node> for Server {
             saved_bytes: saved(disk).map_or(0, str::len),
             entry_bytes: disk.entries().iter().map(|entry| entry.len() + limits::ENTRY_BYTES).sum(),
             shown: OnceCell::new(),
+            readable: OnceCell::new(),
         };
         if !config.is_server(fx.me()) {
             return server;
@@ -118,6 +122,7 @@ impl Server {
         self.fuel_used = output.fuel_used;
         self.transcript = StableHasher::of(&(self.transcript, event, &output.text));
         self.shown.take();
+        self.readable.take();
         let result = if self.budget.bytes.take(output.text.len() as u64) {
             output.effects().try_for_each(|effect| self.apply(effect, fx))
         } else {
@@ -206,6 +211,7 @@ impl Server {
     }
 
     fn stop(&mut self, error: ScriptError, fx: &mut Fx<'_, Node>) {
+        let error = error.explained(&fx.config().source);
         for &id in &std::mem::take(&mut self.timers) {
             fx.cancel_timer(Timer::Script(id));
         }
@@ -225,6 +231,20 @@ impl Server {
                 Some(Effect::Fail(error)) => json!({"show failed": error.to_string()}),
                 _ => json!({"show failed": format!("its result has more than {} KiB", limits::SHOW_BYTES_MAX / 1024)}),
             })
+        })
+    }
+
+    /// Returns the reply that a client's read would get now, or null if the script would not reply at once. It runs on a clone.
+    pub fn readable(&self) -> &Value {
+        self.readable.get_or_init(|| {
+            let Some(mut machine) = self.machine.clone() else { return Rc::default() };
+            let read = Event::Message { src: "c1", body: r#"{"type":"read","msg_id":0}"# };
+            let reply =
+                machine.handle(read, limits::SHOW_FUEL, self.wall_us).effects().find_map(|effect| match effect {
+                    Effect::Send { dest: "c1", kind: "read_ok", body } => serde_json::from_str(body).ok(),
+                    _ => None,
+                });
+            Rc::new(reply.unwrap_or_default())
         })
     }
 

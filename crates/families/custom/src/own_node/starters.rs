@@ -1,6 +1,6 @@
 //! The built-in scripts: a correct one for each workload, and the templates, which are four of them with one bug each.
 
-use super::Workload;
+use super::{Config, Workload};
 
 /// A starter script with a bug.
 pub(super) struct Template {
@@ -61,4 +61,11 @@ pub(super) fn source(workload: Workload, variant: &str) -> String {
         Some(Template { bug: (right, wrong), .. }) => starter.replacen(right, wrong, 1),
         None => starter,
     }
+}
+
+/// Whether the nodes run a starter script that answers clients without asking another node.
+pub(super) fn answers_locally(config: &Config) -> bool {
+    use Workload::*;
+    matches!(config.workload, Echo | UniqueIds | Broadcast | GSet | GCounter | PnCounter)
+        && *config.source == source(config.workload, "correct")
 }

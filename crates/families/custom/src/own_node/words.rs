@@ -4,6 +4,7 @@ use histories::{Completion, quote};
 use lab::prelude::*;
 
 use super::{Invocation, Node, Note, Role};
+use crate::common::{clip, message_summary};
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     let narrate_note = |note: &Note| {
@@ -11,7 +12,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
             Note::Invoked(invocation) => {
                 event(format!("sends {} to {}", request(invocation), names.of(invocation.server)))
             }
-            Note::Completed(invocation, completion, _) => narrate_completion(invocation, completion),
+            Note::Completed(invocation, completion, _) => narrate_completion(invocation, completion, names),
             Note::Sent(_) => return None,
             Note::Became(Role::Leader(term)) => milestone(format!("becomes leader of term {term}")),
             Note::Became(Role::Candidate(term)) => event(format!("starts an election for term {term}")),
@@ -21,9 +22,12 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
             Note::Failed(error) => milestone("stops").because(error.to_string()),
         })
     };
-    // An error outranks whatever the script said before it.
-    let failure = record.notes().find(|note| matches!(note, Note::Failed(_))).and_then(narrate_note);
-    failure.or_else(|| from_notes(record, narrate_note)).unwrap_or_else(|| narrate_event(record, names))
+    // An error outranks whatever the script said before it, and a reply outranks the client's next request.
+    let outcome = record.notes().find(|note| matches!(note, Note::Failed(_) | Note::Completed(..)));
+    outcome
+        .and_then(narrate_note)
+        .or_else(|| from_notes(record, narrate_note))
+        .unwrap_or_else(|| narrate_event(record, names))
 }
 
 fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
@@ -31,7 +35,8 @@ fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
     match (&record.event, sent) {
         (Event::Deliver { id, msg }, _) => {
             let reaction = sent.map(|kind| format!(" and sends {kind}")).unwrap_or_default();
-            let action = format!("receives {} from {}{reaction}", msg.kind, names.of(id.from));
+            let action =
+                format!("receives {} from {}{reaction}", message_summary(msg.kind, &msg.body, 40), names.of(id.from));
             routine(action).because(clip(&msg.body, 160)).counted(("message", "messages"))
         }
         (Event::Timer { .. }, Some(kind)) => routine(format!("sends {kind} on a timer")).counted(("timer", "timers")),
@@ -41,12 +46,12 @@ fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
     }
 }
 
-fn narrate_completion(invocation: &Invocation, completion: &Completion) -> Narration {
-    let request = request(invocation);
+fn narrate_completion(invocation: &Invocation, completion: &Completion, names: &Names) -> Narration {
+    let (request, server) = (request(invocation), names.of(invocation.server));
     match completion {
         Completion::Ok(value) => match result(invocation, value) {
-            Some(result) => event(format!("gets {} for its {request}", quote(result))),
-            None => event(format!("completes its {request}")),
+            Some(result) => event(format!("gets {} from {server} for its {request}", quote(result))),
+            None => event(format!("gets {server}’s acknowledgment of its {request}")),
         },
         Completion::Error(body) => {
             let narration = event(format!("gets error {} for its {request}", body["code"]));
@@ -79,26 +84,4 @@ pub(super) fn result<'a>(invocation: &Invocation, value: &'a Value) -> Option<&'
         "add" | "broadcast" | "write" | "cas" | "commit_offsets" => None,
         _ => Some(value),
     }
-}
-
-/// Returns a value in at most `chars` characters. A long list or object is given by its size.
-pub(super) fn brief(value: &Value, chars: usize) -> String {
-    let text = match value {
-        Value::Null => String::new(),
-        Value::String(text) => text.clone(),
-        other => other.to_string(),
-    };
-    let count = value.as_array().map(Vec::len).or_else(|| value.as_object().map(Map::len));
-    match count.filter(|_| text.len() > chars) {
-        Some(1) => clip("1 item", chars),
-        Some(count) => clip(&format!("{count} items"), chars),
-        None => clip(&text, chars),
-    }
-}
-
-/// Cuts a text to one line of at most `chars` characters.
-pub(super) fn clip(text: &str, chars: usize) -> String {
-    let is_long = text.chars().nth(chars).is_some();
-    let plain = text.chars().map(|character| if character.is_control() { ' ' } else { character });
-    plain.take(chars - usize::from(is_long)).chain(is_long.then_some('…')).collect()
 }

@@ -63,7 +63,7 @@ fn violates_convergence_without_retries_but_only_after_the_heal() {
     let run = cut.run_until_ms(4_000);
     run.assert_no_violation();
     assert_eq!(run.suspension(&CONVERGENCE), Some("a link that it depends on is cut"));
-    assert_violates(&cut.at_ms(1_500, cmd::heal_all()), CONVERGENCE, "is missing from c");
+    assert_violates(&cut.at_ms(1_500, cmd::heal_all()), CONVERGENCE, "is missing from n");
 }
 
 #[test]
@@ -249,4 +249,47 @@ fn the_scene_shows_each_node_s_fields_and_its_error() {
     assert_eq!(scene.cards[0].rows[0].value, "<b>");
     assert_eq!(scene.cards[1].status.as_ref().unwrap().text, "Error in line 2");
     assert_eq!(scene.callout.unwrap().text, "AssertionError: not me");
+}
+
+/// The recorded failure of a template.
+fn template(id: &str, clients: u32) -> Scenario<ScriptLab> {
+    lab().variant(id).seed(0).set(&format!("clients={clients}"))
+}
+
+#[test]
+fn the_stage_and_the_explanation_follow_a_lost_value() {
+    let scenario = template("broadcast-template", 2).at_ms(1_294, cmd::crash("n2")).at_ms(1_308, cmd::restart("n2"));
+    let mut session = scenario.session_at_ms(0);
+    testkit::scene::check(&mut session, 3_600_000);
+    for (time_us, title) in [
+        (1_307_000, "n2 crashed before passing on 7."),
+        (3_000_000, "7 is stuck on n2."),
+        (3_600_000, "7 is missing from n1’s final read."),
+    ] {
+        session.seek(time_us);
+        assert_eq!(session.stage().scene.unwrap().callout.unwrap().title, title);
+    }
+    let cards = session.stage().scene.unwrap().cards;
+    let statuses: Vec<_> = cards[..3].iter().map(|card| card.status.as_ref().map(|it| it.text.as_str())).collect();
+    assert_eq!(statuses, [Some("Missing 7"), None, Some("Missing 7")]);
+    assert_eq!(session.metrics()["client-lost-writes"], 1);
+
+    let explanation = session.explain().unwrap();
+    assert!(explanation.violation.reason.ends_with("crashed, and never forwarded it"), "{explanation:?}");
+    let story: Vec<_> = explanation.story.iter().map(|sentence| sentence.statement.headline()).collect();
+    for words in ["c2 sends broadcast 7 to n2", "n2 crashes", "c2 gets n2’s acknowledgment of its broadcast 7"] {
+        assert!(story.iter().any(|line| line == words), "{story:#?}");
+    }
+}
+
+#[test]
+fn the_stage_names_the_message_that_rolls_a_counter_back() {
+    let scene = template("counter-template", 1).session_at_ms(3_600).stage().scene.unwrap();
+    assert!(scene.callout.unwrap().text.contains("gossip took its total back"));
+    assert_eq!(scene.cards[0].status.as_ref().unwrap().text, "Off by 3");
+    let correct = lab().seed(0).set("workload=pn-counter clients=1").session_at_ms(3_700).stage().scene.unwrap();
+    assert_eq!(
+        (correct.callout.unwrap().title.as_str(), &correct.cards[0].status),
+        ("The nodes have converged.", &None)
+    );
 }

@@ -2,6 +2,7 @@
 
 mod history;
 mod register;
+mod trail;
 
 use std::rc::Rc;
 
@@ -16,6 +17,7 @@ use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use self::history::History;
 use self::register::Registers;
+pub(super) use self::trail::{Add, Fate, Trail};
 use super::{Config, Invocation, Node, Note, Workload};
 
 pub(super) const NO_ERRORS: Property =
@@ -92,6 +94,7 @@ pub(super) struct ScriptOracle {
     /// The servers that have had a final read since the latest write.
     finally_read: Set<NodeId>,
     work: u64,
+    pub trail: Trail,
     pub first_error: Option<(NodeId, Rc<ScriptError>)>,
     pub console: LastN<ConsoleLine, CONSOLE_LINES>,
     pub metrics: ScriptMetrics,
@@ -120,12 +123,22 @@ impl ScriptOracle {
             aborts: Map::new(),
             finally_read: Set::new(),
             work: 0,
+            trail: Trail::default(),
             first_error: None,
             console: LastN::new(),
             metrics: ScriptMetrics::default(),
         };
         oracle.set_health(Ok(0), config);
         oracle
+    }
+
+    /// Whether every node has passed a final read since the latest write or fault.
+    pub fn has_converged(&self, config: &Config) -> bool {
+        converges(config) && self.finally_read.len() == config.servers as usize && !self.board.violated()
+    }
+
+    pub fn has_diverged(&self, config: &Config) -> bool {
+        converges(config) && self.board.evidence(&CONVERGENCE).is_some()
     }
 
     fn set_health(&mut self, health: Result<u64, &'static str>, config: &Config) {
@@ -152,18 +165,23 @@ impl ScriptOracle {
             _ => return,
         };
         let config = world.config();
-        let bounds = Bounds { way_us: config.recovery_us / 30, sync_us: config.recovery_us / 100, ..Bounds::GENEROUS };
         let nodes: Vec<NodeId> = (0..config.addresses.len() as u32).map(NodeId).collect();
-        let fault = bounds.fault(world, &nodes).or_else(|| {
-            let is_held = world.flights().iter().any(|flight| flight.held());
-            let is_behind = nodes.iter().any(|&node| self.backlogs.contains(node));
-            is_held.then_some("a message is held").or(is_behind.then_some("a disk is catching up"))
-        });
-        match fault {
+        match self.fault_among(&nodes, world) {
             Some(why) => self.set_health(Err(why), config),
             None if is_fault || self.health.is_err() => self.set_health(Ok(record.time_us), config),
             None => {}
         }
+    }
+
+    /// Returns a reason why these nodes may be too slow or unable to work together.
+    pub fn fault_among(&self, nodes: &[NodeId], world: &World<Node>) -> Option<&'static str> {
+        let recovery_us = world.config().recovery_us;
+        let bounds = Bounds { way_us: recovery_us / 30, sync_us: recovery_us / 100, ..Bounds::GENEROUS };
+        bounds.fault(world, nodes).or_else(|| {
+            let is_held = world.flights().iter().any(|flight| flight.held());
+            let is_behind = nodes.iter().any(|&node| self.backlogs.contains(node));
+            is_held.then_some("a message is held").or(is_behind.then_some("a disk is catching up"))
+        })
     }
 
     /// Whether the cluster has worked from the recovery time before `time_us` until now.
@@ -219,8 +237,15 @@ impl ScriptOracle {
                     self.board.meet(&CONVERGENCE);
                 }
             }
+            let lost = match reply.completion {
+                Completion::Ok(read) if is_final => self.trail.check_final_read(server, read),
+                _ => None,
+            };
             match judged.violation {
-                Some((CONVERGENCE, text)) => self.board.miss_with(&CONVERGENCE, at, |_| blame(text)),
+                Some((CONVERGENCE, text)) => self.board.miss_with(&CONVERGENCE, at, |names| match lost {
+                    Some(add) => add.explain_loss(server, names).cites([at.step]),
+                    None => blame(text),
+                }),
                 Some((property, text)) => self.board.violate_with(&property, at, |_| blame(text)),
                 None => {}
             }
@@ -292,6 +317,9 @@ impl Observer<Node> for ScriptOracle {
         self.board.observe(at);
         self.registers.observe(record);
         self.check_health(record, world);
+        if converges(config) {
+            self.trail.observe(record, world);
+        }
         if let Some(node) = record.event.node() {
             let is_internal = |to: NodeId| !config.is_client(node) && !config.is_client(to);
             self.metrics.messages += record.sent(world).filter(|(id, _)| is_internal(id.to)).count() as u64;

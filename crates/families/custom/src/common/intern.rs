@@ -12,7 +12,7 @@ thread_local! {
 }
 
 /// Returns a short identifier as it is, and "other" for any other text. Use it only for display.
-pub(super) fn word(text: &str) -> &'static str {
+pub(crate) fn word(text: &str) -> &'static str {
     let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_- ".contains(&byte));
     WORDS.with_borrow_mut(|words| match words.get(text) {
         Some(known) => known,

@@ -1,0 +1,71 @@
+//! Opens the recording of a `netsplit test`, which `netsplit open` serves beside the page.
+
+use catalog::address::StartupOptions;
+use leptos::task::spawn_local;
+use session::{Run, Session};
+
+use super::state::AppState;
+use crate::loader::{Resource, split_point};
+use crate::platform::{api, hooks, media, net};
+
+type Then = Box<dyn FnOnce(&StartupOptions)>;
+
+split_point! {
+    fn load_chunk() -> fn(AppState, StartupOptions, Then) = AppState::fetch_recording;
+    chunk "recording" at recording_on_custom_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
+}
+
+impl AppState {
+    /// Opens the recording that an address names, then calls `then`.
+    pub(super) fn open_recording(self, opening: StartupOptions, then: Then) {
+        spawn_local(async move {
+            match load_chunk().await {
+                Ok(fetch) => fetch(self, opening, then),
+                Err(error) => self.notices.report(error.0),
+            }
+        });
+    }
+
+    fn fetch_recording(self, mut opening: StartupOptions, then: Then) {
+        let path = opening.recording.take().unwrap_or_default();
+        hooks::start_addon("recording");
+        net::fetch_text(&path.clone(), move |text| {
+            match text.and_then(|text| catalog::read_recording(&text).map_err(|error| error.to_string())) {
+                // The stage's code comes with any lab.
+                Ok(run) => {
+                    let lab = Resource::Lab(opening.lab);
+                    self.loader.request(lab, move || self.show_recording(&run, opening, then), drop);
+                }
+                Err(problem) => {
+                    opening.problems.push(format!("{path}: {problem}"));
+                    self.open_address(opening, then);
+                }
+            }
+        });
+    }
+
+    /// Plays the recording to its end unseen, so that the timeline has all of it. Then goes to the violation, or plays from the start.
+    fn show_recording(self, run: &Run, opening: StartupOptions, then: Then) {
+        let (info, delay) = (run.entry.info, api::delay_ready());
+        let playground = self.show(run, Some(0));
+        playground.set_speed(opening.speed);
+        playground.picture.set(opening.picture.unwrap_or(info.picture));
+        match &opening.lenses {
+            Some(lenses) => playground.open_lenses(lenses),
+            // On a phone, the panel would cover the stage.
+            None if media::is_narrow() => {}
+            None => playground.request_lenses(info.opening_lenses.to_vec()),
+        }
+        then(&opening);
+        playground.catch_up(info.showcase.until_us, move || {
+            let violation_us = playground.read(Session::violation).map(|violation| violation.time_us);
+            let start_us = opening.time_us.or(violation_us);
+            playground.seek(start_us.unwrap_or(0));
+            playground.stop_at(Some(info.showcase.until_us));
+            if start_us.is_none() && !opening.paused && !media::prefers_reduced_motion() {
+                playground.play();
+            }
+            drop(delay);
+        });
+    }
+}
