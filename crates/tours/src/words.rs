@@ -48,6 +48,27 @@ pub fn plain(paragraphs: &[Paragraph]) -> String {
     paragraphs.iter().map(text).collect::<Vec<_>>().join("\n\n")
 }
 
+/// An `https` address in plain text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Link<'a> {
+    /// The whole address.
+    pub address: &'a str,
+    /// Its host, which is the link's text. So no tour can disguise where a link leads.
+    pub host: &'a str,
+}
+
+/// Splits plain text at its first link. Punctuation after the address is not part of it.
+#[must_use]
+pub fn split_link(text: &str) -> Option<(&str, Link<'_>, &str)> {
+    const SCHEME: &str = "https://";
+    let (before, rest) = text.split_at(text.find(SCHEME)?);
+    let word = rest.split(char::is_whitespace).next()?;
+    let address = word.trim_end_matches(['.', ',', ';', ':', '!', '?', ')', '”', '"']);
+    let host = address.get(SCHEME.len()..)?.split(['/', '?', '#']).next()?;
+    let is_host = !host.is_empty() && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-:".contains(&byte));
+    is_host.then_some((before, Link { address, host }, &rest[address.len()..]))
+}
+
 fn spans(text: &str) -> Result<Paragraph, InputError> {
     let (mut spans, mut plain_from, mut from) = (Vec::new(), 0, 0);
     while let Some(at) = text[from..].find(['*', '`']).map(|offset| from + offset) {
@@ -120,6 +141,15 @@ mod tests {
         assert_eq!(plain(&words), "One two three, and a * b.\n\nNext.");
         // No other markup is recognized.
         assert_eq!(parse("<b>_x_</b>").unwrap(), [vec![Span::Plain("<b>_x_</b>".into())]]);
+    }
+
+    #[test]
+    fn an_https_address_is_a_link_that_shows_its_host() {
+        let link = Link { address: "https://example.org/a?b", host: "example.org" };
+        assert_eq!(split_link("See (https://example.org/a?b). Next"), Some(("See (", link, "). Next")));
+        for text in ["none", "https://", "https://.", "http://example.org", "https://example.org@example.com/"] {
+            assert_eq!(split_link(text), None, "{text}");
+        }
     }
 
     #[test]

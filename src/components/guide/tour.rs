@@ -1,7 +1,7 @@
 //! The guide during a tour: a step's text, question and goals, and the buttons that move through the tour.
 
 use leptos::prelude::*;
-use tours::words::{Paragraph, Span};
+use tours::words::{Link, Paragraph, Span, split_link};
 use tours::{Prediction, Progress, StepStatus};
 
 use super::violation::ViolationNotice;
@@ -188,12 +188,25 @@ fn goal_list(progress: RwSignal<Progress>, goals: Vec<String>) -> AnyView {
         .into_any()
 }
 
+fn with_links(mut text: &str) -> Vec<AnyView> {
+    // A number and its unit stay together.
+    let plain = |text: &str| text.replace(" %", "\u{a0}%").replace(" ms", "\u{a0}ms").into_any();
+    let mut parts = Vec::new();
+    while let Some((before, Link { address, host }, after)) = split_link(text) {
+        let (href, title, host) = (address.to_owned(), address.to_owned(), host.to_owned());
+        let link = view! { <a href=href title=title target="_blank" rel="noopener noreferrer">{host}</a> };
+        parts.extend([plain(before), link.into_any()]);
+        text = after;
+    }
+    parts.push(plain(text));
+    parts
+}
+
 pub(super) fn paragraph(paragraph: &Paragraph) -> impl IntoView + use<> {
     let spans: Vec<AnyView> = paragraph
         .iter()
         .map(|span| match span {
-            // A number and its unit stay together.
-            Span::Plain(text) => text.replace(" %", "\u{a0}%").replace(" ms", "\u{a0}ms").into_any(),
+            Span::Plain(text) => with_links(text).into_any(),
             Span::Emphasis(text) => view! { <em>{text.clone()}</em> }.into_any(),
             Span::Code(text) => view! { <code>{text.clone()}</code> }.into_any(),
         })
