@@ -17,6 +17,8 @@ pub(super) enum State {
     Fetching,
     Working,
     Committing,
+    /// It has left the group, but the application is still working on its batch.
+    Evicted,
 }
 
 #[derive(Clone, Debug, Default, Hash)]
@@ -53,6 +55,7 @@ impl Actor<Node> for Consumer {
             }
             (State::Fetching, Msg::Records { request, deliveries }) if request == self.request => {
                 self.fetched = deliveries.into();
+                self.reset_poll_deadline(fx);
                 if bug!(fx, commits_before_work) {
                     // The offsets now claim work that has not been done.
                     let offsets = self.fetched.iter().map(|it| (it.partition, it.offset + 1)).collect();
@@ -61,6 +64,7 @@ impl Actor<Node> for Consumer {
                 self.poll(fx);
             }
             (State::Committing, Msg::Committed(commit)) if commit == self.commit => self.poll(fx),
+            (State::Evicted, Msg::Rejoin { .. }) => {}
             (_, Msg::Rejoin { generation, .. }) if self.is_member() && generation == self.generation => self.join(fx),
             (_, Msg::Metadata(leadership)) => self.leader.update(&leadership),
             _ => {}
@@ -70,6 +74,8 @@ impl Actor<Node> for Consumer {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
         match timer {
             Timer::Work => self.finish_message(fx),
+            Timer::PollDeadline => self.evict(fx),
+            // Heartbeats come from a background thread, so they go on however slow the work is.
             Timer::Heartbeat => {
                 fx.send(fx.config().coordinator(), Msg::Heartbeat { generation: self.generation });
                 fx.set_timer(Timer::Heartbeat, fx.config().heartbeat_us());
@@ -101,6 +107,9 @@ impl Consumer {
 
     /// Starts on the next fetched message, or fetches more.
     fn poll(&mut self, fx: &mut Fx<'_, Node>) {
+        if self.is_between_batches(fx) {
+            self.reset_poll_deadline(fx);
+        }
         if self.fetched.is_empty() {
             self.request += 1;
             self.state = State::Fetching;
@@ -112,10 +121,49 @@ impl Consumer {
         }
     }
 
+    /// The application gets the fetched messages in batches of at most `max_poll_records`, one batch per poll.
+    fn is_between_batches(&self, fx: &Fx<'_, Node>) -> bool {
+        self.fetched.len().is_multiple_of(fx.config().max_poll_records as usize)
+    }
+
+    /// Starts the time for the next batch. Waiting for a fetch counts as polling.
+    fn reset_poll_deadline(&self, fx: &mut Fx<'_, Node>) {
+        match fx.config().max_poll_interval_us {
+            0 => {}
+            _ if self.fetched.is_empty() => fx.cancel_timer(Timer::PollDeadline),
+            interval_us => fx.set_timer(Timer::PollDeadline, interval_us),
+        }
+    }
+
+    /// The background thread gives up on the application, and leaves the group without a commit.
+    fn evict(&mut self, fx: &mut Fx<'_, Node>) {
+        fx.note(Note::Evicted);
+        fx.send(fx.config().coordinator(), Msg::Leave { request: self.request, commit: Commit::default() });
+        fx.cancel_timer(Timer::Heartbeat);
+        fx.cancel_timer(Timer::Retry);
+        if std::mem::replace(&mut self.state, State::Evicted) == State::Committing {
+            self.continue_evicted(fx);
+        }
+    }
+
+    /// Nothing interrupts the application. It finishes its batch, and rejoins with its next poll.
+    fn continue_evicted(&mut self, fx: &mut Fx<'_, Node>) {
+        if self.is_between_batches(fx) {
+            fx.note(Note::CommitFailed);
+            self.positions.clear();
+            self.join(fx);
+        } else {
+            fx.set_timer(Timer::Work, fx.config().work_us);
+        }
+    }
+
     fn finish_message(&mut self, fx: &mut Fx<'_, Node>) {
         let Some(delivery) = self.fetched.pop_front() else { return };
         let Delivery { partition, offset, .. } = delivery;
         fx.note(Note::Processed { delivery, generation: self.generation });
+        if self.state == State::Evicted {
+            return self.continue_evicted(fx);
+        }
         self.positions.insert(partition, offset + 1);
         let uncommitted = self.uncommitted.entry(partition).or_default();
         *uncommitted += 1;
@@ -155,6 +203,7 @@ impl Consumer {
         }
         self.uncommitted.clear();
         self.fetched.clear();
+        self.reset_poll_deadline(fx);
         self.request += 1;
         for timer in [Timer::Work, Timer::Heartbeat, Timer::Retry] {
             fx.cancel_timer(timer);

@@ -42,10 +42,11 @@ pub(super) static INFO: LabInfo = LabInfo {
         "ISR",
         "acks",
         "unclean leader election",
+        "max.poll.interval.ms",
     ],
     prompt: (
         "What if a consumer crashes?",
-        "Each group reads every order, and commits its offset now and then. Crash a reader.",
+        "Billing reads every order, and commits its offsets now and then. Crash a reader.",
     ),
     actions: &[action("Crash Billing 1", || vec![cmd::crash("c1")])],
     hints: &[
@@ -96,10 +97,12 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::REPLICAS),
         param(Config::ACKS),
         param(Config::MIN_IN_SYNC),
+        param(Config::MAX_POLL_INTERVAL_MS),
+        param(Config::MAX_POLL_RECORDS),
         LATENCY,
         DISK_SYNC,
     ],
-    opens_with: &[("groups", "2"), ("latency-ms", "90..100")],
+    opens_with: &[("commit-every", "6"), ("latency-ms", "90..100")],
     ops: &[
         op("publish", "Publish", "The producer publishes messages with one key to t0.")
             .with(&[key("finn", 256), ops::number("Messages", 5, (1, 1_000))])
@@ -120,7 +123,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     showcase: Showcase {
         commands: || {
             vec![
-                cmd::set(Config::GROUPS, 2).at_ms(0),
+                cmd::set(Config::COMMIT_EVERY, 6).at_ms(0),
                 cmd::set(LATENCY, 90..=100).at_ms(0),
                 cmd::crash("c1").at_ms(7_000),
             ]

@@ -122,6 +122,8 @@ pub(super) enum Timer {
     Flushed,
     /// Coordinator: all its writes are on disk.
     GroupsSaved,
+    /// Consumer: the application has not polled for too long.
+    PollDeadline,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Operation)]
@@ -175,6 +177,10 @@ pub(super) enum Note {
     InSyncChanged(u32),
     /// An operation had no effect, for this reason.
     Ignored(&'static str),
+    /// A consumer left its group, because its application did not poll in time.
+    Evicted,
+    /// An evicted consumer finished its batch, too late to commit it.
+    CommitFailed,
 }
 
 /// The reason for ignoring an operation that was sent to the wrong kind of node.

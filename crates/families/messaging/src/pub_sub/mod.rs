@@ -3,7 +3,8 @@
 //! A producer (p1) appends messages to the partitions of a broker (n1). Every consumer group reads every message at its own
 //! offsets, and the members of a group (c1, c2, …) share the partitions. Delivery is at least once: after a crash, the group
 //! resumes at its committed offsets. With `replicas` above 1, followers copy the leader's log, and one more node, the controller,
-//! tracks the in-sync replicas, elects leaders and coordinates the groups.
+//! tracks the in-sync replicas, elects leaders and coordinates the groups. With `max-poll-interval-ms`, a consumer that is too slow
+//! with a batch leaves its group, although its heartbeats are on time.
 //!
 //! Sources: Kreps, Narkhede and Rao, "Kafka: a Distributed Messaging System for Log Processing", 2011.
 //!
@@ -77,6 +78,10 @@ struct Config {
     acks: Acks,
     #[param(title = "Minimum in-sync replicas", default = 1, bounds = 1..=5)]
     min_in_sync: u32,
+    #[param("max-poll-interval-ms", title = "Longest time between polls (0 = no limit)", default = 0, bounds = 0..=600_000)]
+    max_poll_interval_us: u64,
+    #[param(title = "Most messages per poll", default = 500, bounds = 1..=500, live)]
+    max_poll_records: u32,
     bugs: Bugs,
 }
 

@@ -10,7 +10,7 @@ use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::messages::{Commit, Delivery};
-use super::{Config, Msg, Node, Note, Op};
+use super::{Config, Msg, Node, Note, Op, Timer};
 use algorithms::log::{Group, Log, Offsets, Partition};
 use coverage::Coverage;
 use durability::Durability;
@@ -59,6 +59,10 @@ pub(super) struct PubSubMetrics {
     pub rebalances: u64,
     pub partitions_moved: u64,
     pub elections: u64,
+    /// Consumers that were removed because their heartbeats stopped.
+    pub expired_sessions: u64,
+    /// Consumers that left because they did not poll in time.
+    pub evictions: u64,
 }
 
 /// A partition's latest assignment.
@@ -97,6 +101,8 @@ pub(super) struct Subscriber {
     /// The latest generation that one of its consumers was assigned.
     generation: u64,
     obstacle: Option<&'static str>,
+    /// The time at which one of its consumers last missed the poll deadline.
+    evicted_us: Option<u64>,
 }
 
 /// The last message that a consumer processed in a partition.
@@ -131,6 +137,7 @@ impl PubSubOracle {
                 .collect(),
             generation: 0,
             obstacle: None,
+            evicted_us: None,
         };
         Self {
             board: Board::new(&PROPERTIES, names),
@@ -296,8 +303,13 @@ impl Observer<Node> for PubSubOracle {
                     self.counts.rejected += u64::from(rejected);
                 }
                 Note::Elected { .. } => self.counts.elections += 1,
+                Note::SessionExpired(_) => self.counts.expired_sessions += 1,
                 _ => {}
             }
+        }
+        if let Event::Timer { node, timer: Timer::PollDeadline, .. } = record.event {
+            self.counts.evictions += 1;
+            self.subscribers[config.subscriber_of(node)].evicted_us = Some(at.time_us);
         }
         let is_intervention = match &record.event {
             Event::Command(command) => !matches!(command, Command::Request { op: Op::Publish(..), .. }),

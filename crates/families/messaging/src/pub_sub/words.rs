@@ -62,6 +62,8 @@ fn narrate_note(note: Note, names: &Names) -> Narration {
         }
         Note::Offline => milestone("has no leader to elect").because("no in-sync replica is available"),
         Note::InSyncChanged(number) => milestone(format!("now counts {}", count(number.into(), "in-sync replica"))),
+        Note::Evicted => milestone("is evicted from its group").because("it did not poll in time"),
+        Note::CommitFailed => milestone("cannot commit its batch, and rejoins").because("it was evicted"),
         Note::Ignored(reason) => event("ignores the request").because(reason),
     }
 }

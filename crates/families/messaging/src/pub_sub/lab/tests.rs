@@ -2,6 +2,7 @@
 
 mod behavior;
 mod faults;
+mod polling;
 mod scene;
 
 use lab::cmd::{self, LabCommand};
@@ -36,6 +37,11 @@ fn zombie() -> Scenario<PubSubLab> {
 
 fn crash_during_work() -> Scenario<PubSubLab> {
     quiet("work-ms=500").at_ms(1_000, publish("finn", 4)).at_ms(1_700, cmd::crash("c1"))
+}
+
+/// One poll returns four seconds of work, and the next is due after 2.5.
+fn slow_batch(settings: &str) -> Scenario<PubSubLab> {
+    quiet("partitions=1 work-ms=1000 max-poll-interval-ms=2500").set(settings).at_ms(1_000, publish("finn", 4))
 }
 
 fn late_subscriber(settings: &str) -> Scenario<PubSubLab> {

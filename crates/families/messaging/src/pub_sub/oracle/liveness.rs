@@ -48,9 +48,14 @@ impl Liveness {
         // Allow for a leader election and a rebalance, and then for one fetch from every partition in use.
         let fetched = (logs.values().filter(|log| log.end() > 0).count() * FETCH_MAX) as u64 + 1;
         let recovery_us = 3 * config.session_timeout_us + 12 * self.round_trip_us;
-        let bound_us = recovery_us + fetched * (self.work_us + self.round_trip_us);
+        let fetch_us = fetched * (self.work_us + self.round_trip_us);
+        // An evicted consumer first finishes its batch.
+        let bound_us = recovery_us + fetch_us + fetch_us.min(config.max_poll_interval_us);
+        let can_miss_polls = fetch_us > config.max_poll_interval_us;
         let (mut is_waiting, mut excuse) = (false, None);
         for (index, subscriber) in subscribers.iter_mut().enumerate() {
+            // Such a group may repeat one batch forever.
+            let is_too_slow = can_miss_polls && subscriber.evicted_us.is_some_and(|it| at.time_us < it + bound_us);
             for (partition, log) in logs.iter() {
                 let Some(progress) = subscriber.partitions.get_mut(partition) else { continue };
                 let offset = progress.processed.first_missing(progress.owed_from);
@@ -61,6 +66,8 @@ impl Liveness {
                     progress.waiting_since = None;
                 } else if subscriber.obstacle.is_some() {
                     excuse = subscriber.obstacle;
+                } else if is_too_slow {
+                    (excuse, progress.waiting_since) = (Some("a batch took longer than the poll interval"), None);
                 } else {
                     is_waiting = true;
                     let since = *progress.waiting_since.get_or_insert(at);

@@ -1,4 +1,4 @@
-//! Chooses the callout: a loss first, then a crash, a replay or a redelivery.
+//! Chooses the callout: a loss first, then a crash, an eviction, a replay or a redelivery.
 
 use lab::prelude::*;
 use lab::scene::*;
@@ -46,6 +46,14 @@ pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Callo
     }
     if let Some(callout) = crash(model, context) {
         return Some(callout);
+    }
+    if let Some((node, at_us)) = model.eviction
+        && is_recent(at_us)
+        && model.repeat.is_none_or(|it| it.at_us < at_us)
+    {
+        let title = format!("{} was evicted for polling late.", model.consumer_name(node));
+        let text = "Heartbeats do not help when a batch takes longer than the poll interval.";
+        return Some(Callout::new(Target::Node(node.index()), title, text));
     }
     if let Some(it) = recent(model.rewind) {
         let text = format!(

@@ -56,6 +56,7 @@ fn consumer(model: &PubSubScene, node: NodeId, LabContext { world, oracle, .. }:
         _ if world.is_paused(node) => None,
         State::Left => Some(Status::new(StatusKind::Idle, "Left")),
         State::Joining => Some(Status::new(StatusKind::Blocked, "Joining")),
+        State::Evicted => Some(Status::new(StatusKind::Trouble, "Evicted")),
         _ if is_zombie => Some(Status::new(StatusKind::Trouble, "Zombie")),
         _ if names.is_empty() => Some(Status::new(StatusKind::Idle, "Idle")),
         _ => None,

@@ -45,6 +45,8 @@ pub(super) struct PubSubScene {
     skip: Option<(Incident, u64)>,
     /// The offsets up to which skipped messages have been counted.
     skipped_until: sim::Map<(usize, Partition), u64>,
+    /// The latest consumer that missed its poll deadline, and when.
+    eviction: Option<(NodeId, u64)>,
     lost_us: Option<u64>,
     key_moment_until_us: u64,
 }
@@ -68,6 +70,7 @@ impl PubSubScene {
             rewind: None,
             skip: None,
             skipped_until: sim::Map::new(),
+            eviction: None,
             lost_us: None,
             key_moment_until_us: 0,
         }
@@ -121,6 +124,7 @@ impl SceneModel<PubSubLab> for PubSubScene {
                         Some(Incident { subscriber, partition: delivery.partition, offset: delivery.offset, at_us });
                     self.redelivered.add(at_us, 1);
                 }
+                Note::Evicted => (self.eviction, is_key) = (Some((node, at_us)), true),
                 Note::Rewound { group, partition, offset } => {
                     self.rewind = Some(Incident { subscriber: group as usize, partition, offset, at_us });
                 }
@@ -180,10 +184,12 @@ impl SceneModel<PubSubLab> for PubSubScene {
             scene.controls = vec![Control::switch("acks", "Acks"), minimum];
         } else {
             scene.board = vec![board::partitions(self, context)];
-            scene.controls = vec![
-                Control::slider("commit-every", "Commit every", (1, 10), 1),
-                Control::slider("work-ms", "Work per order", (50, 1_000), 50),
-            ];
+            let batch = if self.config.max_poll_interval_us > 0 {
+                Control::slider("max-poll-records", "Orders per poll", (1, 10), 1)
+            } else {
+                Control::slider("commit-every", "Commit every", (1, 10), 1)
+            };
+            scene.controls = vec![batch, Control::slider("work-ms", "Work per order", (50, 1_000), 50)];
         }
         scene
     }

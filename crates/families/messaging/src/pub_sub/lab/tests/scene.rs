@@ -22,6 +22,7 @@ fn every_situation_is_explained_and_drawn_cleanly() {
         ("zombie", zombie().variant("no-generation-check"), 7_000, "The broker accepted a zombie’s commit."),
         ("shared", scenario("groups=2").variant("one-channel-for-two"), 1_000, "The subscribers share one group."),
         ("unclean", unclean, 5_600, "Acknowledged orders are gone."),
+        ("evicted", slow_batch(""), 4_000, "Billing 1 was evicted for polling late."),
         ("smallest", scenario("partitions=1 consumers=1"), 1_000, ""),
         ("largest", scenario("topics=8 partitions=16 groups=4 consumers=8"), 400, ""),
     ];
@@ -43,7 +44,7 @@ fn every_situation_is_explained_and_drawn_cleanly() {
 
 #[test]
 fn every_cursor_names_its_group() {
-    let labels = first_row_cursors(&opening(), 4_500);
+    let labels = first_row_cursors(&opening().set("groups=2"), 4_500);
     assert_eq!(labels, ["billing commit", "search commit", "billing read", "search read"]);
 }
 
