@@ -23,8 +23,13 @@ impl ClientModel<LsmLab> for LsmClients {
         if record.event.node() != Some(STORE) {
             return;
         }
-        let kind_of = |op: &Op| (!matches!(op, Op::Fill(_) | Op::Probe(_))).then_some(REQUEST);
+        let kind_of = |op: &Op| (!matches!(op, Op::Fill(_) | Op::Probe(_) | Op::Compact)).then_some(REQUEST);
         ledger.observe_requests(record, kind_of, |reply| Service::served_if(!matches!(reply, Reply::Busy)));
+        // Each write of a purge counts. The last one has the reply.
+        let has_written = record.notes().any(|note| matches!(note, Note::Written { background: false, .. }));
+        if has_written && record.reply().is_none() {
+            ledger.record(STORE, REQUEST, Service::Served);
+        }
         if matches!(record.event, Event::Timer { timer: Timer::Load, .. }) {
             ledger.begin(STORE, BACKGROUND_ID, REQUEST);
         }
@@ -48,11 +53,12 @@ impl ClientModel<LsmLab> for LsmClients {
     }
 
     fn can_serve(&self, _: ClientFlow, _: Health<'_>, world: &World<Store>, _: &LsmOracle) -> Result<(), Cause> {
-        let is_merging = world.node(STORE).is_some_and(|store| matches!(store.task, Some(Task::Merging(_))));
-        if is_merging && world.unsynced_writes(STORE) > 0 {
-            Err(Cause::Other("requests stall during compaction"))
-        } else {
-            Ok(())
+        match world.node(STORE).and_then(|store| store.task.as_ref()) {
+            Some(Task::Merging(_)) if world.unsynced_writes(STORE) > 0 => {
+                Err(Cause::Other("requests stall during compaction"))
+            }
+            Some(Task::Scanning { .. }) => Err(Cause::Other("a scan is still stepping over entries")),
+            _ => Ok(()),
         }
     }
 

@@ -19,6 +19,18 @@ pub(super) struct Job {
     /// The level to empty, or `None` for the memtable.
     source: Option<usize>,
     target: usize,
+    /// Whether it takes the runs of all levels.
+    is_full: bool,
+}
+
+impl Job {
+    pub const FLUSH: Self = Self { source: None, target: 0, is_full: false };
+
+    /// Merges all runs into the deepest level that has one. Nothing is older than the result, so it has no tombstones.
+    pub fn full(tree: &Tree) -> Option<Self> {
+        let target = tree.levels.iter().rposition(|runs| !runs.is_empty())?;
+        Some(Self { source: Some(target), target, is_full: true })
+    }
 }
 
 /// A job whose files and manifest are on their way to the disk.
@@ -39,14 +51,14 @@ pub(super) fn next_job(tree: &Tree, config: &Config) -> Option<Job> {
             Strategy::Tiered => runs.len() as u64 >= config.size_ratio,
         };
         if is_full {
-            return Some(Job { source: Some(level), target: level + 1 });
+            return Some(Job { source: Some(level), target: level + 1, is_full: false });
         }
         if config.compaction == Strategy::Leveled && runs.len() > 1 {
             // The strategy was tiered until now.
-            return Some(Job { source: Some(level), target: level });
+            return Some(Job { source: Some(level), target: level, is_full: false });
         }
     }
-    (tree.memtable.key_count() >= config.memtable_entries).then_some(Job { source: None, target: 0 })
+    (tree.memtable.key_count() >= config.memtable_entries).then_some(Job::FLUSH)
 }
 
 impl Store {
@@ -54,7 +66,11 @@ impl Store {
     pub(super) fn start_merge(&mut self, job: Job, fx: &mut Fx<'_, Self>) -> PendingMerge {
         let mut levels = self.tree.levels.clone();
         levels.resize(levels.len().max(job.target + 1), Vec::new());
-        let mut inputs = job.source.map(|level| take(&mut levels[level])).unwrap_or_default();
+        let mut inputs = match job.source {
+            _ if job.is_full => levels.iter_mut().flat_map(take).collect(),
+            Some(level) => take(&mut levels[level]),
+            None => Vec::new(),
+        };
         if fx.config().compaction == Strategy::Leveled {
             // This is the cost of leveling: the run that is already there is rewritten too.
             inputs.append(&mut levels[job.target]);
@@ -68,7 +84,7 @@ impl Store {
         };
 
         let mut obsolete = Vec::new();
-        if flushed.is_empty() && inputs.len() == 1 {
+        if flushed.is_empty() && inputs.len() == 1 && !job.is_full {
             // There is nothing to merge with, so the run moves down as it is.
             levels[job.target] = inputs;
         } else {

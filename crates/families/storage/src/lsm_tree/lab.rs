@@ -22,6 +22,8 @@ pub static PANES: Panes = Panes::of::<LsmLab>(&INFO);
 
 const KEY: ArgInfo = key("mango", Key::BYTES_MAX);
 
+const RANGE: &[ArgInfo] = &[ArgInfo { name: "From", ..KEY }, ArgInfo { name: "To", ..key("pear", Key::BYTES_MAX) }];
+
 fn get_mango() -> cmd::LabCommand {
     cmd::request("n1", Op::Get("mango".into()))
 }
@@ -91,15 +93,15 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::WRITE_EVERY_MS),
         param(Config::WRITES_PER_READ),
         param(Config::LOOKUP_STEP_MS),
+        param(Config::SCAN_STEP_MS),
         DISK_SYNC,
     ],
-    opens_with: &[("compaction", "tiered"), ("disk-sync-ms", "2..2")],
+    opens_with: &[("compaction", "tiered"), ("disk-sync-ms", "2..2"), ("write-every-ms", "0")],
     ops: &[
         op("get", "Get", "Reads a key.").with(&[KEY]),
         op("put", "Put", "Writes a value.").with(&[KEY, ops::number("Value", 7, (0, 999_999))]),
         op("delete", "Delete", "Writes a tombstone.").with(&[KEY]),
-        op("scan", "Scan", "Reads up to 100 keys of a range, including both ends.")
-            .with(&[ArgInfo { name: "From", ..KEY }, ArgInfo { name: "To", ..key("pear", Key::BYTES_MAX) }]),
+        op("scan", "Scan", "Reads up to 100 keys of a range, including both ends.").with(RANGE),
         op("probe", "Probe", "Reads many absent keys at once, to measure the Bloom filters.").with(&[ops::number(
             "Keys",
             1_000,
@@ -110,6 +112,9 @@ pub(super) static INFO: LabInfo = LabInfo {
             20,
             (1, FILL_MAX as i64),
         )]),
+        op("purge", "Delete a range", "Writes a tombstone for each of up to 100 keys, including both ends.")
+            .with(RANGE),
+        op("compact", "Compact", "Merges everything into one run, without tombstones or old values."),
     ],
     metrics: LsmMetrics::IDS,
     speed: 0.02,
@@ -158,6 +163,18 @@ const RANDOM_REQUESTS: PlannedOps<Op> = PlannedOps {
     },
 };
 
+/// Further requests, for runs in which scans take time.
+const RANDOM_CLEANUPS: PlannedOps<Op> = PlannedOps {
+    interval_us: 200_000,
+    until_us: CHAOS_US,
+    swarm: false,
+    next: |random, _| {
+        let (low, high) = (key_name(random.range(0, 11)), key_name(random.range(0, 11)));
+        let op = if random.range(0, 1) == 0 { Op::Purge(low, high) } else { Op::Compact };
+        Some(Command::Request { node: STORE, op })
+    },
+};
+
 fn switch_strategy(choice: u64) -> Command<Op> {
     Command::Set { key: param(Config::COMPACTION).id(), value: (choice, choice) }
 }
@@ -168,6 +185,7 @@ fn activity(store: &Store) -> &'static str {
         None => "idle",
         Some(Task::Logging { .. } | Task::RewritingWal) => "logging",
         Some(Task::Reading { .. }) => "reading",
+        Some(Task::Scanning { .. }) => "scanning",
         Some(Task::Merging(pending)) if pending.merged.source.is_none() => "flushing",
         Some(Task::Merging(_)) => "compacting",
     }
@@ -184,9 +202,13 @@ impl Lab for LsmLab {
         let names = check::Names::servers(1);
         let config = Config { bugs: run.bugs(), ..run.config() };
         let oracle = LsmOracle::new(names.clone());
+        let mut planned_ops = vec![RANDOM_REQUESTS];
+        if config.scan_step_us > 0 {
+            planned_ops.push(RANDOM_CLEANUPS);
+        }
         Setup {
             fault_model: FaultModel::of(&FAULTS, CHAOS_US, CALM_US),
-            planned_ops: vec![RANDOM_REQUESTS],
+            planned_ops,
             ..Setup::new(names, config, oracle, layout::circle(1))
         }
     }

@@ -1,7 +1,8 @@
 //! A log-structured merge tree on one machine: a write-ahead log (WAL), a memtable, and SSTables in levels.
 //!
 //! A write is appended to the WAL and added to the memtable. A full memtable is flushed as a sorted run, and compaction merges runs
-//! into deeper levels. A read checks the memtable and then the runs, newest first; Bloom filters let it skip most of them.
+//! into deeper levels. A read checks the memtable and then the runs, newest first; Bloom filters let it skip most of them. A scan
+//! merges all runs, and steps over every tombstone and old value in its range until compaction drops them.
 //!
 //! Sources: O'Neil, Cheng, Gawlick and O'Neil, "The log-structured merge-tree", 1996. Dayan, Athanassoulis and Idreos, "Monkey", 2017,
 //! for leveling and tiering.
@@ -66,6 +67,8 @@ struct Config {
     writes_per_read: u64,
     #[param("lookup-step-ms", title = "Lookup time per run", default = 6, bounds = 0..=60_000)]
     lookup_step_us: u64,
+    #[param("scan-step-ms", title = "Scan time per entry (0 = instant)", default = 0, bounds = 0..=1_000)]
+    scan_step_us: u64,
     bugs: Bugs,
 }
 
@@ -108,7 +111,7 @@ enum Timer {
     Load,
     /// All earlier writes are on disk.
     Synced,
-    /// A lookup reaches the next run.
+    /// A lookup reaches the next run, or a scan its end.
     Lookup,
 }
 
@@ -123,6 +126,10 @@ enum Op {
     Probe(u64),
     /// Has the workload issue this many puts in quick succession.
     Fill(u64),
+    /// Writes a tombstone for each key that a scan of this range returns.
+    Purge(String, String),
+    /// Merges the memtable and all runs into one run.
+    Compact,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -223,4 +230,6 @@ enum Note {
     Merged {
         merged: Merged,
     },
+    /// A scan that takes time has begun.
+    ScanStarted,
 }

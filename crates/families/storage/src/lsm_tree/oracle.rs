@@ -44,6 +44,12 @@ pub(super) struct LsmMetrics {
     /// Requests that were rejected, found the machine down, or were cut short by a crash.
     pub failed: u64,
     pub waiting: u64,
+    /// The entries that the latest scan stepped over, including tombstones and old values.
+    pub scan_entries: u64,
+    pub scan_tombstones: u64,
+    /// The keys that it returned.
+    pub scan_keys: u64,
+    pub scan_ms: u64,
 }
 
 /// A key for which the tree differs from the model.
@@ -64,6 +70,7 @@ pub(super) struct LsmOracle {
     next_audit: Key,
     crash_step: u64,
     recovery_step: u64,
+    scan_started_us: Option<u64>,
     /// The keys whose latest acknowledged write was gone after a crash.
     pub lost_writes: u64,
     /// The first wrong result.
@@ -80,6 +87,7 @@ impl LsmOracle {
             next_audit: Key::MIN,
             crash_step: 0,
             recovery_step: 0,
+            scan_started_us: None,
             lost_writes: 0,
             mismatch: None,
             metrics: LsmMetrics::default(),
@@ -204,7 +212,13 @@ impl LsmOracle {
                 self.metrics.lookups += 1;
                 self.compare(&MATCHES_MODEL, at, entry);
             }
+            Note::ScanStarted => self.scan_started_us = Some(at.time_us),
             Note::Scanned { low, high, ref entries } => {
+                let scanned = tree.entries_scanned(low, high).concat();
+                self.metrics.scan_entries = scanned.len() as u64;
+                self.metrics.scan_tombstones = scanned.iter().filter(|(_, value)| value.is_none()).count() as u64;
+                self.metrics.scan_keys = entries.len() as u64;
+                self.metrics.scan_ms = self.scan_started_us.map_or(0, |start_us| (at.time_us - start_us) / 1_000);
                 self.metrics.blocks_read += tree.blocks_scanned(low, high);
                 self.compare_scan(&MATCHES_MODEL, at, (low, high), entries, SCAN_LIMIT);
             }

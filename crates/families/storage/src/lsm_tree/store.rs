@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use sim::{Disk, Fx, NodeId, Protocol, RequestId, Storage, Write, bug, cell};
 
-use super::compaction::{PendingMerge, next_job};
+use super::compaction::{Job, PendingMerge, next_job};
 use super::tree::Tree;
 use super::wal::Wal;
 use super::workload::{self, Workload};
@@ -23,6 +23,8 @@ pub(super) enum Request {
     Write(Entry),
     Get(Key),
     Scan(Key, Key),
+    Purge(Key, Key),
+    Compact,
 }
 
 #[derive(Clone, Debug, Hash)]
@@ -31,6 +33,7 @@ pub(super) enum Task {
     Reading { client: Client, key: Key, next_run: u32 },
     Merging(PendingMerge),
     RewritingWal,
+    Scanning { client: Client, low: Key, high: Key },
 }
 
 #[derive(Clone, Debug, Hash)]
@@ -87,6 +90,8 @@ impl Protocol for Store {
             Op::Delete(key) => Request::Write((Key::new(&key), None)),
             Op::Get(key) => Request::Get(Key::new(&key)),
             Op::Scan(low, high) => Request::Scan(Key::new(&low), Key::new(&high)),
+            Op::Purge(low, high) => Request::Purge(Key::new(&low), Key::new(&high)),
+            Op::Compact => Request::Compact,
             Op::Probe(keys) => return workload::probe(&self.tree, keys, id, fx),
             Op::Fill(puts) => return self.workload.fill(puts, id, fx),
         };
@@ -108,6 +113,7 @@ impl Protocol for Store {
                 Some(Task::Logging { client, entry }) => self.finish_write(client, entry, fx),
                 Some(Task::Reading { client, key, next_run }) => self.search_run(client, key, next_run, fx),
                 Some(Task::Merging(pending)) => self.finish_merge(pending, fx),
+                Some(Task::Scanning { client, low, high }) => self.finish_scan(client, low, high, fx),
                 Some(Task::RewritingWal) | None => {}
             },
         }
@@ -147,8 +153,7 @@ impl Store {
     fn dispatch(&mut self, fx: &mut Fx<'_, Self>) {
         while self.task.is_none() {
             if let Some(job) = next_job(&self.tree, fx.config()) {
-                let pending = self.start_merge(job, fx);
-                self.await_sync(Task::Merging(pending), fx);
+                self.merge(job, fx);
             } else if self.wal.is_too_long(fx.config().memtable_entries) {
                 self.wal.rewrite(&self.tree.memtable, self.workload.generated, fx);
                 self.await_sync(Task::RewritingWal, fx);
@@ -156,11 +161,18 @@ impl Store {
                 match self.queue.pop_front() {
                     Some((client, Request::Write(entry))) => self.start_write(client, entry, fx),
                     Some((client, Request::Get(key))) => self.start_lookup(client, key, fx),
-                    Some((client, Request::Scan(low, high))) => self.scan(client, low, high, fx),
+                    Some((client, Request::Scan(low, high))) => self.start_scan(client, low, high, fx),
+                    Some((client, Request::Purge(low, high))) => self.purge(client, low, high, fx),
+                    Some((client, Request::Compact)) => self.compact(client, fx),
                     None => return,
                 }
             }
         }
+    }
+
+    fn merge(&mut self, job: Job, fx: &mut Fx<'_, Self>) {
+        let pending = self.start_merge(job, fx);
+        self.await_sync(Task::Merging(pending), fx);
     }
 
     fn await_sync(&mut self, task: Task, fx: &mut Fx<'_, Self>) {
@@ -182,7 +194,10 @@ impl Store {
     fn finish_write(&mut self, client: Client, entry: Entry, fx: &mut Fx<'_, Self>) {
         self.tree.memtable.insert(entry);
         fx.note(Note::Written { entry, background: client.is_none() });
-        reply(client, Reply::Done, fx);
+        // A purge is answered after its last write.
+        if self.queue.front().is_none_or(|(next, _)| *next != client) {
+            reply(client, Reply::Done, fx);
+        }
     }
 
     fn start_lookup(&mut self, client: Client, key: Key, fx: &mut Fx<'_, Self>) {
@@ -215,11 +230,44 @@ impl Store {
         self.workload.think(fx);
     }
 
-    fn scan(&self, client: Client, low: Key, high: Key, fx: &mut Fx<'_, Self>) {
+    /// A tombstone or an old value takes as long to step over as a live key.
+    fn start_scan(&mut self, client: Client, low: Key, high: Key, fx: &mut Fx<'_, Self>) {
+        if fx.config().scan_step_us == 0 {
+            return self.finish_scan(client, low, high, fx);
+        }
+        let entries: usize = self.tree.entries_scanned(low, high).iter().map(Vec::len).sum();
+        fx.note(Note::ScanStarted);
+        self.task = Some(Task::Scanning { client, low, high });
+        fx.set_timer(Timer::Lookup, entries as u64 * fx.config().scan_step_us);
+    }
+
+    fn finish_scan(&self, client: Client, low: Key, high: Key, fx: &mut Fx<'_, Self>) {
         let mut entries = self.tree.scan(low, high);
         entries.truncate(SCAN_LIMIT);
         fx.note(Note::Scanned { low, high, entries: entries.clone() });
         reply(client, Reply::Entries(entries), fx);
+    }
+
+    fn purge(&mut self, client: Client, low: Key, high: Key, fx: &mut Fx<'_, Self>) {
+        let entries = self.tree.scan(low, high);
+        if entries.is_empty() {
+            reply(client, Reply::Done, fx);
+        }
+        for &(key, _) in entries.iter().take(SCAN_LIMIT).rev() {
+            self.queue.push_front((client, Request::Write((key, None))));
+        }
+    }
+
+    /// Starts a full compaction, after flushing the memtable. The reply does not wait for its end.
+    fn compact(&mut self, client: Client, fx: &mut Fx<'_, Self>) {
+        if self.tree.memtable.key_count() > 0 {
+            self.queue.push_front((client, Request::Compact));
+            return self.merge(Job::FLUSH, fx);
+        }
+        if let Some(job) = Job::full(&self.tree) {
+            self.merge(job, fx);
+        }
+        reply(client, Reply::Done, fx);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use sim::{Disk, cell};
 
-use super::{Cell, Key, Memtable, Run, Search, Store};
+use super::{Cell, Entry, Key, Memtable, Run, SCAN_LIMIT, Search, Store};
 use algorithms::lsm::{merge, sparse_index};
 
 #[derive(Clone, Debug, Default, Hash)]
@@ -46,10 +46,19 @@ impl Tree {
 
     /// Reads the keys from `low` to `high`. Bloom filters cannot help: a scan merges all runs.
     pub fn scan(&self, low: Key, high: Key) -> Vec<(Key, u64)> {
+        merge(self.ranges(low, high)).into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
+    }
+
+    /// The entries from `low` to `high` in the memtable and in each run, newest first.
+    fn ranges(&self, low: Key, high: Key) -> Vec<Vec<Entry>> {
         let buffered = self.memtable.entries().filter(|entry| (low..=high).contains(&entry.0)).collect();
-        let stored = self.runs().map(|(_, run)| run.range(low, high));
-        let newest = merge([buffered].into_iter().chain(stored));
-        newest.into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
+        [buffered].into_iter().chain(self.runs().map(|(_, run)| run.range(low, high))).collect()
+    }
+
+    /// The entries that a scan steps over, in the memtable and in each run. Only live keys count toward its limit.
+    pub fn entries_scanned(&self, low: Key, high: Key) -> Vec<Vec<Entry>> {
+        let last = self.scan(low, high).get(SCAN_LIMIT - 1).map_or(high, |entry| entry.0);
+        self.ranges(low, last)
     }
 
     /// Counts the blocks that a scan reads: in each file, those whose range in the index overlaps the scan's.

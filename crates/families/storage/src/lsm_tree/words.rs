@@ -52,6 +52,7 @@ fn narrate_note(note: &Note) -> Narration {
         }
         Note::Read { entry: (key, Some(value)), .. } => milestone(format!("reads {key} = {value}")),
         Note::Read { entry: (key, None), .. } => milestone(format!("finds no value for {key}")),
+        Note::ScanStarted => routine("starts a scan"),
         Note::Scanned { low, high, ref entries } => {
             event(format!("scans from {low} to {high} and returns {}", count(entries.len() as u64, "key")))
         }
@@ -64,6 +65,9 @@ fn narrate_note(note: &Note) -> Narration {
             let written = count(entries_written, "entry");
             match source {
                 None => event(format!("flushes the memtable to level 1, writing {written}")),
+                Some(level) if level == target => {
+                    event(format!("merges runs into level {}, writing {written}", target + 1))
+                }
                 Some(level) => {
                     event(format!("compacts level {} into level {}, writing {written}", level + 1, target + 1))
                 }

@@ -3,6 +3,7 @@
 mod checks;
 mod crashes;
 mod figures;
+mod scans;
 mod scene;
 
 use lab::cmd::{self, LabCommand};

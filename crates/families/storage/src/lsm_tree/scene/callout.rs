@@ -1,10 +1,10 @@
-//! The callout: a crash or a wrong result first, then the latest lookup, recovery or merge.
+//! The callout: a crash or a wrong result first, then the latest lookup, scan, recovery or merge.
 
 use lab::prelude::*;
 use lab::scene::*;
 
 use super::super::lab::LsmLab;
-use super::super::oracle::{Mismatch, describe};
+use super::super::oracle::{LsmMetrics, Mismatch, describe};
 use super::super::words::count;
 use super::super::{Merged, STORE, Search};
 use super::levels::{Levels, place};
@@ -21,6 +21,9 @@ pub(super) fn choose(scene: &LsmScene, levels: &Levels<'_>, context: LabContext<
     }
     if let Some(lookup) = &scene.lookup {
         return lookup.done_us.map(|_| finished_lookup(lookup, levels, world.config().bloom_bits > 0));
+    }
+    if scene.scan.is_some() {
+        return Some(finished_scan(&oracle.metrics));
     }
     if let Some(replayed) = recent(scene.recovery, world.time_us()) {
         let title = format!("Recovery replayed {}.", count(replayed, "log record"));
@@ -64,10 +67,21 @@ fn finished_lookup(lookup: &Lookup, levels: &Levels<'_>, has_filters: bool) -> C
         "Without Bloom filters, each file on the way that spans the key costs a disk read."
     } else if lookup.searches.contains(&Search::FalsePositive) {
         "A Bloom filter’s “maybe” was wrong. More bits per key make that rarer."
-    } else {
+    } else if lookup.searches.contains(&Search::FilteredOut) {
         "A Bloom filter’s “no” is certain, so only a “maybe” costs a disk read."
+    } else {
+        "A file whose key range does not span the key is skipped without a disk read."
     };
     Callout::new(Target::Board(place(levels.row_of_lookup(lookup), lookup.key)), title, text)
+}
+
+fn finished_scan(&LsmMetrics { scan_entries, scan_tombstones, scan_keys, .. }: &LsmMetrics) -> Callout {
+    let title = format!("The scan read {} for {}.", count(scan_entries, "entry"), count(scan_keys, "key"));
+    let text = match scan_entries.saturating_sub(scan_keys + scan_tombstones) {
+        0 if scan_tombstones == 0 => "Every entry in its range was a live key.".to_owned(),
+        old => format!("It stepped over {} and {}.", count(scan_tombstones, "tombstone"), count(old, "old value")),
+    };
+    Callout::new(Target::Node(STORE.index()), title, text)
 }
 
 fn finished_merge(merged: Merged, levels: &Levels<'_>) -> Callout {

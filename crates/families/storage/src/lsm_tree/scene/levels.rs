@@ -11,7 +11,7 @@ use super::super::tree::Tree;
 use super::super::words::count;
 use super::super::workload::WORDS;
 use super::super::{Key, Run, STORE, Search, Store, Table};
-use super::{Lookup, LsmScene, NEW_HUE, TREE, entry_cell, recent};
+use super::{Lookup, LsmScene, NEW_HUE, ScannedRun, TOMBSTONE_HUE, TREE, entry_cell, recent};
 
 /// The rows below the memtable. The last one stands for all runs that do not fit.
 const RUN_ROWS: usize = 6;
@@ -112,7 +112,7 @@ impl<'a> Levels<'a> {
             Some((_, value)) => self.result(Search::Found(value)),
             None => (Verdict::Neutral, "absent".into()),
         };
-        let result = self.scene.lookup.is_some().then_some(result);
+        let result = self.scene.lookup.is_some().then_some(result).or_else(|| self.scan_result(0));
         BarRow { label: "Memtable".into(), bars: Vec::new(), keys: keys.collect(), result }
     }
 
@@ -133,10 +133,18 @@ impl<'a> Levels<'a> {
                 _ if self.is_being_merged(table) => CellState::Waiting,
                 _ => CellState::Plain,
             };
+            let is_tombstones = table.entries().iter().all(|(_, value)| value.is_none());
             let bar = Bar {
                 low: (low.to_string(), position(low).saturating_sub(BAR_MARGIN)),
                 high: (high.to_string(), position(high) + BAR_MARGIN),
-                hue: if is_new { NEW_HUE } else { None },
+                text: if is_tombstones { "×".into() } else { String::new() },
+                hue: if is_tombstones {
+                    TOMBSTONE_HUE
+                } else if is_new {
+                    NEW_HUE
+                } else {
+                    None
+                },
                 state,
                 ..Bar::default()
             };
@@ -153,7 +161,7 @@ impl<'a> Levels<'a> {
                 (bar.low.0, bar.high.0) = Default::default();
             }
         }
-        bar_row.result = search.map(|search| self.result(search));
+        bar_row.result = search.map(|search| self.result(search)).or_else(|| self.scan_result(1 + index));
         bar_row
     }
 
@@ -182,6 +190,16 @@ impl<'a> Levels<'a> {
     fn is_being_merged(&self, table: &Table) -> bool {
         let task = self.world.node(STORE).and_then(|store| store.task.as_ref());
         matches!(task, Some(Task::Merging(pending)) if pending.obsolete.contains(&table.number()))
+    }
+
+    /// The entries that the latest scan stepped over in the memtable (0) or in a run (from 1).
+    fn scan_result(&self, source: usize) -> Option<(Verdict, String)> {
+        let text = match *self.scene.scan.as_ref()?.get(source)? {
+            ScannedRun { entries: 0, .. } => return None,
+            ScannedRun { entries, tombstones } if tombstones == entries => count(tombstones, "tombstone"),
+            ScannedRun { entries, .. } => count(entries, "entry"),
+        };
+        Some((Verdict::Neutral, text))
     }
 
     /// A run's answer. A narrow window shows only the first word.

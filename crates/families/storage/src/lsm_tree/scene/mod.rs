@@ -5,6 +5,7 @@ mod levels;
 
 use std::collections::VecDeque;
 
+use algorithms::bounded::LastN;
 use lab::prelude::*;
 use lab::scene::*;
 use sim::Write;
@@ -28,6 +29,8 @@ pub(super) const FILL: u32 = 1;
 pub(super) const GET: u32 = 2;
 pub(super) const MISS: u32 = 3;
 pub(super) const DELETE: u32 = 4;
+pub(super) const SCAN: u32 = 5;
+pub(super) const COMPACT: u32 = 6;
 
 const WAL_CELLS: usize = 12;
 const FILL_PUTS: u64 = 20;
@@ -55,9 +58,26 @@ impl Lookup {
     }
 }
 
+/// The entries that a scan stepped over in the memtable or in one run.
+#[derive(Clone, Copy)]
+struct ScannedRun {
+    entries: u64,
+    tombstones: u64,
+}
+
+impl ScannedRun {
+    fn of(entries: &[Entry]) -> Self {
+        let tombstones = entries.iter().filter(|(_, value)| value.is_none()).count() as u64;
+        Self { entries: entries.len() as u64, tombstones }
+    }
+}
+
 #[derive(Clone)]
 pub(super) struct LsmScene {
     lookup: Option<Lookup>,
+    /// The latest scan, until the next request: the memtable first, and then each run.
+    scan: Option<Vec<ScannedRun>>,
+    scan_times_us: LastN<u64, 12>,
     /// The latest events of each kind, with their times.
     write: Option<(u64, Entry)>,
     merge: Option<(u64, Merged)>,
@@ -80,6 +100,8 @@ impl LsmScene {
     pub fn new() -> Self {
         Self {
             lookup: None,
+            scan: None,
+            scan_times_us: LastN::new(),
             write: None,
             merge: None,
             compaction: None,
@@ -104,7 +126,18 @@ impl LsmScene {
         })
     }
 
-    fn observe_note(&mut self, now_us: u64, note: &Note, store: &Store) {
+    /// The cost of reads. Where scans take time, they are the reads of interest.
+    fn read_cost(&self, world: &World<Store>) -> Headline {
+        if world.config().scan_step_us > 0 {
+            let headline = Headline::duration("Latest scan", self.scan_times_us.iter().copied().collect());
+            return if self.scan_times_us.iter().next().is_none() { headline.showing("–") } else { headline };
+        }
+        let in_tenths = |label, history| Headline::formatted(label, history, tenths);
+        self.blocks_per_lookup.mean_headline(in_tenths, "Files read per lookup", world.time_us())
+    }
+
+    fn observe_note(&mut self, now_us: u64, note: &Note, store: &Store, metrics: &LsmMetrics) {
+        self.scan = None;
         match *note {
             Note::Recovered { replayed, .. } => {
                 self.recovery = Some((now_us, replayed));
@@ -141,7 +174,12 @@ impl LsmScene {
                 }
             }
             Note::Probed { keys, counts } => self.blocks_per_lookup.add(now_us, 10 * counts.blocks_read / keys.max(1)),
-            Note::Scanned { .. } => {}
+            Note::ScanStarted => (self.lookup, self.compaction) = (None, None),
+            Note::Scanned { low, high, .. } => {
+                self.lookup = None;
+                self.scan = Some(store.tree.entries_scanned(low, high).iter().map(|it| ScannedRun::of(it)).collect());
+                self.scan_times_us.push(1_000 * metrics.scan_ms);
+            }
         }
     }
 
@@ -219,14 +257,20 @@ fn status(store: &Store, oracle: &LsmOracle) -> Option<Status> {
     if oracle.mismatch.is_some() {
         return Some(Status::new(StatusKind::Trouble, "Wrong data"));
     }
-    let Some(Task::Merging(pending)) = &store.task else { return None };
-    Some(Status::new(StatusKind::Blocked, if pending.merged.source.is_some() { "Compacting" } else { "Flushing" }))
+    let text = match store.task.as_ref()? {
+        Task::Merging(pending) if pending.merged.source.is_some() => "Compacting",
+        Task::Merging(_) => "Flushing",
+        Task::Scanning { .. } => "Scanning",
+        _ => return None,
+    };
+    Some(Status::new(StatusKind::Blocked, text))
 }
 
 impl SceneModel<LsmLab> for LsmScene {
     fn observe(&mut self, record: &Record<Store>, context: LabContext<'_, LsmLab>) {
         let Some(store) = context.world.node(STORE) else {
             (self.lookup, self.write, self.merge, self.compaction) = (None, None, None, None);
+            self.scan = None;
             return;
         };
         if matches!(record.event, Event::Command(Command::Set { .. })) {
@@ -238,7 +282,7 @@ impl SceneModel<LsmLab> for LsmScene {
         }
         for outcome in &record.outcomes {
             match outcome {
-                Outcome::Noted(note) => self.observe_note(record.time_us, note, store),
+                Outcome::Noted(note) => self.observe_note(record.time_us, note, store, &context.oracle.metrics),
                 Outcome::Wrote { write: Write::Save(super::Cell::Table(table)), .. } => {
                     self.uncounted_entries += table.entries().len() as u64
                 }
@@ -265,6 +309,15 @@ impl SceneModel<LsmLab> for LsmScene {
         let levels = Levels::new(self, store.map_or(&on_disk, |store| &store.tree), context);
         let wal = self.wal(world);
         let button = |text, id, label: &str| Button::new(text, Press::new(id, label).enabled_if(store.is_some()));
+        let buttons = if world.config().scan_step_us > 0 {
+            vec![button("Scan", SCAN, "Scan from a to z"), button("Compact", COMPACT, "Merge all runs into one")]
+        } else {
+            vec![
+                button("Get", GET, "Get a key"),
+                button("Miss", MISS, "Get a key that does not exist"),
+                button("Delete", DELETE, "Delete the last key that was read, and get it again"),
+            ]
+        };
         let is_falling = self.lookup.as_ref().is_some_and(|lookup| lookup.done_us.is_none());
         Scene {
             cards: vec![Card { status: store.and_then(|store| status(store, oracle)), ..Card::new(STORE.index(), 0) }],
@@ -273,22 +326,12 @@ impl SceneModel<LsmLab> for LsmScene {
                 BoardPart::new("Write-ahead log, on disk", Content::Strips(wal))
                     .button(button("Put", PUT, "Put a key"))
                     .button(button("Put 20", FILL, "Put 20 keys")),
-                BoardPart::new("One bar per file", Content::Ranges(levels.ranges()))
-                    .on_new_row()
-                    .button(button("Get", GET, "Get a key"))
-                    .button(button("Miss", MISS, "Get a key that does not exist"))
-                    .button(button("Delete", DELETE, "Delete the last key that was read, and get it again")),
+                BoardPart { buttons, ..BoardPart::new("One bar per file", Content::Ranges(levels.ranges())) }
+                    .on_new_row(),
                 BoardPart::new("", Content::Strips(meters(&oracle.metrics))).on_new_row(),
             ],
             callout: callout::choose(self, &levels, context),
-            headlines: vec![
-                self.blocks_per_lookup.mean_headline(
-                    |label, history| Headline::formatted(label, history, tenths),
-                    "Files read per lookup",
-                    now_us,
-                ),
-                self.write_amplification(now_us),
-            ],
+            headlines: vec![self.read_cost(world), self.write_amplification(now_us)],
             controls: vec![
                 Control::switch("compaction", "Compaction"),
                 Control::slider("bloom-bits", "Filter bits per key", (0, 16), 1),
@@ -315,6 +358,8 @@ impl SceneModel<LsmLab> for LsmScene {
                 let key = self.lookup.as_ref().map_or(key, |lookup| lookup.key.to_string());
                 vec![Op::Delete(key.clone()), Op::Get(key)]
             }
+            SCAN => vec![Op::Scan("a".into(), "z".into())],
+            COMPACT => vec![Op::Compact],
             _ => Vec::new(),
         };
         Reaction::Commands(ops.into_iter().map(|op| cmd::request("n1", op)).collect())

@@ -36,6 +36,18 @@ fn a_read_falls_through_one_run_after_another() {
 }
 
 #[test]
+fn the_first_read_is_the_readers_and_its_answer_stays() {
+    assert_eq!(opening().run_until_ms(2_000).metric("lookups"), 0);
+    assert_eq!(shown(&opening().at_ms(650, get("mango")), 2_000, "answer").0, "Found after reading 1 of 8 files.");
+}
+
+#[test]
+fn filters_get_no_credit_for_a_key_outside_every_range() {
+    let callout = scene(&opening().at_ms(595, get("zzz")).session_at_ms(700)).callout.unwrap();
+    assert!(callout.text.contains("key range"), "{}", callout.text);
+}
+
+#[test]
 fn callouts_explain_tombstones_crashes_and_merges() {
     let run = opening().at_ms(590, delete("mango")).at_ms(590, get("mango"));
     assert_eq!(shown(&run, 620, "tombstone").0, "A tombstone hides the key.");
@@ -50,7 +62,7 @@ fn callouts_explain_tombstones_crashes_and_merges() {
 
 #[test]
 fn the_scene_fits_while_the_workload_runs() {
-    check(&mut opening().session_at_ms(590), 4_000_000);
+    check(&mut opening().set("write-every-ms=20").session_at_ms(590), 4_000_000);
 }
 
 #[test]
