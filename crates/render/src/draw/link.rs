@@ -72,10 +72,10 @@ fn split_at_open_gate(stage: &Stage, layout: &Layout, wire: &Wire) -> Option<[Ve
 }
 
 pub fn draw_gate(out: &mut Drawing, gate: &Gate, seat: &GateSeat) {
-    let (ground, ink, blade_end, word) = match gate.state {
-        GateState::Closed => (Color::OkGround, Color::Ok, (13.0, 0.0), "closed"),
-        GateState::Open => (Color::FaultGround, Color::Fault, (6.0, -14.0), "open"),
-        GateState::HalfOpen => (Color::WaitGround, Color::Ink, (12.0, -7.0), "half-open"),
+    let (ground, ink, blade_end) = match gate.state {
+        GateState::Closed => (Color::OkGround, Color::Ok, (13.0, 0.0)),
+        GateState::Open => (Color::FaultGround, Color::Fault, (6.0, -14.0)),
+        GateState::HalfOpen => (Color::WaitGround, Color::Ink, (12.0, -7.0)),
     };
     let (rect, (x, y)) = (seat.switch, seat.switch.center());
     out.rect(rect, 8.0, fill(ground).stroke(ink, 1.5));
@@ -87,6 +87,7 @@ pub fn draw_gate(out: &mut Drawing, gate: &Gate, seat: &GateSeat) {
         out.circle((x + side * 13.0, y), 3.0, fill(Color::Panel).stroke(ink, 1.6));
     }
     if let Some(room) = seat.text.filter(|room| room.height < GATE_TEXT.1) {
+        let word = gate.title.rsplit(' ').next().unwrap_or_default();
         out.text(room.center(), word, Font::SMALL_BOLD, Anchor::Middle, ink);
     } else if let Some(room) = seat.text {
         let (x, y) = room.center();

@@ -43,6 +43,16 @@ fn sidecar_row(node: NodeId, world: &World<Node>) -> Row {
     }
 }
 
+/// Puts an instance's sidecar on the wire in front of it. One without a configuration refuses all calls.
+pub(super) fn sidecar_gate(instance: NodeId, world: &World<Node>) -> Option<Gate> {
+    let (state, text) = match sidecar(world, instance).map(|sidecar| sidecar.snapshot.route_version()) {
+        None => (GateState::Open, "down"),
+        Some(0) => (GateState::Open, "refuses calls"),
+        Some(_) => (GateState::Closed, "passes calls on"),
+    };
+    world.config().mesh.then(|| Gate { state, title: "Sidecar proxy".into(), text: text.into(), bounce: None })
+}
+
 /// Shows an instance's health, and how the caller's sidecar treats it.
 fn instance_status(instance: NodeId, world: &World<Node>) -> Option<Status> {
     let trouble = |text: String| Some(Status::new(StatusKind::Trouble, text));

@@ -126,6 +126,7 @@ impl SceneModel<MeshLab> for MeshScene {
             let busy = cards::traffic_percent(instance, world) > 0;
             scene.wires.push(Wire {
                 busy,
+                gate: cards::sidecar_gate(instance, world),
                 hue: if busy { route_hue } else { None },
                 ..Wire::new(CALLER.index(), instance.index())
             });

@@ -81,7 +81,7 @@ impl Breakers {
     pub fn gate(&self, service: NodeId, world: &World<Node>) -> Gate {
         let config = world.config();
         let (state, title, text) = match breaker_state(service, world) {
-            None => (GateState::Open, "No breaker", "the gateway is down".into()),
+            None => (GateState::Open, "Breaker down", "the gateway is down".into()),
             Some(_) if !config.breaker => (GateState::Closed, "Breaker off", "every call passes".into()),
             Some(State::Closed { failures }) => {
                 (GateState::Closed, "Breaker closed", progress(service, failures, world))
