@@ -160,7 +160,7 @@ static INFO: LabInfo = LabInfo {
         WORKS,
     ],
     metrics: RetryMetrics::IDS,
-    speed: 0.2,
+    speed: 0.4,
     showcase: Showcase {
         commands: || {
             let opening = OPENING.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));

@@ -35,27 +35,30 @@ pub(super) fn calls(context: LabContext<'_, RetryLab>) -> Pane {
 /// Plots the requests that clients start against the calls that reach the service.
 fn load_chart(context: LabContext<'_, RetryLab>) -> Chart {
     let now_us = context.world.time_us();
+    // Waves of retries on one row need a fine resolution. Steady traffic would only be noise at it.
+    let (span_us, caption) = match context.world.config().scenario {
+        Scenario::Row => (BUCKET_US, "Calls per 100 ms"),
+        Scenario::Service => (1_000_000, "Client requests and database calls per second"),
+    };
     let series = |item: Item, count: fn(&LoadBucket) -> u32| {
-        let (mut line, mut end_us) = (Vec::new(), 0);
-        // The current bucket is incomplete and would look like a drop.
-        for bucket in context.oracle.load.iter().filter(|bucket| bucket.start_us + BUCKET_US <= now_us) {
-            // Empty buckets are not stored.
-            if end_us < bucket.start_us {
-                line.extend([(end_us, Some(0)), (bucket.start_us - 1, Some(0))]);
-            }
-            line.push((bucket.start_us, Some(count(bucket).into())));
-            end_us = bucket.start_us + BUCKET_US;
-        }
+        // Each point counts the span before it. The current bucket is incomplete and would look like a drop.
+        let point = |end_us: u64| {
+            let span = end_us.saturating_sub(span_us)..end_us;
+            let buckets = context.oracle.load.iter().filter(|bucket| span.contains(&bucket.start_us));
+            (end_us, Some(buckets.map(count).sum::<u32>().into()))
+        };
+        let ends = now_us.saturating_sub(WINDOW_US).div_ceil(BUCKET_US)..=now_us / BUCKET_US;
+        let line = ends.map(|number| point(number * BUCKET_US)).collect();
         Series { item, line, band: Vec::new() }
     };
     Chart {
-        caption: "Calls per 100 ms".into(),
+        caption: caption.into(),
         from: now_us.saturating_sub(WINDOW_US),
         until: now_us.max(WINDOW_US),
         reach: (0, 4),
         series: vec![
-            series(Item::new("client requests"), |bucket| bucket.requests),
-            series(Item::new("database calls").hue(hue(2)), |bucket| bucket.calls),
+            series(Item::new("requests"), |bucket| bucket.requests),
+            series(Item::new("calls").hue(hue(2)), |bucket| bucket.calls),
         ],
         ..Chart::default()
     }

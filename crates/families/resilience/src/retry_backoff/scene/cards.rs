@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::requests::{Fanout, Requests};
+use super::requests::Requests;
 use crate::retry_backoff::{Attempt, Node, SERVICE};
 use crate::services::Service;
 
@@ -16,18 +16,11 @@ const LOW: usize = 2;
 const CHARS: usize = 16;
 
 pub(super) fn client(client: NodeId, requests: &Requests, world: &World<Node>) -> Card {
-    let mut card = Card { outcomes: Some(requests.outcomes(client)), ..caller(client, 0, world) };
-    if world.config().clients == 1 {
-        let is_peak = requests.peak().is_some_and(|peak| peak.client == client);
-        card.rows.insert(0, running("Tracing", if is_peak { "1 request" } else { "" }));
-    }
-    card
+    Card { outcomes: Some(requests.outcomes(client)), ..caller(client, 0, world) }
 }
 
-pub(super) fn layer(layer: NodeId, peak: Option<&Fanout>, world: &World<Node>) -> Card {
-    let mut card = caller(layer, tier(layer, world), world);
-    card.rows.insert(0, calls_row(layer, peak));
-    card
+pub(super) fn layer(layer: NodeId, world: &World<Node>) -> Card {
+    caller(layer, tier(layer, world), world)
 }
 
 /// Creates a card with a caller's budget. Its status still shows where there is no room for the gauge.
@@ -53,7 +46,7 @@ fn budget_gauge(left: usize, reserve: usize) -> Row {
     running("Budget", gauge).hue(hue(3).filter(|_| left > 0))
 }
 
-pub(super) fn database(peak: Option<&Fanout>, world: &World<Node>) -> Card {
+pub(super) fn database(world: &World<Node>) -> Card {
     let config = world.config();
     let server = world.node(SERVICE).and_then(Node::server);
     let trouble = server.and_then(|server| match server.mode {
@@ -65,7 +58,7 @@ pub(super) fn database(peak: Option<&Fanout>, world: &World<Node>) -> Card {
     let capacity = if config.capacity == 0 { "no limit".into() } else { format!("{}/s", config.capacity) };
     Card {
         chars: CHARS,
-        rows: vec![calls_row(SERVICE, peak), running("Queue", queued), Row::new("Capacity", capacity)],
+        rows: vec![running("Queue", queued), Row::new("Capacity", capacity)],
         status: trouble.map(|text| Status::new(StatusKind::Trouble, text)),
         ..Card::new(SERVICE.index(), tier(SERVICE, world))
     }
@@ -73,16 +66,6 @@ pub(super) fn database(peak: Option<&Fanout>, world: &World<Node>) -> Card {
 
 fn tier(server: NodeId, world: &World<Node>) -> usize {
     (world.config().servers() - server.0) as usize
-}
-
-/// Shows the calls that a server got for the most expensive recent request.
-fn calls_row(server: NodeId, peak: Option<&Fanout>) -> Row {
-    match peak.map(|peak| peak.calls_at(server)) {
-        None => running("Per request", ""),
-        Some(1) => running("Per request", "1 call"),
-        Some(calls @ 1_000..) => running("Per request", calls.to_string()),
-        Some(calls) => running("Per request", format!("{calls} calls")).hue(hue(2).filter(|_| calls > 1)),
-    }
 }
 
 /// Counts the retries that a caller's budget would allow now, up to `limit`. Returns `None` while the caller is down.

@@ -4,6 +4,7 @@ mod callout;
 mod cards;
 mod requests;
 mod row;
+mod tree;
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
@@ -40,7 +41,7 @@ pub(super) struct RetryScene {
 impl SceneModel<RetryLab> for RetryScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, ledger, .. }: LabContext<'_, RetryLab>) {
         if world.config().scenario == Scenario::Service {
-            self.requests.observe(record);
+            self.requests.observe(record, world);
             self.news.observe(record, world);
         }
         for note in record.notes() {
@@ -64,12 +65,8 @@ impl SceneModel<RetryLab> for RetryScene {
     }
 
     fn identity(&self, node: NodeId, _: &Names) -> Identity {
-        match node {
-            SERVICE => Identity::new("Database", NodeKind::Database),
-            _ if node.0 >= self.servers => Identity::new("Client", NodeKind::Client),
-            _ if node.0 + 1 == self.servers => Identity::new("Gateway", NodeKind::Gateway),
-            _ => Identity::new("Backend", NodeKind::Service),
-        }
+        let (name, kind) = if node.0 < self.servers { self.server(node) } else { ("Client", NodeKind::Client) };
+        Identity::new(name, kind)
     }
 
     fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, RetryLab>) -> Scene {
@@ -79,6 +76,7 @@ impl SceneModel<RetryLab> for RetryScene {
         }
         let peak = self.requests.peak();
         let mut scene = Scene {
+            board: vec![tree::part(self, peak, config)],
             callout: callout::explain(self, world, oracle),
             headlines: vec![self.load_headline(world), self.success_headline(world, oracle)],
             controls: CONTROLS.into(),
@@ -93,12 +91,12 @@ impl SceneModel<RetryLab> for RetryScene {
             let busy = peak.is_some_and(|it| it.calls_at(callee) > 1 && (is_layer || it.client == caller));
             scene.wires.push(Wire { busy, ..Wire::new(caller.index(), callee.index()) });
             scene.cards.push(if is_layer {
-                cards::layer(caller, peak, world)
+                cards::layer(caller, world)
             } else {
                 cards::client(caller, &self.requests, world)
             });
         }
-        scene.cards.push(cards::database(peak, world));
+        scene.cards.push(cards::database(world));
         scene.shelves.push(cards::queue(world));
         scene
     }
@@ -128,6 +126,14 @@ impl RetryScene {
             late: LastN::new(),
             load: Events::new(WINDOW_US),
             results: Events::new(WINDOW_US),
+        }
+    }
+
+    const fn server(&self, node: NodeId) -> (&'static str, NodeKind) {
+        match node {
+            SERVICE => ("Database", NodeKind::Database),
+            _ if node.0 + 1 == self.servers => ("Gateway", NodeKind::Gateway),
+            _ => ("Backend", NodeKind::Service),
         }
     }
 

@@ -3,9 +3,10 @@
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::scene::CallOutcome;
-use sim::{Command, Event, Map, NodeId, Record};
+use sim::{Command, Event, Map, NodeId, Record, World};
 
-use crate::retry_backoff::{CallId, Intent, Msg, Node, Note, SERVICE};
+use super::tree::CallTree;
+use crate::retry_backoff::{Attempt, CallId, Intent, Msg, Node, Note, SERVICE, Timer};
 
 /// The most requests that are followed at once. Under heavier traffic they are a sample.
 const FOLLOWED_MAX: usize = 64;
@@ -16,11 +17,12 @@ const OUTCOMES: usize = 7;
 const SERVERS_MAX: usize = 3;
 
 /// The calls that one request has caused.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(super) struct Fanout {
     pub client: NodeId,
     /// The calls that have reached each server, by node index.
     calls: [u32; SERVERS_MAX],
+    pub tree: CallTree,
     /// `None` while the client waits.
     pub outcome: Option<Outcome>,
     /// The time of its latest call, or of its end.
@@ -49,16 +51,27 @@ pub(super) struct Requests {
 }
 
 impl Requests {
-    pub fn observe(&mut self, record: &Record<Node>) {
+    pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let now_us = record.time_us;
         match record.event {
-            Event::Deliver { id, msg: Msg::Call { intent, .. } } => {
+            Event::Deliver { id, msg: Msg::Call { intent, attempt, .. } } => {
                 if let Some(fanout) = self.followed.get_mut(&intent)
                     && let Some(calls) = fanout.calls.get_mut(id.to.index())
                 {
                     *calls += 1;
                     fanout.active_us = now_us;
+                    let onward = record.sent(world).find_map(|(_, msg)| match *msg {
+                        Msg::Call { attempt, .. } => Some(attempt),
+                        _ => None,
+                    });
+                    fanout.tree.on_call(attempt, onward);
                 }
+            }
+            Event::Deliver { msg: Msg::Answer { attempt, outcome, .. }, .. } => {
+                self.on_outcome(|it| it == attempt, outcome)
+            }
+            Event::Timer { node, timer: Timer::Timeout(call), .. } => {
+                self.on_outcome(|it| (it.caller, it.call) == (node, call), Outcome::TimedOut);
             }
             Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => self.abandon(node),
             _ => {}
@@ -72,11 +85,18 @@ impl Requests {
         }
     }
 
+    fn on_outcome(&mut self, is_meant: impl Fn(Attempt) -> bool, outcome: Outcome) {
+        for fanout in self.followed.values_mut() {
+            fanout.tree.on_outcome(&is_meant, outcome);
+        }
+    }
+
     fn start(&mut self, intent: Intent, now_us: u64) {
         self.outcomes.entry(intent.client).or_default().push((intent.id, CallOutcome::Waiting));
         self.followed.retain(|_, fanout| fanout.outcome.is_none() || now_us < fanout.active_us + HOLD_US);
         if self.followed.len() < FOLLOWED_MAX {
-            let fanout = Fanout { client: intent.client, calls: [0; SERVERS_MAX], outcome: None, active_us: now_us };
+            let (calls, tree) = ([0; SERVERS_MAX], CallTree::default());
+            let fanout = Fanout { client: intent.client, calls, tree, outcome: None, active_us: now_us };
             self.followed.insert(intent, fanout);
         }
     }

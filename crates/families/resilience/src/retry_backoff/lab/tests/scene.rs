@@ -1,7 +1,7 @@
 //! The scene at the key moments, and the way through the hints.
 
 use lab::cmd;
-use lab::scene::CellState;
+use lab::scene::{BarRow, CellState, Content};
 use session::Session;
 use testkit::scene::{
     bug_run, callout_title, card, headline_values, message_labels, problems, save, scene, step_until, still, values,
@@ -10,14 +10,19 @@ use testkit::scene::{
 use super::{ENTRY, fail_service, opening, retry, slowdown};
 use crate::retry_backoff::Config;
 
-/// Returns the first value of each card in the chain.
+fn tree(session: &Session) -> [BarRow; 4] {
+    let Content::Ranges(ranges) = scene(session).board.remove(0).content else { panic!("the tree comes first") };
+    ranges.rows.try_into().unwrap()
+}
+
+/// Returns the count beside each row of the tree.
 fn counters(session: &Session) -> [String; 4] {
-    ["c1", "n3", "n2", "n1"].map(|node| values(&card(session, node))[0].to_owned())
+    tree(session).map(|row| row.result.unwrap().1)
 }
 
 /// Returns the budget gauges, from the client to the backend.
 fn gauges(session: &Session) -> [String; 3] {
-    ["c1", "n3", "n2"].map(|node| values(&card(session, node))[1].to_owned())
+    ["c1", "n3", "n2"].map(|node| values(&card(session, node))[0].to_owned())
 }
 
 #[test]
@@ -25,6 +30,10 @@ fn the_showcase_counts_1_3_9_27() {
     let session = still(&ENTRY);
     save(&session, "key");
     assert_eq!(counters(&session), ["1 request", "3 calls", "9 calls", "27 calls"]);
+    let rows = tree(&session);
+    assert_eq!(rows.each_ref().map(|row| row.bars.len()), [1, 3, 9, 27]);
+    assert!(rows.iter().flat_map(|row| &row.bars).all(|bar| bar.state == CellState::AtRisk));
+    assert_eq!(rows[3].bars[9].low, rows[1].bars[1].low, "the tenth call is the first of the client's second try");
     assert_eq!(callout_title(&session), "One request became 27 calls.");
     assert_eq!(headline_values(&session)[1], "0 %");
 }
