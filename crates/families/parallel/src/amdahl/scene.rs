@@ -8,7 +8,7 @@ use super::lab::AmdahlLab;
 use super::process::Process;
 use super::{Config, JOB_US, Law, Part};
 use crate::jobs::Unused;
-use crate::jobs::common::{JobChart, duration};
+use crate::jobs::common::{Baseline, JobChart, duration, undisturbed_time_us};
 use crate::jobs::oracle::ends;
 
 /// The number of lanes for workers. With more workers, the lanes are evenly spaced samples.
@@ -22,6 +22,7 @@ pub(super) struct AmdahlScene {
     job: Config,
     /// The speedup for each number of workers that was tried with these other settings.
     measured: sim::Map<u64, u64>,
+    baseline: Baseline<(u64, u64)>,
 }
 
 /// A speedup: "6.4×".
@@ -32,7 +33,7 @@ fn times(ppm: u64) -> String {
 
 impl AmdahlScene {
     pub fn new(job: Config) -> Self {
-        Self { chart: JobChart::new(JOB_US), job, measured: sim::Map::new() }
+        Self { chart: JobChart::new(JOB_US), job, measured: sim::Map::new(), baseline: Baseline::new() }
     }
 
     fn gantt(&self, is_early: bool) -> BoardPart {
@@ -133,8 +134,22 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
         let Some(process) = world.node(crate::jobs::PROCESS) else { return };
         if (Config { workers: self.job.workers, ..process.job }) != self.job {
             self.measured.clear();
+            self.baseline.clear();
         }
         self.job = process.job;
+        let measure = || {
+            let (scheduler, workers) = (process.scheduler.as_ref()?, process.job.workers);
+            let work =
+                scheduler.tasks().iter().enumerate().filter(|(task, _)| Part::of(*task, workers) != Part::Exchange);
+            let work_us: u64 = work.map(|(_, task)| task.duration_us).sum();
+            Some((
+                workers.into(),
+                (1_000_000 * work_us).checked_div(undisturbed_time_us(scheduler, self.chart.start_us))?,
+            ))
+        };
+        if let Some((workers, speedup_ppm)) = self.baseline.observe(record, measure) {
+            self.measured.insert(workers, speedup_ppm);
+        }
         if ends(record) && !oracle.job.disturbed {
             self.measured.insert(self.job.workers.into(), oracle.metrics().speedup_ppm);
         }

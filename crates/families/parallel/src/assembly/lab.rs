@@ -10,7 +10,7 @@ use lab::scene::SceneModel;
 use super::oracle::{AssemblyMetrics, AssemblyOracle};
 use super::process::Process;
 use super::scene::AssemblyScene;
-use super::{Bugs, Config, Op};
+use super::{Bugs, Config, Op, SAFE_OVERLAP};
 use crate::jobs::client_model::JobClients;
 use crate::jobs::common::{self, RUN, WORKERS};
 use crate::jobs::{PROCESS, Unused};
@@ -42,13 +42,16 @@ static INFO: LabInfo = LabInfo {
         "contig",
         "Rayon",
     ],
-    prompt: ("Add workers.", "They join overlapping fragments of a genome, then merge their results in pairs."),
+    prompt: (
+        "Are twice the workers twice as fast?",
+        "Workers join fragments of a genome, then merge their results in pairs.",
+    ),
     actions: &[action("Use 16 workers", || run_on(16))],
     hints: &[
         hint(
             Trigger::Note("done"),
-            "The job is done.",
-            "More workers get fewer fragments each, but need more levels of merges.",
+            "More workers need more merges.",
+            "Each gets fewer fragments, but the levels of merges run one after the other.",
         )
         .with_actions(&[action("Use 64 workers", || run_on(64))]),
         hint(
@@ -98,13 +101,12 @@ impl Lab for AssemblyLab {
         common::setup(Config { bugs: run.bugs(), ..run.config() }, CHAOS_US, AssemblyOracle::new)
     }
 
-    /// Below 16 letters, some of the 4,000 pairs of fragments match by chance often enough for a sweep to see it.
     fn is_sound(run: RunConfig<'_>) -> bool {
-        run.config::<Config>().min_overlap >= 16
+        run.config::<Config>().min_overlap >= SAFE_OVERLAP
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
-        Box::new(AssemblyScene::new())
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(AssemblyScene::new(&Config { bugs: run.bugs(), ..run.config() }))
     }
 
     /// The number of `pieces` that each worker has.

@@ -23,6 +23,8 @@ pub use lab::{ENTRY, PANES};
 
 const GENOME_LETTERS: usize = 1_300;
 const FRAGMENT_LETTERS: usize = 40;
+/// Below this many letters, some of the 4,000 pairs of fragments match by chance often enough for a sweep to see it.
+const SAFE_OVERLAP: u32 = 16;
 
 /// A fragment, or a contig: several fragments joined.
 type Piece = Rc<[u8]>;

@@ -1,6 +1,6 @@
-//! The stage: the merge tree as a Gantt chart, the contigs along the genome, the latest join, and the time for each pool size.
+//! The stage: the merge tree, and the time for each pool size. Where pieces can be joined wrongly or not at all, it also has the contigs
+//! along the genome and the latest join.
 
-use algorithms::schedule::Assignment;
 use lab::prelude::*;
 use lab::scene::*;
 
@@ -8,15 +8,15 @@ use super::lab::AssemblyLab;
 use super::oracle::position;
 use super::overlap::Join;
 use super::process::Process;
-use super::{Config, FRAGMENT_LETTERS, GENOME_LETTERS};
-use crate::jobs::common::{JobChart, duration};
+use super::{Config, FRAGMENT_LETTERS, GENOME_LETTERS, SAFE_OVERLAP};
+use crate::jobs::common::{Baseline, JobChart, duration, time_column, undisturbed_time_us};
 use crate::jobs::oracle::ends;
 use crate::jobs::{PROCESS, Unused};
 
 /// The pool sizes in the comparison.
 const POOL_SIZES: [u32; 5] = [4, 8, 16, 32, 64];
-/// The least number of lanes, so that the chart keeps its height.
-const LANES_MIN: usize = 8;
+/// The rows of the merge tree: the fragments, and the six levels of merges that 64 workers need.
+const TREE_ROWS: usize = 7;
 const LETTERS_PER_CELL: usize = 4;
 /// The part that shows the contigs.
 const CONTIGS: usize = 2;
@@ -26,7 +26,9 @@ pub(super) struct AssemblyScene {
     chart: JobChart,
     /// The time that the job took with each number of workers.
     times_us: sim::Map<u32, u64>,
-    pieces: Level,
+    baseline: Baseline<(u32, u64)>,
+    /// Whether a job has had gaps, or has joined pieces on overlaps that can match by chance.
+    shows_genome: bool,
 }
 
 /// A position in the genome, from 0 to 1,000.
@@ -84,35 +86,62 @@ fn join_strips(join: Option<&Join>) -> Strips {
     }
 }
 
+const fn can_go_wrong(job: &Config) -> bool {
+    job.gaps > 0 || job.min_overlap < SAFE_OVERLAP || job.bugs.short_overlap
+}
+
 impl AssemblyScene {
-    pub fn new() -> Self {
-        Self { chart: JobChart::new(1_000_000), times_us: sim::Map::new(), pieces: Level::new(200_000) }
+    pub fn new(config: &Config) -> Self {
+        let (times_us, baseline) = (sim::Map::new(), Baseline::new());
+        Self { chart: JobChart::new(1_000_000), times_us, baseline, shows_genome: can_go_wrong(config) }
     }
 
-    fn gantt(&self, job: &Config) -> BoardPart {
-        let workers = job.workers as usize;
-        let look = |it: &Assignment| {
-            (
-                (if it.task < workers { "own fragments" } else { "merge" }).to_owned(),
-                Some(it.worker as u32),
-                SpanState::Working,
-            )
-        };
-        let lane =
-            |it: usize| if it < workers { self.chart.lane(it, format!("W{}", it + 1), look) } else { Lane::default() };
-        let lanes =
-            self.chart.lanes((0..workers.max(LANES_MIN)).map(lane).collect(), 16 * job.fragment_us + 2 * job.merge_us);
-        BoardPart::new("Workers over time", Content::Lanes(lanes))
+    /// A row per level, and a bar per task that spans the workers whose results it covers.
+    fn tree(&self, process: Option<&Process>, pieces: u64) -> BoardPart {
+        let mut rows = vec![BarRow::default(); TREE_ROWS];
+        let tasks = process.and_then(|process| process.scheduler.as_ref()).map_or(&[][..], |it| it.tasks());
+        let position = |worker: usize| (String::new(), (worker * 1_000 / tasks.len().div_ceil(2)) as u32);
+        // Each task's level, and the end of its range of workers.
+        let mut shapes: Vec<(usize, usize)> = Vec::new();
+        let mut longest_us = [0; TREE_ROWS];
+        for (index, task) in tasks.iter().enumerate() {
+            let (level, end) = match task.after[..] {
+                [own, partner] => (shapes[own].0 + 1, shapes[partner].1),
+                _ => (0, task.home + 1),
+            };
+            shapes.push((level, end));
+            let (hue, state) = match self.chart.taken.iter().find(|(it, _)| it.task == index) {
+                None => (None, CellState::Hollow),
+                Some((_, false)) => (Some(1), CellState::Active),
+                Some((_, true)) => (Some(0), CellState::Plain),
+            };
+            let text = format!("W{}", task.home + 1);
+            rows[level].bars.push(Bar {
+                low: position(task.home),
+                high: position(end),
+                text,
+                hue,
+                state,
+                ..Bar::default()
+            });
+            longest_us[level] = task.duration_us.max(longest_us[level]);
+        }
+        for (level, row) in rows.iter_mut().enumerate().filter(|(_, row)| !row.bars.is_empty()) {
+            row.label = if level == 0 { "Fragments".into() } else { format!("Merge {level}") };
+            // The space does not break, so a narrow window keeps the unit.
+            let time = duration(longest_us[level]).replace(' ', "\u{a0}");
+            row.result = Some((Verdict::Neutral, format!("{time}, {} busy", row.bars.len())));
+        }
+        let title = format!("Merge tree: {pieces} piece{} left", if pieces == 1 { "" } else { "s" });
+        BoardPart::new(title, Content::Ranges(Ranges { rows, label_chars: 9, result_chars: 14, ..Ranges::default() }))
     }
 
     fn comparison(&self) -> BoardPart {
-        let column = |workers: u32| Column {
-            label: workers.to_string(),
-            count: self.times_us.get(&workers).map_or(0, |us| us / 1_000),
-            verdict: Verdict::Neutral,
-            press: Some(Press::new(workers, format!("Run on {workers} workers"))),
+        let column = |workers: u32| {
+            let press = Press::new(workers, format!("Run on {workers} workers"));
+            time_column(&workers.to_string(), self.times_us.get(&workers).copied(), press)
         };
-        BoardPart::new("Job time in ms, by workers tried", Content::Histogram(POOL_SIZES.map(column).to_vec()))
+        BoardPart::new("Job time in ms, by workers", Content::Histogram(POOL_SIZES.map(column).to_vec()))
     }
 
     fn callout(&self, process: &Process, rows: &[BarRow], elapsed_us: Option<u64>) -> Option<Callout> {
@@ -127,8 +156,13 @@ impl AssemblyScene {
             }
         }
         let workers = process.job.workers;
-        let (merge, _) = self.chart.taken.iter().rfind(|(it, _)| it.task >= workers as usize && it.worker == 0)?;
-        let target = Target::Board(Place::new(0, 0, merge.start_us.midpoint(merge.end_us)));
+        // The first worker takes part in every level.
+        let level = self.chart.taken.iter().filter(|(it, _)| it.task >= workers as usize && it.worker == 0).count();
+        if level == 0 {
+            return None;
+        }
+        let middle = 500 * (1_u64 << level).min(workers.into()) / u64::from(workers);
+        let target = Target::Board(Place::new(0, level, middle));
         // A job that was paused has no recorded time.
         let elapsed_us = elapsed_us.filter(|us| self.times_us.get(&workers) == Some(us));
         let faster = self.times_us.iter().rfind(|(fewer, us)| **fewer < workers && Some(**us) < elapsed_us);
@@ -149,7 +183,14 @@ impl AssemblyScene {
 impl SceneModel<AssemblyLab> for AssemblyScene {
     fn observe(&mut self, record: &Record<Process>, LabContext { world, oracle, .. }: LabContext<'_, AssemblyLab>) {
         self.chart.observe(record, world);
-        self.pieces.set(record.time_us, oracle.metrics().contigs);
+        self.shows_genome |= can_go_wrong(world.config());
+        let measure = || {
+            let process = world.node(PROCESS)?;
+            Some((process.job.workers, undisturbed_time_us(process.scheduler.as_ref()?, self.chart.start_us)))
+        };
+        if let Some((workers, time_us)) = self.baseline.observe(record, measure) {
+            self.times_us.insert(workers, time_us);
+        }
         if let Some(elapsed_us) = oracle.job.elapsed_us.filter(|_| ends(record) && !oracle.job.disturbed) {
             self.times_us.insert(oracle.job.workers, elapsed_us);
         }
@@ -161,26 +202,24 @@ impl SceneModel<AssemblyLab> for AssemblyScene {
 
     fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, AssemblyLab>) -> Scene {
         let (process, now_us) = (world.node(PROCESS), world.time_us());
-        let (job, rows) = (process.map_or(world.config(), |process| &process.job), contigs(process));
-        let join = join_strips(process.and_then(|process| process.last_join.as_ref()));
+        let job = process.map_or(world.config(), |process| &process.job);
+        let rows = if self.shows_genome { contigs(process) } else { Vec::new() };
+        let callout = process.and_then(|process| self.callout(process, &rows, oracle.job.elapsed_us));
+        let mut board = vec![self.tree(process, oracle.metrics().contigs), self.comparison()];
+        if self.shows_genome {
+            let (pieces, join) = (Ranges { rows, ..Ranges::default() }, process.and_then(|it| it.last_join.as_ref()));
+            board.push(BoardPart::new("Pieces along the genome", Content::Ranges(pieces)).on_new_row());
+            board.push(BoardPart::new("The latest join", Content::Strips(join_strips(join))));
+        }
         let value = oracle.job.elapsed_us.map_or("–".to_owned(), duration);
         let mut controls = vec![Control::slider("workers", "Workers", (1, 64), 1)];
-        if !job.bugs.short_overlap {
+        if self.shows_genome && !job.bugs.short_overlap {
             controls.push(Control::slider("min-overlap", "Shortest overlap", (2, 20), 1));
         }
         Scene {
             cards: vec![Card::new(0, 0)],
-            callout: process.and_then(|process| self.callout(process, &rows, oracle.job.elapsed_us)),
-            board: vec![
-                self.gantt(job),
-                self.comparison(),
-                BoardPart::new(
-                    format!("Pieces along the genome: {}", self.pieces.get()),
-                    Content::Ranges(Ranges { rows, ..Ranges::default() }),
-                )
-                .on_new_row(),
-                BoardPart::new("The latest join", Content::Strips(join)),
-            ],
+            callout,
+            board,
             headlines: vec![
                 Headline::count("Job time", self.times_us.values().copied().collect()).showing(value),
                 self.chart.busy_headline(job.workers, now_us),

@@ -3,7 +3,7 @@
 use algorithms::bounded::LastN;
 use algorithms::schedule::{Assignment, Scheduler};
 use lab::prelude::*;
-use lab::scene::{Headline, Lane, Lanes, Level, Span, SpanState};
+use lab::scene::{Headline, Lane, Lanes, Level, Press, Span, SpanState};
 use sim::Protocol;
 use view::pane::{Block, Column, Item, Row, Table};
 
@@ -134,6 +134,56 @@ impl JobChart {
             .showing(format!("{busy} of {workers}"))
             .warn_if(busy > 0 && 2 * busy < u64::from(workers))
     }
+}
+
+/// Keeps the opening job in a comparison even if the reader replaces it before it ends.
+#[derive(Clone)]
+pub struct Baseline<T> {
+    has_started: bool,
+    result: Option<T>,
+}
+
+impl<T> Baseline<T> {
+    pub const fn new() -> Self {
+        Self { has_started: false, result: None }
+    }
+
+    /// Returns the opening job's result when the next job starts. `measure` is called at the start of the opening job.
+    pub fn observe<P: Protocol<Note = Note>>(
+        &mut self,
+        record: &Record<P>,
+        measure: impl FnOnce() -> Option<T>,
+    ) -> Option<T> {
+        if !record.notes().any(|note| matches!(note, Note::Started(_))) {
+            return None;
+        }
+        if std::mem::replace(&mut self.has_started, true) {
+            return self.result.take();
+        }
+        self.result = measure();
+        None
+    }
+
+    /// Drops a result that later jobs cannot be compared with.
+    pub fn clear(&mut self) {
+        self.result = None;
+    }
+}
+
+/// Runs a copy of a job that started at `start_us` to its end, and returns its time. The job must not steal, which takes random draws.
+pub fn undisturbed_time_us(scheduler: &Scheduler, start_us: u64) -> u64 {
+    let (mut scheduler, mut now_us) = (scheduler.clone(), start_us);
+    while let Some(end_us) = scheduler.next_end_us() {
+        now_us = end_us;
+        scheduler.advance(now_us, |_| 0);
+    }
+    now_us - start_us
+}
+
+/// A column of job times. One without a time says so, or it would look like the fastest.
+pub fn time_column(label: &str, time_us: Option<u64>, press: Press) -> lab::scene::Column {
+    let label = if time_us.is_some() { label.to_owned() } else { format!("try {label}") };
+    lab::scene::Column { label, count: time_us.unwrap_or(0) / 1_000, press: Some(press), ..Default::default() }
 }
 
 /// A table of the workers.

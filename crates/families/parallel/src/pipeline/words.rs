@@ -18,6 +18,11 @@ pub(super) fn decimal(millionths: i32, places: u32) -> String {
     format!("{sign}{}.{:02$}", rounded / scale, rounded % scale, places as usize)
 }
 
+/// An item's number in at most three digits. Unlike its value, that stays the same from stage to stage.
+pub(super) fn number(item: Item) -> String {
+    ((item.number + 1) % 1_000).to_string()
+}
+
 /// The value of an item that `stage` receives, in about four characters.
 pub(super) fn value(item: Item, stage: usize) -> String {
     match stage {
@@ -41,12 +46,10 @@ pub(super) fn narrate(record: &Record<Process>) -> Narration {
     let narrate_note = |note: &Note| {
         let narration = match *note {
             Note::Started => event("The job starts from its first item"),
-            Note::Processed(worker @ Worker { stage: 0, .. }, Item { value: 0, .. }) => {
-                event(format!("Worker {} drops the zero", name(worker)))
+            Note::Processed(worker @ Worker { stage: 0, .. }, item @ Item { value: 0, .. }) => {
+                event(format!("Worker {} drops item {}", name(worker), number(item))).because("its value is zero")
             }
-            Note::Processed(worker, item) => {
-                routine(format!("Worker {} finishes {}", name(worker), work(item, worker.stage)))
-            }
+            Note::Processed(worker, item) => routine(format!("Worker {} finishes item {}", name(worker), number(item))),
             Note::Blocked(worker) => {
                 event(format!("Worker {} blocks", name(worker))).because("its output channel has no room")
             }

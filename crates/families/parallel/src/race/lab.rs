@@ -13,7 +13,7 @@ use super::program::program;
 use super::scene::RaceScene;
 use super::{Bugs, Guard, Settings, words};
 use crate::threads::client_model::{RunsRounds, ThreadClients};
-use crate::threads::common::{self, SPEED, STEP, THREADS, count, endings, play, step};
+use crate::threads::common::{self, SPEED, STEP, THREADS, count, endings, play};
 use crate::threads::{Config, PROCESS, Process, Unused};
 
 /// The lab's entry in the catalog.
@@ -27,6 +27,9 @@ pub static ENTRY: Entry = Entry {
 pub static PANES: Panes = Panes::of::<RaceLab>(&INFO);
 
 const FINISHED: (&str, &str) = ("termination", "met");
+
+/// Lets the threads take turns, one instruction each.
+const SHOW_ME: Action = action("Show me", || vec![cmd::set_text("scheduler", "round-robin")]);
 
 static INFO: LabInfo = LabInfo {
     id: "race",
@@ -52,7 +55,7 @@ static INFO: LabInfo = LabInfo {
         "You are the scheduler.",
         "Each thread adds 3. Can you make them lose an update? Press Step in any order.",
     ),
-    actions: &[action("Show me", || vec![step(1, 1), step(2, 6)])],
+    actions: &[SHOW_ME],
     prompt_allows: &["request"],
     hints: &[
         hint(
@@ -61,7 +64,7 @@ static INFO: LabInfo = LabInfo {
             "One thread loaded the counter, and then another changed it.",
         )
         .allowing(&["request"])
-        .with_actions(&[action("Let them finish", || vec![cmd::set_text("scheduler", "round-robin")])])
+        .with_actions(&[SHOW_ME])
         .expecting_violation(),
         hint(
             Trigger::Note("overwrote"),

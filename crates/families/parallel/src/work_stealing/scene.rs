@@ -7,7 +7,7 @@ use lab::scene::*;
 use super::Policy;
 use super::lab::StealingLab;
 use super::process::Process;
-use crate::jobs::common::{JobChart, duration};
+use crate::jobs::common::{Baseline, JobChart, duration, time_column, undisturbed_time_us};
 use crate::jobs::oracle::ends;
 use crate::jobs::{Note, PROCESS, Unused};
 
@@ -26,6 +26,7 @@ pub(super) struct StealingScene {
     chart: JobChart,
     /// The time that the latest complete job took under each policy, with the current cost of a take.
     times_us: sim::Map<Policy, u64>,
+    baseline: Baseline<(Policy, u64)>,
     take_us: u64,
     /// Whether a worker was slowed down in the current job.
     is_slowed: bool,
@@ -47,7 +48,18 @@ fn queued(scheduler: &Scheduler, worker: usize, mut from_us: u64) -> Vec<Span> {
 
 impl StealingScene {
     pub fn new() -> Self {
-        Self { chart: JobChart::new(3_000_000), times_us: sim::Map::new(), take_us: 0, is_slowed: false }
+        Self {
+            chart: JobChart::new(3_000_000),
+            times_us: sim::Map::new(),
+            baseline: Baseline::new(),
+            take_us: 0,
+            is_slowed: false,
+        }
+    }
+
+    fn forget_times(&mut self) {
+        self.times_us.clear();
+        self.baseline.clear();
     }
 
     fn gantt(&self, world: &World<Process>) -> BoardPart {
@@ -80,13 +92,14 @@ impl StealingScene {
     }
 
     fn comparison(&self) -> BoardPart {
-        let column = |(id, (policy, _, label)): (u32, (Policy, &str, &str))| Column {
-            label: label.into(),
-            count: self.times_us.get(&policy).map_or(0, |us| us / 1_000),
-            verdict: Verdict::Neutral,
-            press: Some(Press::new(id, format!("Run the same tasks: {label}"))),
+        let column = |(id, (policy, _, label)): (u32, (Policy, &str, &str))| {
+            time_column(
+                label,
+                self.times_us.get(&policy).copied(),
+                Press::new(id, format!("Run the same tasks: {label}")),
+            )
         };
-        BoardPart::new("Job time in ms, by policy tried", Content::Histogram((0..).zip(POLICIES).map(column).collect()))
+        BoardPart::new("Job time in ms, by policy", Content::Histogram((0..).zip(POLICIES).map(column).collect()))
     }
 
     fn callout(&self, process: &Process) -> Option<Callout> {
@@ -143,9 +156,16 @@ impl SceneModel<StealingLab> for StealingScene {
     fn observe(&mut self, record: &Record<Process>, LabContext { world, oracle, .. }: LabContext<'_, StealingLab>) {
         self.chart.observe(record, world);
         // A restart draws new tasks.
-        let Some(process) = world.node(PROCESS) else { return self.times_us.clear() };
+        let Some(process) = world.node(PROCESS) else { return self.forget_times() };
         if std::mem::replace(&mut self.take_us, process.job.take_us) != process.job.take_us {
-            self.times_us.clear();
+            self.forget_times();
+        }
+        let measure = || {
+            let scheduler = process.scheduler.as_ref().filter(|_| process.job.policy != Policy::Stealing)?;
+            Some((process.job.policy, undisturbed_time_us(scheduler, self.chart.start_us)))
+        };
+        if let Some((policy, time_us)) = self.baseline.observe(record, measure) {
+            self.times_us.insert(policy, time_us);
         }
         for note in record.notes() {
             match note {

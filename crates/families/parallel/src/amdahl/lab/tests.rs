@@ -161,3 +161,14 @@ fn a_paused_job_is_reported() {
     let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
     assert_eq!((figures, run.service_text().as_str()), ([0, 0, 1], "No job has succeeded for 10 s: n1 is paused"));
 }
+
+#[test]
+fn an_early_press_keeps_the_opening_speedup() {
+    let measured = |press_ms| {
+        let mut scene = scene(&job("").at_ms(press_ms, cmd::set_text("workers", "16")).session_at_ms(9_000));
+        let Content::Curve(mut curve) = scene.board.remove(1).content else { panic!("the curve comes second") };
+        curve.series.remove(1).points
+    };
+    assert_eq!(measured(100), [(4, 3_076_923), (16, 6_400_000)]);
+    assert_eq!(measured(100), measured(5_000));
+}

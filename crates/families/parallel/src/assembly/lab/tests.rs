@@ -1,9 +1,10 @@
 //! Tests of whole runs, and of the stage.
 
 use lab::cmd;
+use lab::scene::Content;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, save, still};
+use testkit::scene::{bug_run, callout_title, check, save, scene, still};
 
 use super::super::oracle::FAITHFUL_CONTIGS;
 use super::{AssemblyLab, ENTRY};
@@ -56,6 +57,17 @@ fn a_column_runs_the_job_on_that_many_workers() {
     session.seek(2_500_000);
     save(&session, "slower");
     assert_eq!(callout_title(&session), "64 workers are slower than 16.");
+}
+
+#[test]
+fn the_tree_halves_at_each_level_and_an_early_press_keeps_the_opening_time() {
+    let board = scene(&job("").at_ms(100, cmd::set_text("workers", "16")).session_at_ms(1_000)).board;
+    let [Content::Ranges(tree), Content::Histogram(times)] = [&board[0].content, &board[1].content] else {
+        panic!("{board:?}")
+    };
+    assert_eq!(tree.rows.iter().map(|row| row.bars.len()).collect::<Vec<_>>(), [16, 8, 4, 2, 1, 0, 0]);
+    let times: Vec<_> = times.iter().map(|it| (it.label.as_str(), it.count)).collect();
+    assert_eq!(times, [("try 4", 0), ("8", 700), ("16", 600), ("try 32", 0), ("try 64", 0)]);
 }
 
 #[test]

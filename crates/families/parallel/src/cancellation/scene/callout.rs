@@ -35,7 +35,7 @@ pub fn callout(LabContext { world, oracle, .. }: LabContext<'_, CancellationLab>
     } else if let Some(late_ms @ 1..) = late_ms {
         (
             format!("Stopping took {late_ms} ms."),
-            "The response had to wait that long. More frequent checks cut the wait.",
+            "That was the time to the next check. It can be anything up to one check interval.",
         )
     } else if request.metrics.wasted_ms > 0 {
         ("Tasks outlived their request.".into(), "They ran to the end, for results that nobody reads.")

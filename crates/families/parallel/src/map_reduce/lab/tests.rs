@@ -193,3 +193,13 @@ fn termination_is_required_while_one_worker_is_healthy() {
     let run = scenario.at_ms(500, fill_disk("n2")).run_until_ms(60_000);
     assert_eq!(run.suspension(&TERMINATION), Some("a disk that it depends on is full"));
 }
+
+#[test]
+fn the_last_callout_points_at_the_reducer_with_the_most_pairs() {
+    let mut session = Scenario::<MapReduceLab>::opening(&ENTRY).session_at_ms(300);
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    session.seek(20_000_000);
+    let callout = testkit::scene::scene(&session).callout.unwrap();
+    assert!(callout.text.contains("the most pairs"), "{callout:?}");
+    assert!(matches!(callout.target, lab::scene::Target::Board(place) if place.row == 1), "{callout:?}");
+}

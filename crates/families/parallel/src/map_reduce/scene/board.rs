@@ -86,6 +86,11 @@ impl JobScene {
         }
     }
 
+    /// Returns the reducer that has the most pairs.
+    pub(super) fn largest_pile(&self, context: Context<'_>) -> usize {
+        (0..context.world.config().reducers as usize).max_by_key(|&it| size(&self.pile(it, context))).unwrap_or(0)
+    }
+
     /// Returns a reducer's pairs from the committed maps, ordered by key.
     pub(super) fn pile(&self, partition: usize, context: Context<'_>) -> Vec<Pair> {
         let mut pairs: Vec<Pair> = Vec::new();

@@ -121,7 +121,7 @@ impl JobScene {
                 format!("The reducers had to wait {} for the maps.", duration(progress.metrics.maps_done_ms * 1_000));
             return Some(Callout::new(target, "The straggler finished last.", text));
         }
-        let target = Target::Board(Place::new(PILES, 0, 0));
+        let target = Target::Board(Place::new(PILES, self.largest_pile(context), 0));
         if self.job.options.combiner && progress.metrics.maps_done_ms > 0 {
             let (before, after) = (grouped(progress.expected.values().sum()), grouped(progress.metrics.pairs_shuffled));
             let title = format!("The combiner cut {before} pairs to {after}.");

@@ -49,17 +49,13 @@ fn slot_place(channel: usize, slot: usize) -> Place {
 pub fn locate_items(process: &Process) -> Vec<Located> {
     let mut items = Vec::new();
     for worker in Worker::all().filter(|worker| worker.index < ROWS) {
-        let (item, receiver) = match process.activity(worker) {
-            Activity::Working(item, _) => (item, worker.stage),
-            Activity::Blocked(item) => (item, worker.stage + 1),
-            Activity::Starved | Activity::Absent => continue,
-        };
-        let (text, place) = (words::value(item, receiver), worker_place(worker.stage, worker.index));
+        let (Activity::Working(item, _) | Activity::Blocked(item)) = process.activity(worker) else { continue };
+        let (text, place) = (words::number(item), worker_place(worker.stage, worker.index));
         items.push(Located { number: item.number, text, place, is_queued: false });
     }
     for (channel, &id) in process.channels.iter().enumerate() {
         for (slot, &item) in process.runtime.buffer(id).iter().take(SLOTS).enumerate() {
-            let (text, place) = (words::value(item, channel + 1), slot_place(channel, slot));
+            let (text, place) = (words::number(item), slot_place(channel, slot));
             items.push(Located { number: item.number, text, place, is_queued: true });
         }
     }
@@ -99,9 +95,9 @@ fn worker_tile(worker: Worker, process: Option<&Process>, config: &Config) -> Ti
             (format!("+{}", workers - worker.index), "workers".to_owned(), CellState::Plain)
         }
         Activity::Working(item, work_us) => {
-            (words::work(item, stage), format!("{} ms", work_us.div_ceil(1_000)), CellState::Active)
+            (format!("item {}", words::number(item)), format!("{} ms", work_us.div_ceil(1_000)), CellState::Active)
         }
-        Activity::Blocked(item) => (words::value(item, stage + 1), "blocked".to_owned(), CellState::Waiting),
+        Activity::Blocked(item) => (format!("item {}", words::number(item)), "blocked".to_owned(), CellState::Waiting),
         Activity::Starved if process.is_some_and(|process| process.runtime.is_deadlocked()) => {
             ("stuck".to_owned(), String::new(), CellState::AtRisk)
         }
@@ -124,7 +120,7 @@ fn slot_tile(channel: usize, slot: usize, process: Option<&Process>) -> Tile {
         (None, _) => return empty,
         (Some(_), rest @ 1_000..) if slot == SLOTS - 1 => format!("+{}k", rest / 1_000),
         (Some(_), rest @ 2..) if slot == SLOTS - 1 => format!("+{rest}"),
-        (Some(&item), _) => words::value(item, channel + 1),
+        (Some(&item), _) => words::number(item),
     };
     Tile { title, hue: HUE, state: CellState::Plain, ..empty }
 }
@@ -171,8 +167,6 @@ fn graph(process: Option<&Process>, config: &Config) -> Graph {
 impl PipelineScene {
     pub(super) fn board(&self, LabContext { world, oracle, .. }: LabContext<'_, PipelineLab>) -> Vec<BoardPart> {
         let (process, config) = (world.node(PROCESS), world.config());
-        let mean = process.and_then(|process| process.means.last());
-        let mean = mean.map_or(String::new(), |&mean| format!(" {}", words::decimal(mean, 2)));
         let again = Press::new(RUN_AGAIN, "Run the job again with these settings");
         // Lanes stay reserved for the workers that can be added, so that the buttons do not move.
         let label = |worker: Worker| {
@@ -186,7 +180,7 @@ impl PipelineScene {
         let now_us = if is_running { world.time_us() } else { self.completions.back().map_or(0, |it| it.at_us) };
         let lanes = self.gantt.sliding(Worker::all().filter_map(label), now_us, WINDOW_US, oracle.job.started_us);
         vec![
-            BoardPart::new(format!("abs(x) → f(x) → mean{mean}"), Content::Graph(graph(process, config)))
+            BoardPart::new("Items flow to the right", Content::Graph(graph(process, config)))
                 .button(Button::new("Run again", again)),
             BoardPart::new("", Content::Lanes(lanes)).on_new_row(),
         ]

@@ -78,7 +78,7 @@ impl PipelineScene {
             let lane = worker.task();
             match process.activity(worker) {
                 Activity::Working(item, _) => {
-                    self.gantt.set(lane, now_us, SpanState::Working, &words::value(item, worker.stage), HUE);
+                    self.gantt.set(lane, now_us, SpanState::Working, &words::number(item), HUE);
                 }
                 Activity::Blocked(_) => self.gantt.set(lane, now_us, SpanState::Blocked, "blocked", None),
                 Activity::Starved => self.gantt.set(lane, now_us, SpanState::Idle, "starved", None),

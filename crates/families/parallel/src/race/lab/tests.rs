@@ -5,7 +5,8 @@ use serde_json::json;
 use testkit::Scenario;
 
 use super::super::oracle::{MUTUAL_EXCLUSION, NO_LOST_UPDATE, TERMINATION};
-use super::{ENTRY, RaceLab, step};
+use super::{ENTRY, RaceLab};
+use crate::threads::common::step;
 
 fn race(settings: &str) -> Scenario<RaceLab> {
     Scenario::new(&ENTRY).set(settings)

@@ -42,7 +42,10 @@ impl RaceScene {
             vec![self.tiles(world)]
         };
         parts.insert(1, self.memory(context));
-        parts.extend([self.lanes(context.oracle.instructions).on_new_row(), self.histogram(world)]);
+        parts.push(self.lanes(context.oracle.instructions).on_new_row());
+        if endings(&world.config().program).is_ok() {
+            parts.push(self.histogram(world));
+        }
         parts
     }
 

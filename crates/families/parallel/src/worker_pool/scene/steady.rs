@@ -42,7 +42,7 @@ fn callout(pool: &Pool, config: &Config, tally: &Tally, measurements: &Measureme
     let (title, text) = if size > knee && is_saturated {
         (
             "More workers only wait longer.",
-            format!("{knee} workers already saturate the store. Each extra one adds latency, not throughput."),
+            "The store is already saturated. Each extra worker adds latency, not throughput.".to_owned(),
         )
     } else if !measurements.is_settled() || measurements.points.len() < 2 {
         return None;
