@@ -26,7 +26,7 @@ fn way(lab: &str) -> Vec<Try> {
         "raft-election" => vec![Do(cut_off), Watch, Press(1)],
         "raft-log" => vec![Press(0), Press(0), Watch, Press(1)],
         "amdahl" | "assembly" | "own-node" | "work-stealing" => vec![Press(0), Press(0)],
-        "race" => vec![Press(0), Press(0)],
+        "race" => vec![Press(0), Watch],
         "dining-philosophers" => vec![Press(0)],
         "pipeline" => vec![Press(0), Press(0), Press(0)],
         "fan-out-fan-in" => vec![Press(0), Press(0)],
@@ -57,7 +57,7 @@ fn way(lab: &str) -> Vec<Try> {
         "timeouts-and-fallbacks" => vec![Do(slow_down_without_protections), Press(0), Press(0), Press(0)],
         "load-balancing" => vec![Press(0), Press(0), Press(0)],
         "capacity" => vec![Press(0), Press(0)],
-        "service-discovery" => vec![Watch, Watch, Press(0)],
+        "service-discovery" => vec![Press(0), Watch, Press(0)],
         "rate-limiting" => vec![Press(0), Press(0), Press(0)],
         "rpc" => vec![Press(0), Watch, Press(0)],
         "canary" => vec![Press(0), Press(0)],
@@ -67,7 +67,7 @@ fn way(lab: &str) -> Vec<Try> {
         "cache" => vec![Press(0), Press(0), Watch, Press(0)],
         "gossip" => vec![Press(0), Press(0), Press(0)],
         "event-sourcing" => vec![Do(withdraw_twice_from_120), Press(0)],
-        "cqrs" => vec![Press(0), Press(0)],
+        "cqrs" => vec![Press(0), Press(0), Press(0)],
         "tracing" => vec![Press(0), Press(0)],
         "gateway" => vec![Press(0), Press(0), Press(0), Press(0)],
         "lsm-tree" => vec![Press(0), Press(0), Press(0), Press(0)],
@@ -196,7 +196,7 @@ fn each_goal_comes_true_and_is_taken_back_by_going_back() {
         }
         for seed in 1..=6 {
             // These prompts are about the settings that the page opens with.
-            let is_puzzle = matches!(entry.info.id, "race" | "dining-philosophers" | "work-stealing" | "mvcc");
+            let is_puzzle = matches!(entry.info.id, "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs");
             let start = if is_puzzle { Run::of_opening(entry).unwrap() } else { Run::of_entry(entry) };
             let mut session = Run { seed, ..start }.open().unwrap();
             // Where somebody is in charge, the invitation is about him.

@@ -23,6 +23,9 @@ const AMOUNT: &[ArgInfo] = &[ops::number("Amount", 100, (1, 1_000_000))];
 
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
+/// The bugs are in queries that are meant to wait, which they do not in the opening scene.
+const WAITING: &[(&str, Setting)] = &[("wait-for-version", Setting::number(1))];
+
 static INFO: LabInfo = LabInfo {
     id: "cqrs",
     revision: 2,
@@ -46,6 +49,14 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])],
     hints: &[
         hint(
+            Trigger::Note("answered-early"),
+            "No: the answer is stale.",
+            "The read model lags behind the store. Let the query wait for the write’s version.",
+        )
+        .with_actions(&[action("Wait, and deposit again", || {
+            vec![cmd::set(Config::WAIT_FOR_VERSION, true), cmd::request("c1", Op::Deposit(100))]
+        })]),
+        hint(
             Trigger::Note("released"),
             "The query had to wait for the write.",
             "A read model is only a lagging copy of the stream. You can even throw it away.",
@@ -54,14 +65,14 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Note("rebuilt"),
             "The replay brought the balance back.",
-            "The stream is the source of truth. What if queries did not wait for a version?",
+            "The stream is the source of truth. A read model is only derived from it.",
         )
         .leads_to("cqrs"),
     ],
     variants: &[
         correct("A query waits until its read model has the version that it needs, and each update is atomic."),
-        bug(Bugs::SHARED_MAP),
-        bug(Bugs::NO_VERSION_WAIT),
+        bug(Bugs::SHARED_MAP).with(WAITING),
+        bug(Bugs::NO_VERSION_WAIT).with(WAITING),
     ],
     params: &[
         param(Config::CLIENTS),
@@ -69,6 +80,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::PROJECT_AFTER_MS),
         param(Config::READ_AFTER_MS),
         param(Config::HISTORY),
+        param(Config::WAIT_FOR_VERSION),
         LATENCY,
         DISK_SYNC,
         DISTANCE,
@@ -78,6 +90,7 @@ static INFO: LabInfo = LabInfo {
         ("write-every-ms", "0"),
         ("project-after-ms", "700..900"),
         ("latency-ms", "100..100"),
+        ("wait-for-version", "off"),
     ],
     ops: &[
         op("deposit", "Deposit", "A client deposits money, and then queries the balance.")
@@ -154,6 +167,10 @@ impl Lab for CqrsLab {
             planned_ops: vec![RANDOM_OPS],
             ..Setup::new(names, config, oracle, positions.collect())
         }
+    }
+
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        run.config::<Config>().wait_for_version
     }
 
     fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {

@@ -50,6 +50,8 @@ struct Config {
     read_after_us: u64,
     #[param(title = "Events that the account starts with", default = 4, bounds = 0..=4_000)]
     history: u64,
+    #[param(title = "Queries wait for their version", default = true, live)]
+    wait_for_version: bool,
     bugs: Bugs,
 }
 
@@ -151,6 +153,8 @@ enum Note {
     Answered { needs: u64, view: View },
     /// A client has too many queries open to start another.
     QueryDropped,
+    /// A read model answered although it was behind, because queries are set not to wait.
+    AnsweredEarly,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Variants)]

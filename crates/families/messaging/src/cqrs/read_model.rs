@@ -76,6 +76,9 @@ impl ReadModel {
         self.project(fx);
         if self.view.version >= needs || bug!(fx, no_version_wait) {
             fx.send(id.client, Msg::Answer { id, view: self.view });
+        } else if !fx.config().wait_for_version {
+            fx.note(Note::AnsweredEarly);
+            fx.send(id.client, Msg::Answer { id, view: self.view });
         } else if self.parked.len() < PARKED_MAX && self.parked.insert((needs, id)) {
             fx.note(Note::Parked { needs, has: self.view.version });
         }

@@ -76,6 +76,7 @@ fn narrate_note(note: Note, names: &Names) -> Narration {
             milestone("gets a stale answer").because(format!("it wrote version {needs}, and reads {}", view.version))
         }
         Note::Answered { view, .. } => event(format!("reads {} at version {}", view.value, view.version)),
+        Note::AnsweredEarly => event("answers from an old version").because("queries are set not to wait"),
         Note::QueryDropped => event("drops a query").because("too many are open"),
         Note::Store(StoreNote::Appended(it)) => {
             event(format!("appends {} as version {}", change(it.event.change), it.version))

@@ -112,9 +112,13 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// Sends two bursts around the next window boundary, against an algorithm.
+/// Sends two bursts around the next window boundary, against an algorithm. Without background load, the timeline then holds still.
 fn straddle(algorithm: Algorithm) -> Vec<cmd::LabCommand> {
-    vec![cmd::set(Config::ALGORITHM, algorithm), cmd::request("c1", Op::Straddle)]
+    vec![
+        cmd::set(Config::ALGORITHM, algorithm),
+        cmd::set(Config::REQUEST_EVERY_MS, 0),
+        cmd::request("c1", Op::Straddle),
+    ]
 }
 
 /// The time for which a sweep injects faults.

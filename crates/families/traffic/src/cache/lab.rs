@@ -54,8 +54,8 @@ static INFO: LabInfo = LabInfo {
         "metastable failure",
     ],
     prompt: (
-        "What happens when cache entries expire?",
-        "Every miss queries the database. Watch its queue grow, then take the cache away.",
+        "What if the cache goes down?",
+        "The database now sees only the misses. Can it serve every read by itself?",
     ),
     actions: &[action("Crash the cache", || vec![cmd::crash("n1")])
         .then_watch("The cache is down, so every read goes to the database. Watch its queue.")],

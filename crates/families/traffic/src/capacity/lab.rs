@@ -55,7 +55,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Given("arrivals-per-s"),
             "Latency is not linear in load.",
-            "With one worker, going from 70 % to 90 % utilization triples it. What about 110 %?",
+            "In the long run, going from 70 % to 90 % utilization triples it. What about 110 %?",
         )
         .with_actions(&[action("Send 110 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])]),
         hint(
@@ -84,7 +84,8 @@ static INFO: LabInfo = LabInfo {
         .with(&[ops::number("Requests", 10, (1, 1_000))])
         .for_any_node()],
     metrics: CapacityMetrics::IDS,
-    speed: 0.3,
+    // A mean near saturation needs about a thousand requests to settle.
+    speed: 1.0,
     showcase: Showcase {
         commands: || vec![cmd::set(LATENCY, 2..=3).at_ms(0), cmd::set(Config::ARRIVALS_PER_S, 90).at_ms(10_750)],
         from_us: 10_000_000,

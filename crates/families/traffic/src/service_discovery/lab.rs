@@ -50,9 +50,10 @@ static INFO: LabInfo = LabInfo {
         "Which instances are alive?",
         "Clients call the instances that the registry lists. Each heartbeat refills a TTL bar.",
     ),
+    actions: &[action("Crash Instance A", || vec![cmd::crash("n2")])],
     hints: &[
         hint(
-            Trigger::Note("crashed"),
+            Trigger::Given("crash"),
             "An instance crashed without deregistering.",
             "The registry sees only silence. Watch the TTL bar drain, and watch the clients' calls.",
         ),
@@ -86,7 +87,7 @@ static INFO: LabInfo = LabInfo {
         LATENCY,
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "120..200")],
+    opens_with: &[("crash-every-ms", "0"), ("latency-ms", "120..200")],
     ops: &[
         op("stop", "Shut down gracefully", "An instance deregisters, drains its remaining calls, and exits."),
         op("call", "Call", "A client calls a random listed instance.").for_any_node(),
@@ -226,6 +227,10 @@ impl Lab for DiscoveryLab {
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
+        if world.config().crash_us == 0 {
+            // All instances have registered by then.
+            return world.config().heartbeat_us * 3 / 4;
+        }
         before_first(world, 400_000, |_, timer| timer == Timer::Crash)
     }
 

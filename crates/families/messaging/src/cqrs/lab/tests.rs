@@ -15,7 +15,7 @@ fn instant(settings: &str) -> Cqrs {
 }
 
 fn deposit() -> Cqrs {
-    Scenario::opening(&ENTRY).at_ms(500, cmd::request("c1", Op::Deposit(100)))
+    Scenario::opening(&ENTRY).set("wait-for-version=on").at_ms(500, cmd::request("c1", Op::Deposit(100)))
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn bad_input_leaves_the_run_unchanged() {
 
 #[test]
 fn the_buttons_on_the_board_lead_through_the_callouts() {
-    let mut session = Cqrs::opening(&ENTRY).session_at_ms(500);
+    let mut session = Cqrs::opening(&ENTRY).set("wait-for-version=on").session_at_ms(500);
     let steps = [(1, 800, "The write is saved, but not readable yet."), (2, 300, "The read model is being rebuilt.")];
     for (button, after_ms, title) in steps {
         let Ok(BoardEffect::Commands(commands)) = session.board_effect(button, 0) else { panic!("no commands") };
@@ -196,4 +196,13 @@ fn the_figures_outlast_their_query_until_a_setting_changes() {
     assert_eq!(figures(deposit(), 20_000), figures(deposit(), 2_500));
     assert_eq!(figures(deposit(), 20_000)[0], "0 %");
     assert_eq!(figures(deposit().at_ms(3_000, cmd::set_text("read-after-ms", "900")), 3_100), ["–", "–"]);
+}
+
+#[test]
+fn the_opening_reads_stale_data_which_is_allowed_until_queries_wait() {
+    let stale = Cqrs::opening(&ENTRY).at_ms(500, cmd::request("c1", Op::Deposit(100)));
+    assert_eq!(testkit::scene::callout_title(&stale.session_at_ms(9_000)), "The write succeeded. The read missed it.");
+    let fixed = stale.at_ms(3_000, cmd::set_text("wait-for-version", "on"));
+    let run = fixed.at_ms(3_000, cmd::request("c1", Op::Deposit(100))).run_until_ms(6_000);
+    assert_eq!(run.assert_no_violation().metrics(["answered", "stale"]), [2, 1]);
 }

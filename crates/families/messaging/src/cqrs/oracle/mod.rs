@@ -108,6 +108,8 @@ pub(super) struct CqrsOracle {
     awaited: Option<u64>,
     /// The longest projection delay that was ever set.
     delay_max_us: u64,
+    /// The latest step at which queries were set not to wait for their version.
+    no_wait_step: Option<u64>,
     now_us: u64,
     counts: CqrsMetrics,
 }
@@ -124,6 +126,7 @@ impl CqrsOracle {
             last_answer: None,
             awaited: None,
             delay_max_us: 0,
+            no_wait_step: None,
             now_us: 0,
             counts: CqrsMetrics::default(),
         };
@@ -195,9 +198,14 @@ impl CqrsOracle {
         }
         if answer.is_stale() {
             self.counts.stale += 1;
-            self.board.violate_with(&READ_YOUR_WRITES, at, |names| {
+            let reason = |names: &Names| {
                 blame(format!("{} wrote version {needs}, and then reads version {version}", names.of(client)))
-            });
+            };
+            if self.no_wait_step >= Some(query.step) {
+                self.board.concede_with(&READ_YOUR_WRITES, at, "queries do not wait for their version", reason);
+            } else {
+                self.board.violate_with(&READ_YOUR_WRITES, at, reason);
+            }
         }
         self.counts.answered += 1;
         self.last_answer = Some(answer);
@@ -258,6 +266,9 @@ impl Observer<Node> for CqrsOracle {
         let at = At::of(record);
         self.board.observe(at);
         self.now_us = record.time_us;
+        if !world.config().wait_for_version {
+            self.no_wait_step = Some(at.step);
+        }
         let disk = world.disk(STORE);
         let known = (self.head - world.config().history).saturating_sub(disk.first()) as usize;
         for entry in disk.entries().get(known..).unwrap_or_default() {

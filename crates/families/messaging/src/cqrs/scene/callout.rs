@@ -53,6 +53,9 @@ pub(super) fn explain(scene: &CqrsScene, context: LabContext<'_, CqrsLab>) -> Op
     }
     let answer = oracle.last_answer?;
     let is_latest = world.node(answer.client).and_then(Node::client).is_some_and(|it| it.written == answer.needs);
+    if is_quiet && is_latest && answer.is_stale() {
+        return Some(wrong_answer(answer));
+    }
     if !is_quiet || !is_latest || answer.needs == 0 || !is_recent(answer.at.time_us) {
         return None;
     }

@@ -82,7 +82,7 @@ impl SceneModel<CqrsLab> for CqrsScene {
             headlines: self.headlines(context),
             controls: vec![
                 Control::slider("project-after-ms", "Project after", (0, 1_500), 100),
-                Control::slider("read-after-ms", "Read after", (0, 1_500), 50),
+                Control::switch("wait-for-version", "Wait for the version"),
             ],
             key_moment: world.time_us() < self.key_until_us,
             ..Scene::default()

@@ -20,8 +20,8 @@ pub(super) struct Story {
     declared_dead_us: Option<u64>,
     /// The nodes that have sent or received a copy in the current repair.
     repairers: NodeSet,
-    /// The time at which the last repair ended, and the number of nodes that took part.
-    repaired: Option<(u64, u32)>,
+    /// The name node that ran the last repair, the time at which that ended, and the number of nodes that took part.
+    repaired: Option<(NodeId, u64, u32)>,
     /// The offset of the last read, if it went wrong.
     misread: Option<u64>,
     is_file_refused: bool,
@@ -29,13 +29,15 @@ pub(super) struct Story {
 
 impl Story {
     pub fn observe(&mut self, record: &Record<Node>) {
-        for note in record.notes() {
+        for (node, note) in record.noted() {
             match *note {
                 Note::DeclaredDead(_) => self.declared_dead_us = Some(record.time_us),
                 Note::Copied(copy) if copy.is_repair => {
                     self.repairers = self.repairers.with(copy.source).with(copy.target);
                 }
-                Note::Repaired => self.repaired = Some((record.time_us, std::mem::take(&mut self.repairers).len())),
+                Note::Repaired => {
+                    self.repaired = Some((node, record.time_us, std::mem::take(&mut self.repairers).len()))
+                }
                 Note::Read { offset, found } => self.misread = (found != Some(offset)).then_some(offset),
                 Note::Refused(FILE_TOO_LARGE) => self.is_file_refused = true,
                 _ => {}
@@ -79,7 +81,7 @@ impl Story {
         let (id, name_node) = active_name_node(world)?;
         match self.repaired {
             _ if census.under_replicated > 0 => None,
-            Some((at_us, nodes @ 2..)) if world.time_us() < at_us + HOLD_US => {
+            Some((name_node, at_us, nodes @ 2..)) if name_node == id && world.time_us() < at_us + HOLD_US => {
                 let text = format!("{nodes} data nodes shared the repair. No data went through the name node.");
                 Some(point(id, "Every chunk has its replicas again.".into(), &text))
             }

@@ -77,7 +77,7 @@ impl Symptoms {
         } else if is_recent(self.stranded_us) {
             (queue, "Separate queues waste capacity", "A worker can sit idle while requests wait for another one.")
         } else {
-            return steep_curve(world);
+            return steep_curve(sample, world);
         };
         Some(Callout::new(target, title, text))
     }
@@ -88,7 +88,7 @@ fn is_sending(world: &World<Node>, client: NodeId) -> bool {
     world.is_up(client) && !world.is_paused(client) && world.net().link_up(client, SERVER)
 }
 
-fn steep_curve(world: &World<Node>) -> Option<Callout> {
+fn steep_curve(sample: Sample, world: &World<Node>) -> Option<Callout> {
     let config = world.config();
     let wait_us = theory::wait_us(config)?;
     if wait_us < STEEP_SERVICE_TIMES * config.service_us {
@@ -96,6 +96,7 @@ fn steep_curve(world: &World<Node>) -> Option<Callout> {
     }
     let percent = theory::load_ppm(config) / 10_000;
     let (work, latency) = (duration(config.service_us), duration(config.service_us + wait_us));
-    let text = format!("At {percent} % utilization, expect {work} of work to take {latency}.");
+    let measured = sample.point().map_or(String::new(), |(_, us)| format!(" Measured so far: {}.", duration(us)));
+    let text = format!("At {percent} %, expect {work} of work to take {latency}.{measured}");
     Some(Callout::new(Target::Board(Place::new(0, 0, 0)), "A little more load, much more latency", text))
 }

@@ -37,7 +37,7 @@ impl Sample {
     }
 
     /// The load and the actual mean latency, once there are enough responses.
-    fn point(self) -> Option<(u64, u64)> {
+    pub fn point(self) -> Option<(u64, u64)> {
         (self.count >= RESPONSES_MIN).then(|| (self.load_ppm, self.actual_us / self.count))
     }
 }

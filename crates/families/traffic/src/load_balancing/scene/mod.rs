@@ -70,7 +70,7 @@ impl SceneModel<BalanceLab> for BalanceScene {
     fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, BalanceLab>) -> Scene {
         let mut scene = Scene {
             callout: callout::explain(&self.hotspots, self.traffic.recent_loss(oracle, world.time_us()), world),
-            headlines: self.traffic.headlines(oracle, self.initial.sessions, world.time_us()).into(),
+            headlines: self.traffic.headlines(oracle, world.config(), world.time_us()).into(),
             controls: vec![Control::switch("policy", "Policy"), self.second_control(world)],
             key_moment: is_ejecting(world),
             ..Scene::default()

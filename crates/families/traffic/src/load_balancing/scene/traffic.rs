@@ -5,12 +5,15 @@ use lab::scene::*;
 
 use crate::load_balancing::lab::BalanceLab;
 use crate::load_balancing::oracle::{BalanceOracle, Loss};
-use crate::load_balancing::{Node, Note, Sessions};
+use crate::load_balancing::{Config, Node, Note, Sessions};
 
 /// The period that the figures cover.
 const WINDOW_US: u64 = 1_000_000;
 /// Sessions are lost in bursts, so their figure covers a longer period.
 const SESSIONS_WINDOW_US: u64 = 5_000_000;
+/// A request counts as stuck once it has waited for this many service times, and then for `STUCK_SHOWN_US`.
+const STUCK_SERVICE_TIMES: u64 = 50;
+const STUCK_SHOWN_US: u64 = 5_000_000;
 
 #[derive(Clone)]
 pub(super) struct Traffic {
@@ -67,12 +70,25 @@ impl Traffic {
         if self.lost_sessions.counts(now_us).pop()? > 0 { oracle.sessions.last_loss } else { None }
     }
 
-    pub fn headlines(&self, oracle: &BalanceOracle, sessions: Sessions, now_us: u64) -> [Headline; 2] {
-        let errors = self.errors.mean_headline(Headline::percent, "Failed requests", now_us).warn_above(0);
-        if sessions == Sessions::Off {
+    pub fn headlines(&self, oracle: &BalanceOracle, config: &Config, now_us: u64) -> [Headline; 2] {
+        let errors = self.failures(oracle, config, now_us);
+        if config.sessions == Sessions::Off {
             return [self.response_time(oracle, now_us), errors];
         }
         [Headline::count("Sessions lost in 5 s", self.lost_sessions.counts(now_us)).warn_above(0), errors]
+    }
+
+    /// Shows the share of requests that failed or are stuck. Clients have no timeout, so an overload alone causes no errors.
+    fn failures(&self, oracle: &BalanceOracle, config: &Config, now_us: u64) -> Headline {
+        let stuck_us = (STUCK_SERVICE_TIMES * config.service_us).max(WINDOW_US);
+        let is_stuck = |age_us: &u64| (stuck_us..stuck_us + STUCK_SHOWN_US).contains(age_us);
+        let stuck = oracle.requests.ages_us().filter(is_stuck).count() as u64;
+        let ended = self.errors.counts(now_us).pop().unwrap_or(0);
+        let mut history = self.errors.means(now_us);
+        let total = history.pop().unwrap_or(0) * ended + 100 * stuck;
+        history.push(total.div_ceil((ended + stuck).max(1)));
+        let headline = Headline::percent("Failed or stuck", history).warn_above(0);
+        if ended + stuck == 0 { headline.showing("–") } else { headline }
     }
 
     /// Shows the mean response time. Requests that are still waiting count with their age, but can only raise the mean:

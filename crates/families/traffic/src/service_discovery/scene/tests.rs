@@ -7,12 +7,13 @@ use testkit::scene::{bug_run, callout_title, card, headline_values, problems, sa
 use super::*;
 use crate::service_discovery::{ENTRY, Op};
 
-fn opening() -> Scenario<DiscoveryLab> {
-    Scenario::opening(&ENTRY)
+/// Instances take turns to crash by themselves.
+fn crashing() -> Scenario<DiscoveryLab> {
+    stable().set("crash-every-ms=12000")
 }
 
 fn stable() -> Scenario<DiscoveryLab> {
-    opening().set("crash-every-ms=0")
+    Scenario::opening(&ENTRY)
 }
 
 fn rows(session: &Session) -> Vec<BarRow> {
@@ -42,7 +43,7 @@ fn the_showcase_ends_with_failed_calls_to_a_listed_instance() {
 
 #[test]
 fn the_bar_of_a_dead_instance_drains_until_its_entry_is_removed() {
-    let mut session = opening().session_at_ms(1_100);
+    let mut session = crashing().session_at_ms(1_100);
     save(&session, "opening");
     assert_eq!(callout_title(&session), "");
     session.seek(2_000_000);
@@ -58,7 +59,16 @@ fn the_bar_of_a_dead_instance_drains_until_its_entry_is_removed() {
     session.seek(7_600_000);
     assert_eq!(callout_title(&session), "Instance A expired and was removed");
     assert_eq!((rows(&session)[0].bars.len(), headline_values(&session)[1].as_str()), (0, "0"));
-    assert_drawable(&mut opening().session_at_ms(0), 15_000_000, 20);
+    assert_drawable(&mut crashing().session_at_ms(0), 15_000_000, 20);
+}
+
+#[test]
+fn all_instances_stay_alive_until_the_reader_crashes_one() {
+    let mut session = stable().session_at_ms(20_000);
+    assert_eq!(results(&session), ["alive"; 4]);
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    session.seek(22_000_000);
+    assert_eq!(results(&session), ["dead, but listed", "alive", "alive", "alive"]);
 }
 
 #[test]
@@ -79,7 +89,7 @@ fn a_partition_removes_a_live_instance() {
 
 #[test]
 fn a_cached_list_outlives_the_entry() {
-    let mut session = opening().set("cache-ms=20000").session_at_ms(8_500);
+    let mut session = crashing().set("cache-ms=20000").session_at_ms(8_500);
     assert!(step_until(&mut session, 11_400_000, |it| callout_title(it) == "Instance A is unlisted, yet calls failed"));
 }
 
@@ -109,7 +119,7 @@ fn a_client_that_never_got_a_list_has_no_instance_to_call() {
 
 #[test]
 fn a_hundred_instances_fit_all_but_the_smallest_window() {
-    let mut session = opening().set("instances=100").session_at_ms(3_000);
+    let mut session = crashing().set("instances=100").session_at_ms(3_000);
     save(&session, "instances-100");
     assert_eq!(results(&session), ["dead, but listed"]);
     let found = problems(&mut session, 4_000_000, 1);
@@ -132,7 +142,7 @@ fn each_bug_has_its_callout() {
 #[test]
 fn small_and_large_clusters_fit() {
     for instances in [1, 8, 40] {
-        let mut session = opening().set(&format!("instances={instances}")).session_at_ms(3_000);
+        let mut session = crashing().set(&format!("instances={instances}")).session_at_ms(3_000);
         save(&session, &format!("instances-{instances}"));
         assert_drawable(&mut session, 4_000_000, 1);
     }

@@ -140,6 +140,14 @@ fn requests_that_get_no_response_count_with_their_age() {
 }
 
 #[test]
+fn requests_in_the_growing_queues_after_a_crash_count_as_stuck() {
+    let mut session = opening().at_ms(5_000, cmd::crash("n2")).session_at_ms(4_900);
+    assert_eq!(failed_percent(&scene(&session)), 0);
+    session.seek(30_000_000);
+    assert!(failed_percent(&scene(&session)) > 10);
+}
+
+#[test]
 fn the_scene_fits_every_window() {
     let switched = opening().at_ms(21_000, cmd::set(Config::POLICY, Strategy::P2c)).at_ms(22_000, cmd::crash("n4"));
     check(&mut switched.session_at_ms(OPENING_MS), 25_000_000);
