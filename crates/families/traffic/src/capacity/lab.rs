@@ -84,7 +84,7 @@ static INFO: LabInfo = LabInfo {
         .with(&[ops::number("Requests", 10, (1, 1_000))])
         .for_any_node()],
     metrics: CapacityMetrics::IDS,
-    // A mean near saturation needs about a thousand requests to settle.
+    // A mean near saturation needs thousands of requests to settle.
     speed: 1.0,
     showcase: Showcase {
         commands: || vec![cmd::set(LATENCY, 2..=3).at_ms(0), cmd::set(Config::ARRIVALS_PER_S, 90).at_ms(10_750)],
