@@ -1,12 +1,12 @@
 //! The liveness check of a cache: reads stop failing once the faults have ended and the database can refill it.
 //!
-//! Without single-flight, a load may be too much by itself. But if it was served before a fault, it has to be served after it.
+//! Without single-flight, nothing limits the misses. The check is suspended while they arrive faster than the database can answer.
 
 use check::works::Bounds;
 use check::{At, Board, Property, Reason};
-use sim::{Command, Event, NodeId, Outcome, Record, World};
+use sim::{Event, NodeId, Outcome, Record, World};
 
-use super::{CACHE, Config, DATABASE, Msg, Node, SERVERS};
+use super::{CACHE, Config, DATABASE, Msg, Node, SERVERS, TIMEOUT_US};
 use crate::serving::CLIENTS;
 
 pub(super) const AVAILABILITY: Property = Property::eventually(
@@ -23,34 +23,38 @@ const QUIET_US: u64 = 2_500_000;
 const BOUNDS: Bounds = Bounds { way_us: 100_000, ..Bounds::GENEROUS };
 /// The database has to read all keys within a quarter of the clients' timeout, in µs.
 const REFILL_US: u64 = 500_000;
+/// The database is overloaded when the queries that it has received would keep all its workers busy for so long, in µs.
+const OVERLOAD_US: u64 = TIMEOUT_US / 4;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Availability {
-    /// The reason why reads may fail, if there is one.
-    pub excuse: Option<&'static str>,
+    /// The fault or setting because of which reads may fail, if there is one.
+    excuse: Option<&'static str>,
     /// The last command, or the end of the last message or write that a fault has delayed, in µs.
     disturbed_us: u64,
     /// The step of the last command or boot.
     command_step: u64,
     /// The last failed read, unless reads are available again, in µs.
     failed_us: Option<u64>,
-    has_fault: bool,
-    /// The last change of a setting, in µs.
-    configured_us: u64,
-    /// The settings that worked without single-flight until a fault began. Kept until reads have recovered from it.
-    worked_with: Option<Config>,
+    /// The time at which a healthy database would have answered all queries so far, in µs.
+    busy_until_us: u64,
+    /// The time by which the reads that met the latest overload have ended, in µs.
+    overloaded_until_us: u64,
 }
 
 impl Availability {
     /// Follows a step, before its reads are judged.
     pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>, board: &mut Board) {
         if matches!(record.event, Event::Command(_) | Event::Boot(_)) {
-            self.on_command(record, world);
+            self.on_command(world);
             self.command_step = record.step;
             self.disturbed_us = self.disturbed_us.max(record.time_us);
         }
         if ends_requested_write(record) {
             self.disturbed_us = self.disturbed_us.max(record.time_us);
+        }
+        if matches!(record.event, Event::Deliver { msg: Msg::Read { .. }, .. }) {
+            self.on_query(record.time_us, world.config());
         }
         if self.excuse.is_some() {
             for outcome in &record.outcomes {
@@ -64,33 +68,39 @@ impl Availability {
         if self.failed_us.take_if(|failed_us| record.time_us > *failed_us + QUIET_US).is_some() {
             board.meet(&AVAILABILITY);
         }
-        let has_recovered =
-            !self.has_fault && self.failed_us.is_none() && record.time_us > self.disturbed_us + 2 * QUIET_US;
-        if has_recovered && self.worked_with.take().is_some() {
-            self.excuse = overload(world.config());
-        }
+    }
+
+    /// The reason why reads may fail now, if there is one.
+    pub fn excuse(&self, now_us: u64) -> Option<&'static str> {
+        let is_overloaded = now_us < self.overloaded_until_us;
+        self.excuse.or(is_overloaded.then_some("without single-flight, cache misses overload the database"))
     }
 
     /// Decides whether failing reads are excused from now on.
-    fn on_command(&mut self, record: &Record<Node>, world: &World<Node>) {
-        let (config, fault) = (world.config(), fault(world));
-        if matches!(record.event, Event::Command(Command::Set { .. })) {
-            self.configured_us = record.time_us;
-            self.worked_with.take_if(|before| before != config);
+    fn on_command(&mut self, world: &World<Node>) {
+        let config = world.config();
+        self.excuse = fault(world).or_else(|| unsupported_setting(config));
+        if config.single_flight {
+            self.overloaded_until_us = 0;
         }
-        let has_worked = !self.has_fault && self.failed_us.is_none() && record.time_us >= self.configured_us + QUIET_US;
-        if fault.is_some() && has_worked && !config.single_flight && 2 * refill_us(config) <= RECOVERY_US {
-            self.worked_with = Some(config.clone());
+    }
+
+    /// Compares the queries with the capacity in the settings. The database's own queue would also excuse one that is stuck.
+    fn on_query(&mut self, now_us: u64, config: &Config) {
+        let work_us = config.service_us.div_ceil(config.workers.into());
+        // The database drops a query that has queued for the clients' timeout.
+        let backlog_us = (self.busy_until_us.saturating_sub(now_us) + work_us).min(TIMEOUT_US);
+        self.busy_until_us = now_us + backlog_us;
+        if !config.single_flight && backlog_us > OVERLOAD_US + work_us {
+            self.overloaded_until_us = self.busy_until_us + TIMEOUT_US;
         }
-        self.has_fault = fault.is_some();
-        self.excuse = if self.worked_with.is_some() { fault } else { fault.or_else(|| overload(config)) };
     }
 
     /// A client has given up on the read that began in `read_step`.
     pub fn read_fails(&mut self, at: At, client: NodeId, read_step: u64, board: &mut Board) {
         self.failed_us = Some(at.time_us);
         let calm_us = at.time_us.saturating_sub(self.disturbed_us);
-        match self.excuse {
+        match self.excuse(at.time_us) {
             Some(why) => board.excuse(&AVAILABILITY, why),
             None if calm_us <= RECOVERY_US => board.lack(&AVAILABILITY),
             None => board.miss_with(&AVAILABILITY, at, |names| {
@@ -124,11 +134,11 @@ fn refill_us(config: &Config) -> u64 {
     config.keys.div_ceil(config.workers.into()) * config.service_us
 }
 
-/// A setting under which the database may never catch up.
-fn overload(config: &Config) -> Option<&'static str> {
+/// A setting under which readers may wait too long for another reader's fill.
+fn unsupported_setting(config: &Config) -> Option<&'static str> {
     let refill_us = refill_us(config);
     if !config.single_flight {
-        Some("single-flight is off, so cache misses can overload the database")
+        None
     } else if refill_us > REFILL_US {
         Some("the database needs more than half a second to read every key")
     } else if (1..2 * (refill_us + 4 * BOUNDS.way_us)).contains(&config.write_us) {

@@ -71,7 +71,7 @@ impl ClientModel<CacheLab> for CacheClients {
         match to_cache {
             Err(_) if !database_suffices(config) => Err(Cause::Other("the database is overloaded without the cache")),
             Err(Cause::Down(_) | Cause::Removed(_) | Cause::Paused(_) | Cause::Cut(..)) => Ok(()),
-            _ => to_cache.and(oracle.availability.excuse.map(Cause::Other).map_or(Ok(()), Err)),
+            _ => to_cache.and(oracle.availability.excuse(world.time_us()).map(Cause::Other).map_or(Ok(()), Err)),
         }
     }
 
@@ -81,7 +81,7 @@ impl ClientModel<CacheLab> for CacheClients {
 }
 
 /// Whether the database can answer all reads without the cache, with headroom for random arrivals.
-pub(super) fn database_suffices(config: &Config) -> bool {
+fn database_suffices(config: &Config) -> bool {
     2 * config.arrivals_per_s * config.service_us <= u64::from(config.workers) * 1_000_000
 }
 

@@ -8,7 +8,7 @@ use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
 
-use super::client_model::{CacheClients, database_suffices};
+use super::client_model::CacheClients;
 use super::oracle::{CacheMetrics, CacheOracle};
 use super::panes::{self, LOAD, VALUES};
 use super::scene::CacheScene;
@@ -80,7 +80,6 @@ static INFO: LabInfo = LabInfo {
             "No fills, so more misses, so a long queue. Break the loop with one query per key.",
         )
         .within_ms(QUEUE_WAIT_MS)
-        .expecting_violation()
         .with_actions(&[action("Turn on single-flight", || vec![cmd::set(Config::SINGLE_FLIGHT, true)])]),
         hint(
             Trigger::Note("filled"),
@@ -88,7 +87,6 @@ static INFO: LabInfo = LabInfo {
             "A reply came in time and filled an entry. Each hit now spares the database a query.",
         )
         .within_ms(QUEUE_WAIT_MS)
-        .expecting_violation()
         .leads_to("everybody-at-once"),
     ],
     variants: &[
@@ -205,12 +203,6 @@ impl Lab for CacheLab {
             planned_ops: vec![WRITES],
             ..Setup::new(names, config, oracle, layout.into())
         }
-    }
-
-    /// Without single-flight, an overload need not end, unless the database could carry all reads by itself.
-    fn is_sound(run: RunConfig<'_>) -> bool {
-        let config: Config = run.config();
-        config.single_flight || database_suffices(&config)
     }
 
     fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {

@@ -13,8 +13,9 @@
 //! "Metastable Failures in Distributed Systems", HotOS 2021).
 //!
 //! Tolerates: crashes, pauses, clock faults, and lost, late or duplicated messages. The database keeps its data on disk, and
-//! the cache restarts empty. Without single-flight, an overload can outlast the fault that caused it, which violates
-//! Availability. Writes wait while the cache is down, and a burst of them can keep it cold until the burst is over.
+//! the cache restarts empty. Without single-flight, it does not tolerate more misses than the database can answer: such an
+//! overload can outlast its trigger, and suspends Availability and Clients Served until it ends.
+//! Writes wait while the cache is down, and a burst of them can keep it cold until the burst is over.
 //! Left out: eviction, TTL jitter, stale-while-revalidate, several cache servers, and read retries.
 
 mod availability;

@@ -42,15 +42,31 @@ fn single_flight_late_fills_and_load_shedding_each_break_the_loop() {
     }
 }
 
+const UNPROTECTED: &str = "single-flight=off ttl-from=fill late-fill=off";
+
 #[test]
-fn violates_availability_when_an_overload_outlasts_its_trigger() {
-    let _proof = testkit::must_violate("availability");
-    let unprotected = scenario().set("single-flight=off ttl-from=fill late-fill=off");
-    unprotected.run_until_ms(20_000).assert_no_violation();
+fn an_overload_that_outlasts_its_trigger_is_named_until_it_ends() {
+    let unprotected = scenario().set(UNPROTECTED);
     let crashed = unprotected.at_ms(5_000, cmd::crash("n1")).at_ms(7_000, cmd::restart("n1"));
-    assert_eq!(crashed.run_until_ms(20_000).violated(), ["availability"]);
-    let busier = crashed.at_ms(8_000, cmd::set(Config::ARRIVALS_PER_S, 200)).run_until_ms(20_000);
-    assert_eq!(busier.assert_no_violation().suspended(), ["availability"], "this load was never served");
+    let mut run = crashed.at_ms(30_000, cmd::set(Config::ARRIVALS_PER_S, 5)).run_until_ms(29_000);
+    assert!(run.assert_no_violation().suspended().contains(&"availability"));
+    assert!(run.service().is_outage() && !run.service().is_violated());
+    assert!(run.service_text().ends_with(": without single-flight, cache misses overload the database"));
+    run.run_until_ms(50_000).assert_no_violation();
+    assert!(run.suspended().is_empty() && run.service().is_normal());
+}
+
+#[test]
+fn violates_availability_without_single_flight_if_the_load_fits() {
+    let _proof = testkit::must_violate("availability");
+    let run = scenario().set(UNPROTECTED).set("arrivals-per-s=5").mutant_until_ms(14_000, |record, _| {
+        for note in notes_mut(record) {
+            if let Note::Got { read, hit: false, .. } = *note {
+                *note = Note::Failed(read);
+            }
+        }
+    });
+    assert_eq!(run.violated(), ["availability"]);
 }
 
 fn take_lease(bench: &mut Bench<Node>, client: NodeId, read: u64) -> u64 {
