@@ -156,6 +156,12 @@ impl<T> Runtime<T> {
         ChannelId(self.channels.len() - 1)
     }
 
+    /// Returns the number of items that a channel takes before a sender blocks.
+    #[must_use]
+    pub fn capacity(&self, channel: ChannelId) -> usize {
+        self.channels[channel.0].capacity
+    }
+
     /// Changes a channel's capacity. Items beyond it stay until they are received.
     pub fn resize(&mut self, channel: ChannelId, capacity: usize) {
         self.channels[channel.0].capacity = capacity;

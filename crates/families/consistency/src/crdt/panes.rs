@@ -17,9 +17,10 @@ const LOST: usize = 3;
 /// The pane.
 pub(super) fn replicas(look: LabContext<'_, CrdtLab>) -> Pane {
     let config = look.world.config();
+    let has_total = running(look).any(|replica| replica.state.total.stamp != Default::default());
     let mut blocks = match config.shown {
         Type::Text => text(look),
-        Type::Counter if config.bugs.counter_by_last_write => written(look, |state| &state.total),
+        Type::Counter if has_total => written(look, |state| &state.total),
         Type::Counter => counter(look),
         Type::Set => set(look),
         Type::Register => written(look, |state| &state.register),

@@ -155,6 +155,11 @@ impl Process {
         }
     }
 
+    /// Returns whether a channel takes more items than the setting allows.
+    pub fn is_unbounded(&self, channel: usize) -> bool {
+        self.runtime.capacity(self.channels[channel]) > self.buffer as usize
+    }
+
     /// Returns whether all workers of a stage have ended.
     pub fn has_ended(&self, stage: usize) -> bool {
         self.runtime.count(self.groups[stage]) == 0

@@ -173,7 +173,7 @@ impl Lab for SequencerLab {
     }
 
     fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let (hub, bypassed) = (world.config().sequencer(), world.config().bugs.lamport_as_sequencer);
+        let (hub, bypassed) = (world.config().sequencer(), super::scene::is_sequencer_idle(world));
         move |id, node| {
             if id > hub {
                 return;

@@ -11,7 +11,7 @@ use crate::serving::Station;
 pub(super) struct Registry {
     /// The listed instances, each with its last heartbeat by the registry's clock, in µs.
     pub list: Vec<(NodeId, u64)>,
-    swept_us: u64,
+    pub swept_us: u64,
     /// The queue of messages, which are handled one at a time. `waiting` has their contents.
     pub station: Station,
     waiting: Map<u64, Msg>,

@@ -40,10 +40,12 @@ pub(super) struct News {
     loss: Option<Loss>,
     blocked_us: Option<u64>,
     rejected_us: Option<u64>,
+    /// Whether the broker has accepted jobs beyond its buffer. Jobs that return to it after a restart do not count.
+    has_overfilled: bool,
 }
 
 impl News {
-    pub fn observe(&mut self, record: &Record<Node>, LabContext { oracle, .. }: LabContext<'_, QueueLab>) {
+    pub fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: LabContext<'_, QueueLab>) {
         let time_us = record.time_us;
         if matches!(record.event, Event::Command(Command::Request { .. } | Command::Crash(_))) {
             // The user has moved on to the next experiment.
@@ -71,6 +73,7 @@ impl News {
             }
         }
         self.loss = oracle.last_loss;
+        self.has_overfilled = oracle.metrics.most_waiting > u64::from(world.config().buffer);
     }
 
     /// Returns whether the producer is being held back. It stays true while single jobs trickle through.
@@ -127,7 +130,7 @@ impl News {
             ("The buffer filled up: backpressure.", "The producer holds its jobs until the broker has room.")
         } else if is_recent(self.rejected_us, PACE.callout_us, world) {
             ("The buffer filled up: load shedding.", "The broker rejected jobs, and told the producer so.")
-        } else if config.bugs.unbounded_buffer && broker.queue.backlog() > config.buffer as usize {
+        } else if self.has_overfilled && broker.queue.backlog() > config.buffer as usize {
             ("Nothing slows the producer down.", "Each new job waits behind the whole backlog.")
         } else {
             return None;

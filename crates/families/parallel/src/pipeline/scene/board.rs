@@ -79,7 +79,8 @@ fn channel_heading(channel: usize, process: Option<&Process>, config: &Config) -
     let text = match config.buffer {
         _ if queued == 0 && process.is_some_and(|it| it.runtime.is_closed(it.channels[channel])) => "closed".to_owned(),
         _ if queued == 0 && process.is_some_and(|it| it.has_ended(channel)) => "left open".to_owned(),
-        _ if config.bugs.unbounded => "no limit".to_owned(),
+        _ if process.is_none() => "empty".to_owned(),
+        _ if process.is_some_and(|it| it.is_unbounded(channel)) => "no limit".to_owned(),
         0 => "no buffer".to_owned(),
         capacity if queued >= capacity as usize => "full".to_owned(),
         capacity @ ..100 => format!("{queued} of {capacity}"),

@@ -12,7 +12,8 @@ use crate::pipeline::{Config, MEAN_EVERY, PROCESS, STAGES};
 
 /// Returns an unbounded channel that holds more than a bounded one would.
 fn pile_up(process: &Process, config: &Config) -> Option<usize> {
-    process.queued().into_iter().position(|queued| config.bugs.unbounded && queued > config.buffer as usize + 1)
+    let queued = process.queued();
+    (0..queued.len()).find(|&channel| process.is_unbounded(channel) && queued[channel] > config.buffer as usize + 1)
 }
 
 impl PipelineScene {
@@ -30,7 +31,7 @@ impl PipelineScene {
         if process.has_ended(STAGES - 1) {
             let title = format!("The job took {} ms.", oracle.job.metrics.done_at_ms);
             let most_queued = oracle.job.metrics.most_queued;
-            let text = if config.bugs.unbounded && most_queued > 1 {
+            let text = if process.is_unbounded(0) && most_queued > 1 {
                 format!("Up to {most_queued} items piled up in one channel.")
             } else {
                 "Change the workers or the buffer, and run it again to compare.".to_owned()

@@ -114,9 +114,11 @@ pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Opt
             "Its author had seen them, so this is not a lost update.",
         ));
     }
-    if !world.config().bugs.lww_with_skew {
+    if policy != Policy::LastWriteWins {
         return None;
     }
-    let (node, _) = servers().find(|(_, state)| state.versions.iter().any(|it| it.stamp.time_us > world.time_us()))?;
+    // Cards show timestamps in whole milliseconds.
+    let is_in_future = |version: &Version| version.stamp.time_us >= world.time_us() + 1_000;
+    let (node, _) = servers().find(|(_, state)| state.versions.iter().any(is_in_future))?;
     Some(at(node, "This timestamp is in the future.", "It came from a server whose clock was ahead."))
 }

@@ -14,6 +14,8 @@ pub(in crate::single_leader) struct MajorityScene {
     base: ReplicationScene,
     /// The primary's commit position.
     committed: Position,
+    /// Whether fewer servers than a majority had that position when the primary committed it.
+    committed_alone: bool,
     /// The last entry that the primary inherited from older epochs.
     inherited: Position,
     /// The number of uncommitted entries in the primary's log.
@@ -29,6 +31,7 @@ impl MajorityScene {
         Self {
             base: ReplicationScene::new(initial),
             committed: Position::default(),
+            committed_alone: false,
             inherited: Position::default(),
             uncommitted: Level::new(WINDOW_US),
             truncated: None,
@@ -80,7 +83,7 @@ impl MajorityScene {
         if reachable >= needed {
             return None;
         }
-        let (title, result) = if world.config().bugs.commits_on_append {
+        let (title, result) = if self.committed_alone {
             ("No majority, but the primary commits anyway.", "A failover can lose new posts.")
         } else {
             ("No majority: the commit line stops.", "New posts are appended, but not acknowledged.")
@@ -96,7 +99,7 @@ impl MajorityScene {
                 .then(|| Target::Shelf(server.index()))
         };
         if let Some(target) = recent(self.truncated) {
-            let text = if world.config().bugs.commits_on_append {
+            let text = if self.committed_alone {
                 "This server dropped posts that the new primary lacks, acknowledged or not."
             } else {
                 "The new primary’s log replaced them. None of them had been acknowledged."
@@ -135,7 +138,7 @@ impl MajorityScene {
     fn is_about_to_stall(&self, world: &World<Node>, reachable: usize) -> bool {
         let config = world.config();
         (1..majority(config)).contains(&reachable)
-            && !config.bugs.commits_on_append
+            && !self.committed_alone
             && self.uncommitted.get() == 0
             && world.flights().iter().any(|flight| {
                 let is_arriving = !flight.held() && flight.due_us >= world.time_us();
@@ -152,6 +155,11 @@ impl SceneModel<ReplicationLab> for MajorityScene {
             if self.base.epoch > epoch {
                 let older = log.entries().iter().rfind(|entry| entry.at.epoch < self.base.epoch);
                 self.inherited = older.map_or(log.end(), |entry| entry.at);
+            }
+            if log.committed() > self.committed {
+                let logs = world.config().servers().filter_map(|server| log_of(world, server));
+                let copies = logs.filter(|other| other.end() >= log.committed()).count();
+                self.committed_alone = copies < majority(world.config());
             }
             self.committed = log.committed();
             self.uncommitted.set(now_us, log.pending().len() as u64);

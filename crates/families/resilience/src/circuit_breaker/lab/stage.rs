@@ -21,7 +21,7 @@ pub(super) fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, 
         match world.node(id) {
             Some(Node::Caller(caller)) => {
                 node.role = "caller".into();
-                if config.bugs.lock_held_during_call {
+                if config.bugs.lock_held_during_call || caller.circuits.iter().any(|it| !it.waiting.is_empty()) {
                     node.work.pools = lock_queues(caller, names);
                 }
             }

@@ -63,12 +63,12 @@ pub(super) const fn hangs(mode: Service, config: &Config) -> bool {
     mode.extra_delay_us() >= config.timeout_us
 }
 
-/// Returns the calls that wait for a breaker's lock, in the variant that holds it during calls.
+/// Returns the calls that wait for a breaker's lock. The variant that causes such a queue keeps room for it while it is empty.
 pub(super) fn lock_queue(world: &World<Node>) -> Option<Shelf> {
-    if !world.config().bugs.lock_held_during_call {
+    let mut waiting = super::circuits(world).flat_map(|circuit| &circuit.waiting).peekable();
+    if waiting.peek().is_none() && !world.config().bugs.lock_held_during_call {
         return None;
     }
-    let mut waiting = super::circuits(world).flat_map(|circuit| &circuit.waiting);
     let cells = waiting.by_ref().take(Shelf::CELLS_MAX);
     Some(Shelf {
         owner: CALLER.index(),

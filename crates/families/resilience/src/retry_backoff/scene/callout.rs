@@ -1,6 +1,7 @@
 //! Chooses the callout that explains the current situation.
 
 use algorithms::traffic::Outcome;
+use check::Property;
 use lab::prelude::*;
 use lab::scene::*;
 
@@ -8,7 +9,7 @@ use super::RetryScene;
 use super::cards::retries_left;
 use super::requests::Fanout;
 use crate::retry_backoff::lab::PACE;
-use crate::retry_backoff::oracle::{BUDGET, RetryOracle, TERMINATION};
+use crate::retry_backoff::oracle::{BUDGET, CAPPED, RetryOracle, TERMINATION};
 use crate::retry_backoff::{Msg, Node, Note, SERVICE, Timer};
 use crate::services::Service;
 
@@ -43,6 +44,7 @@ impl News {
         };
         // The caller nearest to the database wins, so that the callout does not jump around.
         if is_failure
+            && !record.notes().any(|note| matches!(note, Note::Waits { .. }))
             && let Some(caller) = record.event.node()
             && retries_left(caller, 1, world) == Some(0)
             && self.spent.is_none_or(|(known, at_us)| caller <= known || now_us >= at_us + NEWS_US)
@@ -65,11 +67,11 @@ pub(super) fn is_key_moment(model: &RetryScene, world: &World<Node>, oracle: &Re
 
 pub(super) fn explain(model: &RetryScene, world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
     explain_double_payment(world, oracle)
-        .or_else(|| explain_long_backoff(world))
+        .or_else(|| explain_long_backoff(world, oracle))
         .or_else(|| explain_endless_retries(&model.news, world, oracle))
         .or_else(|| explain_low_capacity(world))
         .or_else(|| explain_overload(model, world))
-        .or_else(|| explain_protection(&model.news, world))
+        .or_else(|| explain_protection(&model.news, world, oracle))
         .or_else(|| explain_amplification(model.requests.peak()?))
 }
 
@@ -86,9 +88,15 @@ fn explain_double_payment(world: &World<Node>, oracle: &RetryOracle) -> Option<C
     is_within(NEWS_US, oracle.double_payment_us, world).then(|| at_database("A payment was made twice.", text))
 }
 
-fn explain_long_backoff(world: &World<Node>) -> Option<Callout> {
+/// Whether a limit was broken while it was in force.
+fn has_broken(limit: &Property, oracle: &RetryOracle) -> bool {
+    oracle.board.evidence(limit).is_some() && oracle.board.suspension(limit).is_none()
+}
+
+fn explain_long_backoff(world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
     let config = world.config();
-    if !config.bugs.uncapped {
+    // A slow clock also stretches a timer beyond the cap.
+    if !has_broken(&CAPPED, oracle) {
         return None;
     }
     let oversleeps = |&node: &NodeId| {
@@ -102,8 +110,8 @@ fn explain_long_backoff(world: &World<Node>) -> Option<Callout> {
 }
 
 fn explain_endless_retries(news: &News, world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
-    let broke_limit = [BUDGET, TERMINATION].iter().any(|limit| oracle.board.evidence(limit).is_some());
-    (world.config().bugs.infinite_retries && broke_limit && is_within(NEWS_US, news.retried_us, world)).then(|| {
+    let broke_limit = [BUDGET, TERMINATION].iter().any(|limit| has_broken(limit, oracle));
+    (broke_limit && is_within(NEWS_US, news.retried_us, world)).then(|| {
         at_database(
             "Retries are ignoring their limits.",
             "No attempt limit, deadline or budget stops them. A timed-out payment is not retried.",
@@ -147,7 +155,7 @@ fn explain_overload(model: &RetryScene, world: &World<Node>) -> Option<Callout> 
     Some(at_database(title, text))
 }
 
-fn explain_protection(news: &News, world: &World<Node>) -> Option<Callout> {
+fn explain_protection(news: &News, world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
     let config = world.config();
     if config.shedding && world.is_up(SERVICE) && is_within(NEWS_US, news.shed_us, world) {
         return Some(at_database(
@@ -156,7 +164,7 @@ fn explain_protection(news: &News, world: &World<Node>) -> Option<Callout> {
         ));
     }
     let (caller, spent_us) = news.spent?;
-    let is_enforced = config.budget && !config.bugs.infinite_retries;
+    let is_enforced = config.budget && !has_broken(&BUDGET, oracle);
     (is_enforced && world.is_up(caller) && is_within(NEWS_US, Some(spent_us), world)).then(|| {
         Callout::new(
             Target::Node(caller.index()),

@@ -9,8 +9,8 @@ use crate::global_transaction_clock::Node;
 use crate::global_transaction_clock::lab::PACE;
 
 pub(super) fn callout(world: &World<Node>, tapes: &Tapes<'_>, catch_up: Option<CatchUp>) -> Option<Callout> {
-    let broken = tapes.replicas().find_map(|tape| broken_order(world, tapes, tape));
-    if broken.is_some() || world.config().bugs.lamport_as_sequencer {
+    let broken = tapes.replicas().find_map(|tape| broken_order(tapes, tape));
+    if broken.is_some() || tapes.is_unsequenced {
         return broken;
     }
     outage(world)
@@ -19,7 +19,7 @@ pub(super) fn callout(world: &World<Node>, tapes: &Tapes<'_>, catch_up: Option<C
         .or_else(|| catch_up.filter(|it| world.time_us() < it.at_us + PACE.callout_us).map(caught_up))
 }
 
-fn broken_order(world: &World<Node>, tapes: &Tapes<'_>, tape: &Tape<'_>) -> Option<Callout> {
+fn broken_order(tapes: &Tapes<'_>, tape: &Tape<'_>) -> Option<Callout> {
     let (title, text) = if tape.has_skipped() {
         (
             format!("{} skipped a gap", replica_name(tape.node)),
@@ -30,7 +30,7 @@ fn broken_order(world: &World<Node>, tapes: &Tapes<'_>, tape: &Tape<'_>) -> Opti
             format!("#{number} repeats an earlier transaction"),
             "The sequencer gave a retry a new number, so it is applied twice.",
         )
-    } else if world.config().bugs.lamport_as_sequencer {
+    } else if tapes.is_unsequenced {
         tapes.conflict(tape)?;
         (
             "The replicas disagree on the order".into(),

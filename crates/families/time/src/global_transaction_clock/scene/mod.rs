@@ -29,6 +29,8 @@ struct CatchUp {
 #[derive(Clone, Debug)]
 pub(super) struct SequencerScene {
     sequencer: NodeId,
+    /// Whether the sequencer was idle when it last ran.
+    is_unsequenced: bool,
     /// The number of transactions that their own replica has not applied yet.
     waiting: Level,
     rejected: Events,
@@ -40,7 +42,7 @@ pub(super) struct SequencerScene {
 impl SequencerScene {
     pub fn new(sequencer: NodeId) -> Self {
         let (waiting, lag) = (Level::new(WINDOW_US), Level::new(WINDOW_US));
-        Self { sequencer, waiting, rejected: Events::new(WINDOW_US), lag, catch_up: None }
+        Self { sequencer, is_unsequenced: false, waiting, rejected: Events::new(WINDOW_US), lag, catch_up: None }
     }
 
     fn card(&self, world: &World<Node>, tapes: &Tapes<'_>, node: NodeId) -> Card {
@@ -82,6 +84,9 @@ impl SequencerScene {
 impl SceneModel<SequencerLab> for SequencerScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, ledger, .. }: LabContext<'_, SequencerLab>) {
         let now_us = record.time_us;
+        if record.event.node() == Some(self.sequencer) && is_running(world, self.sequencer) {
+            self.is_unsequenced = is_sequencer_idle(world);
+        }
         for _ in ledger.completions().iter().filter(|it| it.service == Service::Failed) {
             self.rejected.add(now_us, 1);
         }
@@ -113,10 +118,10 @@ impl SceneModel<SequencerLab> for SequencerScene {
     }
 
     fn scene(&self, LabContext { world, .. }: LabContext<'_, SequencerLab>) -> Scene {
-        let tapes = Tapes::of(world);
+        let tapes = Tapes::of(world, self.is_unsequenced);
         let mut wires = Vec::new();
         for tape in tapes.replicas() {
-            if world.config().bugs.lamport_as_sequencer {
+            if self.is_unsequenced {
                 wires.extend((0..tape.node.index()).map(|peer| Wire::new(peer, tape.node.index())));
             } else {
                 wires.push(Wire::new(tape.node.index(), self.sequencer.index()));
@@ -177,6 +182,12 @@ fn is_key_moment(world: &World<Node>, tapes: &Tapes<'_>) -> bool {
         let is_blocked = tapes.get(flight.id.to).is_some_and(|tape| tape.missing.is_some());
         is_blocked && !flight.held() && is_running(world, flight.id.to) && matches!(flight.msg, Msg::Replay(_))
     })
+}
+
+/// Whether the sequencer runs without sending heartbeats.
+pub(super) fn is_sequencer_idle(world: &World<Node>) -> bool {
+    let sequencer = world.config().sequencer();
+    is_running(world, sequencer) && world.node(sequencer).is_some() && world.timers(sequencer).next().is_none()
 }
 
 fn is_running(world: &World<Node>, node: NodeId) -> bool {

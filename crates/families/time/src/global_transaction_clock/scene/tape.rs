@@ -28,7 +28,7 @@ pub(super) struct Tape<'a> {
 }
 
 impl<'a> Tape<'a> {
-    fn of(world: &'a World<Node>, node: NodeId) -> Self {
+    fn of(world: &'a World<Node>, node: NodeId, by_arrival: bool) -> Self {
         let (store, replica) = (store_of(world, node), world.node(node).and_then(Node::replica));
         let next = store.ledger.number + 1;
         let knows_of_more = replica.is_some_and(|it| !it.held.is_empty() || it.announced >= next);
@@ -36,7 +36,7 @@ impl<'a> Tape<'a> {
             flight.id.to == node && !flight.held() && matches!(flight.msg, Msg::Ordered(entry) if entry.number == next)
         });
         let missing = (knows_of_more && !is_coming).then_some(next);
-        Self { node, store, missing, replica, by_arrival: world.config().bugs.lamport_as_sequencer }
+        Self { node, store, missing, replica, by_arrival }
     }
 
     /// The last position that was applied.
@@ -86,14 +86,16 @@ impl<'a> Tape<'a> {
 pub(super) struct Tapes<'a> {
     tapes: Vec<Tape<'a>>,
     sequencer: NodeId,
+    /// Whether the sequencer is idle, so that the replicas number their own transactions.
+    pub is_unsequenced: bool,
 }
 
 impl<'a> Tapes<'a> {
-    pub fn of(world: &'a World<Node>) -> Self {
+    pub fn of(world: &'a World<Node>, is_unsequenced: bool) -> Self {
         let sequencer = world.config().sequencer();
-        let is_used = |node: &NodeId| *node == sequencer && !world.config().bugs.lamport_as_sequencer;
+        let is_used = |node: &NodeId| *node == sequencer && !is_unsequenced;
         let nodes = world.node_ids().filter(is_used).chain(world.node_ids().filter(|&node| node < sequencer));
-        Self { tapes: nodes.map(|node| Tape::of(world, node)).collect(), sequencer }
+        Self { tapes: nodes.map(|node| Tape::of(world, node, is_unsequenced)).collect(), sequencer, is_unsequenced }
     }
 
     pub fn get(&self, node: NodeId) -> Option<&Tape<'a>> {

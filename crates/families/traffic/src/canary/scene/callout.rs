@@ -19,9 +19,7 @@ pub(super) fn explain(scene: &CanaryScene, world: &World<Node>, oracle: &CanaryO
     if scene.plan.stopped {
         return Some(explain_rollback(scene, config));
     }
-    explain_flip(scene, world, oracle)
-        .or_else(|| explain_errors(scene, world))
-        .or_else(|| explain_share(scene, config, oracle))
+    explain_flip(scene, world, oracle).or_else(|| explain_errors(scene, world)).or_else(|| explain_share(scene, oracle))
 }
 
 fn explain_rollback(scene: &CanaryScene, config: &Config) -> Callout {
@@ -66,14 +64,14 @@ fn explain_errors(scene: &CanaryScene, world: &World<Node>) -> Option<Callout> {
     Some(Callout::new(FIRST_BUCKET, format!("v{release} is returning errors."), text))
 }
 
-fn explain_share(scene: &CanaryScene, config: &Config, oracle: &CanaryOracle) -> Option<Callout> {
+fn explain_share(scene: &CanaryScene, oracle: &CanaryOracle) -> Option<Callout> {
     let Plan { release, share, .. } = scene.plan;
     if share == 0 || !scene.follows_buckets {
         return None;
     }
     let (title, text) = if share == 100 {
         (format!("Everyone is on v{release}."), "The old version stays on standby for a fast rollback.".into())
-    } else if config.bugs.unsalted_hash && oracle.firsts.len() > 1 {
+    } else if oracle.repeats_canaries() {
         (
             "The same users are the canary again.".into(),
             "The hash leaves out the release, so every user stays in the same cell.".into(),

@@ -23,7 +23,7 @@ pub(super) fn explain(hotspots: &Hotspots, recent_loss: Option<Loss>, world: &Wo
         .or_else(|| lost_sessions(recent_loss?, world.config()))
         .or_else(|| ejected_server(world))
         .or_else(|| overload(world))
-        .or_else(|| ignored_weights(world.config()))
+        .or_else(|| ignored_weights(world))
         .or_else(|| stale_counts(hotspots, world.config()))
         .or_else(|| queues(hotspots, world))
 }
@@ -95,9 +95,11 @@ fn overload(world: &World<Node>) -> Option<Callout> {
     is_overloaded(world).then(|| at_balancer("The servers are out of capacity.", text))
 }
 
-fn ignored_weights(config: &Config) -> Option<Callout> {
-    let fast = (0..config.servers as usize).find(|&number| config.weight(number) > 1)?;
-    (config.bugs.ignores_weights && !config.policy.compares_load()).then(|| {
+fn ignored_weights(world: &World<Node>) -> Option<Callout> {
+    let (config, balancer) = (world.config(), &world.node(BALANCER)?.dispatcher()?.balancer);
+    let fast =
+        (0..config.servers as usize).find(|&number| balancer.servers()[number].weight < config.weight(number))?;
+    (!config.policy.compares_load()).then(|| {
         Callout::new(
             Target::Node(Config::server(fast).index()),
             format!("{} is twice as fast, but underused.", server_name(fast)),

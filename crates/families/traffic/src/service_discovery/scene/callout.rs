@@ -4,7 +4,7 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::DiscoveryScene;
-use super::list::{entries, ttl_left_us};
+use super::list::{entries, has_outlived_sweep};
 use crate::service_discovery::lab::DiscoveryLab;
 use crate::service_discovery::oracle::InstanceState;
 use crate::service_discovery::{Config, Node, REGISTRY};
@@ -88,11 +88,9 @@ impl DiscoveryScene {
     }
 
     fn situation(&self, number: usize, state: InstanceState, world: &World<Node>) -> Option<Situation> {
-        let (instance, history, bugs) = (Config::instance(number), self.instances[number], world.config().bugs);
+        let (instance, history) = (Config::instance(number), self.instances[number]);
         Some(match state {
-            InstanceState::Stale if bugs.never_expires && ttl_left_us(world, instance) == Some(0) => {
-                Situation::NeverRemoved
-            }
+            InstanceState::Stale if has_outlived_sweep(world, instance) => Situation::NeverRemoved,
             InstanceState::Stale if history.first_timeout_us.is_some() => Situation::CallsTimeOut,
             InstanceState::Stale => Situation::Stale,
             InstanceState::Listed if entries(world, instance) > 1 => Situation::Duplicated,

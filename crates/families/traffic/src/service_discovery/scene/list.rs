@@ -25,6 +25,13 @@ pub(super) fn ttl_left_us(world: &World<Node>, instance: NodeId) -> Option<u64> 
     Some((heard_us + world.config().expiry_us).saturating_sub(world.clock(REGISTRY).monotonic_us(world.time_us())))
 }
 
+/// Whether a sweep has left an instance's expired entry on the list.
+pub(super) fn has_outlived_sweep(world: &World<Node>, instance: NodeId) -> bool {
+    let Some(registry) = world.node(REGISTRY).and_then(Node::registry) else { return false };
+    let was_expired = |heard_us: u64| heard_us + world.config().expiry_us <= registry.swept_us;
+    registry.list.iter().any(|&(listed, heard_us)| listed == instance && was_expired(heard_us))
+}
+
 impl DiscoveryScene {
     /// Builds the list. If not all instances fit, stale entries take the last rows.
     pub(super) fn list(&self, LabContext { world, oracle, .. }: LabContext<'_, DiscoveryLab>) -> BoardPart {
@@ -50,7 +57,7 @@ impl DiscoveryScene {
         };
         let is_dead = state == InstanceState::Stale;
         let (text, width, style) = match left_us {
-            0 if world.config().bugs.never_expires => ("Expired, never removed".to_owned(), 1_000, CellState::Hollow),
+            0 if has_outlived_sweep(world, instance) => ("Expired, never removed".to_owned(), 1_000, CellState::Hollow),
             0 => ("Expired, until the next sweep".to_owned(), 1_000, CellState::Hollow),
             _ => (
                 duration(left_us.next_multiple_of(100_000)).replace(' ', "\u{a0}"),

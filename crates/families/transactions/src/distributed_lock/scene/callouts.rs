@@ -36,6 +36,8 @@ pub(super) struct Callouts {
     first_stale: Option<Incident>,
     /// The store whose clock was last set, and when.
     clock_set: Option<(NodeId, u64)>,
+    /// The latest worker that wrote after its lease had expired and still believed in it, and that lease's end.
+    wrote_expired: Option<(NodeId, u64)>,
 }
 
 impl Callouts {
@@ -44,6 +46,12 @@ impl Callouts {
             && context.world.config().stores().any(|store| store == node)
         {
             self.clock_set = Some((node, record.time_us));
+        }
+        if record.sent(context.world).any(|(_, msg)| matches!(msg, Msg::Write(_)))
+            && let Some(hold) = believers(context).find(|hold| Some(hold.client) == record.event.node())
+            && hold.expires_us <= record.time_us
+        {
+            self.wrote_expired = Some((hold.client, hold.expires_us));
         }
         let Some(incident) = record.noted().find_map(|(node, note)| classify(node, note, context)) else { return };
         let is_stale = matches!(incident.kind, Kind::Rejected | Kind::Overwritten);
@@ -99,11 +107,17 @@ impl LockScene {
         if let [_, .., newest] = valid[..] {
             return Some(at(newest.client, "Two workers have a valid lease at once.", overlap_cause(world.config())));
         }
-        if let Some(hold) = expired.iter().find(|hold| !world.is_paused(hold.client))
-            && world.config().bugs.silent_renewal_loss
+        if let Some(hold) =
+            expired.iter().find(|hold| self.callouts.wrote_expired == Some((hold.client, hold.expires_us)))
+            && !world.is_paused(hold.client)
         {
             let title = format!("{} keeps working without a lease.", self.worker_name(hold.client));
-            return Some(at(hold.client, title, "The lease was not renewed, and nothing tells the code that writes."));
+            let text = if world.config().bugs.silent_renewal_loss {
+                "The lease was not renewed, and nothing tells the code that writes."
+            } else {
+                "By its own clock, the lease has not expired yet."
+            };
+            return Some(at(hold.client, title, text));
         }
         self.callouts
             .recent(world.time_us())
@@ -166,12 +180,13 @@ impl LockScene {
         })
     }
 
-    /// A lock without a TTL outlives the process that holds it.
+    /// A lock that is still held after its TTL, by a process that has stopped.
     fn lock_is_stuck(&self, world: &World<Node>) -> Option<Callout> {
-        if !world.config().bugs.no_ttl {
+        let (store, clock) = (world.node(PRIMARY)?.store()?, world.clock(PRIMARY));
+        let owner = cards::owner(PRIMARY, world)?;
+        if clock.monotonic_us(world.time_us()) < store.monotonic_expiry_us(clock.offset_us(), world.config()) {
             return None;
         }
-        let owner = cards::owner(PRIMARY, world)?;
         let worker = owner.client;
         let is_running =
             world.is_up(worker) && !world.is_paused(worker) && world.incarnation(worker) == owner.incarnation;

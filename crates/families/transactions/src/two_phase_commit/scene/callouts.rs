@@ -8,7 +8,7 @@ use super::{Context, Node, cards};
 use crate::commitment::oracle::{TxHistory, Waiter};
 use crate::commitment::scene::callouts::{AbortCause, BUG_US, imbalance};
 use crate::commitment::scene::cards::account;
-use crate::commitment::scene::{TransferState, Transfers, bank_name, banks};
+use crate::commitment::scene::{TransferState, bank_name, banks};
 use crate::commitment::{COORDINATOR, Msg, Note, Reason, Tx};
 use crate::two_phase_commit::lab::PACE;
 
@@ -39,10 +39,10 @@ pub(super) struct Callouts {
 }
 
 impl Callouts {
-    pub fn observe(&mut self, record: &Record<Node>, transfers: &Transfers, context: Context<'_>) {
+    pub fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
         let at_us = record.time_us;
         for (node, note) in record.noted() {
-            let Some((kind, tx)) = classify(node, note, transfers, context) else { continue };
+            let Some((kind, tx)) = classify(node, note, context) else { continue };
             let incident = Some(Incident { kind, node, tx, at_us });
             if matches!(kind, Kind::AbortedAlone | Kind::ForgotCommit | Kind::ReusedId) {
                 self.latest_bug = incident;
@@ -76,12 +76,11 @@ impl Callouts {
 }
 
 /// Returns the incident that a note reports, if it reports one.
-fn classify(node: NodeId, note: &Note, transfers: &Transfers, context: Context<'_>) -> Option<(Kind, Tx)> {
+fn classify(node: NodeId, note: &Note, context: Context<'_>) -> Option<(Kind, Tx)> {
     let history = |tx| context.oracle.shared.transactions.get(&tx);
     match *note {
-        Note::Began { tx, .. } if context.world.config().bugs.restarts_anew => {
-            (transfers.get(tx).is_some() || history(tx).is_some()).then_some((Kind::ReusedId, tx))
-        }
+        // A number that no bank has seen may be used again after a crash.
+        Note::Began { tx, .. } => (!history(tx)?.votes.is_empty()).then_some((Kind::ReusedId, tx)),
         Note::Decided { tx, ref why, .. } => {
             let kind = match *why {
                 Reason::Restarted if history(tx).is_some_and(TxHistory::is_committed_anywhere) => Kind::ForgotCommit,

@@ -53,8 +53,7 @@ impl BankScene {
 
 impl SceneModel<CommitLab<Node>> for BankScene {
     fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
-        // Callouts go first, because they compare this step with the transfers as they were before it.
-        self.callouts.observe(record, &self.transfers, context);
+        self.callouts.observe(record, context);
         self.transfers.observe(record, context);
         if record.noted().any(|noted| matches!(noted, (COORDINATOR, Note::Decided { commit: true, .. }))) {
             self.commits.add(record.time_us, 1);
