@@ -19,8 +19,6 @@ pub struct Checks<L: Lab> {
     ledger: ClientLedger,
     judge: Judge,
     names: check::Names,
-    /// The time of the previous step, in µs.
-    previous_us: u64,
     /// Whether the previous step left no event scheduled.
     was_at_rest: bool,
 }
@@ -100,7 +98,6 @@ impl<L: Lab> Checks<L> {
             ledger,
             judge: Judge::default(),
             names,
-            previous_us: 0,
             was_at_rest: false,
         }
     }
@@ -155,12 +152,35 @@ impl<L: Lab> Checks<L> {
         self.judge.review(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, world));
     }
 
+    /// Most commands of a sweep are on links, and take a short path unless they lose a message.
+    #[inline]
     fn observe_command(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         let Event::Command(command) = &record.event else { return };
-        let (sources, ledger) = (&mut self.sources, &mut self.ledger);
         if self.was_at_rest {
-            self.judge.review_after_rest(ledger, At { step: record.step - 1, time_us: record.time_us });
+            self.judge.review_after_rest(&mut self.ledger, At { step: record.step - 1, time_us: record.time_us });
         }
+        if matches!(command, Command::Link { .. } | Command::Message { .. } | Command::Set { .. } | Command::HealAll) {
+            self.sources.delayed_until_us = Some(record.time_us);
+        }
+        let is_on_links = matches!(
+            command,
+            Command::Cut { .. }
+                | Command::Heal { .. }
+                | Command::Partition(_)
+                | Command::HealAll
+                | Command::Link { .. }
+        );
+        if is_on_links && record.outcomes.is_empty() {
+            self.ledger.disturb();
+        } else {
+            self.observe_other_command(record, world);
+        }
+    }
+
+    /// A command that can begin or end work.
+    fn observe_other_command(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
+        let Event::Command(command) = &record.event else { return };
+        let (sources, ledger) = (&mut self.sources, &mut self.ledger);
         let wanted = |ledger: &ClientLedger| ledger.totals().ended() + ledger.totals().waiting;
         let wanted_before = wanted(ledger);
         sources.model.observe(record, world, &sources.oracle, ledger);
@@ -168,9 +188,6 @@ impl<L: Lab> Checks<L> {
             Command::Crash(node) if !L::Clients::SURVIVES_CRASH => ledger.abandon(node),
             Command::RemoveNode(node) => ledger.abandon(node),
             Command::Disk { .. } => sources.has_backlog = true,
-            Command::Link { .. } | Command::Message { .. } | Command::Set { .. } | Command::HealAll => {
-                sources.delayed_until_us = Some(record.time_us);
-            }
             _ => {}
         }
         if matches!(command, Command::Set { .. } | Command::Request { .. }) {
@@ -198,14 +215,14 @@ impl<L: Lab> Observer<L::Protocol> for Checks<L> {
             return;
         }
         let at = At::of(record);
-        self.ledger.advance(at.time_us);
+        let previous_us = self.ledger.advance(at.time_us);
         if matches!(record.event, Event::Command(_)) {
             self.observe_command(record, world);
         } else {
             // A result that comes after the deadline must not undo the violation.
             if Judge::is_review_due(&self.ledger) {
                 if matches!(record.event, Event::Deliver { .. } | Event::Synced(_)) {
-                    Judge::allow_for_delay(&mut self.ledger, at.time_us - self.previous_us);
+                    Judge::allow_for_delay(&mut self.ledger, at.time_us - previous_us);
                 }
                 self.review(at, world);
             }
@@ -214,7 +231,7 @@ impl<L: Lab> Observer<L::Protocol> for Checks<L> {
         if self.sources.has_backlog && matches!(record.event, Event::Command(_) | Event::Synced(_)) {
             self.observe_backlogs(record, world);
         }
-        (self.previous_us, self.was_at_rest) = (at.time_us, world.queue_len() == 0);
+        self.was_at_rest = world.queue_len() == 0;
         if self.was_at_rest {
             self.judge.review_before_rest(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, world));
         } else if Judge::is_review_due(&self.ledger) {

@@ -1,6 +1,7 @@
 //! Feeds the client ledger in labs whose responses name no request.
 
 use algorithms::bounded::keep_last;
+use lab::clients::sent_id;
 use lab::prelude::*;
 use sim::{Map, Protocol};
 
@@ -19,7 +20,7 @@ pub enum Answered {
     Unnumbered,
 }
 
-/// A protocol whose clients talk only to its first node.
+/// A protocol whose clients talk only to its first node, and send nothing in answer to a response.
 pub trait Frontend: Protocol {
     /// Clients have the ids from this one on.
     const SERVERS: u32;
@@ -48,51 +49,43 @@ impl RequestMatcher {
     /// Enters a step in the ledger.
     #[inline]
     pub fn feed<P: Frontend>(&mut self, record: &Record<P>, world: &World<P>, ledger: &mut ClientLedger) {
-        match record.event.node() {
-            Some(FRONTEND) => self.observe_frontend(record, world),
-            Some(client) if client.0 >= P::SERVERS => self.observe_client(client, record, world, ledger),
-            _ => {}
-        }
-    }
-
-    fn observe_client<P: Frontend>(
-        &mut self,
-        client: NodeId,
-        record: &Record<P>,
-        world: &World<P>,
-        ledger: &mut ClientLedger,
-    ) {
-        if let Event::Deliver { id, msg } = &record.event
-            && let Some(service) = P::service(msg)
-            && let Some(request) = self.responses.remove(&(record.cause.unwrap_or(0), client, id.number))
-        {
-            return ledger.end(client, request, service);
-        }
-        for (id, msg) in record.sent(world) {
-            let Some((kind, count)) = P::requests(msg) else { continue };
-            for index in 0..u64::from(count) {
-                ledger.begin(client, id.number * IDS_PER_MESSAGE + index, kind);
-            }
-        }
-    }
-
-    fn observe_frontend<P: Frontend>(&mut self, record: &Record<P>, world: &World<P>) {
         match &record.event {
-            Event::Command(_) if !world.is_up(FRONTEND) => (self.call_count, self.calls) = (0, Map::new()),
+            Event::Deliver { id, msg } if id.to == FRONTEND => {
+                self.accept(id.number, P::requests(msg).map_or(0, |(_, count)| count));
+                self.follow_responses(record);
+            }
             Event::Deliver { id, msg } => {
-                for index in 0..P::requests(msg).map_or(0, |(_, count)| u64::from(count)) {
-                    self.call_count += 1;
-                    self.calls.insert(self.call_count, id.number * IDS_PER_MESSAGE + index);
-                    keep_last(&mut self.calls, FOLLOWED_MAX);
+                if let Some(service) = P::service(msg)
+                    && let Some(request) = self.responses.remove(&(record.cause.unwrap_or(0), id.to, id.number))
+                {
+                    ledger.end(id.to, request, service);
                 }
             }
-            _ => {}
+            event => match event.node() {
+                Some(FRONTEND) if !world.is_up(FRONTEND) => (self.call_count, self.calls) = (0, Map::new()),
+                Some(FRONTEND) => self.follow_responses(record),
+                Some(client) if client.0 >= P::SERVERS => begin_requests(client, record, world, ledger),
+                _ => {}
+            },
         }
-        if self.calls.is_empty() {
-            return;
+    }
+
+    /// Numbers the requests in a message as the frontend does.
+    #[inline]
+    fn accept(&mut self, message: u64, count: u32) {
+        for index in 0..u64::from(count) {
+            self.call_count += 1;
+            self.calls.insert(self.call_count, message * IDS_PER_MESSAGE + index);
+            keep_last(&mut self.calls, FOLLOWED_MAX);
         }
-        let responses = record.sent(world).filter(|(id, _)| id.to.0 >= P::SERVERS && id.copy == 0);
-        for (answered, (id, _)) in record.notes().filter_map(P::answered).zip(responses) {
+    }
+
+    /// Pairs the frontend's responses in a step with its notes, in order.
+    fn follow_responses<P: Frontend>(&mut self, record: &Record<P>) {
+        let mut outcomes = record.outcomes.iter();
+        for note in record.notes() {
+            let Some(answered) = P::answered(note) else { continue };
+            let Some(id) = outcomes.find_map(|it| sent_id(it).filter(|id| id.to.0 >= P::SERVERS)) else { return };
             let number = match answered {
                 Answered::Call(number) => number,
                 Answered::Unnumbered => {
@@ -105,6 +98,15 @@ impl RequestMatcher {
                 self.responses.insert((record.step, id.to, id.number), request);
                 keep_last(&mut self.responses, FOLLOWED_MAX);
             }
+        }
+    }
+}
+
+fn begin_requests<P: Frontend>(client: NodeId, record: &Record<P>, world: &World<P>, ledger: &mut ClientLedger) {
+    for (id, msg) in record.sent(world) {
+        let Some((kind, count)) = P::requests(msg) else { continue };
+        for index in 0..u64::from(count) {
+            ledger.begin(client, id.number * IDS_PER_MESSAGE + index, kind);
         }
     }
 }

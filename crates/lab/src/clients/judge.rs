@@ -84,6 +84,7 @@ impl Judge {
                     account.excuse_until(at.time_us);
                 }
                 account.is_excused = is_excused;
+                ledger.has_trouble |= is_excused;
             }
             if let Some(miss) = overdue(ledger, flow, at) {
                 self.miss.get_or_insert_with(|| Rc::new(miss));
@@ -129,7 +130,7 @@ impl Judge {
 fn unserved_since_us(ledger: &ClientLedger, flow: usize) -> Option<u64> {
     let account = &ledger.accounts[flow];
     let failing = (account.unexcused_failures.count > 0).then_some(account.unexcused_failures.began_us);
-    Some(failing.into_iter().chain(ledger.waiting_since_us(flow)).min()?.max(account.excused_until_us))
+    Some(failing.into_iter().chain(ledger.waiting_since_us(flow)).min()?.max(ledger.excused_until_us(flow)))
 }
 
 /// The time at which a flow's oldest unfinished work misses the deadline. Work that can time out is judged once it has.
@@ -137,7 +138,7 @@ fn wait_due_us(ledger: &ClientLedger, flow: usize) -> Option<u64> {
     if ledger.limits.timeout_us.is_some() {
         return None;
     }
-    let since_us = ledger.waiting_since_us(flow)?.max(ledger.accounts[flow].excused_until_us);
+    let since_us = ledger.waiting_since_us(flow)?.max(ledger.excused_until_us(flow));
     Some(since_us.saturating_add(ledger.limits.deadline_us).saturating_add(1))
 }
 

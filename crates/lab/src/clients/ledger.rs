@@ -112,10 +112,10 @@ pub(super) struct Account {
     pub newest_served_began_us: u64,
     /// The failures since the latest useful result.
     pub failures: Streak,
-    /// Those among them that began after `excused_until_us`.
+    /// Those among them that began after [`ClientLedger::excused_until_us`].
     pub unexcused_failures: Streak,
-    /// The time of the latest disturbance or known cause. The deadline runs from here.
-    pub excused_until_us: u64,
+    /// The time of the latest known cause.
+    excused_until_us: u64,
     /// Whether there was a cause at the latest look.
     pub is_excused: bool,
 }
@@ -158,6 +158,8 @@ pub struct ClientLedger {
     pub(super) now_us: u64,
     /// The time of the latest disturbance, in µs.
     pub(super) disturbed_us: u64,
+    /// Whether an account may have an unexcused failure or a cause. If not, a disturbance need not visit them.
+    pub(super) has_trouble: bool,
     /// The time from which the judge has to look again, in µs.
     pub(super) review_us: u64,
     /// The latest request command to each node that had one.
@@ -176,6 +178,7 @@ impl ClientLedger {
             limits,
             now_us: 0,
             disturbed_us: 0,
+            has_trouble: false,
             review_us: 0,
             latest_requests: Vec::new(),
         }
@@ -202,7 +205,7 @@ impl ClientLedger {
     pub fn begin(&mut self, client: NodeId, id: u64, kind: &'static str) {
         let flow = self.account_of(ClientFlow { client, kind });
         let (work, open) = (&mut self.open[client.index()], Open { id, began_us: self.now_us, flow });
-        if work.position(id).is_some() {
+        if work.contains(id) {
             return;
         }
         self.totals.waiting += 1;
@@ -280,17 +283,23 @@ impl ClientLedger {
     /// Restarts all deadlines. Commands that begin no work do that by themselves.
     pub fn disturb(&mut self) {
         self.disturbed_us = self.now_us;
-        for account in &mut self.accounts {
-            account.excuse_until(self.now_us);
-            account.is_excused = false;
+        if std::mem::take(&mut self.has_trouble) {
+            for account in &mut self.accounts {
+                (account.unexcused_failures, account.is_excused) = (Streak::default(), false);
+            }
         }
     }
 
-    /// Moves on to the next step.
+    /// The time of the latest disturbance or known cause, in µs. A flow's deadline runs from here.
+    pub(super) fn excused_until_us(&self, flow: usize) -> u64 {
+        self.accounts[flow].excused_until_us.max(self.disturbed_us)
+    }
+
+    /// Moves on to the next step, and returns the time of the previous one, in µs.
     #[inline]
-    pub(crate) fn advance(&mut self, now_us: u64) {
-        self.now_us = now_us;
+    pub(crate) fn advance(&mut self, now_us: u64) -> u64 {
         self.completions.clear();
+        std::mem::replace(&mut self.now_us, now_us)
     }
 
     /// Whether any unfinished work has timed out by `now_us`.
@@ -308,6 +317,9 @@ impl ClientLedger {
     /// Fails the work that has timed out.
     pub(crate) fn expire(&mut self) {
         let expiry_us = self.expiry_us();
+        if expiry_us == 0 || self.totals.waiting == 0 {
+            return;
+        }
         for client in 0..self.open.len() {
             self.fail_before(client, expiry_us);
         }
@@ -352,7 +364,19 @@ impl ClientLedger {
         }
     }
 
+    #[inline]
     fn account_of(&mut self, flow: ClientFlow) -> usize {
+        if let Some(latest) = self.open.get(flow.client.index()).map(|work| work.latest_flow)
+            && let Some(Account { flow: known, .. }) = self.accounts.get(latest)
+            && known.client == flow.client
+            && std::ptr::eq(known.kind, flow.kind)
+        {
+            return latest;
+        }
+        self.find_account(flow)
+    }
+
+    fn find_account(&mut self, flow: ClientFlow) -> usize {
         let is_same_kind = |kind| std::ptr::eq(kind, flow.kind) || kind == flow.kind;
         let is_same = |account: &Account| account.flow.client == flow.client && is_same_kind(account.flow.kind);
         self.accounts.iter().position(is_same).unwrap_or_else(|| self.add_account(flow))
@@ -368,7 +392,7 @@ impl ClientLedger {
             newest_served_began_us: 0,
             failures: Streak::default(),
             unexcused_failures: Streak::default(),
-            excused_until_us: self.disturbed_us,
+            excused_until_us: 0,
             is_excused: false,
         });
         self.accounts.len() - 1
@@ -379,9 +403,12 @@ impl ClientLedger {
         let latency_us = (self.now_us - open.began_us).min(self.limits.timeout_us.unwrap_or(u64::MAX));
         let ended_us = open.began_us + latency_us;
         if service != Service::Served {
-            let ongoing = self.incident.filter(|incident| ended_us < incident.latest_us + self.incident_hold_us);
-            let before = ongoing.map_or(self.totals, |incident| incident.before);
-            self.incident = Some(Incident { before, flow: open.flow, latest_us: ended_us });
+            match &mut self.incident {
+                Some(ongoing) if ended_us < ongoing.latest_us + self.incident_hold_us => {
+                    (ongoing.flow, ongoing.latest_us) = (open.flow, ended_us);
+                }
+                over => *over = Some(Incident { before: self.totals, flow: open.flow, latest_us: ended_us }),
+            }
         }
         let (account, totals) = (&mut self.accounts[open.flow], &mut self.totals);
         self.completions.push(Completion { flow: account.flow, id: open.id, service, latency_us });
@@ -391,7 +418,8 @@ impl ClientLedger {
             totals.failed += 1;
             let began_us = open.began_us.max(account.served_us);
             account.failures.add(began_us, ended_us.max(began_us));
-            if open.began_us >= account.excused_until_us.max(account.served_us) {
+            if open.began_us >= account.excused_until_us.max(self.disturbed_us).max(account.served_us) {
+                self.has_trouble = true;
                 account.unexcused_failures.add(began_us, ended_us.max(account.unexcused_failures.ended_us));
             }
             if account.keeps_failing(&self.limits) {

@@ -10,6 +10,7 @@ mod limits;
 mod open;
 mod report;
 pub mod request_queue;
+mod sent;
 #[cfg(test)]
 mod tests;
 
@@ -19,6 +20,7 @@ pub(crate) use judge::Judge;
 pub use ledger::{ClientFlow, ClientLedger, Completion, Service, Totals};
 pub use limits::{ServiceLimits, round_trip_us};
 pub use report::ServiceReport;
+pub use sent::sent_id;
 
 /// The metrics of every lab with a workload: those of [`Totals`], then the number of lost acknowledged writes, which only labs
 /// that store data have.

@@ -15,7 +15,11 @@ pub(super) struct Open {
 #[derive(Clone, Debug, Default)]
 pub(super) struct OpenWork {
     queue: VecDeque<Open>,
+    /// No id in the queue is higher.
+    highest_id: u64,
     is_unordered: bool,
+    /// The flow of the latest work. The next is likely to be of the same kind.
+    pub latest_flow: usize,
 }
 
 impl OpenWork {
@@ -27,31 +31,41 @@ impl OpenWork {
         self.queue.iter()
     }
 
-    pub fn position(&self, id: u64) -> Option<usize> {
+    #[inline]
+    pub fn contains(&self, id: u64) -> bool {
+        id <= self.highest_id && self.position(id).is_some()
+    }
+
+    #[inline]
+    pub fn push(&mut self, open: Open) {
+        if self.queue.is_empty() {
+            (self.highest_id, self.is_unordered) = (open.id, false);
+        } else if open.id > self.highest_id {
+            self.highest_id = open.id;
+        } else {
+            self.is_unordered = true;
+        }
+        self.latest_flow = open.flow;
+        self.queue.push_back(open);
+    }
+
+    #[inline]
+    pub fn remove(&mut self, id: u64) -> Option<Open> {
+        if self.queue.front()?.id == id { self.queue.pop_front() } else { self.queue.remove(self.position(id)?) }
+    }
+
+    fn position(&self, id: u64) -> Option<usize> {
         if self.queue.front()?.id == id {
             Some(0)
         } else if self.is_unordered {
             self.queue.iter().position(|open| open.id == id)
-        } else if self.queue.back()?.id < id {
-            None
         } else {
             self.queue.binary_search_by_key(&id, |open| open.id).ok()
         }
     }
 
-    pub fn push(&mut self, open: Open) {
-        self.is_unordered = self.queue.back().is_some_and(|last| self.is_unordered || last.id > open.id);
-        self.queue.push_back(open);
-    }
-
-    pub fn remove(&mut self, id: u64) -> Option<Open> {
-        match self.position(id)? {
-            0 => self.queue.pop_front(),
-            position => self.queue.remove(position),
-        }
-    }
-
     /// Removes the oldest work if it began before a time.
+    #[inline]
     pub fn pop_before(&mut self, time_us: u64) -> Option<Open> {
         self.queue.pop_front_if(|open| open.began_us < time_us)
     }

@@ -19,7 +19,7 @@ pub trait ClientModel<L: Lab>: Clone + Default {
     /// False only for [`NoClients`].
     const HAS_WORKLOAD: bool = true;
 
-    /// Enters a step in the ledger, after the oracle has observed it.
+    /// Enters a step in the ledger, after the oracle has observed it. A command that only changes links, and loses no message, is left out.
     fn observe(
         &mut self,
         record: &Record<L::Protocol>,

@@ -1,9 +1,10 @@
 //! The parts that this family's client models share: time limits, and the feed from the request tracker.
 
+use lab::clients::sent_id;
 use lab::prelude::*;
 use sim::Protocol;
 
-use super::requests::{Requests, sent};
+use super::requests::Requests;
 
 const PATIENCE_MIN_US: u64 = 10_000_000;
 
@@ -53,8 +54,13 @@ impl<T> Requests<T> {
         if let (Event::Deliver { msg, .. }, Some(number)) = (&record.event, self.answered) {
             return ledger.end(client, number, service_of(msg));
         }
-        for (id, _) in sent(record, world) {
-            ledger.begin(client, id.number, kind);
+        for outcome in &record.outcomes {
+            if let Some(id) = sent_id(outcome)
+                && id.from == client
+                && world.is_up(client)
+            {
+                ledger.begin(client, id.number, kind);
+            }
         }
     }
 }
