@@ -6,6 +6,12 @@ import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 const WINDOWS = JSON.parse(readFileSync(new URL("../fixtures/stage-sizes.json", import.meta.url), "utf8"));
 
 const stageSize = (page) => page.locator(".viewport").evaluate((stage) => [stage.clientWidth, stage.clientHeight]);
+/** The room for a space-time diagram and its panel, and the scale at which they are drawn. */
+const diagramSize = (page) =>
+  page.locator(".stage .st-body").evaluate((body) => {
+    const art = body.querySelector(".st-art");
+    return [body.clientWidth, body.clientHeight, Number((art.width.baseVal.value / art.viewBox.baseVal.width).toFixed(3))];
+  });
 const loadTour = (page, tour, step) => page.evaluate(([tour, step]) => window.netsplit.loadTour(tour, step).then(() => {}), [tour, step]);
 const node = (page, id) => page.getByRole("button", { name: new RegExp(`^${id},`) });
 
@@ -24,6 +30,26 @@ for (const { name, window: [width, height], query, share, ...sizes } of WINDOWS)
     await expect(page.locator(".viewport")).toBeInViewport({ ratio: 0.99 });
     const [stageWidth, stageHeight] = name === "embed" ? sizes.lab : sizes.tour;
     expect((100 * stageWidth * stageHeight) / (width * height)).toBeGreaterThanOrEqual(share);
+  });
+
+  test(`the audit has the real sizes of the ring and the diagram: ${name}`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await open(page, `?lab=hash-ring&paused=1&${query}`);
+    await expect.poll(() => stageSize(page)).toEqual(sizes.lab);
+    await loadTour(page, "one-server-leaves", 1);
+    await expect.poll(() => stageSize(page)).toEqual(sizes.tour);
+    await loadTour(page, "what-a-ring-cannot-do", 1);
+    await expect.poll(() => stageSize(page)).toEqual(sizes.pane);
+
+    const { diagram } = sizes;
+    for (const lab of ["clocks", "vector-clocks"]) {
+      await open(page, `?lab=${lab}&paused=1&${query}`);
+      await expect.poll(() => diagramSize(page), lab).toEqual([...diagram.lab, diagram.scale]);
+    }
+    for (const [tour, step] of [["the-answer-came-first", 2], ["photo-and-comment", 4]]) {
+      await loadTour(page, tour, step);
+      await expect.poll(() => diagramSize(page), tour).toEqual([...diagram.tour, diagram.scale]);
+    }
   });
 }
 
