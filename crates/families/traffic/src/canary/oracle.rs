@@ -169,12 +169,6 @@ impl CanaryOracle {
         self.results = [(0, 0); 2];
     }
 
-    /// Whether the first users of this release were all among the first of an earlier one. A single user may be by chance.
-    pub fn repeats_canaries(&self) -> bool {
-        let firsts = || self.users.iter().filter(|user| user.first);
-        firsts().count() > 1 && firsts().all(|user| user.firsts > 1)
-    }
-
     fn releases(&mut self, release: u32) {
         self.released += 1;
         (self.users_hurt, self.last_flip_us) = (0, None);

@@ -5,7 +5,7 @@ use lab::scene::*;
 
 use super::{CanaryScene, is_recent};
 use crate::canary::oracle::CanaryOracle;
-use crate::canary::{Config, Node, Plan, ROUTER, SERVERS, Strategy};
+use crate::canary::{Config, Node, Plan, ROUTER, SERVERS, Strategy, USERS};
 
 /// The grid's top left cell, where every canary begins.
 const FIRST_BUCKET: Target = Target::Board(Place::new(0, 0, 0));
@@ -19,7 +19,7 @@ pub(super) fn explain(scene: &CanaryScene, world: &World<Node>, oracle: &CanaryO
     if scene.plan.stopped {
         return Some(explain_rollback(scene, config));
     }
-    explain_flip(scene, world, oracle).or_else(|| explain_errors(scene, world)).or_else(|| explain_share(scene, oracle))
+    explain_flip(scene, world, oracle).or_else(|| explain_errors(scene, world)).or_else(|| explain_share(scene, config, oracle))
 }
 
 fn explain_rollback(scene: &CanaryScene, config: &Config) -> Callout {
@@ -64,14 +64,15 @@ fn explain_errors(scene: &CanaryScene, world: &World<Node>) -> Option<Callout> {
     Some(Callout::new(FIRST_BUCKET, format!("v{release} is returning errors."), text))
 }
 
-fn explain_share(scene: &CanaryScene, oracle: &CanaryOracle) -> Option<Callout> {
+fn explain_share(scene: &CanaryScene, config: &Config, oracle: &CanaryOracle) -> Option<Callout> {
     let Plan { release, share, .. } = scene.plan;
     if share == 0 || !scene.follows_buckets {
         return None;
     }
+    let keeps_cell = |user| config.bucket(release, user) == config.bucket(release - 1, user);
     let (title, text) = if share == 100 {
         (format!("Everyone is on v{release}."), "The old version stays on standby for a fast rollback.".into())
-    } else if oracle.repeats_canaries() {
+    } else if oracle.firsts.len() > 1 && (1..=USERS).all(keeps_cell) {
         (
             "The same users are the canary again.".into(),
             "The hash leaves out the release, so every user stays in the same cell.".into(),
