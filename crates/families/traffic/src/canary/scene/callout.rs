@@ -19,7 +19,9 @@ pub(super) fn explain(scene: &CanaryScene, world: &World<Node>, oracle: &CanaryO
     if scene.plan.stopped {
         return Some(explain_rollback(scene, config));
     }
-    explain_flip(scene, world, oracle).or_else(|| explain_errors(scene, world)).or_else(|| explain_share(scene, config, oracle))
+    explain_flip(scene, world, oracle)
+        .or_else(|| explain_errors(scene, world))
+        .or_else(|| explain_share(scene, config, oracle))
 }
 
 fn explain_rollback(scene: &CanaryScene, config: &Config) -> Callout {
