@@ -128,7 +128,12 @@ impl Actor<Raft> for Client {
                 self.start_next(fx);
             }
             Op::Kv(_) => fx.reply(id, Ret::Refused(Why::Busy)),
-            Op::TimeOut | Op::Transfer(_) | Op::AddServer(_) | Op::RemoveServer(_) | Op::ChangeMembers(_) => {
+            Op::TimeOut
+            | Op::Transfer(_)
+            | Op::AddServer(_)
+            | Op::RemoveServer(_)
+            | Op::ChangeMembers(_)
+            | Op::WipeDisk => {
                 fx.reply(id, Ret::Refused(Why::NotAServer));
             }
         }

@@ -194,6 +194,17 @@ impl Log {
             .or((self.snapshot.term == term && self.snapshot.index > 0).then_some(self.snapshot.index))
     }
 
+    /// The position in the disk's file after the last entry.
+    #[must_use]
+    pub const fn file_end(&self) -> u64 {
+        self.position + self.entries.len() as u64
+    }
+
+    /// Sets the position in the disk's file at which an empty log begins.
+    pub const fn start_file_at(&mut self, position: u64) {
+        self.position = position;
+    }
+
     /// Adds an entry at the end.
     ///
     /// # Panics

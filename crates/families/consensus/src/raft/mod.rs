@@ -37,7 +37,10 @@ mod scripts;
 mod server;
 mod workload;
 
-use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
+use sim::{
+    Actor, Aside, Command, Disk, Event, Flags, Fx, Named, NodeId, Operation, Outcome, Param, Params, Protocol, Record,
+    Variants,
+};
 
 pub use client::Client;
 pub use kv::{KEY_BYTES_MAX, Kv, KvOp, KvRet, Origin};
@@ -345,6 +348,8 @@ pub enum Op {
     RemoveServer(NodeId),
     /// These become the members, whoever they are now: by joint consensus.
     ChangeMembers(Vec<NodeId>),
+    /// The server restarts under its old identity with an empty disk. Raft does not tolerate this (diss. §3.8).
+    WipeDisk,
 }
 
 /// The answer to an [`Op`].
@@ -433,6 +438,8 @@ pub enum StepDown {
     QuorumLost,
     /// It is no member any more.
     Removed,
+    /// It restarts with an empty disk.
+    Wiped,
 }
 
 /// What a node says about itself.
@@ -622,4 +629,10 @@ impl Protocol for Raft {
     }
 
     sim::actors!(Server, Client);
+}
+
+/// Whether a server loses its disk in this step. A client refuses the request, and a crashed server never gets it.
+fn wipes_disk(record: &Record<Raft>) -> bool {
+    matches!(record.event, Event::Command(Command::Request { op: Op::WipeDisk, .. }))
+        && record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Wrote { .. }))
 }

@@ -246,6 +246,11 @@ impl Actor<Raft> for Server {
             Op::AddServer(node) => self.change_one(id, node, true, fx).err(),
             Op::RemoveServer(node) => self.change_one(id, node, false, fx).err(),
             Op::ChangeMembers(nodes) => self.change_several(id, nodes.into_iter().collect(), fx).err(),
+            Op::WipeDisk => {
+                self.restart_with_empty_disk(fx);
+                fx.reply(id, Ret::Started);
+                None
+            }
         };
         if let Some(why) = refusal {
             fx.reply(id, Ret::Refused(why));
@@ -284,6 +289,18 @@ impl Server {
     #[must_use]
     pub fn members(&self) -> &Set<NodeId> {
         self.log.members().all()
+    }
+
+    /// Not part of Raft: what happens when an operator deletes a server's data and starts it again. The server breaks
+    /// every promise that it made. It should rejoin under a new identity instead (diss. §3.8).
+    fn restart_with_empty_disk(&mut self, fx: &mut Fx<'_, Raft>) {
+        self.step_down(self.term, StepDown::Wiped, fx);
+        let file_end = self.log.file_end();
+        *self = Self::boot(&Disk::default(), fx);
+        self.log.start_file_at(file_end);
+        fx.discard(file_end);
+        fx.save(Cell::Snapshot(self.log.snapshot().clone()));
+        self.persist(fx);
     }
 
     // ----- elections (§5.2, §5.4.1; diss. §4.2, §6.2, §9.6)

@@ -87,7 +87,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::ASK_NEAREST),
     ],
     opens_with: guide::OPENS_WITH,
-    ops: &[raft::PUT, raft::GET, raft::ADD, raft::TRANSFER, raft::ADD_SERVER, raft::REMOVE_SERVER, raft::CHANGE_MEMBERS, raft::TIME_OUT],
+    ops: &[raft::PUT, raft::GET, raft::ADD, raft::TRANSFER, raft::ADD_SERVER, raft::REMOVE_SERVER, raft::CHANGE_MEMBERS, raft::TIME_OUT, raft::WIPE_DISK],
     metrics: RaftMetrics::IDS,
     speed: 0.05,
     roles: Some(&raft::ROLES),

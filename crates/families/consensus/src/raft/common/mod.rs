@@ -10,6 +10,8 @@ pub mod guide;
 mod log_source;
 pub mod panes;
 mod scene;
+#[cfg(test)]
+mod wipe_tests;
 pub mod words;
 
 use lab::prelude::*;
@@ -164,6 +166,12 @@ pub const CHANGE_MEMBERS: OpInfo = op(
 // A form has the first server in place of one that is not there, and no server twice in a row: so it can be sent as it is
 // before there are n6 and n7.
 .with(&[nodes("Members", &["n1", "n2", "n6", "n3", "n7"], SERVERS_MAX)]);
+
+pub const WIPE_DISK: OpInfo = op(
+    "wipe-disk",
+    "Restart with an empty disk",
+    "The server forgets its log, term and vote, but stays a member. Raft does not tolerate this.",
+);
 
 /// Most servers that an operation names.
 const SERVERS_MAX: usize = 9;

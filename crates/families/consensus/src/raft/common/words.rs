@@ -1,11 +1,16 @@
 //! The narration of each step.
 
-use crate::raft::{AppendOutcome, LogEnd, Members, Msg, Note, Op, Payload, Raft, Refusal, Ret, StepDown, Timer, Why};
+use crate::raft::{
+    AppendOutcome, LogEnd, Members, Msg, Note, Op, Payload, Raft, Refusal, Ret, StepDown, Timer, Why, wipes_disk,
+};
 use lab::prelude::*;
 use sim::{Aside, Set};
 
 /// Narrates a boot, a delivery, a timer or a request.
 pub fn narrate(record: &Record<Raft>, names: &Names) -> Narration {
+    if wipes_disk(record) {
+        return milestone("restarts with an empty disk");
+    }
     from_notes(record, |note| narrate_note(record, note, names)).unwrap_or_else(|| narrate_event(record, names))
 }
 
@@ -77,6 +82,7 @@ fn narrate_note(record: &Record<Raft>, note: &Note, names: &Names) -> Narration 
                 StepDown::LeaderOfTerm => format!("term {term} has a leader"),
                 StepDown::QuorumLost => "it no longer hears from a majority".to_owned(),
                 StepDown::Removed => "it is no longer a member".to_owned(),
+                StepDown::Wiped => String::new(),
             };
             milestone(if *led { "steps down" } else { "abandons its candidacy" }).because(why)
         }

@@ -2,11 +2,11 @@
 
 use check::works::{Backlogs, Bounds};
 use check::{Board, Property};
-use sim::{Command, DiskMode, Event, NodeId, Outcome, Presence, Record, Set, World};
+use sim::{Command, DiskMode, Event, NodeId, Outcome, Presence, Record, Set, World, Write};
 
 use super::steady::Steady;
 use super::{At, Config, Note, Raft, Term};
-use crate::raft::{Op, Server, majority};
+use crate::raft::{Op, Server, majority, wipes_disk};
 
 /// While a majority can talk to each other in good time, it has a leader, or gets one before long; where all members can,
 /// that leader stays, and entries commit (§5.6).
@@ -37,6 +37,9 @@ pub(super) struct Liveness {
     /// Whether timeouts and heartbeats are such that elections can succeed at all (§5.6, §9.3).
     sensible: bool,
     backlogs: Backlogs,
+    /// The servers that lost their disk and have stored nothing since. A leader never resends what it believes they have,
+    /// so they count as having a faulty disk.
+    wiped: Set<NodeId>,
     steady: Steady,
 }
 
@@ -46,7 +49,7 @@ impl Liveness {
         let bound_us = BOUND_TIMEOUTS * config.election_timeout_us.1;
         // Followers get several entries in a message, there and back within half of the shortest timeout.
         let steady = Steady::new(bound_us, config.election_timeout_us.0 / 16);
-        let this = Self { bound_us, sensible, backlogs: Backlogs::default(), steady };
+        let this = Self { bound_us, sensible, backlogs: Backlogs::default(), wiped: Set::new(), steady };
         this.expect_leader(board, board.moment(0), None, false, config.first_servers());
         this
     }
@@ -65,10 +68,12 @@ impl Liveness {
             }
         }
         let caught_up = self.backlogs.observe(record, world);
+        let wiped_changed = self.track_wiped(record);
         // Only what is done to the cluster, roles, memberships and disks change who is connected and who leads.
         let harmless = matches!(record.event, Event::Command(Command::Request { .. } | Command::Message { .. }));
         let changed = (matches!(record.event, Event::Command(_) | Event::Boot(_)) && !harmless)
             || caught_up
+            || wiped_changed
             || writes_to_full_disk(record, world)
             || record.notes().any(|note| {
                 matches!(
@@ -85,7 +90,7 @@ impl Liveness {
             other => matches!(other, Event::Command(_)),
         };
         if (changed || disturbed) && self.sensible {
-            let net = Network::of(world, &self.backlogs);
+            let net = Network::of(world, &self.backlogs, &self.wiped);
             let leads = |node: NodeId| world.node(node).is_some_and(Raft::leads);
             let led = net.nodes().any(|node| leads(node) && net.is_followed(node));
             let obstacle = if net.serves_majority() {
@@ -107,6 +112,17 @@ impl Liveness {
         if let Some(node) = record.event.node() {
             self.follow(board, at, node, record, world);
         }
+    }
+
+    /// Updates the set of wiped servers, and returns whether it changed.
+    fn track_wiped(&mut self, record: &Record<Raft>) -> bool {
+        let Some(node) = record.event.node() else { return false };
+        if wipes_disk(record) {
+            return self.wiped.insert(node);
+        }
+        self.wiped.contains(&node)
+            && record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Wrote { write: Write::Append(_), .. }))
+            && self.wiped.remove(&node)
     }
 
     /// Looks at what a leader says about itself.
@@ -194,7 +210,7 @@ struct Network {
 }
 
 impl Network {
-    fn of(world: &World<Raft>, backlogs: &Backlogs) -> Self {
+    fn of(world: &World<Raft>, backlogs: &Backlogs, wiped: &Set<NodeId>) -> Self {
         let config = world.config();
         let server = |node: NodeId| world.node(node).and_then(Raft::server);
         let servers: Vec<NodeId> = members(world).into_iter().collect();
@@ -205,7 +221,8 @@ impl Network {
         for (place, &node) in servers.iter().enumerate() {
             let runs = world.is_up(node) && !world.is_paused(node);
             running |= u64::from(runs) << place;
-            timely |= u64::from(runs && bounds.runs(world, node) && !backlogs.contains(node)) << place;
+            let has_good_disk = !backlogs.contains(node) && !wiped.contains(&node);
+            timely |= u64::from(runs && bounds.runs(world, node) && has_good_disk) << place;
             speaking |= u64::from(runs && !is_blocked(world, node)) << place;
         }
         let alone = |set: u64| -> Vec<u64> { (0..servers.len()).map(|place| set & 1 << place).collect() };

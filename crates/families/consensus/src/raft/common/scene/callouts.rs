@@ -8,7 +8,7 @@ use super::super::RaftLab;
 use super::{RaftScene, reaches_quorum, running_servers};
 use crate::raft::{
     Bugs, ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LINEARIZABILITY, LOG_MATCHING, Note,
-    ONE_VOTE_PER_TERM, Origin, Payload, Raft, Refusal, Role, STATE_MACHINE_SAFETY, Server, StepDown,
+    ONE_VOTE_PER_TERM, Origin, Payload, Raft, Refusal, Role, STATE_MACHINE_SAFETY, Server, StepDown, wipes_disk,
 };
 
 /// The time for which an event keeps its callout.
@@ -18,6 +18,7 @@ const MOMENT_US: u64 = 300_000;
 type Template = (&'static str, &'static str);
 
 const TRUNCATED: Template = ("@ dropped entries from index # on.", "The leader's log replaces a follower's.");
+const WIPED: Template = ("@ restarted with an empty disk.", "It forgot its log and its vote, but it can still vote.");
 
 /// The callout for each safety property, at the node whose step violated it. If a step violates several, the first is shown.
 const VIOLATIONS: [(&Property, Template); 7] = [
@@ -71,6 +72,9 @@ impl RaftScene {
                 0,
                 ("The leader crashed.", "Followers notice only when an election timer runs out."),
             ));
+        }
+        if wipes_disk(record) {
+            remember((Rank::Change, 0, WIPED));
         }
         let leads = world.node(node).is_some_and(Raft::leads);
         record.notes().filter_map(|note| describe(note, leads, self.shows_logs)).for_each(&mut remember);
@@ -166,6 +170,7 @@ fn describe(note: &Note, leads: bool, shows_logs: bool) -> Option<(Rank, u64, Te
                 StepDown::NewerTerm | StepDown::LeaderOfTerm => "It saw term #, which is newer than its own.",
                 StepDown::QuorumLost => "Check-quorum: it no longer heard from a majority.",
                 StepDown::Removed => "Its removal from the cluster has committed.",
+                StepDown::Wiped => return None,
             };
             (Rank::Change, term, ("@ stepped down.", text))
         }
