@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::Context;
+use super::{Context, cards, shows_logs};
 use crate::paxos::lab::PACE;
 use crate::paxos::{Node, Note, Vote};
 
@@ -97,10 +97,15 @@ impl Callouts {
     pub fn current(&self, context: Context<'_>) -> Option<Callout> {
         let (oracle, world) = (context.oracle, context.world);
         let acceptor = world.node_ids().next()?.index();
+        let votes = if shows_logs(context) {
+            Target::Shelf(acceptor)
+        } else {
+            Target::Node(cards::voters(context).members.first().copied().unwrap_or(acceptor))
+        };
         let conflict = oracle.slots.iter().find_map(|(number, slot)| Some((number, slot.decree, slot.conflict?)));
         if let Some((slot, first, second)) = conflict {
             let text = format!("Both {first} and {second} count as chosen. Replicas that apply them will disagree.");
-            return Some(Callout::new(Target::Shelf(acceptor), format!("Slot {slot} has two values."), text));
+            return Some(Callout::new(votes, format!("Slot {slot} has two values."), text));
         }
         let incident = self.latest.filter(|it| world.time_us() < it.at_us + PACE.callout_us && world.is_up(it.node));
         if let Some(slot) = oracle.first_gap()
@@ -108,7 +113,7 @@ impl Callouts {
         {
             // The callout points at the end of the log, so its title is about the slots there.
             let text = format!("Slot {slot} is a gap. Nobody can apply a later slot until it is filled.");
-            return Some(Callout::new(Target::Shelf(acceptor), format!("Later slots wait for slot {slot}."), text));
+            return Some(Callout::new(votes, format!("Later slots wait for slot {slot}."), text));
         }
         let rivals = world.node_ids().filter(|&id| !world.is_paused(id) && world.node(id).is_some_and(Node::is_busy));
         let has_rivals = rivals.count() > 1;
@@ -117,7 +122,7 @@ impl Callouts {
         }
         let only = oracle.slots.get(&1).filter(|_| !world.config().has_log())?;
         let text = "A quorum accepted it in the same ballot.";
-        Some(Callout::new(Target::Shelf(acceptor), format!("{} is chosen.", only.decree), text))
+        Some(Callout::new(votes, format!("{} is chosen.", only.decree), text))
     }
 }
 

@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::{ACCEPTOR_TIER, Context, PROPOSER_TIER};
+use super::{ACCEPTOR_TIER, Context, PROPOSER_TIER, shows_logs};
 use crate::paxos::lab::{AcceptorState, ProposerState, Step, ballot_hue};
 use crate::paxos::{Ballot, Decree, Node};
 
@@ -41,7 +41,14 @@ pub(super) fn proposer(node: NodeId, context: Context<'_>) -> Card {
         Step::Idle | Step::Leading => None,
     };
     let hue = ballot_hue(state.ballot);
-    let mut rows = vec![ballot_row("Ballot", state.ballot), value_row("Wants", wants)];
+    let asked = context.oracle.asked.get(&node).and_then(|asked| asked.iter().next_back().copied());
+    // Once the single value is chosen, a proposer drops its own. The card keeps it, to show who lost.
+    let wish = if wants.is_none() && state.learned.is_some() && !shows_logs(context) {
+        value_row("Wanted", asked)
+    } else {
+        value_row("Wants", wants)
+    };
+    let mut rows = vec![ballot_row("Ballot", state.ballot), wish];
     // With pipelining, its log shows this.
     if !config.pipeline {
         rows.push(value_row("Learned", state.learned));
@@ -51,6 +58,23 @@ pub(super) fn proposer(node: NodeId, context: Context<'_>) -> Card {
         status: status.filter(|_| !context.world.is_paused(node)).map(|text| Status::new(StatusKind::Blocked, text)),
         token: state.leads(config).then(|| Token { kind: TokenKind::Crown, label: "leader".into(), hue, valid: true }),
         ..Card::new(node.index(), PROPOSER_TIER)
+    }
+}
+
+/// The acceptors that voted in the latest ballot with a majority or, if there is none, in the latest ballot with a vote.
+pub(super) fn voters(context: Context<'_>) -> Group {
+    let (tallies, config) = (&context.oracle.tallies, context.world.config());
+    let needed = config.majority();
+    let chosen = tallies.iter().rfind(|(_, voters)| voters.len() >= needed);
+    let Some((vote, voters)) = chosen.or(tallies.iter().next_back()) else {
+        return Group { tier: ACCEPTOR_TIER, ..Group::default() };
+    };
+    let (value, count) = (vote.decree, voters.len());
+    Group {
+        label: format!("{count} accepted {value}, {needed} needed"),
+        tier: ACCEPTOR_TIER,
+        members: voters.iter().map(|voter| voter.index()).collect(),
+        hue: ballot_hue(vote.ballot),
     }
 }
 

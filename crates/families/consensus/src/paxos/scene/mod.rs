@@ -1,4 +1,4 @@
-//! The stage of Paxos: the proposers facing the acceptors, with each acceptor's promise, vote and log.
+//! The stage of Paxos: the proposers facing the acceptors, with each acceptor's promise and vote, and in Multi-Paxos its log.
 //!
 //! Cards and shelves are read from the nodes and their disks. The model remembers only the latest incident and the history
 //! of the headlines.
@@ -86,10 +86,16 @@ impl SceneModel<PaxosLab> for PaxosScene {
             key_moment: self.callouts.is_key_moment(now_us),
             ..Scene::default()
         };
+        let shows_logs = shows_logs(context);
+        if !shows_logs {
+            scene.groups.push(cards::voters(context));
+        }
         for node in world.node_ids() {
             if node.0 < self.acceptors {
                 scene.cards.push(cards::acceptor(node, context));
-                scene.shelves.push(cards::votes(node, context));
+                if shows_logs {
+                    scene.shelves.push(cards::votes(node, context));
+                }
                 continue;
             }
             scene.cards.push(cards::proposer(node, context));
@@ -117,6 +123,11 @@ impl SceneModel<PaxosLab> for PaxosScene {
             Msg::Learn(_) | Msg::CatchUp { .. } => return None,
         })
     }
+}
+
+/// Whether there can be more than one slot. A single value needs no log.
+fn shows_logs(context: Context<'_>) -> bool {
+    context.world.config().has_log() || context.oracle.slots.len() > 1
 }
 
 /// The age of the oldest value that waits at a proposer, in µs.

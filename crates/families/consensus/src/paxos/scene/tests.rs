@@ -39,8 +39,20 @@ fn a_later_proposer_adopts_the_chosen_value() {
     assert_eq!(callout_title(&session), "Proposer 2 has to propose 10.");
     assert_eq!(values(&card(&session, "p2")), ["1.2", "20", ""]);
     assert!(scene(&session).key_moment);
-    assert_eq!(log(&scene(&session), 0), ["10"]);
-    assert_eq!(scene(&session).shelves[0].cells[0].state, CellState::Done);
+    assert_eq!(scene(&session).groups[0].label, "3 accepted 10, 2 needed");
+    assert_eq!(values(&card(&scenario.session_at_ms(200), "p2")), ["1.2", "20", "10"]);
+}
+
+#[test]
+fn a_single_value_has_its_voters_outlined_instead_of_a_log() {
+    let scenario = paxos("duel=off").commands([cmd::crash("n1").at_ms(0), propose(1, "p1", 10)]);
+    assert!(scene(&scenario.session_at_ms(5)).groups[0].members.is_empty());
+    let chosen = scene(&scenario.session_at_ms(200));
+    assert_eq!((chosen.groups[0].label.as_str(), &chosen.groups[0].members), ("2 accepted 10, 2 needed", &vec![1, 2]));
+    assert!(chosen.shelves.is_empty());
+    let multi = scene(&scenario.set("multi=on").session_at_ms(200));
+    assert!(multi.groups.is_empty());
+    assert_eq!((log(&multi, 1), multi.shelves[1].cells[0].state), (vec!["10"], CellState::Done));
 }
 
 #[test]
