@@ -115,6 +115,16 @@ fn a_setting_that_restarts_the_run_replays_the_faults_if_the_nodes_stay() {
 }
 
 #[test]
+fn a_setting_that_restarts_the_run_keeps_the_guides_button_pressed() {
+    let mut session = opened("lock-ordering");
+    follow_one_step(&mut session);
+    let clients = session.run().entry.info.params.iter().find(|param| param.key == "clients").unwrap();
+    let mut restarted = session.restarted_with(clients, Setting::number(4)).open().unwrap();
+    restarted.seek(3_000_000);
+    assert_eq!((restarted.goal().title.as_str(), restarted.is_free_play()), ("The wait-for graph has a cycle.", false));
+}
+
+#[test]
 fn only_a_violation_from_before_free_play_counts_as_the_guides() {
     for (wait_us, is_expected) in [(0, false), (3_000_000, true)] {
         let mut session = opened("quorum");

@@ -1,26 +1,34 @@
 //! Starts a run over for a setting that cannot change while it runs.
 
 use lab::params::{DISTANCE, ParamInfo, Setting};
-use sim::Command;
+use sim::{Command, Stamped};
 
 use super::Session;
 use crate::Run;
 
 impl Session {
     /// This run from its start, with the present live settings and one more. The faults so far happen again at their times,
-    /// unless the setting changes which nodes there are.
+    /// unless the setting changes which nodes there are. What the guide's buttons have set is set again at time 0, so that
+    /// the guide does not ask for it a second time.
     #[must_use]
     pub fn restarted_with(&self, param: &'static ParamInfo, setting: Setting) -> Run {
         let mut run = Run { end: None, ..self.run() };
+        let is_guided = !self.is_free_play() && !self.goal().done.is_empty();
         for (param, setting) in self.live_settings() {
-            if param.key != DISTANCE.key && setting != run.settings.get(run.variant.overrides, param) {
+            if !is_guided && param.key != DISTANCE.key && setting != run.settings.get(run.variant.overrides, param) {
                 run.settings.put(param, setting);
             }
         }
         run.settings.put(param, setting);
         let (commands, layout) = (std::mem::take(&mut run.commands), std::mem::take(&mut run.layout));
-        if run.open().is_ok_and(|fresh| fresh.names.len() == self.names.len()) {
-            run.commands = commands.into_iter().take(self.applied()).filter(|it| is_replayed(&it.command)).collect();
+        let keeps_nodes = run.open().is_ok_and(|fresh| fresh.names.len() == self.names.len());
+        for stamped in commands.iter().take(self.applied()) {
+            if is_guided && matches!(stamped.command, Command::Set { .. }) {
+                run.commands.push(Stamped::at(0, stamped.command.clone()));
+            }
+        }
+        if keeps_nodes {
+            run.commands.extend(commands.into_iter().take(self.applied()).filter(|it| is_replayed(&it.command)));
             run.layout = layout;
         }
         run
