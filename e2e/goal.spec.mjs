@@ -69,12 +69,12 @@ test("an embedded lab has a button for what it invites to", async ({ page }) => 
 
 test("a card that asks for a weaker store goes on when the store shows the anomalies that it allows", async ({ page }) => {
   await open(page, "?lab=consistency-models&paused=1");
-  await card(page).getByRole("button", { name: "Try a slow link" }).click();
+  await card(page).getByRole("button", { name: "Cut a link and ask" }).click();
   await seek(page, 10_000_000);
   const verdicts = await page.evaluate(() => window.netsplit.getState().verdicts);
   expect(verdicts.filter((verdict) => verdict.status === "violated")).toEqual([]);
   expect(verdicts.filter((verdict) => verdict.suspended && verdict.reason).length).toBeGreaterThan(0);
-  await expect(card(page).getByRole("button", { name: "Use the causal store" })).toBeVisible();
+  await expect(card(page).getByRole("button", { name: "Heal the link" })).toBeVisible();
 });
 
 for (const [name, viewport] of Object.entries({ desk: { width: 1280, height: 800 }, phone: { width: 390, height: 844 }, tablet: { width: 1024, height: 768 } })) {

@@ -44,7 +44,7 @@ fn way(lab: &str) -> Vec<Try> {
         "vector-clocks" => vec![Press(0), Do(post_once_the_network_is_quiet), Press(0), Press(0)],
         "global-transaction-clock" => vec![Press(0), Press(0), Watch, Press(0), Press(0)],
         "two-phase-commit" => vec![Press(0), Press(0), Press(0)],
-        "three-phase-commit" => vec![Press(0), Press(0), Watch, Do(pay_again_once_unlocked), Press(0)],
+        "three-phase-commit" => vec![Press(0), Watch, Do(pay_again_once_unlocked), Press(0)],
         "saga" => vec![Press(0), Watch, Press(0), Watch],
         "idempotency" => vec![Press(0), Watch, Press(0), Press(0)],
         "distributed-lock" => vec![Press(0), Watch, Do(wake_after_the_new_holder_writes)],
@@ -80,7 +80,7 @@ fn way(lab: &str) -> Vec<Try> {
         "multi-leader" => vec![Press(0), Press(0), Press(0), Press(0)],
         "distributed-files" => vec![Press(0), Watch, Press(0)],
         "cap" => vec![Press(0), Watch, Press(0), Do(heal_some_time_later)],
-        "consistency-models" => vec![Press(0), Press(0)],
+        "consistency-models" => vec![Press(0), Press(0), Press(0)],
         "single-leader" => vec![Do(crash_an_asynchronous_primary), Press(0), Do(crash_some_time_later)],
         other => panic!("{other} has beats, and nobody says here how to get through them"),
     }
@@ -196,7 +196,10 @@ fn each_goal_comes_true_and_is_taken_back_by_going_back() {
         }
         for seed in 1..=6 {
             // These prompts are about the settings that the page opens with.
-            let is_puzzle = matches!(entry.info.id, "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs");
+            let is_puzzle = matches!(
+                entry.info.id,
+                "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs" | "three-phase-commit"
+            );
             let start = if is_puzzle { Run::of_opening(entry).unwrap() } else { Run::of_entry(entry) };
             let mut session = Run { seed, ..start }.open().unwrap();
             // Where somebody is in charge, the invitation is about him.

@@ -51,25 +51,33 @@ pub(super) static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "Can an answer arrive before its question?",
-        "Alice asks, Bob and Carol answer. Try an eventually consistent store with one slow link.",
+        "Alice asks, Bob and Carol answer. Try an eventually consistent store with one link cut.",
     ),
-    actions: &[action("Try a slow link", || {
+    actions: &[action("Cut a link and ask", || {
         vec![
             cmd::set(Config::STORE, Store::Eventual),
             cmd::set(Config::STICKY, true),
-            cmd::delay("n1", "n3", SLOW_LINK_MS).one_way(),
+            cmd::set(Config::THREAD_EVERY_MS, 0),
+            cmd::cut("n1", "n3").one_way(),
             cmd::request("c1", Op::Write),
         ]
-    })],
+    })
+    .then_watch("Alice’s question cannot reach Carol’s replica, but Bob’s answer can. Watch Carol.")],
     hints: &[
         hint(
             Trigger::Note("misses-comment"),
             "{who} sees an answer but no question.",
-            "Eventual consistency allows that. Causal consistency does not.",
+            "Eventual consistency allows that. It only promises that the replicas agree in the end.",
         )
         .within_ms(4_000)
+        .with_actions(&[action("Heal the link", || vec![cmd::heal_all()])]),
+        hint(
+            Trigger::Note("wrote"),
+            "The question has arrived at last.",
+            "A causal store never shows an answer first. Cut the link again, and ask there.",
+        )
         .with_actions(&[action("Use the causal store", || {
-            vec![cmd::set(Config::STORE, Store::Causal), cmd::request("c1", Op::Write)]
+            vec![cmd::set(Config::STORE, Store::Causal), cmd::cut("n1", "n3").one_way(), cmd::request("c1", Op::Write)]
         })]),
         hint(
             Trigger::Note("waits"),
@@ -100,7 +108,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         op("read", "Read", "A client reads its current thread.").for_any_node(),
     ],
     metrics: TalkMetrics::IDS,
-    speed: 0.08,
+    speed: 0.1,
     showcase: Showcase {
         commands: || {
             vec![

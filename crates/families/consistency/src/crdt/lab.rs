@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "What if Alice edits offline?",
-        "Everyone edits their own replica of a shopping list. Colors show who wrote what.",
+        "Three people share a shopping list, which is still empty. Each edits their own replica.",
     ),
     actions: &[action("Cut Alice off and type", || {
         vec![
@@ -105,7 +105,8 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "130..150")],
+    // Two replicas can generate the same word, which would look like a faulty merge.
+    opens_with: &[("latency-ms", "130..150"), ("update-every-ms", "0")],
     ops: &[
         op("insert", "Type", "Inserts text into the replica’s text.")
             .with(&[POSITION, ops::typed("Text", "milk ", 200)]),

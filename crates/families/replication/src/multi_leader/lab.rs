@@ -114,7 +114,8 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "130..150"), ("merge", "words")],
+    // Generated writes are so far apart that the first conflict is the reader's.
+    opens_with: &[("latency-ms", "130..150"), ("merge", "words"), ("write-every-ms", "12000")],
     ops: &[op("write", "Edit title", "Writes a new title at this server.").with(&[text("Title", "Welcome", 20)])],
     metrics: LeadersMetrics::IDS,
     speed: 0.2,

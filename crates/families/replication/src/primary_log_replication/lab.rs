@@ -74,7 +74,7 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("post-every-ms", "200"), ("latency-ms", "35..50")],
+    opens_with: &[("post-every-ms", "200"), ("latency-ms", "35..50"), ("keep-entries", "12")],
     ops: &[POST, READ],
     metrics: ReplicationMetrics::IDS,
     speed: 0.07,

@@ -148,7 +148,13 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
     }
 
     fn opening_us(world: &World<P>) -> u64 {
-        before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Workload)
+        let before_us = before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Workload);
+        if world.config().stall && world.config().workload_us > 0 {
+            // The first prepares are on their way, so the banks vote even if the coordinator crashes at once.
+            before_us + OPENING_LEAD_US + 2 * world.cluster().disk_sync_us.1
+        } else {
+            before_us
+        }
     }
 
     fn pane(id: &str, LabContext { world, oracle, names, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {

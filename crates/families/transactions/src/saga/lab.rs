@@ -41,7 +41,9 @@ static INFO: LabInfo = LabInfo {
         "Garcia-Molina",
     ],
     prompt: ("Undo half an order.", "An order charges a card, reserves an item and ships it. What if shipping fails?"),
-    actions: &[action("Make shipping fail", || vec![cmd::request("n1", Op::FailingOrder(3))])],
+    actions: &[action("Make shipping fail", || {
+        vec![cmd::set(Config::HOLD_ORDERS, true), cmd::request("n1", Op::FailingOrder(3))]
+    })],
     hints: &[
         hint(
             Trigger::Note("declined"),
@@ -83,6 +85,7 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(30, 40),
         DISK_SYNC,
         DISTANCE,
+        param(Config::HOLD_ORDERS),
     ],
     ops: &[
         op("order", "Place order", "Starts a saga across payment, inventory and shipping."),

@@ -50,6 +50,8 @@ struct Config {
     /// Orders arrive automatically until there have been this many.
     #[param(title = "Automatic orders", default = 1, bounds = 0..=10_000)]
     sagas: u64,
+    #[param("hold-orders", title = "Hold automatic orders", default = false, live)]
+    holds_orders: bool,
     #[param("timeout-ms", title = "Retry timeout", default = 200, bounds = 20..=10_000)]
     timeout_us: u64,
     bugs: Bugs,

@@ -13,7 +13,7 @@ pub(super) fn schedule_first_order(fx: &mut Fx<'_, Node>) {
 
 impl Node {
     pub(super) fn next_order(&mut self, fx: &mut Fx<'_, Self>) {
-        if self.db.newest < fx.config().sagas {
+        if self.db.newest < fx.config().sagas && !fx.config().holds_orders {
             self.start(Op::Order, fx);
         }
         fx.set_timer(Timer::NextOrder, ORDER_EVERY_US);

@@ -35,16 +35,10 @@ static INFO: LabInfo = LabInfo {
     summary: "A pre-commit phase lets the banks finish a transfer after the coordinator crashes. A partition can split their decision.",
     prompt: (
         "Can the banks finish without a coordinator?",
-        "In two-phase commit, a crash after the votes blocks them. First stop it there.",
+        "A bank that votes yes locks its account. In two-phase commit, a crash then blocks it.",
     ),
-    actions: &[action("Stop after the votes", || vec![cmd::set(Config::STALL, true)])],
+    actions: &[action("Crash the coordinator", || vec![cmd::crash("n1")])],
     hints: &[
-        hint(
-            Trigger::Note("stalled"),
-            "Every bank in the transfer has voted yes.",
-            "Each has locked its account, and none is pre-committed yet.",
-        )
-        .with_actions(&[action("Crash the coordinator", || vec![cmd::crash("n1")])]),
         hint(
             Trigger::Note("took-over"),
             "{who} times out and takes over.",
@@ -99,7 +93,14 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("participants", "3"), ("latency-ms", "14..18"), ("timeout-ms", "100"), ("transfer-every-ms", "120")],
+    // The first transfer stalls after its votes, so that the reader's crash always comes at the moment that blocks 2PC.
+    opens_with: &[
+        ("participants", "3"),
+        ("latency-ms", "14..18"),
+        ("timeout-ms", "100"),
+        ("transfer-every-ms", "120"),
+        ("stall", "on"),
+    ],
     showcase: Showcase {
         commands: || {
             vec![

@@ -16,7 +16,7 @@ use crate::crdt::{ENTRY, Op};
 const CONVERGED: &str = "The replicas converged without a conflict.";
 
 fn idle(settings: &str) -> Scenario<CrdtLab> {
-    Scenario::opening(&ENTRY).set("update-every-ms=0").set(settings)
+    Scenario::opening(&ENTRY).set(settings)
 }
 
 /// Alice and Bob make one update each at 500 ms, across a partition that heals after one second.
@@ -33,8 +33,15 @@ fn cells(session: &Session, node: usize) -> Vec<String> {
 }
 
 #[test]
-fn the_lab_opens_with_a_word_on_its_way() {
-    let mut session = Scenario::<CrdtLab>::opening(&ENTRY).session_at_ms(0);
+fn the_first_button_leaves_one_word_on_each_side() {
+    let commands = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(3_000));
+    let session = idle("").commands(commands).session_at_ms(5_000);
+    assert_eq!([0, 1, 2].map(|node| cells(&session, node)), [["milk"], ["eggs"], ["eggs"]]);
+}
+
+#[test]
+fn a_run_with_generated_edits_opens_with_a_word_on_its_way() {
+    let mut session = idle("update-every-ms=800").session_at_ms(0);
     session.seek(session.opening_us());
     save(&session, "opening");
     assert!(message_labels(&session).len() >= 2);
@@ -141,7 +148,7 @@ fn each_bug_is_explained() {
 #[test]
 fn the_smallest_and_largest_clusters_fit() {
     for (name, settings) in [("two", "nodes=2 type=set"), ("five", "nodes=5 type=register"), ("nine", "nodes=9")] {
-        let mut session = Scenario::<CrdtLab>::opening(&ENTRY).set(settings).session_at_ms(1_000);
+        let mut session = idle("update-every-ms=800").set(settings).session_at_ms(1_000);
         save(&session, name);
         check(&mut session, 1_400_000);
     }

@@ -37,7 +37,11 @@ fn the_lab_opens_with_a_title_on_its_way() {
     save(&session, "opening");
     assert_eq!(message_labels(&session).len(), 2);
     assert_eq!(headline_values(&session), ["1", "0"]);
-    check(&mut session, 8_000_000);
+    let half_a_minute_us = (30_000_000.0 * ENTRY.info.speed) as u64;
+    let until_us = session.time_us() + half_a_minute_us;
+    check(&mut session, until_us);
+    assert!(session.metrics()["writes"] != 1);
+    assert_eq!(session.metrics()["conflicts"], 0);
 }
 
 #[test]

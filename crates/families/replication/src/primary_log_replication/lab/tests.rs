@@ -100,6 +100,17 @@ fn the_commit_line_stops_without_a_majority() {
 }
 
 #[test]
+fn a_compacted_log_has_no_blanks() {
+    let snapshot_cells = |scenario: Scenario<ReplicationLab>| {
+        let shelf = scene(&scenario.session_at_ms(5_000)).shelves.remove(0);
+        assert_eq!(shelf.cells.len(), 12);
+        shelf.cells.iter().filter(|cell| cell.text == "snap").count()
+    };
+    assert_eq!(snapshot_cells(opening()), 0);
+    assert!(snapshot_cells(opening().set("keep-entries=2")) >= 8);
+}
+
+#[test]
 fn a_snapshot_is_explained() {
     let session = opening().at_ms(500, cmd::crash("n5")).at_ms(3_500, cmd::restart("n5")).session_at_ms(3_900);
     assert_eq!(callout_title(&session), "A replica catches up from a snapshot.");

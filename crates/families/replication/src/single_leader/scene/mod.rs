@@ -191,11 +191,15 @@ impl ReplicationScene {
         let end_of = |server: NodeId| log_of(world, server).map_or(0, |log| log.end().index);
         let primary_end = end_of(self.primary);
         let is_behind = end < primary_end && world.config().servers().all(|other| end_of(other) <= primary_end);
+        // Compacted entries live on in the snapshot. Without cells they would look lost.
+        let compacted = (end as usize).min(Shelf::CELLS_MAX) - shown.len();
+        let mut cells = vec![Cell::new("snap", None); compacted];
+        cells.extend(shown.iter().map(cell));
         Shelf {
             owner: server.index(),
             label: "Log of posts",
-            first: end + 1 - shown.len() as u64,
-            cells: shown.iter().map(cell).collect(),
+            first: end + 1 - cells.len() as u64,
+            cells,
             cursors: vec![cursor],
             gap: (is_behind && !self.leading.contains_key(&server)).then(|| format!("{} behind", primary_end - end)),
             ..Shelf::default()

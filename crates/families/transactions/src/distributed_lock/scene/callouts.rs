@@ -126,6 +126,13 @@ impl LockScene {
             .or_else(|| self.lock_is_stuck(world))
             .or_else(|| self.paused_holder(context))
             .or_else(|| self.clock_ahead(context))
+            .or_else(|| self.crashed_holder(world))
+    }
+
+    fn crashed_holder(&self, world: &World<Node>) -> Option<Callout> {
+        let worker = world.node_ids().find(|&node| cards::orphaned_lease(node, world).is_some())?;
+        let title = format!("{} crashed without unlocking.", self.worker_name(worker));
+        Some(at(worker, title, "The store cannot tell, so it keeps the lock for the whole lease."))
     }
 
     fn clock_ahead(&self, context: Context<'_>) -> Option<Callout> {

@@ -80,7 +80,7 @@ impl LockScene {
                 Row::new("Thinks", belief).mark_if(hold.is_some_and(is_expired), Mark::Stale),
                 token_row("Fencing token", shown.map_or(0, |hold| hold.token)),
             ],
-            token: shown.map(|hold| lease(hold, world)),
+            token: shown.map(|hold| lease(hold.token, hold.expires_us, world)).or_else(|| orphaned_lease(node, world)),
             status: status.map(|text| Status::new(StatusKind::Paused, text)),
             ..card(node, WORKER_TIER, world)
         }
@@ -119,17 +119,31 @@ fn token_row(label: &'static str, token: u64) -> Row {
     Row::new(label, if token == 0 { String::new() } else { token.to_string() }).hue(hue(token))
 }
 
-fn lease(hold: &Hold, world: &World<Node>) -> Token {
-    let left_us = hold.expires_us.saturating_sub(world.time_us());
-    let from_us = hold.expires_us.saturating_sub(world.config().ttl_us);
+/// Returns the lease that a store still keeps for a crashed worker.
+pub(super) fn orphaned_lease(worker: NodeId, world: &World<Node>) -> Option<Token> {
+    if world.is_up(worker) {
+        return None;
+    }
+    let (config, now_us) = (world.config(), world.time_us());
+    config.stores().find_map(|node| {
+        let (store, clock) = (world.node(node)?.store()?, world.clock(node));
+        let expiry_us = store.monotonic_expiry_us(clock.offset_us(), config);
+        let is_running = owner(node, world)?.client == worker && clock.monotonic_us(now_us) < expiry_us;
+        is_running.then(|| lease(store.lock.token, clock.true_time_of(expiry_us, now_us), world))
+    })
+}
+
+fn lease(token: u64, expires_us: u64, world: &World<Node>) -> Token {
+    let left_us = expires_us.saturating_sub(world.time_us());
+    let from_us = expires_us.saturating_sub(world.config().ttl_us);
     Token {
-        kind: TokenKind::Lease { from_us, until_us: hold.expires_us },
+        kind: TokenKind::Lease { from_us, until_us: expires_us },
         label: if left_us > 0 {
             format!("lease: {} left", duration(left_us.next_multiple_of(100_000)))
         } else {
             "lease expired".into()
         },
-        hue: hue(hold.token),
+        hue: hue(token),
         valid: left_us > 0,
     }
 }

@@ -25,6 +25,16 @@ fn scene_at(scenario: &Locks, time_ms: u64, name: &str) -> Scene {
 }
 
 #[test]
+fn a_crashed_holder_keeps_its_countdown_until_the_store_frees_the_lock() {
+    let scenario = opening().at_ms(1_200, cmd::crash("c1"));
+    let [early, late, freed] = [1_500, 2_500, 6_000].map(|ms| scene_at(&scenario, ms, "crashed"));
+    assert_eq!(title(&early), "Worker A crashed without unlocking.");
+    let labels = [early, late].map(|scene| scene.cards[0].token.clone().unwrap().label);
+    assert_eq!(labels, ["lease: 1.9 s left", "lease: 900 ms left"]);
+    assert_eq!((freed.cards[0].token.as_ref(), values(&freed.cards[3])[0]), (None, "Worker B"));
+}
+
+#[test]
 fn a_pause_leads_to_two_holders_and_a_rejected_write() {
     let calm = scene_at(&long_pause(), 1_150, "opening");
     let shown: Vec<_> = calm.cards.iter().map(values).collect();

@@ -253,7 +253,11 @@ impl SceneModel<SagaLab> for SagaScene {
             groups: vec![Group { label, tier, members, hue: order.and_then(|order| hue(order.id)) }],
             callout: order.and_then(|order| callouts::callout(&order, world)),
             headlines: self.headlines(context),
-            controls: vec![Control::switch("fail-at", "New orders fail at"), Control::switch("style", "Style")],
+            controls: vec![
+                Control::switch("fail-at", "New orders fail at"),
+                Control::switch("style", "Style"),
+                Control::switch("hold-orders", "Hold orders"),
+            ],
             key_moment: world.time_us() < self.slow_until_us,
             ..Scene::default()
         }

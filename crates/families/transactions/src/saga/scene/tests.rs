@@ -77,6 +77,15 @@ fn the_first_button_is_declined_within_ten_seconds_whenever_it_is_pressed() {
 }
 
 #[test]
+fn no_other_order_follows_the_first_button_until_orders_are_released() {
+    let commands = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(400));
+    let scenario = Scenario::<SagaLab>::opening(&ENTRY).commands(commands);
+    let newest = |scenario: &Scenario<SagaLab>| scenario.run_until_ms(3_000).node("n1").db.newest;
+    assert_eq!(newest(&scenario), 2);
+    assert_eq!(newest(&scenario.at_ms(2_000, cmd::set_text("hold-orders", "off"))), 4);
+}
+
+#[test]
 fn each_bug_has_its_callout() {
     for (variant, expected) in [
         ("no-log", "The order service forgot order 1."),

@@ -109,9 +109,10 @@ fn the_bug_run_ends_at_the_split() {
 #[test]
 fn the_guide_leads_to_the_split_whenever_its_first_button_is_pressed() {
     let patience_us = (10_000_000.0 * ENTRY.info.speed) as u64;
-    for pressed_ms in (100..1_500).step_by(97) {
+    let opening_ms = Banks::opening(&ENTRY).session_at_ms(0).opening_us().div_ceil(1_000);
+    for pressed_ms in (opening_ms..1_500).step_by(23) {
         let mut session = Banks::opening(&ENTRY).session_at_ms(pressed_ms);
-        for hints_done in [1, 3, 4, 5] {
+        for hints_done in [2, 3, 4] {
             for command in &session.goal().actions[0].1 {
                 session.execute(command).unwrap();
             }
@@ -125,7 +126,7 @@ fn the_guide_leads_to_the_split_whenever_its_first_button_is_pressed() {
 #[test]
 fn the_layout_holds_for_any_number_of_banks() {
     for banks in [2, 3, 4, 8] {
-        let scenario = Banks::opening(&ENTRY).set(&format!("participants={banks}"));
+        let scenario = Banks::opening(&ENTRY).set(&format!("participants={banks} stall=off"));
         let scenario = scenario.at_ms(300, cmd::set(Config::STALL, true)).at_ms(520, cmd::crash("n1"));
         let mut session = scenario.at_ms(800, cmd::restart("n1")).session_at_ms(0);
         session.seek(session.opening_us());
@@ -137,7 +138,8 @@ fn the_layout_holds_for_any_number_of_banks() {
 
 #[test]
 fn nodes_can_be_added_and_removed() {
-    let scenario = Banks::opening(&ENTRY).at_ms(10, cmd::add_node("n5")).at_ms(10, cmd::remove_node("n3"));
+    let scenario =
+        Banks::opening(&ENTRY).set("stall=off").at_ms(10, cmd::add_node("n5")).at_ms(10, cmd::remove_node("n3"));
     let mut session = scenario.clone().session_at_ms(20);
     check(&mut session, 600_000);
     assert_eq!(values(&session.stage().scene.unwrap().cards[3]), ["$100", ""]);

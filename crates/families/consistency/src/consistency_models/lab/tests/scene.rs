@@ -64,6 +64,18 @@ fn the_first_button_shows_the_anomaly_within_ten_seconds() {
 }
 
 #[test]
+fn each_step_of_the_guide_stays_on_the_stage_whenever_it_is_begun() {
+    for press_ms in (2_000..5_000).step_by(230) {
+        let mut session = Scenario::<TalkLab>::opening(&ENTRY).session_at_ms(press_ms);
+        for (done, title) in [(1, OUT_OF_ORDER), (2, ""), (3, "Replica C holds a message back")] {
+            session.execute_all(&session.goal().actions[0].1).unwrap();
+            session.advance(session.time_us() + 3_000_000, u32::MAX);
+            assert_eq!((session.goal().done.len(), callout_title(&session).as_str()), (done, title), "{press_ms} ms");
+        }
+    }
+}
+
+#[test]
 fn a_causal_replica_holds_the_answer_and_then_shows_both() {
     let mut session = slow_link("store=causal").session_at_ms(600);
     save(&session, "causal");
