@@ -34,6 +34,13 @@ struct Sources<L: Lab> {
     delayed_until_us: Option<u64>,
 }
 
+/// The part of a flow's work for which a cause is wanted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Extent {
+    Failures,
+    Outage,
+}
+
 impl<L: Lab> Clone for Checks<L> {
     fn clone(&self) -> Self {
         let Sources { oracle, model, backlogs, .. } = &self.sources;
@@ -44,11 +51,15 @@ impl<L: Lab> Clone for Checks<L> {
 }
 
 impl<L: Lab> Sources<L> {
-    fn find_cause(&self, flow: ClientFlow, world: &World<L::Protocol>) -> Option<Cause> {
+    /// The cause that would explain some failures of a flow, or with [`Extent::Outage`] the failure of all its work.
+    fn find_cause(&self, flow: ClientFlow, extent: Extent, world: &World<L::Protocol>) -> Option<Cause> {
         let disk = |node| self.check_disk(node, world);
         let health = Health::new(world.net(), &disk);
         let served = health.node(flow.client).and_then(|()| self.model.can_serve(flow, health, world, &self.oracle));
-        served.err().or_else(|| self.delayed_message(world))
+        match served {
+            Err(cause) if extent == Extent::Failures || !self.model.serves_part(flow, health, world) => Some(cause),
+            _ => self.delayed_message(world),
+        }
     }
 
     fn check_disk(&self, node: NodeId, world: &World<L::Protocol>) -> Result<(), Cause> {
@@ -116,8 +127,9 @@ impl<L: Lab> Checks<L> {
     pub fn service(&self, world: &World<L::Protocol>) -> Option<ServiceReport> {
         L::Clients::HAS_WORKLOAD.then(|| {
             let at = At { step: world.step_count(), time_us: world.time_us() };
-            let (ledger, find_cause) = (self.ledger_at(at.time_us), |flow| self.sources.find_cause(flow, world));
-            let miss = self.judge.miss_at(&ledger, at, &find_cause);
+            let ledger = self.ledger_at(at.time_us);
+            let miss = self.judge.miss_at(&ledger, at, &|flow| self.sources.find_cause(flow, Extent::Outage, world));
+            let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
             ServiceReport::new(&ledger, at.time_us, L::Clients::UNIT, miss, &find_cause)
         })
     }
@@ -149,7 +161,7 @@ impl<L: Lab> Checks<L> {
 
     #[cold]
     fn review(&mut self, at: At, world: &World<L::Protocol>) {
-        self.judge.review(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, world));
+        self.judge.review(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, Extent::Outage, world));
     }
 
     /// Most commands of a sweep are on links, and take a short path unless they lose a message.
@@ -233,7 +245,8 @@ impl<L: Lab> Observer<L::Protocol> for Checks<L> {
         }
         self.was_at_rest = world.queue_len() == 0;
         if self.was_at_rest {
-            self.judge.review_before_rest(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, world));
+            self.judge
+                .review_before_rest(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, Extent::Outage, world));
         } else if Judge::is_review_due(&self.ledger) {
             self.review(at, world);
         }

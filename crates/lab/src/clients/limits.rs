@@ -29,6 +29,13 @@ impl ServiceLimits {
         Self { timeout_us: Some(timeout_us), ..self }
     }
 
+    /// Whether random work that arrives at this mean interval, in µs, is all but certain to arrive within the deadline.
+    #[must_use]
+    pub const fn is_certain_in_time(self, interval_us: u64) -> bool {
+        // The chance of no arrival in twenty mean intervals is two in a billion.
+        interval_us.saturating_mul(20) <= self.deadline_us
+    }
+
     /// The time after a fault within which a lasting outage becomes a violation.
     #[must_use]
     pub fn detection_us(self) -> u64 {

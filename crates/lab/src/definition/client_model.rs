@@ -44,6 +44,12 @@ pub trait ClientModel<L: Lab>: Clone + Default {
         oracle: &L::Oracle,
     ) -> Result<(), Cause>;
 
+    /// Whether part of a flow must still succeed, although [`can_serve`](Self::can_serve) has found a cause. That cause then
+    /// explains failures, but does not excuse an outage.
+    fn serves_part(&self, _flow: ClientFlow, _health: Health<'_>, _world: &World<L::Protocol>) -> bool {
+        false
+    }
+
     /// Counts the writes that a client saw acknowledged and that are lost for good.
     fn lost_writes(&self, _world: &World<L::Protocol>, _oracle: &L::Oracle) -> u64 {
         0

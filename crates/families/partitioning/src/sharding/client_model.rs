@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::lab::ShardingLab;
 use super::oracle::{ShardingOracle, UNSYNCED_MAX};
 use super::scans::{SLOW_US, TIMEOUT_US};
-use super::{Access, CallId, Config, Msg, Node, RETRY_US, ROUTER, Timer};
+use super::{Access, CallId, Config, KeyPattern, Msg, Node, RETRY_US, ROUTER, Timer};
 
 const READ: &str = "read";
 const WRITE: &str = "write";
@@ -57,24 +57,44 @@ impl ClientModel<ShardingLab> for ShardingClients {
         let routings = [&plan.routing].into_iter().chain(plan.moves.front());
         let hosts: sim::Set<NodeId> = routings.flat_map(|it| it.map.shards()).map(|shard| config.host(shard)).collect();
         let hosts: Vec<NodeId> = hosts.into_iter().collect();
-        for &server in &hosts {
-            health.path(&[ROUTER, server])?;
-            // A redirect takes a second round trip.
-            if 2 * (world.longest_way_us(ROUTER, server) + world.longest_way_us(server, ROUTER)) + SLOW_US > TIMEOUT_US
-            {
-                return Err(Cause::Other("the timeout is too short for a request"));
-            }
-            if flow.kind != SCAN && world.unsynced_writes(server) > UNSYNCED_MAX {
-                return Err(Cause::DiskSlow(server));
-            }
-        }
+        hosts.iter().try_for_each(|&server| check_server(server, flow, health, world))?;
         // Keys that one server has given up have no owner until they reach the next.
         if flow.kind == SCAN || plan.moves.is_empty() { Ok(()) } else { health.mesh(&hosts) }
+    }
+
+    /// Random keys on the healthy servers are still read and written.
+    fn serves_part(&self, flow: ClientFlow, health: Health<'_>, world: &World<Node>) -> bool {
+        let (config, Some(router)) = (world.config(), world.node(ROUTER).and_then(Node::router)) else { return false };
+        let interval_us = match flow.kind {
+            READ => config.read_interval_us,
+            WRITE => config.write_interval_us,
+            _ => return false,
+        };
+        let has_random_keys = config.key_pattern == KeyPattern::Uniform && router.workload.key_count == config.keys;
+        if interval_us == 0 || !has_random_keys || !router.mover.plan.moves.is_empty() {
+            return false;
+        }
+        let healthy = config.server_ids().filter(|&server| check_server(server, flow, health, world).is_ok());
+        let keys: usize = healthy.filter_map(|it| world.node(it)?.server()).map(|it| it.store.rows.len()).sum();
+        let interval_us = (interval_us * u64::from(config.keys)).checked_div(keys as u64);
+        interval_us.is_some_and(|interval_us| self.limits(config, world.cluster()).is_certain_in_time(interval_us))
     }
 
     /// Counts the latest write of each lost key, including the one that loaded it.
     fn lost_writes(&self, _: &World<Node>, oracle: &ShardingOracle) -> u64 {
         oracle.metrics().keys_lost
+    }
+}
+
+fn check_server(server: NodeId, flow: ClientFlow, health: Health<'_>, world: &World<Node>) -> Result<(), Cause> {
+    health.path(&[ROUTER, server])?;
+    // A redirect takes a second round trip.
+    if 2 * (world.longest_way_us(ROUTER, server) + world.longest_way_us(server, ROUTER)) + SLOW_US > TIMEOUT_US {
+        Err(Cause::Other("the timeout is too short for a request"))
+    } else if flow.kind != SCAN && world.unsynced_writes(server) > UNSYNCED_MAX {
+        Err(Cause::DiskSlow(server))
+    } else {
+        Ok(())
     }
 }
 
@@ -112,6 +132,19 @@ mod tests {
         assert_eq!(run.service_text(), "No request has succeeded for 8 s: the link between r1 and n1 is cut");
         assert_eq!(run.metrics(FIGURES), [81, 239, 100, 0]);
         assert!(!run.service().is_violated());
+    }
+
+    #[test]
+    fn one_dead_server_explains_failures_but_not_an_outage() {
+        let scenario = Scenario::<ShardingLab>::new(&ENTRY).at_ms(1_000, cmd::crash("n2"));
+        let run = scenario.run_until_ms(10_000);
+        assert!(!run.service().is_violated() && run.service_text().ends_with("n2 is down"));
+        let mutant = scenario.mutant_until_ms(10_000, |record, _| {
+            if let Event::Deliver { msg: Msg::Response { id, .. }, .. } = &mut record.event {
+                *id = 0;
+            }
+        });
+        assert!(mutant.service().is_violated());
     }
 
     #[test]

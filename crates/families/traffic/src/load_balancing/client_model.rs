@@ -1,13 +1,13 @@
 //! Requests in the client ledger. The balancer has to route them around servers that are down or failing.
 
-use algorithms::traffic::Outcome;
+use algorithms::traffic::{Arrivals, Outcome};
 use check::Oracle as _;
 use lab::prelude::*;
 
 use super::lab::BalanceLab;
 use super::oracle::{BalanceOracle, QUEUES};
-use super::{BALANCER, CHECK_US, Config, HEALTHY_US, Health as Mode, Msg, Node, TIMEOUT_US};
-use crate::serving::{check_timeout, longest_timer_us, patience_us, queue_limits};
+use super::{BALANCER, CHECK_US, Config, HEALTHY_US, Health as Mode, Msg, Node, Sessions, Strategy, TIMEOUT_US};
+use crate::serving::{CLIENTS, check_timeout, longest_timer_us, patience_us, queue_limits};
 
 #[derive(Clone, Default)]
 pub(super) struct BalanceClients;
@@ -40,26 +40,62 @@ impl ClientModel<BalanceLab> for BalanceClients {
         let config = world.config();
         let mut longest_wait_us = None;
         for node in (0..config.servers as usize).map(Config::server) {
-            let Some(server) = world.node(node).and_then(Node::server) else { continue };
-            let slowdown = match (health.path(&[BALANCER, node]), server.health) {
-                // Health checks find these faults.
-                (Err(Cause::Paused(_) | Cause::Cut(..) | Cause::Held(..)), _) | (_, Mode::Fails) => continue,
-                (Err(cause), _) => return Err(cause),
-                (Ok(()), Mode::Slow(times)) => times,
-                (Ok(()), Mode::Works) => 1,
-            };
-            check_timeout(world, [BALANCER, node], 0, CHECK_US)
-                .or(Err(Cause::Other("the network is too slow for health checks")))?;
-            let queue_us = (server.station.pool.queue().len() as u64 + 1) * config.service_us * slowdown;
-            longest_wait_us = longest_wait_us.max(Some(queue_us + longest_timer_us(world, node)));
+            longest_wait_us = longest_wait_us.max(wait_us(node, health, world)?);
         }
         let wait_us = longest_wait_us.ok_or(Cause::Other("the balancer reaches no working server"))?;
-        if wait_us > patience_us(config.service_us).min(TIMEOUT_US) / 4 {
+        if is_long(wait_us, config) {
             // Queues Drain judges whether it shrinks.
             return Err(Cause::Other(oracle.suspension(&QUEUES).unwrap_or("a server has a long queue")));
         }
         Ok(())
     }
+
+    /// A policy that ignores load and users gives the good servers their share of each client's requests.
+    fn serves_part(&self, flow: ClientFlow, health: Health<'_>, world: &World<Node>) -> bool {
+        let config = world.config();
+        let is_spread = match config.policy {
+            Strategy::Random => true,
+            // Regular arrivals could meet the same servers in each round.
+            Strategy::RoundRobin | Strategy::Weighted | Strategy::SmoothWeighted => {
+                config.arrivals == Arrivals::Poisson
+            }
+            _ => false,
+        };
+        if !is_spread || config.sessions == Sessions::Sticky || health.path(&[flow.client, BALANCER]).is_err() {
+            return false;
+        }
+        let (mut good_weight, mut all_weight) = (0, 0);
+        for number in 0..config.servers as usize {
+            let weight = u64::from(config.weight(number));
+            all_weight += weight;
+            if matches!(wait_us(Config::server(number), health, world), Ok(Some(wait_us)) if !is_long(wait_us, config))
+            {
+                good_weight += weight;
+            }
+        }
+        let interval_us =
+            (u64::from(CLIENTS) * all_weight * 1_000_000).checked_div(good_weight * config.arrivals_per_s);
+        interval_us.is_some_and(|interval_us| self.limits(config, world.cluster()).is_certain_in_time(interval_us))
+    }
+}
+
+/// The time that a new request would spend at a server, or `None` if health checks take the server out of rotation.
+fn wait_us(node: NodeId, health: Health<'_>, world: &World<Node>) -> Result<Option<u64>, Cause> {
+    let Some(server) = world.node(node).and_then(Node::server) else { return Ok(None) };
+    let slowdown = match (health.path(&[BALANCER, node]), server.health) {
+        (Err(Cause::Paused(_) | Cause::Cut(..) | Cause::Held(..)), _) | (_, Mode::Fails) => return Ok(None),
+        (Err(cause), _) => return Err(cause),
+        (Ok(()), Mode::Slow(times)) => times,
+        (Ok(()), Mode::Works) => 1,
+    };
+    check_timeout(world, [BALANCER, node], 0, CHECK_US)
+        .or(Err(Cause::Other("the network is too slow for health checks")))?;
+    let queue_us = (server.station.pool.queue().len() as u64 + 1) * world.config().service_us * slowdown;
+    Ok(Some(queue_us + longest_timer_us(world, node)))
+}
+
+fn is_long(wait_us: u64, config: &Config) -> bool {
+    wait_us > patience_us(config.service_us).min(TIMEOUT_US) / 4
 }
 
 #[cfg(test)]
@@ -80,6 +116,21 @@ mod tests {
         assert_eq!(run.service_text(), "Serving again: 302 of 306 requests have succeeded");
         assert_eq!(run.metrics(FIGURES), [302, 4, 6]);
         assert!(!run.service().is_violated());
+    }
+
+    #[test]
+    fn one_lossy_server_explains_failures_but_not_an_outage() {
+        let lossy = sim::LinkChange { loss_ppm: Some(300_000), ..Default::default() };
+        let scenario =
+            Scenario::<BalanceLab>::new(&ENTRY).set("arrivals-per-s=60").at_ms(0, cmd::link("n1", "n2", lossy));
+        let run = scenario.run_until_ms(20_000);
+        assert!(!run.service().is_violated() && run.service_text().ends_with("n1 and n2 loses messages"));
+        let mutant = scenario.mutant_until_ms(20_000, |record, _| {
+            if let Event::Deliver { msg: Msg::Response { outcome }, .. } = &mut record.event {
+                *outcome = Outcome::Failed;
+            }
+        });
+        assert!(mutant.service().is_violated());
     }
 
     #[test]
