@@ -15,16 +15,42 @@ const CONVERSATION_SIZE: (f64, f64) = (960.0, 520.0);
 /// Draws the run so far. With a size, a conversation shows as much as a stage of that size would.
 #[must_use]
 pub fn whole_run(session: &Session, time_us: f64, size: Option<(f64, f64)>) -> Sheet {
-    draw(session, time_us, size, None)
+    draw(session, time_us, size, None, &mut |_, _, _| {})
 }
 
 /// Draws a conversation as it appears on a stage of this size, with two events selected or none.
 #[must_use]
 pub fn on_stage(session: &Session, size: (f64, f64), picked: Option<[u32; 2]>) -> Sheet {
-    draw(session, session.time_us() as f64, Some(size), picked)
+    draw(session, session.time_us() as f64, Some(size), picked, &mut |_, _, _| {})
 }
 
-fn draw(session: &Session, time_us: f64, stage_size: Option<(f64, f64)>, picked: Option<[u32; 2]>) -> Sheet {
+/// Returns one sentence for each fault of a conversation on a stage of this size: missing essentials, and text that is
+/// shortened, clipped or overlapped.
+#[must_use]
+pub fn audit(session: &Session, size: (f64, f64)) -> Vec<String> {
+    let mut problems = Vec::new();
+    let sheet = draw(session, session.time_us() as f64, Some(size), None, &mut |plot, viewport, panel| {
+        problems = plot.missing(viewport);
+        match panel {
+            None => problems.push("the panel of clocks is missing".to_owned()),
+            Some(panel) if viewport.across + panel.bounds.height > size.1 + 0.5 => {
+                problems.push("the last line is missing, until the diagram is scrolled".to_owned());
+            }
+            Some(_) => {}
+        }
+    });
+    problems.extend(sheet.problems());
+    problems
+}
+
+/// `inspect` sees the layout before it is drawn.
+fn draw(
+    session: &Session,
+    time_us: f64,
+    stage_size: Option<(f64, f64)>,
+    picked: Option<[u32; 2]>,
+    inspect: &mut dyn FnMut(&Plot<'_>, &Viewport, Option<Panel>),
+) -> Sheet {
     let (diagram, stage) = (session.displayed_space_time(), session.stage());
     let conversation = stage.scene.as_ref().and_then(|scene| scene.conversation.as_ref());
     let is_conversation = conversation.is_some();
@@ -60,11 +86,7 @@ fn draw(session: &Session, time_us: f64, stage_size: Option<(f64, f64)>, picked:
     });
     let highlight = Highlight { picked: picked.map_or([None; 2], |pair| pair.map(Some)), ..Highlight::default() };
     let headers = Header::all(&diagram.processes, &session.processes(), &stage);
-    Sheet::new(
-        &plot,
-        &Viewport { from, until: from + span, ..viewport },
-        &highlight,
-        &headers,
-        panel.zip(content.as_ref()),
-    )
+    let viewport = Viewport { from, until: from + span, ..viewport };
+    inspect(&plot, &viewport, panel);
+    Sheet::new(&plot, &viewport, &highlight, &headers, panel.zip(content.as_ref()))
 }

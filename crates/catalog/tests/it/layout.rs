@@ -1,11 +1,13 @@
-//! Audits every lab's scene for missing essentials, overlap, clipping and small text, as it opens and at each step of its tours.
+//! Audits every lab's scene, ring or diagram for missing essentials, overlap, clipping and small text, as it opens and at each step of its tours.
 //!
 //! `e2e/screen.spec.mjs` checks that the sizes in `fixtures/stage-sizes.json` are the page's real ones.
 
+use render::ring::{Input, RingArranger};
 use render::{Arranger, Figure, Viewport, audit, draw};
 use serde_json::Value;
-use session::{Run, Session};
+use session::{Run, Session, diagram_sheet};
 use view::Picture;
+use view::lens::ring::Ask;
 
 use crate::systems::entries;
 use crate::tours::{follow, player, show};
@@ -29,6 +31,14 @@ impl Window {
     fn stage(&self, mode: &str) -> Viewport {
         let (width, height) = self.pair(mode);
         if self.0["query"] == "present=1" { Viewport::slide(width, height) } else { Viewport::page(width, height) }
+    }
+
+    /// The room for a space-time diagram and its panel, in the diagram's units.
+    fn diagram(&self, mode: &str) -> (f64, f64) {
+        let diagram = &self.0["diagram"];
+        let (width, height): (f64, f64) = serde_json::from_value(diagram[mode].clone()).unwrap();
+        let scale = diagram["scale"].as_f64().unwrap();
+        (width / scale, height / scale)
     }
 }
 
@@ -54,6 +64,32 @@ fn problems(session: &Session, stages: &mut [(Viewport, Arranger)], moment: &str
     found
 }
 
+fn ring_problems(session: &Session, viewport: Viewport) -> Vec<String> {
+    let (mut stage, ring) = (session.stage(), session.ask(&Ask::default()).expect("the lab has a ring"));
+    let layout = RingArranger::default().arrange(&mut stage, ring.clone(), &Input::default(), viewport);
+    [audit::problems(&stage, &layout), render::ring::missing(&stage, &ring, &layout, viewport)].concat()
+}
+
+/// Audits the ring or the diagram in all windows, if the lab opens with one of them in place of its scene.
+fn own_picture_problems(session: &Session, mode: &str, moment: &str) -> Vec<String> {
+    let mut found = Vec::new();
+    for window in Window::all() {
+        let problems = match session.run().entry.info.picture {
+            Picture::Network => break,
+            Picture::Ring => ring_problems(session, window.stage(mode)),
+            Picture::SpaceTime => {
+                let size = window.diagram(mode);
+                let mut problems = diagram_sheet::audit(session, size);
+                // A bubble that is shortened in the diagram itself still counts as missing.
+                problems.retain(|it| mode == "lab" || size.0 > NARROW || !it.ends_with("…\" is shortened"));
+                problems
+            }
+        };
+        found.extend(problems.iter().map(|problem| format!("{moment}, {}: {problem}", window.0["name"])));
+    }
+    found
+}
+
 fn opened(entry: &'static lab::Entry) -> Session {
     let mut session = Run::of_opening(entry).unwrap().open().unwrap();
     session.seek(session.opening_us());
@@ -62,7 +98,10 @@ fn opened(entry: &'static lab::Entry) -> Session {
 
 #[test]
 fn every_lab_opens_with_a_clean_scene() {
-    let audit = |entry| problems(&opened(entry), &mut stages("lab"), entry.info.id, false);
+    let audit = |entry: &'static lab::Entry| {
+        let (session, id) = (opened(entry), entry.info.id);
+        [problems(&session, &mut stages("lab"), id, false), own_picture_problems(&session, "lab", id)].concat()
+    };
     let found: Vec<String> = entries().into_iter().flat_map(audit).collect();
     assert!(found.is_empty(), "{}", found.join("\n"));
 }
@@ -73,9 +112,12 @@ fn every_tour_step_starts_and_ends_with_a_clean_scene() {
     for tour in entries().into_iter().flat_map(|entry| catalog::catalog().tours_of(entry.info.id)) {
         let (mut player, mut stages) = (player(tour.id), [stages("tour"), stages("pane")]);
         for index in 0..player.tour().steps.len() {
-            let stages = &mut stages[usize::from(player.tour().steps[index].shows_pane())];
+            let shows_pane = player.tour().steps[index].shows_pane();
+            let stages = &mut stages[usize::from(shows_pane)];
             for (moment, session) in [("start", show(player.enter(index))), ("end", follow(&mut player, index))] {
-                found.extend(problems(&session, stages, &format!("{}, {moment} of step {}", tour.id, index + 1), true));
+                let moment = format!("{}, {moment} of step {}", tour.id, index + 1);
+                found.extend(problems(&session, stages, &moment, true));
+                found.extend(own_picture_problems(&session, if shows_pane { "pane" } else { "tour" }, &moment));
             }
         }
     }
@@ -144,5 +186,17 @@ fn the_audit_fails_when_an_essential_part_is_missing() {
         };
         assert!(found(Viewport::new(390.0, 240.0)).contains(problem), "{}", found(Viewport::new(390.0, 240.0)));
         assert!(!found(Viewport::page(390.0, 240.0)).contains("missing"));
+    }
+}
+
+#[test]
+fn the_audit_fails_when_a_ring_or_a_diagram_lacks_an_essential_part() {
+    let ring = ring_problems(&opened(crate::systems::entry("hash-ring")), Viewport::page(300.0, 160.0)).join("\n");
+    for part in ["the key count of n1", "the key's owner", "the count of moved keys", "the callout"] {
+        assert!(ring.contains(&format!("{part} is missing")), "{part}: {ring}");
+    }
+    let diagram = diagram_sheet::audit(&opened(crate::systems::entry("clocks")), (390.0, 120.0)).join("\n");
+    for part in ["the panel of clocks", "the bubble \"Lunch?\"", "the timestamp of \"Lunch?\""] {
+        assert!(diagram.contains(&format!("{part} is missing")), "{part}: {diagram}");
     }
 }

@@ -110,7 +110,7 @@ impl Frame {
         let Rect { width, height, .. } = self.bounds;
         let mut rest = Rect::new(GAP, 0.0, width - 2.0 * GAP, height - 2.0);
         self.callout = Some(take_bottom(&mut rest, if height < 460.0 { 24.0 } else { 60.0 }));
-        let row = take_bottom(&mut rest, if height < 540.0 { 62.0 } else { 140.0 });
+        let row = take_bottom(&mut rest, if height < 580.0 { 62.0 } else { 140.0 });
         let half = Rect { width: (row.width - GAP) / 2.0, ..row };
         (self.loads, self.moves) = (Some(half), Some(half.moved((half.width + GAP, 0.0))));
         self.area = Rect { height: row.y - 2.0, ..rest };
@@ -140,18 +140,23 @@ impl Frame {
         self.area.encloses(&rect) && !taken.iter().any(|other| other.intersects(&rect))
     }
 
+    /// The font size of the keys' names.
+    pub(super) fn label_size(&self) -> f64 {
+        if self.radius < 160.0 { 12.0 } else { 13.0 }
+    }
+
     /// Finds room for a label of this width beside something of size `reach` at a stage point: outside the ring, or else inside.
     pub(super) fn place_label(&self, at: Spot, reach: f64, width: f64, taken: &[Rect]) -> Option<Rect> {
-        const HEIGHT: f64 = 14.0;
+        let height = self.label_size() + 2.0;
         let (position, offset) = self.locate(at);
         let (dx, dy) = outward(position);
-        let extent = (dx.abs() * width + dy.abs() * HEIGHT) / 2.0 + 3.0;
+        let extent = (dx.abs() * width + dy.abs() * height) / 2.0 + 3.0;
         let sides = if offset < -self.band { [-1.0, 1.0] } else { [1.0, -1.0] };
         let mut places = sides.into_iter().flat_map(|side: f64| {
             let distance = side * ((side * offset + reach).max(self.band / 2.0) + extent);
             [0.0, 5.0, -5.0, 10.0, -10.0].map(|slide| self.point(self.advance(position, slide), distance))
         });
-        let rect = |center: Spot| Rect::around(center, width + 4.0, HEIGHT);
+        let rect = |center: Spot| Rect::around(center, width + 4.0, height);
         places.find(|center| self.is_free(rect(*center), taken)).map(rect)
     }
 }

@@ -81,7 +81,7 @@ pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl It
 /// Names the dots where there is room, starting with the key that is looked up and those that move.
 pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Spot], taken: &mut Vec<Rect>) {
     let Model { frame, ring, tally, .. } = model;
-    let size = if frame.radius < 160.0 { 12.0 } else { 13.0 };
+    let size = frame.label_size();
     let mut label = |name: &str, dot: Spot, bold: bool| {
         let font = Font { size, bold };
         if let Some(rect) = frame.place_label(dot, 1.5 * dot_radius(frame), font.width(name), taken) {

@@ -3,6 +3,7 @@
 //! The result is a [`Layout`] with a [`CustomPicture`]. Its bottom layer has everything that grows with the number of virtual
 //! nodes and keys, and does not change during a drag.
 
+mod audit;
 mod band;
 mod cards;
 mod frame;
@@ -28,6 +29,7 @@ use crate::layout::custom::CustomPicture;
 use crate::layout::regions::{ISLAND_MARGIN, Regions};
 use crate::layout::{Layout, Viewport};
 use crate::rect::Rect;
+pub use audit::missing;
 use band::Band;
 pub use frame::Frame;
 use tally::Tally;

@@ -15,6 +15,9 @@ use crate::text::Font;
 const LABELED_GAP: f64 = 36.0;
 /// The same for the labels of ordinary receipts in a conversation.
 const MINOR_GAP: f64 = 64.0;
+/// The same for a second row of texts, and the distance between the rows.
+const SECOND_ROW_GAP: f64 = 80.0;
+const ROW_PITCH: f64 = 19.0;
 /// The most events that get labels.
 pub(super) const LABELS_MAX: usize = 90;
 /// With more events or arrows in view, a label tries only one place.
@@ -95,25 +98,22 @@ impl<'a> Labeler<'a> {
         }
         view::order::by(&mut requests, |a, b| a.rank.cmp(&b.rank).then(a.at.total_cmp(&b.at)));
 
+        // In a conversation, the bubbles and their timestamps get their room before any other text.
+        let bubbles = requests.iter().take_while(|it| self.has_bubble(it)).count();
         let mut labeled = Vec::new();
-        for request in &requests {
-            if labeled.len() == LABELS_MAX {
-                break;
+        for group in [&requests[..bubbles], &requests[bubbles..]] {
+            let first = labeled.len();
+            for request in group {
+                if labeled.len() == LABELS_MAX {
+                    break;
+                }
+                let is_dim = self.is_dim(highlight, request.event);
+                if self.is_minor(request) || self.label(request, is_dim) || !self.is_crowded {
+                    labeled.push((request, is_dim));
+                }
             }
-            let is_dim = self.is_dim(highlight, request.event);
-            if self.is_minor(request) || self.label(request, is_dim) || !self.is_crowded {
-                labeled.push((request, is_dim));
-            }
-        }
-        for &(request, is_dim) in &labeled {
-            if request.summary.is_none() && !self.viewport.upright {
-                let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
-                let (font, ink) = if self.has_bubble(request) && !is_dim {
-                    (Font::SMALL_BOLD, Color::Ink)
-                } else {
-                    (Font::SMALL, Color::Mute)
-                };
-                self.text(request, &text, (font, ink), 1.0, is_dim);
+            for &(request, is_dim) in &labeled[first..] {
+                self.timestamp(request, is_dim);
             }
         }
         for (request, is_dim) in labeled {
@@ -122,6 +122,15 @@ impl<'a> Labeler<'a> {
             }
         }
         self.layers.map(|layer| layer.0)
+    }
+
+    fn timestamp(&mut self, request: &LabelRequest, is_dim: bool) {
+        if request.summary.is_none() && !self.viewport.upright {
+            let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
+            let is_bold = self.has_bubble(request) && !is_dim;
+            let style = if is_bold { (Font::SMALL_BOLD, Color::Ink) } else { (Font::SMALL, Color::Mute) };
+            self.text(request, &text, style, 1.0, is_dim);
+        }
     }
 
     /// Whether it is an ordinary receipt in a conversation. Its texts get only the room that is left, and never cover an arrow.
@@ -210,7 +219,12 @@ impl<'a> Labeler<'a> {
         let places = [(0.0, side), (0.0, -side), (-1.0, side), (1.0, side), (-1.0, -side), (1.0, -side)];
         let count = if self.is_crowded { 1 } else { places.len() };
         let mut free = places[..count].iter().map(candidate).filter(|rect| self.is_free(rect));
-        let rect = if self.is_crowded { free.next() } else { free.min_by_key(|rect| self.arrows_under(rect)) }?;
+        let nearest = if self.is_crowded { free.next() } else { free.min_by_key(|rect| self.arrows_under(rect)) };
+        // A bubble's texts may go into a second row, if that is still on their own side of the gap.
+        let has_second_row = !self.is_crowded && self.has_bubble(request) && self.gap >= SECOND_ROW_GAP;
+        let outer = |place: &(f64, f64)| candidate(place).moved((0.0, place.1 * ROW_PITCH));
+        let mut second_row = places.iter().filter(|_| has_second_row).map(outer);
+        let rect = nearest.or_else(|| second_row.find(|rect| self.is_free(rect)))?;
         if self.is_minor(request) && (self.is_crowded || self.arrows_under(&rect) > 0) {
             return None;
         }

@@ -4,6 +4,7 @@
 //! one path, so a log of 100,000 events needs a few elements. A *moment* is a position on the long axis: a time on a
 //! [`TimeScale`], or a logical step.
 
+mod audit;
 mod axis;
 mod badge;
 mod draw;
@@ -37,6 +38,9 @@ pub use viewport::{Axis, SPAN_MIN, Viewport};
 
 /// The share of its way that a lost message covers, unless a cut stops it.
 const STUB: f64 = 0.4;
+
+/// The number of latest speech bubbles that a conversation keeps in view.
+const RECENT_BUBBLES: usize = 2;
 
 /// A diagram with everything that is needed to draw it.
 #[derive(Clone, Copy, Debug)]
@@ -140,7 +144,7 @@ impl Plot<'_> {
     }
 
     /// The start and length of the window that follows a conversation. It grows until events would get too close, and then
-    /// scrolls. Other diagrams have none.
+    /// scrolls. During a slow message it grows further, to keep the latest bubbles in view. Other diagrams have none.
     #[must_use]
     pub fn conversation_window(&self, viewport: &Viewport) -> Option<(f64, f64)> {
         if !self.columns.is_empty() {
@@ -148,8 +152,17 @@ impl Plot<'_> {
         }
         let pause = self.scale.pause()?;
         let until = (self.now.0 + 0.2 * pause).max(3.0 * pause);
-        let span = until.min(pause * (viewport.room() / 112.0).max(4.4));
+        let usual = pause * (viewport.room() / 112.0).max(4.4);
+        let oldest = self.bubbles().take(RECENT_BUBBLES).last().map_or(until, |event| self.moment(event));
+        let span = until.min((until - oldest + 0.3 * pause).max(usual).min(2.0 * usual));
         Some((until - span, span))
+    }
+
+    /// The events of a conversation that have a speech bubble and have happened, the latest first.
+    fn bubbles(&self) -> impl Iterator<Item = u32> {
+        let has_bubble =
+            |&event: &u32| self.event(event).step <= self.now.1 && self.index.is_authored(self.diagram, event);
+        (0..self.diagram.events.len() as u32).rev().filter(has_bubble)
     }
 
     /// The distance between the lines of processes that are not hidden.

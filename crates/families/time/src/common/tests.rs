@@ -10,9 +10,9 @@ use testkit::scene::{callout_title, scene};
 
 use crate::{clocks, vector_clocks};
 
-/// The room for a diagram and its panel in windows of 1280 × 800, 1366 × 650 and 390 × 664.
+/// The room for a diagram and its panel in windows of 1280 × 800, 1366 × 650 and 390 × 664, and on a smaller phone.
 // float-ok: pixels
-const SIZES: [(f64, f64); 3] = [(972.0, 473.0), (1_058.0, 359.0), (390.0, 304.0)];
+const SIZES: [(f64, f64); 4] = [(972.0, 473.0), (1_058.0, 359.0), (390.0, 346.0), (390.0, 304.0)];
 
 fn opening(entry: &'static Entry, variant: &str) -> Session {
     let mut session =

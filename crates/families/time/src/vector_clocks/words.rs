@@ -26,8 +26,9 @@ pub(super) fn label(record: &Record<Process>, names: &Names) -> Option<String> {
         EventKind::Told(peer) => format!("send to {}", names.of(*peer)),
         EventKind::Wrote { value, .. } if took(record).is_some_and(|taken| !taken.kept) => format!("{value} is lost"),
         EventKind::Wrote { key, value } => format!("{key} = {value}"),
-        EventKind::Get(from, key) => format!("read {key} at {}", names.of(*from)),
-        EventKind::Put { to, key, value, .. } => format!("{key} = {value} at {}", names.of(*to)),
+        // The arrow shows where these two go.
+        EventKind::Get(_, key) => format!("read {key}"),
+        EventKind::Put { key, value, .. } => format!("{key} = {value}"),
         EventKind::Asked(Some(peer)) => format!("sync with {}", names.of(*peer)),
         EventKind::Asked(None) => "sync with all".to_owned(),
         EventKind::Received(_) => receipt_label(record, names),
