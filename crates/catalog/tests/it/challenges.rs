@@ -142,6 +142,14 @@ fn faults_count_against_the_budget_until_they_are_undone() {
 }
 
 #[test]
+fn wiping_a_disk_is_a_fault() {
+    let challenge = load("raft-log/lose-a-write");
+    let mut session = open(challenge, &challenge.start);
+    session.apply(&json!({"do": "request", "node": "n2", "op": "wipe-disk"})).unwrap();
+    assert_eq!(Judge::new(challenge).score(&session).spent, 1);
+}
+
+#[test]
 fn other_settings_variants_and_seeds_do_not_count() {
     let challenge = load("distributed-lock/wake-a-zombie");
     let mut session = open(challenge, &challenge.start);

@@ -119,7 +119,7 @@ impl Challenge {
     }
 }
 
-/// Whether a command is a fault. Repairs and requests are not.
+/// Whether a command is a fault. Repairs and requests are not, except for a request that destroys a disk.
 fn is_fault(command: &Command<Value>) -> bool {
     match command {
         Command::Crash(_)
@@ -132,6 +132,7 @@ fn is_fault(command: &Command<Value>) -> bool {
         Command::Link { change, .. } => !change.resets(),
         Command::Clock { offset_us, drift_ppm, .. } => (*offset_us, *drift_ppm) != (0, 0),
         Command::Disk { mode, sync_us, .. } => *mode != DiskMode::Normal || sync_us.is_some(),
+        Command::Request { op, .. } => op.as_str() == Some("wipe-disk"),
         _ => false,
     }
 }
