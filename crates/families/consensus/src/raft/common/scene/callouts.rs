@@ -74,6 +74,7 @@ impl RaftScene {
             ));
         }
         if wipes_disk(record) {
+            self.has_lost_disk = true;
             remember((Rank::Change, 0, WIPED));
         }
         let leads = world.node(node).is_some_and(Raft::leads);
@@ -91,6 +92,7 @@ impl RaftScene {
         let Some((node, number, (title, text))) = self.subject(world) else { return self.commit_rule(world) };
         if (title, text) == TRUNCATED
             && world.config().bugs == Bugs::default()
+            && !self.has_lost_disk
             && let Some(write) = self.writes.overwritten(node, world.time_us())
         {
             let title = format!("{}'s {write} was overwritten.", names.of(node));

@@ -47,6 +47,8 @@ pub struct RaftScene {
     /// The votes and the number of members with which each server last won an election.
     victories: sim::Map<NodeId, (usize, usize)>,
     writes: WriteTracker,
+    /// Whether a server has lost its disk, after which even a committed entry can be overwritten.
+    has_lost_disk: bool,
     committed: u64,
     leaders: Level,
     elections: Events,
@@ -69,6 +71,7 @@ impl RaftScene {
             applied: Vec::new(),
             victories: sim::Map::new(),
             writes: WriteTracker::default(),
+            has_lost_disk: false,
             committed: 0,
             leaders: Level::new(WINDOW_US),
             elections: Events::new(WINDOW_US),
