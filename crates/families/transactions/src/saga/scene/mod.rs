@@ -255,8 +255,8 @@ impl SceneModel<SagaLab> for SagaScene {
             headlines: self.headlines(context),
             controls: vec![
                 Control::switch("fail-at", "New orders fail at"),
-                Control::switch("style", "Style"),
                 Control::switch("hold-orders", "Hold orders"),
+                Control::switch("style", "Style"),
             ],
             key_moment: world.time_us() < self.slow_until_us,
             ..Scene::default()
