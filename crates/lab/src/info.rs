@@ -4,7 +4,6 @@ use sim::ParamKey;
 use view::lens::LensKind;
 use view::{PaneInfo, Picture};
 
-use crate::challenge::Challenge;
 use crate::cmd::TimedCommand;
 use crate::error::{InputError, alternatives};
 use crate::hints::{Action, Hint};
@@ -37,8 +36,6 @@ pub struct LabInfo {
     pub hints: &'static [Hint],
     /// The commands that keep the opening prompt true, besides those of its buttons: see [`Hint::allows`].
     pub prompt_allows: &'static [&'static str],
-    /// The lab's challenges.
-    pub challenges: &'static [Challenge],
     /// The variants: `correct` first, then the classic bugs.
     pub variants: &'static [VariantInfo],
     /// The configurable parameters.
@@ -169,7 +166,6 @@ impl LabInfo {
         actions: &[],
         hints: &[],
         prompt_allows: &[],
-        challenges: &[],
         variants: &[],
         params: &[],
         opens_with: &[],

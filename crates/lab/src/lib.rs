@@ -6,7 +6,6 @@
 mod adherence;
 pub mod bands;
 pub mod cast;
-pub mod challenge;
 pub mod checks;
 pub mod clients;
 pub mod cmd;
@@ -43,7 +42,6 @@ mod verdict;
 pub mod violation;
 
 pub use algorithms::{clocks as clock_types, hashing};
-pub use challenge::Challenge;
 pub use entry::Entry;
 pub use error::InputError;
 pub use goal::Goal;

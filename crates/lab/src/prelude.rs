@@ -11,7 +11,6 @@ pub use view::narration::Weight;
 pub use view::{MessageShape, Pane, PaneAsk, PaneInfo, Picture, Stage, layout, shapes};
 
 pub use crate::bands::RoleChange;
-pub use crate::challenge::{Challenge, challenge};
 pub use crate::clients::{Cause, ClientFlow, ClientLedger, Health, Service, ServiceLimits, round_trip_us};
 pub use crate::cmd;
 pub use crate::definition::{ClientModel, Lab, LabContext, NoClients, RunConfig, Setup};

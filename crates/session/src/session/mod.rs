@@ -4,7 +4,6 @@
 //! depend on any algorithm's types. [`queries`] has the read-only views, and [`edits`] has the editable command list.
 
 mod board;
-mod challenge;
 mod checks;
 pub mod compare;
 mod diagram;

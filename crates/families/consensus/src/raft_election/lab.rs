@@ -27,16 +27,6 @@ static INFO: LabInfo = LabInfo {
     actions: &[guide::PARTITION],
     prompt_allows: &["cut", "partition", "heal", "put"],
     hints: &[guide::CUT_OFF, guide::TWO_LEADERS, guide::ONE_LEADER.leads_to("cut-the-leader-off")],
-    challenges: &[
-        challenge("split-a-vote", "Let an election end without a winner: split the vote.", ("split-vote", "met"), 3),
-        challenge(
-            "two-in-one-term",
-            "Get two leaders in one term with two faults.",
-            ("election-safety", "violated"),
-            2,
-        )
-        .within("forgets-vote"),
-    ],
     variants: &[
         CORRECT,
         bug(Bugs::FORGETS_VOTE),

@@ -37,16 +37,6 @@ static INFO: LabInfo = LabInfo {
         guide::TWO_LEADERS,
         guide::ONE_LEADER.leads_to("committed-and-gone"),
     ],
-    challenges: &[
-        challenge("lose-a-write", "Lose a committed write with two faults.", ("leader-completeness", "violated"), 2)
-            .within("truncates-always"),
-        challenge(
-            "break-the-correct-one",
-            "Break the correct one: read a stale value. Lease reads rely on clocks.",
-            ("linearizability", "violated"),
-            5,
-        ),
-    ],
     variants: &[
         CORRECT,
         bug(Bugs::COMMITS_OLD_TERMS),

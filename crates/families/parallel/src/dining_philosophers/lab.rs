@@ -1,4 +1,4 @@
-//! The lab: its settings, hints and challenges.
+//! The lab: its settings and hints.
 
 #[cfg(test)]
 mod tests;
@@ -26,8 +26,6 @@ pub static ENTRY: Entry = Entry {
 /// The lab's panes, which the page loads on demand.
 pub static PANES: Panes = Panes::of::<DinnerLab>(&INFO);
 
-const BY_HAND: &[(&str, &str)] = &[("scheduler", "by-hand"), ("philosophers", "5"), ("meals", "1")];
-const DEADLOCKED: (&str, &str) = ("deadlock-freedom", "violated");
 /// Enough meals for a random schedule to find a deadlock.
 const MANY_MEALS: (&str, Setting) = ("meals", Setting::number(20));
 
@@ -62,15 +60,6 @@ static INFO: LabInfo = LabInfo {
     )
     .expecting_violation()
     .leads_to("dining-philosophers")],
-    challenges: &[
-        challenge("two-eat", "Have two eat at once while a third waits.", ("contention", "met"), 0)
-            .with(BY_HAND)
-            .reaching("most-eating", 2),
-        challenge("deadlock", "Deadlock the table by hand.", DEADLOCKED, 0).within("all-left-first").with(BY_HAND),
-        challenge("deadlock-the-arbiter", "Deadlock the table despite the arbiter.", DEADLOCKED, 0)
-            .within("arbiter-seats-all")
-            .with(BY_HAND),
-    ],
     variants: &[
         correct("All philosophers follow the strategy that you choose. Memory is sequentially consistent."),
         bug(Bugs::ALL_LEFT_FIRST).with(&[MANY_MEALS]),

@@ -1,4 +1,4 @@
-//! The lab: its settings, hints and challenges.
+//! The lab: its settings and hints.
 
 #[cfg(test)]
 mod tests;
@@ -25,8 +25,6 @@ pub static ENTRY: Entry = Entry {
 
 /// The lab's panes, which the page loads on demand.
 pub static PANES: Panes = Panes::of::<RaceLab>(&INFO);
-
-const FINISHED: (&str, &str) = ("termination", "met");
 
 /// Lets the threads take turns, one instruction each.
 const SHOW_ME: Action = action("Show me", || vec![cmd::set_text("scheduler", "round-robin")]);
@@ -74,22 +72,6 @@ static INFO: LabInfo = LabInfo {
         .allowing(&["request"])
         .expecting_violation()
         .leads_to("race-conditions"),
-    ],
-    challenges: &[
-        challenge("lose-an-update", "Lose an update by hand.", ("no-lost-update", "violated"), 0)
-            .within("no-lock")
-            .with(&[("scheduler", "by-hand"), ("threads", "2"), ("increments", "1")]),
-        challenge("end-at-two", "Two threads each add 3. End at 2.", FINISHED, 0)
-            .within("no-lock")
-            .with(&[("scheduler", "by-hand"), ("threads", "2"), ("increments", "3")])
-            .reaching("final", 2),
-        challenge("two-inside", "Get two threads into the critical section.", ("mutual-exclusion", "violated"), 0)
-            .within("two-permits")
-            .with(&[("scheduler", "by-hand"), ("threads", "3"), ("increments", "1")]),
-        challenge("three-end-at-two", "Three threads with locks each add 2. End at 2.", FINISHED, 0)
-            .within("lock-per-thread")
-            .with(&[("scheduler", "by-hand"), ("threads", "3"), ("increments", "2")])
-            .reaching("final", 2),
     ],
     variants: &[
         correct("All threads use the guard that you choose. Memory is sequentially consistent."),

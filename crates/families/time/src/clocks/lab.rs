@@ -62,21 +62,6 @@ pub(super) static INFO: LabInfo = LabInfo {
         .allowing(&["clock", "say"])
         .leads_to("the-answer-came-first"),
     ],
-    challenges: &[
-        challenge(
-            "reverse-time",
-            "Get an answer with an earlier wall-clock time than its question.",
-            ("wall-clock-reversed", "met"),
-            0,
-        ),
-        challenge(
-            "count-nothing",
-            "Give an effect a Lamport timestamp no larger than its cause’s.",
-            ("clock-condition", "violated"),
-            0,
-        )
-        .within("no-tick-on-receive"),
-    ],
     variants: &[
         correct("Every event ticks the clocks, a receive takes the maximum first, and vector clocks decide the order."),
         bug(Bugs::NO_TICK_ON_RECEIVE),

@@ -51,12 +51,6 @@ static INFO: LabInfo = LabInfo {
         .within_ms(5_000)
         .leads_to("perfectly-in-sync"),
     ],
-    challenges: &[challenge(
-        "wrong-and-sure",
-        "Make a client measure no offset while its clock is wrong.",
-        ("confidently-wrong", "met"),
-        0,
-    )],
     variants: &[
         correct(
             "Each direction is assumed to take half the round trip. Clocks are slewed, or stepped forward if far behind; real NTP also steps back.",

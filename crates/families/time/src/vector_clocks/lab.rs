@@ -109,16 +109,6 @@ static INFO: LabInfo = LabInfo {
         )
         .leads_to("photo-and-comment"),
     ],
-    challenges: &[
-        challenge("keep-a-post-waiting", "Use one slow link to get a post held back.", ("post-waited", "met"), 1),
-        challenge(
-            "lose-a-write",
-            "Lose a write with two clients, one server and no faults.",
-            ("no-lost-write", "violated"),
-            0,
-        )
-        .within("version-vectors-without-dots"),
-    ],
     variants: &[
         correct("One entry per process, causal delivery, and dotted version vectors for registers."),
         bug(Bugs::NO_CAUSAL_DELIVERY),

@@ -1,4 +1,4 @@
-//! The three-phase commit lab: its catalog entry, hints, challenges and fault model.
+//! The three-phase commit lab: its catalog entry, hints and fault model.
 
 #[cfg(test)]
 mod tests;
@@ -64,21 +64,6 @@ static INFO: LabInfo = LabInfo {
             "A partition looks like a crash, so each side decides alone, and they can disagree.",
         )
         .leads_to("half-committed"),
-    ],
-    challenges: &[
-        challenge(
-            "carry-on",
-            "Crash the coordinator so that the banks finish a transfer without it.",
-            ("terminated", "met"),
-            1,
-        ),
-        challenge(
-            "half-a-transfer",
-            "Commit half a transfer with a single fault.",
-            ("atomic-commitment", "violated"),
-            1,
-        )
-        .within("partition"),
     ],
     variants: &[
         correct("Nodes may crash, but messages arrive on time, so a timeout always means a crash."),

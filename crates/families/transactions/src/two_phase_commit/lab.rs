@@ -1,4 +1,4 @@
-//! The two-phase commit lab: its catalog entry, hints, challenges and fault model.
+//! The two-phase commit lab: its catalog entry, hints and fault model.
 
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
@@ -63,16 +63,6 @@ static INFO: LabInfo = LabInfo {
             "Only the coordinator could give it. That is why two-phase commit is called blocking.",
         )
         .leads_to("nobody-may-move"),
-    ],
-    challenges: &[
-        challenge("block-everybody", "Block a transaction with a single crash.", ("blocked", "met"), 1),
-        challenge(
-            "half-a-transfer",
-            "Commit half a transfer with a single crash.",
-            ("atomic-commitment", "violated"),
-            1,
-        )
-        .within("forgets-decision"),
     ],
     variants: &[
         correct(

@@ -56,21 +56,6 @@ static INFO: LabInfo = LabInfo {
         )
         .leads_to("one-server-leaves"),
     ],
-    challenges: &[
-        challenge(
-            "leave-a-hint",
-            "With three replicas, crash one server and trigger a hinted handoff.",
-            ("hinted-write", "met"),
-            1,
-        ),
-        challenge(
-            "lose-a-write",
-            "Lose an acknowledged write without injecting a fault.",
-            ("acknowledged-writes-survive", "violated"),
-            0,
-        )
-        .within("drops-before-confirmed"),
-    ],
     variants: &[
         correct("No server deletes a key before its new replicas have confirmed it."),
         bug(Bugs::UNSORTED_RING),
