@@ -33,7 +33,7 @@ export async function observeTalk(page) {
 export function observeRecording(request) {
   const args = ["open", inRepository("fixtures/released/recordings/echo-1"), "--page", inRepository("dist"), "--port", "0", "--no-browser"];
   return withServer(process.env.NETSPLIT_CLI, args, async (address) => {
-    const response = await request.get(new URL("test.log", address).href);
+    const response = await request.get(new URL(address.searchParams.get("log"), address).href);
     const log = await response.text();
     const quotes = ["started", "Please echo", "Never echo", "wrong-echo"].map((text) => [text, log.split(text).length - 1]);
     return { clocks: log.match(/^[cn]\d+ \{.*\}$/gm), quotes: Object.fromEntries(quotes) };

@@ -135,8 +135,9 @@ impl StartupOptions {
                 match variant.as_deref().map(|id| entry.info.variant(id)) {
                     Some(Ok(known)) => fresh.variant = known,
                     Some(Err(error)) => report(error),
-                    None if settings.is_empty() && self.compare.is_none() => {
-                        fresh = Run { seed: *seed, ..crate::opening_run(entry)? };
+                    // An embed, or an address that describes a run, keeps the default variant.
+                    None if settings.is_empty() && *seed == fresh.seed && self.compare.is_none() && !self.embedded => {
+                        fresh = crate::opening_run(entry)?;
                     }
                     None => fresh.settings = Run::of_opening(entry)?.settings,
                 }

@@ -131,7 +131,8 @@ fn prepare_recording(recording: &Recording, extras: &mut Vec<Extra>) -> String {
     let query = if let Some(replay) = replay::to_json(recording) {
         is_whole = replay.is_whole;
         extras.push(Extra { name: REPLAY, text: replay.json });
-        format!("recording={REPLAY}")
+        // The page prefers `recording`. Programs that read the address still find the log.
+        format!("recording={REPLAY}&log={LOG}")
     } else {
         say(&format!("the stage holds {} nodes and clients, so this test opens as a diagram", replay::NODES_MAX));
         format!("lab=vector-clocks&stage=space-time&paused=1&log={LOG}")
