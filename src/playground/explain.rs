@@ -40,8 +40,8 @@ impl Playground {
         self.contrast.set(None);
         self.select(None);
         self.seek_step(violation.step.saturating_sub(1));
-        // The cards of a script's nodes show the values that the story is about.
-        if !untrack(|| self.is_one_machine() || self.lab.get().takes_script()) {
+        // The cards of a user's nodes show what the story is about, and their diagram is too dense to follow.
+        if !untrack(|| self.is_one_machine() || self.is_recording() || self.lab.get().takes_script()) {
             self.picture.set(Picture::SpaceTime);
         }
         self.explanation.set(Some(explanation));

@@ -167,11 +167,14 @@ impl Code {
         let mut inner = at;
         while let Some(opener) = self.opener(inner) {
             let before = self.bare[..self.skip_space_before(opener)].last();
-            match self.bare[opener] {
-                '(' => parentheses.push(opener),
-                // A block or the body of a function.
-                '{' if !matches!(before, Some('(' | '[' | ',' | ':')) => break,
-                _ => {}
+            let is_block = self.bare[opener] == '{' && !matches!(before, Some('(' | '[' | ',' | ':'));
+            // A call that has got as far as running its callback is not the one that failed.
+            let is_in_arrow = self.bare[opener..inner].windows(2).any(|pair| pair == ['=', '>']);
+            if is_block || is_in_arrow {
+                break;
+            }
+            if self.bare[opener] == '(' {
+                parentheses.push(opener);
             }
             inner = opener;
         }

@@ -131,6 +131,7 @@ fn an_error_names_its_expression() {
         ("console.log([...seen.sort()])", "seen.sort is not a function"),
         ("seen.push({\n  size: seen.size,\n})", "seen.push is not a function"),
         ("[1]\n  .map((x) => x)\n  .last()", "[1].map((x) => x).last is not a function"),
+        ("[1].map((id) => [id, new Set(seen.all())])", "seen.all is not a function"),
         ("Math.maximum(1)", "Math.maximum is not a function"),
         ("seen.add(seen.first())", "seen.first or seen.add is not a function"),
         ("counts['n1'].sum += 1", "cannot read counts['n1'].sum, because counts['n1'] is undefined"),

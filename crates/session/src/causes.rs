@@ -66,8 +66,8 @@ impl Session {
         // The worst fault is always included, however many steps are cited. A pause counts for more than its end.
         let faults =
             ranked.iter_mut().filter(|(_, record)| is_fault(record) || self.is_marked(record, MarkKind::Fault));
-        if let Some((rank, _)) = faults.max_by_key(|(_, record)| {
-            (!self.is_marked(record, MarkKind::Repair), base_rank(record, false, false), record.step)
+        if let Some((rank, _)) = faults.max_by_key(|(rank, record)| {
+            (!self.is_marked(record, MarkKind::Repair), base_rank(record, false, false), *rank == CITED, record.step)
         }) {
             *rank = CITED + 1;
         }

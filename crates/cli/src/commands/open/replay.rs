@@ -32,6 +32,8 @@ pub struct Replay {
 struct Nodes<'a> {
     listed: Vec<(&'a str, &'static str)>,
     indices: BTreeMap<&'a str, usize>,
+    /// The node on whose side of a partition each client is drawn.
+    homes: BTreeMap<usize, usize>,
 }
 
 impl<'a> Nodes<'a> {
@@ -53,7 +55,36 @@ impl<'a> Nodes<'a> {
         for name in ends() {
             nodes.add(name, if histories::SERVICES.contains(&name.as_str()) { "service" } else { "client" });
         }
+        nodes.find_homes(recording);
         nodes
+    }
+
+    /// A client that has only one partner may as well be cut off with it. Services join all sides, so then there are none to draw.
+    fn find_homes(&mut self, recording: &Recording) {
+        if self.listed.iter().any(|&(_, role)| role == "service") {
+            return;
+        }
+        let mut partners: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
+        for message in &recording.messages {
+            for (end, other) in
+                [(&message.from, &message.to), (&message.src, &message.to), (&message.to, &message.from)]
+            {
+                if let Some(&client) = self.indices.get(&**end).filter(|&&index| self.listed[index].1 == "client") {
+                    partners.entry(client).or_default().insert(self.indices[&**other]);
+                }
+            }
+        }
+        partners.retain(|_, partners| partners.len() == 1);
+        self.homes.extend(partners.iter().filter_map(|(&client, partners)| Some((client, *partners.first()?))));
+        // The setup is over before the first partition.
+        self.homes.insert(self.indices[SETUP], 0);
+    }
+
+    /// Returns the nodes of one side of a partition, with their clients.
+    fn side(&self, names: &Value) -> Vec<usize> {
+        let servers = self.group(names);
+        let clients = self.homes.iter().filter(|(_, home)| servers.contains(home)).map(|(&client, _)| client);
+        servers.iter().copied().chain(clients).collect()
     }
 
     fn add(&mut self, name: &'a str, role: &'static str) {
@@ -143,7 +174,7 @@ fn fault(entry: &Value, nodes: &Nodes<'_>) -> Value {
         return json!({"time": time_us});
     }
     if let Some(groups) = shape.as_array() {
-        return json!({"time": time_us, "groups": groups.iter().map(|group| nodes.group(group)).collect::<Vec<_>>()});
+        return json!({"time": time_us, "groups": groups.iter().map(|group| nodes.side(group)).collect::<Vec<_>>()});
     }
     let (ring, reach) = (nodes.group(&shape["ring"]), shape["reach"].as_u64().unwrap_or(0) as usize);
     let pairs = (0..ring.len()).flat_map(|high| (0..high).map(move |low| (low, high)));

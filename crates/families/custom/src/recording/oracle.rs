@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
-use sim::{Map, NodeId, Observer, Record, World};
+use sim::{Command, Event, Map, NodeId, Observer, Record, World};
 
 use super::{Anomaly, Node, Note, Phase, Recording};
 
@@ -55,8 +55,9 @@ pub(super) struct RecordedVerdict {
     requests: Map<NodeId, (u64, NodeId)>,
     /// The same for its latest operation that has ended.
     ended: Map<NodeId, (u64, NodeId)>,
-    /// The steps of the calls that anomalies are about.
-    cited: Map<usize, u64>,
+    /// The step of each call that an anomaly is about, and that of the partition at its time.
+    cited: Map<usize, [Option<u64>; 2]>,
+    partition_step: Option<u64>,
 }
 
 impl RecordedVerdict {
@@ -67,7 +68,7 @@ impl RecordedVerdict {
         {
             board.concede(&NO_ANOMALY, At { step: 0, time_us: 0 }, "the verdict is unknown", |_| why.clone());
         }
-        Self { board, properties, requests: Map::new(), ended: Map::new(), cited: Map::new() }
+        Self { board, properties, requests: Map::new(), ended: Map::new(), cited: Map::new(), partition_step: None }
     }
 }
 
@@ -75,11 +76,14 @@ impl Observer<Node> for RecordedVerdict {
     fn observe(&mut self, record: &Record<Node>, _: &World<Node>) {
         let at = At::of(record);
         self.board.observe(at);
+        if let Event::Command(command) = &record.event {
+            self.partition_step = if matches!(command, Command::HealAll) { None } else { Some(at.step) };
+        }
         for (node, note) in record.noted() {
             if let Note::Called(item) = note
                 && item.recording.anomalies.iter().any(|anomaly| anomaly.calls.contains(&item.index))
             {
-                self.cited.insert(item.index, at.step);
+                self.cited.insert(item.index, [Some(at.step), self.partition_step]);
             }
             match note {
                 Note::Called(item) if item.call().phase == Phase::Invoked => {
@@ -89,7 +93,7 @@ impl Observer<Node> for RecordedVerdict {
                 Note::Reported(item) => {
                     let request = self.ended.get(&node).or(self.requests.get(&node));
                     let Anomaly { witness, calls, .. } = &item.recording.anomalies[item.index];
-                    let earlier = calls.iter().filter_map(|call| self.cited.get(call).copied());
+                    let earlier = calls.iter().filter_map(|call| self.cited.get(call)).flatten().flatten().copied();
                     let reason = Reason::new(witness.join("; "))
                         .blames(request.map(|&(_, server)| server))
                         .involves([node])

@@ -7,6 +7,7 @@ use super::{Call, Message, Node, Note, Phase, Recording};
 use crate::common::clip;
 
 const REASON_CHARS_MAX: usize = 160;
+const VALUE_CHARS_MAX: usize = 80;
 
 /// Returns the verdict, and what to do next.
 pub(super) fn prompt(recording: &Recording) -> (&'static str, String) {
@@ -73,7 +74,7 @@ fn narrate_send(message: &Message, now_us: u64, names: &Names) -> Narration {
 }
 
 fn narrate_call(Call { server, phase, f, text, .. }: &Call, names: &Names) -> Narration {
-    let (server, text) = (names.of(*server), clip(text, REASON_CHARS_MAX));
+    let (server, text) = (names.of(*server), clip(text, VALUE_CHARS_MAX));
     let narration = match phase {
         Phase::Invoked if text.is_empty() => {
             return event(format!("sends {f} to {server}")).labelled(Some((*f).into()));

@@ -293,3 +293,14 @@ fn the_stage_names_the_message_that_rolls_a_counter_back() {
         ("The nodes have converged.", &None)
     );
 }
+
+#[test]
+fn the_explanation_of_a_stale_read_has_the_write_of_its_value() {
+    let json: serde_json::Value = serde_json::from_str(include_str!("../bugs/register-template.json")).unwrap();
+    let mut run = template("register-template", 1).seed(21).session_at_ms(0).run();
+    run.set_commands(&json["commands"]).unwrap();
+    let mut session = run.open().unwrap();
+    session.seek(1_200_000);
+    let story = session.explain().unwrap().story;
+    assert!(story.iter().any(|sentence| sentence.text.contains("for its write 1")), "{story:#?}");
+}

@@ -16,7 +16,7 @@ use sandbox::ScriptError;
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use self::history::History;
-use self::register::Registers;
+use self::register::{Registers, Sightings};
 pub(super) use self::trail::{Add, Fate, Trail};
 use super::{Config, Invocation, Node, Note, Workload};
 
@@ -81,6 +81,7 @@ pub(super) struct ScriptOracle {
     board: Board,
     history: History,
     registers: ClientHistory<Registers, NodeId>,
+    sightings: Sightings,
     /// The time since which all machines and links work, or the reason why they do not.
     pub health: Result<u64, &'static str>,
     backlogs: Backlogs,
@@ -115,6 +116,7 @@ impl ScriptOracle {
             board: Board::new(&[own, &[PROGRESS, NO_ERRORS, VALID_REPLIES, SERVED_IN_FAULT]].concat(), names),
             history: History::default(),
             registers: ClientHistory::default(),
+            sightings: Sightings::default(),
             health: Ok(0),
             backlogs: Backlogs::default(),
             last_write_us: 0,
@@ -217,12 +219,15 @@ impl ScriptOracle {
             Completion::Timeout => self.metrics.timed_out += 1,
         }
         if matches!(config.workload, Workload::Register | Workload::LinKv) {
+            let origins = self.sightings.add(at.step, reply);
             match register::complete(&mut self.registers, at, client, reply) {
                 Ok(None) if self.registers.is_complete() => {}
                 Ok(None) => self.board.concede(&LINEARIZABILITY, at, "the check has given up on a key", |_| {
                     "too many writes have an unknown outcome".into()
                 }),
-                Ok(Some(reason)) => self.board.violate_with(&LINEARIZABILITY, at, |_| reason.blames([server])),
+                Ok(Some(reason)) => {
+                    self.board.violate_with(&LINEARIZABILITY, at, |_| reason.blames([server]).cites(origins))
+                }
                 Err(problem) => malformed = Some(problem),
             }
         } else {

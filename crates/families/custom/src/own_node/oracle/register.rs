@@ -1,5 +1,6 @@
 //! Linearizability of the workloads `register` and `lin-kv`.
 
+use algorithms::bounded::LastN;
 use check::clients::ClientHistory;
 use check::linearizability::Model;
 use check::models::{Register, RegisterOp, RegisterRet};
@@ -43,6 +44,38 @@ impl Model for Registers {
 
     fn ret_words(ret: &RegisterRet) -> String {
         Register::ret_words(ret)
+    }
+}
+
+/// The latest operations that wrote or returned a value, so that a violation can say where a read's value came from.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Sightings(LastN<Sighting, 32>);
+
+#[derive(Clone, Copy, Debug)]
+struct Sighting {
+    key_and_value: (u64, i64),
+    is_write: bool,
+    step: u64,
+}
+
+impl Sightings {
+    /// Records the end of an operation. For a read, returns the steps of the latest write and the latest read of the same value.
+    pub fn add(&mut self, step: u64, Reply { invocation, completion, .. }: Reply<'_>) -> Vec<u64> {
+        let (pair, is_write) = match (invocation.f, completion) {
+            ("write", _) => (&invocation.value, true),
+            ("read", Completion::Ok(result)) => (result, false),
+            _ => return Vec::new(),
+        };
+        let Some(key_and_value) = pair[0].as_u64().zip(pair[1].as_i64()) else { return Vec::new() };
+        let latest =
+            |is_write| self.0.iter().rev().find(|it| (it.key_and_value, it.is_write) == (key_and_value, is_write));
+        let steps = if is_write {
+            Vec::new()
+        } else {
+            [true, false].into_iter().filter_map(latest).map(|it| it.step).collect()
+        };
+        self.0.push(Sighting { key_and_value, is_write, step });
+        steps
     }
 }
 
