@@ -21,6 +21,8 @@ pub const SPEED_RANGE: (f64, f64) = (0.001, 1_000.0);
 /// The lab that opens when the URL names none.
 const DEFAULT_LAB: &str = "raft-election";
 
+const DEFAULT_SEED: u64 = 1;
+
 /// The amount of UI shown around the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chrome {
@@ -136,7 +138,11 @@ impl StartupOptions {
                     Some(Ok(known)) => fresh.variant = known,
                     Some(Err(error)) => report(error),
                     // An embed, or an address that describes a run, keeps the default variant.
-                    None if settings.is_empty() && *seed == fresh.seed && self.compare.is_none() && !self.embedded => {
+                    None if settings.is_empty()
+                        && *seed == DEFAULT_SEED
+                        && self.compare.is_none()
+                        && !self.embedded =>
+                    {
                         fresh = crate::opening_run(entry)?;
                     }
                     None => fresh.settings = Run::of_opening(entry)?.settings,
@@ -177,7 +183,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
             report(error);
             catalog().find(DEFAULT_LAB)
         });
-        let mut seed = 1;
+        let mut seed = DEFAULT_SEED;
         if let Some(text) = value("seed") {
             let number = text.parse();
             let number = number.map_err(|_| InputError::new("seed", format!("is a whole number, not \"{text}\"")));
@@ -368,6 +374,16 @@ mod tests {
         assert_eq!(open(&[("tour", "one-server-leaves"), ("lab", "raft-log")], "").lab.card.id, "raft-log");
         let opening = open(&[("lab", "2pc")], "");
         assert_eq!((opening.lab.card.id, opening.problems.len()), ("two-phase-commit", 0));
+    }
+
+    #[test]
+    fn only_the_plain_address_of_own_node_opens_the_bug_hunt() {
+        let run = |extra| open(&[("lab", "own-node"), extra], "").read_run(read_link).unwrap();
+        assert_eq!(run(("theme", "dark")).variant.id, "broadcast-template");
+        for extra in [("seed", "7"), ("embed", "1"), ("set.nodes", "5")] {
+            assert_eq!(run(extra).variant.id, "correct", "{extra:?}");
+        }
+        assert_eq!(run(("seed", "7")).seed, 7);
     }
 
     #[test]
