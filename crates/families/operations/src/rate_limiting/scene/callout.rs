@@ -17,8 +17,6 @@ const NEWS_US: u64 = 1_000_000;
 #[derive(Clone, Copy)]
 pub(super) struct Spike {
     pub time_us: u64,
-    count: u64,
-    length_us: u64,
     /// The admissions in the whole window that ends with it.
     pub total: u64,
 }
@@ -38,19 +36,8 @@ impl News {
             self.broken_us = Some(time_us);
         } else if !admitted {
             self.rejected_us = Some(time_us);
-        } else if algorithm == Algorithm::FixedWindow {
-            let mut recent = promise.last(window_us / 4, time_us);
-            let count = recent.len() as u64;
-            if count > limit
-                && let Some(first) = recent.next()
-            {
-                self.spike = Some(Spike {
-                    time_us,
-                    count,
-                    length_us: time_us - first.time_us,
-                    total: promise.count_last(window_us, time_us),
-                });
-            }
+        } else if algorithm == Algorithm::FixedWindow && promise.count_last(window_us / 4, time_us) > limit {
+            self.spike = Some(Spike { time_us, total: promise.count_last(window_us, time_us) });
         }
     }
 
@@ -86,11 +73,8 @@ impl News {
             let text = format!("So {gateways} gateways turn a limit of {limit} into one of {}.", gateways * limit);
             Callout::new(total, "Each gateway counts only its own requests.", text)
         } else if let Some(spike) = self.recent_spike(shown_us) {
-            let (count, length) = (spike.count, duration(spike.length_us.max(1)));
-            let text = format!(
-                "{count} requests got through in {length}, despite a limit of {limit} per {}.",
-                duration(window_us)
-            );
+            let (count, window) = (spike.total, duration(window_us));
+            let text = format!("{count} requests got through within {window}, despite a limit of {limit}.");
             Callout::new(total, "The count reset at the window boundary.", text)
         } else if !uses_store {
             let text = "But each further gateway would add a whole limit. Raise the number of gateways.";
