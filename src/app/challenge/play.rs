@@ -2,9 +2,8 @@
 
 use std::cell::Cell;
 
-use lab::params::{ParamInfo, Setting};
 use session::{Loading, Run};
-use tours::challenge::Challenge;
+use tours::challenge::{Challenge, ChangedSetting};
 
 use crate::app::router::Router;
 use crate::app::state::{AppState, Attempt};
@@ -80,16 +79,12 @@ fn start(router: Router, id: &str, entrance: Entrance) {
 
 impl AppState {
     /// Opens a challenge at its start, paused, with these values for the player's settings.
-    pub fn begin_attempt(
-        self,
-        challenge: &'static Challenge,
-        settings: &[(&'static ParamInfo, Setting)],
-    ) -> Playground {
+    pub fn begin_attempt(self, challenge: &'static Challenge, settings: &[ChangedSetting]) -> Playground {
         self.show_attempt(Attempt { challenge, is_replay: false }, &challenge.run_with(settings))
     }
 
     /// Plays a challenge's outage against these settings.
-    pub fn play_outage(self, challenge: &'static Challenge, settings: &[(&'static ParamInfo, Setting)]) {
+    pub fn play_outage(self, challenge: &'static Challenge, settings: &[ChangedSetting]) {
         self.show_attempt(Attempt { challenge, is_replay: false }, &challenge.outage_run(settings)).play();
     }
 

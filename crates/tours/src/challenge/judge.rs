@@ -4,7 +4,7 @@ use serde_json::Value;
 use session::{Run, Session};
 use sim::{Command, Stamped};
 
-use super::{Challenge, Goal, Outage, is_fault};
+use super::{Challenge, ChangedSetting, Goal, Outage, is_fault};
 use crate::{Condition, Constraint};
 use lab::params::{ParamInfo, Setting};
 
@@ -40,14 +40,14 @@ pub struct Score {
     /// One entry per goal of the challenge.
     pub goals: Vec<GoalState>,
     /// The settings that differ from the challenge's.
-    pub settings: Vec<(&'static ParamInfo, Setting)>,
+    pub settings: Vec<ChangedSetting>,
 }
 
 /// Scores attempts at one challenge.
 pub struct Judge<'a> {
     challenge: &'a Challenge,
     /// The latest settings that were simulated to the end of the outage, and the result.
-    tested: Option<(Vec<(&'static ParamInfo, Setting)>, Vec<GoalState>)>,
+    tested: Option<(Vec<ChangedSetting>, Vec<GoalState>)>,
 }
 
 impl<'a> Judge<'a> {
@@ -92,7 +92,7 @@ impl<'a> Judge<'a> {
         &mut self,
         outage: &Outage,
         session: &Session,
-        settings: &[(&'static ParamInfo, Setting)],
+        settings: &[ChangedSetting],
     ) -> (Status, Vec<GoalState>) {
         let challenge = self.challenge;
         if session.time_us() < outage.until_us {
@@ -124,7 +124,7 @@ fn own_commands<'r>(
 }
 
 /// The settings that differ from the challenge's at the session's time. Changes that belong to the outage are left out.
-fn changed_settings(challenge: &Challenge, session: &Session) -> Vec<(&'static ParamInfo, Setting)> {
+fn changed_settings(challenge: &Challenge, session: &Session) -> Vec<ChangedSetting> {
     let (start, run) = (&challenge.start, session.run());
     let scripted = challenge.outage_run(&[]).commands;
     let current = |param: &'static ParamInfo| {

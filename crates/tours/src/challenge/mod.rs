@@ -18,6 +18,9 @@ use lab::params::{ParamInfo, Setting};
 pub use judge::{GoalState, Judge, Score, Status};
 pub use read::ChallengeEntry;
 
+/// A setting, with a value other than the challenge's.
+pub type ChangedSetting = (&'static ParamInfo, Setting);
+
 /// A validated challenge.
 #[derive(Debug)]
 pub struct Challenge {
@@ -69,13 +72,13 @@ pub struct Solution {
     /// The solution in a sentence or two.
     pub says: Vec<Paragraph>,
     pub commands: Vec<Stamped<Value>>,
-    pub settings: Vec<(&'static ParamInfo, Setting)>,
+    pub settings: Vec<ChangedSetting>,
 }
 
 impl Challenge {
     /// The starting run with other values for the player's settings.
     #[must_use]
-    pub fn run_with(&self, settings: &[(&'static ParamInfo, Setting)]) -> Run {
+    pub fn run_with(&self, settings: &[ChangedSetting]) -> Run {
         let mut run = self.start.clone();
         for &(param, setting) in settings {
             run.settings.put(param, setting);
@@ -86,7 +89,7 @@ impl Challenge {
     /// The run that tests settings against the outage. It has them from time 0, so the result does not depend on when they were
     /// chosen.
     #[must_use]
-    pub fn outage_run(&self, settings: &[(&'static ParamInfo, Setting)]) -> Run {
+    pub fn outage_run(&self, settings: &[ChangedSetting]) -> Run {
         let mut run = self.run_with(settings);
         run.commands.extend(self.outage.iter().flat_map(|outage| &outage.commands).cloned());
         run

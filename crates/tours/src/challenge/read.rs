@@ -7,13 +7,13 @@ use session::{Catalog, Run};
 use sim::Stamped;
 use view::scene::Control;
 
-use super::{Challenge, Goal, Outage, Solution};
+use super::{Challenge, ChangedSetting, Goal, Outage, Solution};
 use crate::read::{Reader, identifier, line, list, read_run, read_speed, text, time};
 use crate::words::{self, Paragraph};
 use crate::{Condition, FORMAT_VERSION, TourError, source};
 use lab::error::{InputError, alternatives};
 use lab::json::Fields;
-use lab::params::{ParamInfo, Setting, Shape};
+use lab::params::{ParamInfo, Shape};
 
 const CHALLENGES_MAX: usize = 100;
 const TITLE_MAX: usize = 40;
@@ -228,7 +228,7 @@ fn read_solution(reader: &mut Reader, start: &Run, start_us: u64, value: &Value)
     let says = paragraphs(&mut fields, "says")?;
     // A player's first command follows the events of the opening instant.
     let commands = commands(reader, &mut fields, "do", start_us + 1..=crate::TIME_US_MAX)?;
-    let read_setting = |(key, value): (&String, &Value)| -> Result<(&'static ParamInfo, Setting), InputError> {
+    let read_setting = |(key, value): (&String, &Value)| -> Result<ChangedSetting, InputError> {
         let param = find_param(start, key).map_err(|error| error.within("set"))?;
         Ok((param, param.from_json(value)?))
     };
