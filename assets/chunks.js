@@ -27,6 +27,8 @@ let attach;
 const attached = new Promise((done) => (attach = done));
 const loads = new Map();
 const problems = new Map();
+/** The style sheets that chunks have brought, by their place in the cascade. */
+const sheets = [];
 /** Files that have not come as they should, or not yet. */
 const failed = new Set();
 
@@ -78,9 +80,9 @@ const take = async (name) => {
     const code = await WebAssembly.compile(bytes);
     await WebAssembly.instantiate(code, { __wasm_split: await attached });
     for (const styles of globalThis.document ? WebAssembly.Module.customSections(code, "styles") : []) {
-      const sheet = new CSSStyleSheet();
-      sheet.replaceSync(new TextDecoder().decode(styles));
-      document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
+      const sheet = (sheets[new Uint8Array(styles)[0]] = new CSSStyleSheet());
+      sheet.replaceSync(new TextDecoder().decode(styles.slice(1)));
+      document.adoptedStyleSheets = [...new Set([...sheets.flat(), ...document.adoptedStyleSheets])];
     }
     problems.delete(name);
   } catch (error) {

@@ -254,9 +254,7 @@ impl Page {
             let name = files::name(&file);
             if let Some(point) = name.strip_prefix("split_").and_then(|rest| rest.strip_suffix(".wasm")) {
                 let mut content = files::read(&file)?;
-                if point == deferred_styles::SPLIT_POINT {
-                    content.extend(deferred_styles::section(&self.deferred_styles()?));
-                }
+                content.extend(self.deferred_styles(point.split("_on_").next().unwrap_or(point))?);
                 let mut chunk = Chunk { point: point.to_owned(), file: String::new(), bytes: content.len() };
                 chunk.file = self.named(&chunk.own().replace('_', "-"), "wasm", &content)?;
                 chunks.push(chunk);
@@ -283,15 +281,17 @@ impl Page {
         Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons })
     }
 
-    /// The style sheets that `index.html` marks as deferred, in one piece.
-    fn deferred_styles(&self) -> Result<Vec<u8>, String> {
-        let (root, mut styles) = (paths::root(), Vec::new());
-        for line in
-            files::read_text(&root.join("index.html"))?.lines().filter(|line| line.contains(deferred_styles::MARK))
-        {
-            styles.extend(files::read(&root.join(attribute(line, "href")?))?);
+    /// The custom sections for the style sheets that `index.html` defers to a chunk.
+    fn deferred_styles(&self, chunk: &str) -> Result<Vec<u8>, String> {
+        let (root, mut sections) = (paths::root(), Vec::new());
+        let html = files::read_text(&root.join("index.html"))?;
+        for (place, line) in (0..).zip(html.lines().filter(|line| line.contains(deferred_styles::MARK))) {
+            if attribute(line, deferred_styles::MARK)? == chunk {
+                let styles = self.minified("css", &files::read(&root.join(attribute(line, "href")?))?)?;
+                sections.extend(deferred_styles::section(place, &styles));
+            }
         }
-        self.minified("css", &styles)
+        Ok(sections)
     }
 
     /// Bundles the add-ons, and says what their files are called.

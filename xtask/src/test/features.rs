@@ -144,6 +144,7 @@ pub const FEATURES: &[Feature] = &[
             "src/components/tour/",
             "src/components/guide/tour",
             "style/tour",
+            "style/highlight",
             "crates/tours/",
             "docs/tour.schema",
         ],
