@@ -59,7 +59,9 @@ for (const { id } of selectedLabs) {
   test(`${id} by mouse, by keyboard and by touch`, PER_LAB, async ({ page }) => {
     const take = async (press, viewport, theme) => {
       await page.setViewportSize(viewport);
-      await open(page, `?lab=${id}&paused=1&stage=network&theme=${theme}`);
+      // A plain own-node opens its bug hunt, which script.spec.mjs follows.
+      const variant = id === "own-node" ? "&variant=correct" : "";
+      await open(page, `?lab=${id}${variant}&paused=1&stage=network&theme=${theme}`);
       await expect(page.getByRole("button", { name: /^Speed: / })).toBeVisible();
       const digest = await journey(page, press);
       if (viewport === DESK) {
