@@ -9,10 +9,11 @@ const LOOPBACK = ["localhost", "127.0.0.1", "[::1]"];
 
 /** What can be embedded right now, the most likely choice first. */
 function subjects() {
-  const { lab, variant, seed, set = {}, commands = [] } = netsplit.run();
+  const { lab, variant, seed, set = {}, commands = [], system } = netsplit.run();
   const label = netsplit.labs().find(({ id }) => id === lab).title;
   const tour = netsplit.getTour();
-  const fresh = { name: "The lab from the start", lab, label, set, query: { variant: variant !== "correct" && variant, seed: seed !== 1 && seed } };
+  // Only a link carries the user's own system.
+  const fresh = { name: system ? "The lab's example, without your edits" : "The lab from the start", lab, label, set, query: { variant: variant !== "correct" && variant, seed: seed !== 1 && seed } };
   // A run or a tour can be too long for a link; the lab itself is still on offer then.
   const linked = (name, label, attribute, link) => {
     try {
@@ -22,7 +23,7 @@ function subjects() {
     }
   };
   const moment = linked("This run at this moment", label, "run", netsplit.shareUrl).map((subject) => ({ ...subject, run: netsplit.run() }));
-  const runs = commands.length > 0 ? [...moment, fresh] : [fresh, ...moment];
+  const runs = commands.length > 0 || system ? [...moment, fresh] : [fresh, ...moment];
   if (!tour) return runs;
   const [whole] = tour.built_in ? [{ name: "This tour", lab, label: tour.title, query: { tour: tour.id } }] : linked("This tour", tour.title, "tour", netsplit.tourUrl);
   if (!whole) return runs;

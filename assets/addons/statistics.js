@@ -10,8 +10,8 @@ const SEEDS = [100, 1000, 10_000];
 const SECONDS = [1, 2, 5, 10, 30, 60, 300];
 
 /** How the command line is told the open run. */
-function runArguments(netsplit, { lab, variant, set, commands }) {
-  if (commands.length === 0) return [lab, `--variant ${variant}`, ...Object.entries(set).map(([key, value]) => `--set ${key}=${value}`)].join(" ");
+function runArguments(netsplit, { lab, variant, set, commands, system }) {
+  if (commands.length === 0 && !system) return [lab, `--variant ${variant}`, ...Object.entries(set).map(([key, value]) => `--set ${key}=${value}`)].join(" ");
   try {
     return new URL(netsplit.shareUrl()).hash.slice(1);
   } catch {

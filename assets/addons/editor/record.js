@@ -1,5 +1,5 @@
 // Record: turns a run, as `netsplit.run()` gives it, into the text of steps that replay it.
-import { inline, pairs } from "./toml.js";
+import { inline, multiline, pairs } from "../kit/toml.js";
 
 /** Most steps of a tour, and of one recording. Further actions share steps. */
 const STEPS_MAX = 40;
@@ -73,9 +73,11 @@ const settings = ({ set }) => (Object.keys(set).length > 0 ? set : undefined);
 
 /** A whole tour of a captured run. */
 export function newTour(take) {
-  const { lab, variant, seed, commands } = take;
-  const about = { format: 2, id: "my-tour", title: "My tour", summary: "What this tour shows." };
-  return `${pairs({ ...about, lab, variant, seed, set: settings(take) }).join("\n")}
+  const { lab, variant, seed, commands, system } = take;
+  const about = { format: system === undefined ? 2 : 5, id: "my-tour", title: "My tour", summary: "What this tour shows." };
+  const head = pairs({ ...about, lab, variant, seed, set: settings(take) });
+  if (system !== undefined) head.push(`system = ${multiline(system)}`);
+  return `${head.join("\n")}
 
 # Act on the stage, then press Record.
 
@@ -98,8 +100,8 @@ export async function continuation(netsplit, text, take) {
   // Only a step after the last one sees all that the tour does, including its last `try`.
   await netsplit.loadTour(`${text}\n[[step]]\nwords = "Recording…"\n`, index);
   const base = netsplit.run();
-  // A step can change the variant and set parameters, but cannot unset them.
-  if (base.lab !== take.lab || base.seed !== take.seed || Object.keys(base.set).some((key) => !(key in take.set))) return null;
+  // A step can change the variant and set parameters, but cannot unset them or change the system.
+  if (base.lab !== take.lab || base.seed !== take.seed || base.system !== take.system || Object.keys(base.set).some((key) => !(key in take.set))) return null;
 
   const sameSetup = base.variant === take.variant && same(base.set, take.set);
   let from = 0;

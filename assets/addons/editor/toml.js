@@ -1,4 +1,4 @@
-// The little that the editor knows of TOML: enough to colour a half-written text, find its steps and write values.
+// The little that the editor knows of TOML: enough to colour a half-written text and find its steps.
 // Whether a text is a valid tour is for the page to say.
 
 const TOKEN = new RegExp(
@@ -29,15 +29,3 @@ export function linesOf(text) {
 
 /** The first one-line string with this key, as it is written. Good for a label, even if the text is broken. */
 export const peek = (text, key) => new RegExp(`^${key} *= *(["'])(.{1,200}?)\\1 *(#|$)`, "m").exec(text)?.[2];
-
-/** `key = value` for each field that has a value. */
-export const pairs = (table) =>
-  Object.entries(table)
-    .filter(([, value]) => value !== undefined && value !== null)
-    .map(([key, value]) => `${/^[\w-]+$/.test(key) ? key : JSON.stringify(key)} = ${inline(value)}`);
-
-/** A value on one line. */
-export function inline(value) {
-  if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
-  return value && typeof value === "object" ? `{ ${pairs(value).join(", ")} }` : JSON.stringify(value);
-}

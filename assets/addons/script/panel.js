@@ -1,7 +1,7 @@
 // The editor with its toolbar and status line. Running a script opens a new run through `window.netsplit`.
 import { make, save } from "../kit/dom.js";
-import { draftTitle, loadDrafts, saveDraft } from "./drafts.js";
-import { Editor } from "./editor.js";
+import { draftTitle, drafts } from "./drafts.js";
+import { scriptEditor } from "./editor.js";
 import { isViolated, retest } from "./retest.js";
 import { API, TEMPLATES, WORKLOADS } from "./workloads.js";
 
@@ -43,7 +43,7 @@ export class ScriptPanel {
   #target;
   /** The result for the running script. @type {RetestResult | "testing" | undefined} */
   #result;
-  #editor = new Editor({ onEdit: () => this.#onEdit(), onRun: () => this.#run() });
+  #editor = scriptEditor({ onEdit: () => this.#onEdit(), onRun: () => this.#run() });
   #workload = make("select", { onchange: () => this.#onEdit() }, ...Object.keys(WORKLOADS).map((id) => option(id, id)));
   #menu = make("select", { "aria-label": "Open or save a script", onfocus: () => this.#fillMenu(), onchange: () => this.#onMenu() });
   #status = make("p", { class: "script-status", role: "status", tabindex: "-1" });
@@ -79,7 +79,7 @@ export class ScriptPanel {
     // A result is about one run. Another script, or a violation after a pass, means that it is no longer open.
     if (this.#result !== "testing" && (isNew || (this.#result?.hasPassed && running.failure))) this.#result = undefined;
     if (isNew && running.source !== this.#editor.text) {
-      const draft = running.isTour ? undefined : loadDrafts().find(({ base }) => base === running.source);
+      const draft = running.isTour ? undefined : drafts.load().find(({ base }) => base === running.source);
       [this.#draftId, this.#draftSource, this.#replayed] = [draft?.id, draft?.source ?? "", 0];
       this.#editor.open(draft?.source ?? running.source);
       this.#workload.value = draft && draft.source !== running.source ? draft.workload : running.workload;
@@ -104,11 +104,9 @@ export class ScriptPanel {
 
   /** @param {string} base */
   #store(base) {
-    // Another tab may have changed the draft. Then both texts are kept.
-    const isOwn = loadDrafts().some(({ id, source }) => id === this.#draftId && source === this.#draftSource);
-    if (!this.#draftId || !isOwn) this.#draftId = `${Date.now()}-${Math.random()}`;
+    this.#draftId = drafts.idFor(this.#draftId, this.#draftSource);
     this.#draftSource = this.#editor.text;
-    this.#isStored = saveDraft({ id: this.#draftId, source: this.#editor.text, workload: this.#workload.value, base, savedMs: Date.now() });
+    this.#isStored = drafts.save({ id: this.#draftId, source: this.#editor.text, workload: this.#workload.value, base, savedMs: Date.now() });
   }
 
   #showStatus() {
@@ -207,7 +205,7 @@ export class ScriptPanel {
     const groups = [
       group("Templates with a bug to find", Object.entries(TEMPLATES).map(([id, title]) => option(`template ${id}`, title))),
       group("Correct starter scripts", Object.keys(WORKLOADS).map((id) => option(`starter ${id}`, id))),
-      group("Your drafts", loadDrafts().map((draft) => option(`draft ${draft.id}`, draftTitle(draft)))),
+      group("Your drafts", drafts.load().map((draft) => option(`draft ${draft.id}`, draftTitle(draft)))),
       group("This script", [option("save", "Save as node.js")]),
     ];
     this.#menu.replaceChildren(option("", "Open…"), ...groups.filter(Boolean));
@@ -219,7 +217,7 @@ export class ScriptPanel {
     if (kind === "save") return save("node.js", new Blob([this.#editor.text], { type: "text/javascript" }));
     if (this.#isEdited()) this.#revert();
     [this.#replayed, this.#target] = [0, undefined];
-    const draft = loadDrafts().find((it) => it.id === id);
+    const draft = drafts.load().find((it) => it.id === id);
     if (kind === "template") return this.#play((netsplit) => netsplit.load({ lab: LAB, variant: id }));
     if (kind === "starter") return this.#play((netsplit) => netsplit.load({ lab: LAB, set: { workload: id } }));
     if (!draft) return;

@@ -1,6 +1,6 @@
 // The Embed dialog's Markdown output: a `netsplit` fence, and the setup for each site generator.
 import { formatTime } from "../../../packages/embed/fence/time.js";
-import { inline, pairs } from "../editor/toml.js";
+import { inline, pairs } from "../kit/toml.js";
 
 /** @typedef {import("./hosts.js").Block} Block */
 /** @typedef {{ name: string, rest?: boolean, setup: (script: string) => Block }} FenceHost `setup` gets the script's URL in quotes. */
@@ -49,7 +49,7 @@ const unlessEmpty = (table) => (table && Object.keys(table).length > 0 ? table :
 
 /** @type {(subject: import("./hosts.js").Subject, loops: boolean) => Record<string, any>} */
 function subjectFields({ lab, query, set, attribute, hash, run }, loops) {
-  if (run && !run.script && !unlessEmpty(run.layout) && (run.commands ?? []).length <= COMMANDS_MAX) {
+  if (run && !run.script && !run.system && !unlessEmpty(run.layout) && (run.commands ?? []).length <= COMMANDS_MAX) {
     // Without a variant, a lab opens with settings of its own.
     const { variant, seed, commands, end } = run;
     return { lab, variant, seed, set: unlessEmpty(run.set), commands, at: !loops && formatTime(end.time_us) };

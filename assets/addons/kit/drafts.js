@@ -1,0 +1,59 @@
+// The texts that the user has edited, in the browser's storage. Tabs share them, so every change reads them first.
+
+const DRAFTS_MAX = 20;
+
+/**
+ * @typedef {object} Draft
+ * @property {string} id
+ * @property {string} source
+ * @property {string} base The text that was running during the last edit. The draft reappears when that one opens again.
+ * @property {number} savedMs
+ */
+
+/**
+ * The drafts under one storage key.
+ * @template {Draft} T
+ */
+export class DraftStore {
+  #key;
+  #fields;
+
+  /** @param {string} key @param {string[]} [fields] The text fields that these drafts have besides the common ones. */
+  constructor(key, fields = []) {
+    this.#key = key;
+    this.#fields = ["id", "source", "base", ...fields];
+  }
+
+  /** Returns the drafts, newest first. @returns {T[]} */
+  load() {
+    try {
+      const drafts = JSON.parse(localStorage.getItem(this.#key) ?? "[]");
+      return drafts.filter((/** @type {any} */ draft) => this.#fields.every((field) => typeof draft?.[field] === "string"));
+    } catch {
+      return [];
+    }
+  }
+
+  /** Returns whether the browser has stored it. @param {T} draft */
+  save(draft) {
+    const others = this.load().filter(({ id, source }) => id !== draft.id && source !== draft.source);
+    try {
+      localStorage.setItem(this.#key, JSON.stringify([draft, ...others].slice(0, DRAFTS_MAX)));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the id to save the next edit under. If another tab has changed the draft, it is a new one, so both texts are kept.
+   * @param {string | undefined} id
+   * @param {string} source The draft's text as this tab last saw it.
+   */
+  idFor(id, source) {
+    return this.load().find((draft) => draft.id === id && draft.source === source)?.id ?? `${Date.now()}-${Math.random()}`;
+  }
+}
+
+/** Adds a draft's time to its name. @param {string} name @param {Draft} draft */
+export const withTime = (name, { savedMs }) => `${name} (${new Date(savedMs).toLocaleString(undefined, { dateStyle: "short", timeStyle: "short" })})`;
