@@ -42,6 +42,7 @@ function variantMenu({ variants, lenses }, open, onchange) {
 
 export async function start(page) {
   const netsplit = await window.netsplit.ready;
+  if (netsplit.run().lab === "own-system") return page.addon("system", { findsBugs: true });
   await document.querySelector("netsplit-script")?.runEdits?.();
   const { lab, variant, script } = netsplit.run();
   const set = ownSettings(netsplit.run());

@@ -86,6 +86,8 @@ export interface Run {
   seed?: number;
   set?: Settings;
   names?: Record<string, string>;
+  /** The lab `own-system` runs this TOML text in place of its example. */
+  system?: string;
   commands?: (Command & { at_us: number })[];
   [field: string]: unknown;
 }

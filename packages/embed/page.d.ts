@@ -41,6 +41,10 @@ export interface Netsplit {
   apply(command: Command): void;
   /** False if there was nothing to undo. */
   undo(): boolean;
+  /** In the lab `own-system`: replaces the system with this TOML text, and replays to the present moment. */
+  setSystem(text: string): void;
+  /** In the lab `own-system`: replays the open run beside the same run of an earlier text. */
+  compareSystem(beforeText: string): void;
   setBranch(id: string): void;
   setTheme(theme: Theme): void;
   shareUrl(): string;

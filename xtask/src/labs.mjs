@@ -14,5 +14,5 @@ export const labs = readdirSync(FAMILIES)
     return names.sort().map((name) => ({ id: name.replaceAll("_", "-"), folder: new URL(`${name}/`, source) }));
   });
 
-/** @type {Lab[]} The labs that have a Code lens. The others show the script that they run. */
-export const indexed = labs.filter(({ id }) => id !== "own-node");
+/** @type {Lab[]} The labs that have a Code lens. The others show the script or the system that they run. */
+export const indexed = labs.filter(({ id }) => id !== "own-node" && id !== "own-system");

@@ -14,6 +14,8 @@ const TOOL_CHUNK = "histories";
 const SHARED_BASES = ["board", "stills"];
 /** The interpreter and the editor of the lab that runs a visitor's script, and the replay of tests, which builds on its family. */
 const SCRIPTING = { lab: "own-node", files: ["sandbox.wasm", "script.js", "script.css", "recording.js", "recording.css"], chunk: "recording" };
+/** The editor of the lab that runs a visitor's system. */
+const SYSTEM_EDITOR = { lab: "own-system", files: ["system.js", "system.css", "system-text.js"] };
 /** Top-level files that neither the page nor an embed requests. */
 const FULL_SITE_ONLY = [INVENTORY, "builds.txt", "preview.png", "sandbox.wasm", "sitemap.xml"];
 
@@ -42,7 +44,8 @@ async function readChunks(page) {
 function labOf(page, file) {
   const name = plainName(file);
   if (/^tour-.+\.toml$/.test(name)) return parse(page.text(file)).lab;
-  if (SCRIPTING.files.includes(name)) return SCRIPTING.lab;
+  const editor = [SCRIPTING, SYSTEM_EDITOR].find(({ files }) => files.includes(name));
+  if (editor) return editor.lab;
   const patterns = [/^source-(.+)\.json$/, /^bugs\/(.+)\//, /^(.+)-opening-\w+\.svg$/, /^posters\/(.+)-\w+\.svg$/];
   return patterns.map((pattern) => pattern.exec(name)?.[1]).find(Boolean);
 }

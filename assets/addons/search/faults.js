@@ -1,0 +1,22 @@
+// Tries each single fault on a system of the lab own-system.
+
+/**
+ * What one fault does.
+ * @typedef {object} FaultResult
+ * @property {number} count The number of faults, including "No fault".
+ * @property {string} fault
+ * @property {string[]} broken The objectives that it violates.
+ * @property {boolean} recovers
+ * @property {boolean} has_objectives
+ * @property {object} run It ends at the first violation.
+ */
+
+/** Yields a result for each fault, starting with "No fault". @param {any} glue @param {{ lab: string }} run */
+export async function* faults(glue, run) {
+  for (let index = 0, count = 1; index < count; index += 1) {
+    /** @type {FaultResult} */
+    const result = JSON.parse(await glue.ask("faults", JSON.stringify({ run, index }), run.lab));
+    count = result.count;
+    yield result;
+  }
+}

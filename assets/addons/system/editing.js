@@ -1,0 +1,146 @@
+// The editor's state and its actions, which the panel and the stage share.
+import { LAB, SystemDocument, describeError } from "./document.js";
+import { addCall, addComponent, freeName, renameComponent } from "./edits.js";
+import { KIND_FORMS } from "./fields.js";
+import { callProblem, componentNamed } from "./model.js";
+import { samePath } from "./toml.js";
+
+/** @import { Machine } from "./faults.js" */
+/** @import { Path } from "./toml.js" */
+
+/** What the panel shows: at most one of these. @typedef {{ component?: string, call?: Path, event?: number, settings?: boolean }} Selection */
+
+export class Editing {
+  document = new SystemDocument();
+  /** @type {Machine[]} */
+  machines = [];
+  /** Whether a tour or a challenge is running. */
+  isLocked = false;
+  showsText = false;
+  /** @type {Selection} */
+  selection = {};
+  /** Why the latest action was refused. */
+  problem = "";
+  #onChange;
+
+  /** @param {() => void} onChange */
+  constructor(onChange) {
+    this.#onChange = onChange;
+  }
+
+  get system() {
+    return this.document.system;
+  }
+
+  get selectedCall() {
+    const { call } = this.selection;
+    return call && this.system.calls.find(({ path }) => samePath(path, call));
+  }
+
+  /** Follows the open run. @param {{ source: string, machines: Machine[], isLocked: boolean }} run */
+  follow({ source, machines, isLocked }) {
+    [this.machines, this.isLocked] = [machines, isLocked];
+    if (this.document.follow(source, isLocked)) [this.selection, this.problem] = [{}, ""];
+    this.#changed();
+  }
+
+  /** Runs an action, and reports its error. @param {() => unknown} action */
+  attempt(action) {
+    try {
+      this.problem = "";
+      action();
+    } catch (error) {
+      this.problem = describeError(error).message;
+    }
+    this.#changed();
+  }
+
+  /** @param {string} problem */
+  report(problem) {
+    this.problem = problem;
+    this.#changed();
+  }
+
+  /** @param {Selection} selection */
+  select(selection) {
+    this.attempt(() => ([this.selection, this.showsText] = [selection, false]));
+  }
+
+  /** Selects the first call between two components, or else the first component. @param {string} one @param {string} [other] */
+  selectBetween(one, other) {
+    const call = this.system.calls.find(({ from, to }) => (from === one && to === other) || (from === other && to === one));
+    this.selectOnStage(call ? { call: call.path } : { component: one });
+  }
+
+  /** Selects without closing the text. @param {Selection} selection */
+  selectOnStage(selection) {
+    this.attempt(() => (this.selection = selection));
+  }
+
+  /** @param {boolean} showsText */
+  showText(showsText) {
+    this.attempt(() => (this.showsText = showsText));
+  }
+
+  /** Edits the text, and then selects something. @param {(text: string) => string} edit @param {Selection} [selection] */
+  change(edit, selection) {
+    this.attempt(() => {
+      if (this.document.mistake) throw new Error("Fix the text first, or press Undo.");
+      this.document.edit(edit(this.document.source));
+      this.selection = selection ?? this.selection;
+    });
+  }
+
+  /** Makes an edit that adds or moves a call, and selects the call. @param {(text: string) => { text: string, path: Path }} edit */
+  changeCall(edit) {
+    const { text, path } = edit(this.document.source);
+    this.change(() => text, { call: path });
+  }
+
+  /** @param {string} kind */
+  add(kind) {
+    const name = freeName(KIND_FORMS[kind].title, this.system.components.map((component) => component.name));
+    this.change((text) => addComponent(text, kind, name), { component: name });
+  }
+
+  /** @param {string} from @param {string} to */
+  connect(from, to) {
+    const [caller, callee] = [from, to].map((name) => componentNamed(this.system, name));
+    const problem = callProblem(this.system, from, to);
+    if (problem) this.report(problem);
+    else if (caller && callee) this.changeCall((text) => addCall(text, caller, callee));
+  }
+
+  /** @param {string} old @param {string} name */
+  rename(old, name) {
+    this.change((text) => renameComponent(text, old, name), { component: name });
+  }
+
+  /** @param {string} text @param {import("../kit/drafts.js").Draft} [draft] */
+  async open(text, draft) {
+    await this.document.open(text, draft);
+    this.selectOnStage({});
+  }
+
+  undo() {
+    this.attempt(() => this.document.undo());
+  }
+
+  redo() {
+    this.attempt(() => this.document.redo());
+  }
+
+  compare() {
+    this.attempt(() => netsplit.compareSystem(this.document.before));
+  }
+
+  /** Leaves a tour or a challenge, and keeps its system. */
+  unlock() {
+    if (!netsplit.endTour()) netsplit.load({ lab: LAB, system: this.document.source }).catch((/** @type {Error} */ error) => this.report(error.message));
+  }
+
+  #changed() {
+    if (this.document.mistake) this.showsText = true;
+    this.#onChange();
+  }
+}

@@ -1,0 +1,120 @@
+// The settings that the forms offer, with their usual values. docs/system.schema.json describes all of them.
+
+/**
+ * @typedef {object} Field
+ * @property {string} key Dots lead into a table.
+ * @property {string} label
+ * @property {string} [none] What it means to leave it out. Without this, it is required.
+ * @property {unknown[]} values The usual values. A pair is a value and its label.
+ * @property {string} [unit] What a typed number gets appended, or "" if it stays a number. Without it, nothing can be typed.
+ * @property {string} [needs] It is only shown beside this other setting.
+ */
+
+/** @typedef {[topic: string, lab: string]} Lesson */
+
+const SHARES = ["1%", "5%", "10%", "25%", "50%", "100%"];
+
+/** @type {Record<string, Field>} */
+export const FIELDS = {
+  rate: { key: "rate", label: "Requests a second", values: [1, 5, 10, 20, 50, 100, 200, 500, 1000], unit: "" },
+  replicas: { key: "replicas", label: "Replicas", none: "1", values: [2, 3, 4, 5], unit: "" },
+  workers: { key: "workers", label: "Workers", none: "no limit", values: [1, 2, 4, 8, 16, 32, 64], unit: "" },
+  queue: { key: "queue", label: "Queue", none: "no limit", values: [0, 10, 20, 50, 100, 1000], unit: "" },
+  takes: { key: "takes", label: "Takes", none: "no time", values: ["~1ms", "~5ms", "~10ms", "~20ms", "~50ms", "~100ms", "~500ms", "1s", "3s"], unit: "ms" },
+  errors: { key: "errors", label: "Errors", none: "none", values: SHARES, unit: "%" },
+};
+
+const SERVER = [FIELDS.replicas, FIELDS.workers, FIELDS.queue, FIELDS.takes, FIELDS.errors];
+
+/** @type {Record<string, { title: string, summary: string, fields: Field[], lessons: Lesson[] }>} */
+export const KIND_FORMS = {
+  client: {
+    title: "Client",
+    summary: "Sends requests",
+    fields: [
+      FIELDS.rate,
+      { key: "objective.success", label: "Should succeed", none: "no objective", values: ["90%", "95%", "99%", "99.9%"], unit: "%" },
+      { key: "objective.p99", label: "p99 should be under", none: "no objective", values: ["50ms", "100ms", "200ms", "500ms", "1s", "2s"], unit: "ms" },
+      { key: "objective.window", label: "Measured over", none: "default", values: ["1s", "2s", "5s", "10s", "30s"], unit: "s", needs: "objective" },
+    ],
+    lessons: [["tail latency", "gateway"]],
+  },
+  service: {
+    title: "Service",
+    summary: "Works, and calls others",
+    fields: [...SERVER, { key: "rate-limit", label: "Rate limit a second", none: "none", values: [10, 50, 100, 200, 500, 1000], unit: "" }],
+    lessons: [["capacity", "capacity"], ["worker pools", "worker-pool"], ["rate limits", "rate-limiting"]],
+  },
+  cache: {
+    title: "Cache",
+    summary: "Calls on a miss",
+    fields: [
+      { key: "keys", label: "Keys", none: "default", values: [1, 10, 100, 1000, 10000], unit: "" },
+      { key: "ttl", label: "TTL", none: "default", values: ["1s", "5s", "10s", "30s", "1m"], unit: "s" },
+      { key: "single-flight", label: "Single flight", none: "off", values: [[true, "on"]] },
+      ...SERVER,
+    ],
+    lessons: [["caching and stampedes", "cache"]],
+  },
+  database: {
+    title: "Database",
+    summary: "Can have a standby",
+    fields: [...SERVER, { key: "failover", label: "Fails over after", none: "no standby", values: ["1s", "2s", "5s", "10s", "30s"], unit: "s" }],
+    lessons: [["capacity", "capacity"], ["failover", "failover"]],
+  },
+  queue: {
+    title: "Queue",
+    summary: "Accepts now, delivers later",
+    fields: [{ key: "redeliver", label: "Redelivers after", none: "default", values: ["500ms", "1s", "2s", "5s", "10s"], unit: "s" }, ...SERVER],
+    lessons: [["work queues", "work-queue"], ["delivery guarantees", "delivery-guarantees"]],
+  },
+};
+
+/** @type {Field[]} */
+export const POLICIES = [
+  { key: "timeout", label: "Timeout", none: "none", values: ["50ms", "100ms", "200ms", "500ms", "1s", "2s", "5s"], unit: "ms" },
+  { key: "retries", label: "Retries", none: "0", values: [1, 2, 3, 5], unit: "" },
+  { key: "backoff", label: "Backoff", none: "none", values: ["10ms", "50ms", "100ms", "500ms", "1s"], unit: "ms", needs: "retries" },
+  { key: "jitter", label: "Jitter", none: "none", values: ["full", "equal", "decorrelated"], needs: "backoff" },
+  { key: "budget", label: "Retry budget", none: "no limit", values: ["5%", "10%", "20%", "50%"], unit: "%", needs: "retries" },
+  { key: "breaker", label: "Circuit breaker", none: "off", values: [[true, "on"], [3, "after 3 failures"], [10, "after 10 failures"]], unit: "" },
+  { key: "limit", label: "Calls at once", none: "no limit", values: [1, 2, 4, 8, 16, 32], unit: "" },
+  { key: "hedge", label: "Hedge after", none: "never", values: ["10ms", "20ms", "50ms", "100ms", "200ms"], unit: "ms" },
+  { key: "optional", label: "If it fails", none: "fail too", values: [[true, "carry on"]] },
+];
+
+/** @type {Field} */
+export const BALANCE = { key: "balance", label: "Load balancing", none: "default", values: ["round-robin", "random", "least-connections", "two-choices", "latency-aware"] };
+
+/** @type {Lesson[]} */
+export const POLICY_LESSONS = [
+  ["timeouts and fallbacks", "timeouts-and-fallbacks"],
+  ["retries", "retry-backoff"],
+  ["breakers", "circuit-breaker"],
+  ["bulkheads", "bulkhead"],
+  ["hedging", "gateway"],
+  ["load balancing", "load-balancing"],
+];
+
+/** @type {Field} */
+export const LATENCY = { key: "latency", label: "Network latency", none: "default", values: ["0ms", "1ms", "5ms", "20ms", "50ms"], unit: "ms" };
+
+/** A value as the forms show it: "~10ms" is "about 10 ms". @param {unknown} value @returns {string} */
+export function valueText(value) {
+  if (typeof value === "boolean") return value ? "on" : "off";
+  if (typeof value === "object" && value) return Object.entries(value).map(([key, part]) => `${key} ${valueText(part)}`).join(", ");
+  return `${value}`.replace(/^~\s*/, "about ").replace("..", "–").replace(/(\d)(us|ms|s|m|%)$/, "$1 $2");
+}
+
+/** A call's policies in a few words. @param {Record<string, any>} policies */
+export function policySummary({ timeout, retries, breaker, limit, hedge, optional }) {
+  const parts = [
+    timeout && `${valueText(timeout)} timeout`,
+    retries && `${retries} ${retries === 1 ? "retry" : "retries"}`,
+    breaker && "breaker",
+    limit && `${limit} at once`,
+    hedge && "hedged",
+    optional && "optional",
+  ].filter(Boolean);
+  return parts.length > 1 ? `${parts[0]} +${parts.length - 1}` : (parts[0] ?? "no timeout");
+}

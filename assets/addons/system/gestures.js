@@ -1,0 +1,143 @@
+// The stage's gestures while the Edit tab shows: a click selects a card or a call, and a drag between cards adds a call.
+// They are taken in the capture phase. Double clicks, strokes, pinches and drags with Shift stay the stage's own.
+import { callProblem } from "./model.js";
+import { Overlay, nodeIds } from "./overlay.js";
+
+/** @import { Editing } from "./editing.js" */
+
+/** A pointer that moves less than this has clicked, in pixels. */
+const CLICK_SLACK_PX = 6;
+
+export class Gestures {
+  #editing;
+  #layers;
+  #overlay;
+  #listeners = new AbortController();
+  /** @type {{ pointerId: number, x: number, y: number, card: SVGGraphicsElement | null, link: Element | null, hasMoved: boolean } | undefined} */
+  #press;
+  /** Whether the click that follows the latest press has to be ignored. */
+  #swallowsClick = false;
+
+  /** @param {Editing} editing @param {Element} stage @param {() => void} focusForm */
+  constructor(editing, stage, focusForm) {
+    this.stage = stage;
+    [this.#editing, this.#layers, this.#overlay] = [editing, /** @type {Element} */ (stage.querySelector(".layers")), new Overlay(editing, stage)];
+    const options = { capture: true, signal: this.#listeners.signal };
+    addEventListener("pointerdown", (event) => this.#down(event), options);
+    addEventListener("pointermove", (event) => this.#move(event), options);
+    addEventListener("pointerup", (event) => this.#up(event), options);
+    addEventListener("pointercancel", (event) => event.isTrusted && this.#end(), options);
+    addEventListener("click", (event) => this.#click(event), options);
+    addEventListener("keydown", (event) => this.#key(event, focusForm), options);
+  }
+
+  draw() {
+    this.#overlay.draw();
+  }
+
+  remove() {
+    this.#listeners.abort();
+    this.#overlay.remove();
+  }
+
+  /** @param {EventTarget | null} target @param {string} selector @returns {SVGGraphicsElement | null} */
+  #closest(target, selector) {
+    return target instanceof Element && this.#layers.contains(target) ? target.closest(selector) : null;
+  }
+
+  /** The components of a card or a link. @param {Element} element */
+  #componentsOf(element) {
+    return nodeIds(element).flatMap((id) => this.#editing.machines.find((machine) => machine.id === id)?.component ?? []);
+  }
+
+  /** @param {Element} element */
+  #select(element) {
+    const [one, other] = this.#componentsOf(element);
+    if (one !== undefined) this.#editing.selectBetween(one, other);
+  }
+
+  /** @param {PointerEvent} event */
+  #down(event) {
+    this.#end();
+    this.#swallowsClick = false;
+    if (!event.isPrimary || event.button !== 0 || event.shiftKey || !this.#closest(event.target, ".layers")) return;
+    const [card, link] = [".node", ".link"].map((selector) => this.#closest(event.target, selector));
+    this.#press = { pointerId: event.pointerId, x: event.clientX, y: event.clientY, card, link, hasMoved: false };
+  }
+
+  /** @param {PointerEvent} event */
+  #move(event) {
+    const press = this.#press;
+    if (press?.pointerId !== event.pointerId) return;
+    const isFar = Math.hypot(event.clientX - press.x, event.clientY - press.y) >= CLICK_SLACK_PX;
+    if (isFar && !press.hasMoved && press.card) this.#takeOver(event);
+    press.hasMoved ||= isFar;
+    if (!press.card) return;
+    event.stopPropagation();
+    if (!press.hasMoved) return;
+    const { target, from, to } = this.#dropAt(event, press.card);
+    const isAllowed = target !== undefined && !callProblem(this.#editing.system, from, to);
+    this.#overlay.showDrag({ from: press.card, x: event.clientX, y: event.clientY, target, isAllowed });
+  }
+
+  /** @param {PointerEvent} event */
+  #up(event) {
+    const press = this.#press;
+    if (press?.pointerId !== event.pointerId) return;
+    const { card, link, hasMoved } = press;
+    this.#end();
+    if (card && hasMoved) {
+      const { target, from, to } = this.#dropAt(event, card);
+      if (target) this.#editing.connect(from, to);
+    } else if (card) {
+      this.#select(card);
+    } else if (link && !hasMoved) {
+      // Where links overlap, the stage knows the nearest. It would catch a message there, or cut the link.
+      const nearest = this.#layers.querySelector(".link.nearest") ?? link;
+      this.#takeOver(event);
+      this.#select(nearest);
+    } else if (!hasMoved) {
+      this.#editing.selectOnStage({});
+    }
+  }
+
+  /** Clicks without a pointer come from assistive technology. @param {MouseEvent} event */
+  #click(event) {
+    const [card, link] = [".node", ".link"].map((selector) => this.#closest(event.target, selector));
+    const element = card ?? link;
+    if (element && event.detail === 0) this.#select(element);
+    if ((link && !event.shiftKey) || (this.#swallowsClick && card)) event.stopPropagation();
+  }
+
+  /** @param {KeyboardEvent} event @param {() => void} focusForm */
+  #key(event, focusForm) {
+    if (event.key === "Escape" && this.#press?.card) return this.#end();
+    const [card, link] = [".node", ".link"].map((selector) => this.#closest(event.target, selector));
+    if ((event.key !== "Enter" && event.key !== " ") || event.shiftKey) return;
+    // A card's focus goes on to its tools, as in every lab.
+    if (card) this.#select(card);
+    if (!link) return;
+    event.preventDefault();
+    event.stopPropagation();
+    this.#select(link);
+    focusForm();
+  }
+
+  /** The card of another component under the pointer. @param {PointerEvent} event @param {Element} card */
+  #dropAt({ clientX, clientY }, card) {
+    const under = document.elementsFromPoint(clientX, clientY).map((element) => this.#closest(element, ".node")).find(Boolean);
+    const [[from], [to]] = [this.#componentsOf(card), under ? this.#componentsOf(under) : []];
+    return { target: under && to !== undefined && to !== from ? under : undefined, from, to };
+  }
+
+  /** Ends the stage's own gesture with this pointer. @param {PointerEvent} event */
+  #takeOver({ pointerId, pointerType }) {
+    this.#swallowsClick = true;
+    this.#layers.dispatchEvent(new PointerEvent("pointercancel", { pointerId, pointerType, isPrimary: true, bubbles: true }));
+  }
+
+  #end() {
+    if (this.#press?.hasMoved) this.#overlay.showDrag();
+    this.#press = undefined;
+  }
+}

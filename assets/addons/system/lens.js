@@ -1,0 +1,74 @@
+// Connects the editor's parts to each other, and to the page for as long as the Edit tab shows.
+import { Editing } from "./editing.js";
+import { Gestures } from "./gestures.js";
+import { Panel } from "./panel.js";
+import { TextView } from "./text-view.js";
+
+/** Elements with an undo of their own. */
+const TEXT_FIELDS = "input:not([type=range]), textarea, dialog, .system-text";
+
+export class SystemLens {
+  editing = new Editing(() => this.#draw());
+  #text;
+  #panel;
+  /** @type {Gestures | undefined} */
+  #gestures;
+  #presenting = new MutationObserver(() => this.#drawStage());
+  /** @type {HTMLElement | undefined} */
+  #host;
+
+  /** @param {{ addon: (name: string, options: object) => Promise<unknown> }} page */
+  constructor(page) {
+    this.#text = new TextView(this.editing, (options) => page.addon("system-text", options));
+    this.#panel = new Panel(this.editing, this.#text);
+  }
+
+  /** @param {HTMLElement} host */
+  attach(host) {
+    this.#host = host;
+    host.append(this.#panel.element);
+    addEventListener("keydown", this.#onKey);
+    this.#presenting.observe(document.documentElement, { attributeFilter: ["data-present"] });
+  }
+
+  /** @param {HTMLElement} host */
+  detach(host) {
+    if (host !== this.#host) return;
+    this.#host = undefined;
+    removeEventListener("keydown", this.#onKey);
+    this.#presenting.disconnect();
+    this.#panel.clear();
+    this.#drawStage();
+  }
+
+  /** Runs a text that is still being typed. */
+  flush() {
+    this.#text.flush();
+  }
+
+  #draw() {
+    if (this.#host) this.#panel.draw();
+    this.#drawStage();
+  }
+
+  #drawStage() {
+    // An embed or a talk has no panel to edit in.
+    const canEdit = this.#host && !this.editing.isLocked && !document.documentElement.matches("[data-chrome], [data-present]");
+    const stage = canEdit ? document.querySelector("main .stage") : null;
+    if (this.#gestures?.stage !== stage) {
+      this.#gestures?.remove();
+      this.#gestures = stage ? new Gestures(this.editing, stage, () => this.#panel.focus()) : undefined;
+    }
+    this.#gestures?.draw();
+  }
+
+  /** @param {KeyboardEvent} event */
+  #onKey = (event) => {
+    const key = event.key?.toLowerCase();
+    if (!(event.ctrlKey || event.metaKey) || event.altKey || (key !== "z" && key !== "y")) return;
+    if (this.editing.isLocked || (event.target instanceof Element && event.target.closest(TEXT_FIELDS))) return;
+    event.preventDefault();
+    if (key === "y" || event.shiftKey) this.editing.redo();
+    else this.editing.undo();
+  };
+}

@@ -1,0 +1,25 @@
+// "Your objectives": the clients' checks, with their live status.
+import { h } from "preact";
+import { useLayoutEffect, useState } from "preact/hooks";
+
+/** @typedef {{ property: string, name: string, status: string, reason: string | null }} Verdict */
+
+/** @type {Record<string, { word: string, icon?: string }>} */
+const STATUSES = { violated: { word: "violated", icon: "M6 6l12 12M18 6L6 18" }, pending: { word: "not measured yet" } };
+const HOLDS = { word: "holds", icon: "M5 13l4 4L19 7" };
+
+/** @param {Verdict} verdict */
+function line({ property, name, status, reason }) {
+  const { word, icon } = STATUSES[status] ?? HOLDS;
+  const mark = h("span", { class: "mark", role: "img", "aria-label": word }, icon && h("svg", { class: "icon", viewBox: "0 0 24 24" }, h("path", { d: icon })));
+  return h("li", { key: property, class: status, title: reason ?? undefined }, mark, h("span", {}, name));
+}
+
+export function Objectives() {
+  const [, setVerdicts] = useState([]);
+  useLayoutEffect(() => netsplit.on("verdict", setVerdicts), []);
+  // An edit replaces the run, which is no change of a verdict.
+  const objectives = netsplit.getState().verdicts.filter((/** @type {Verdict} */ { property }) => /^c\d+-/.test(property));
+  const list = objectives.length > 0 ? h("ul", {}, objectives.map(line)) : h("p", {}, "None yet. Click a client to set one.");
+  return h("div", { class: "system-objectives" }, h("h3", {}, "Your objectives"), list);
+}
