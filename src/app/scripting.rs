@@ -87,6 +87,14 @@ impl Api for AppState {
         self.require_run()?.show_branch(id)
     }
 
+    fn set_system(&self, text: &str) -> Result<(), InputError> {
+        self.require_run()?.set_system(text)
+    }
+
+    fn compare_system(&self, before: &str) -> Result<(), InputError> {
+        self.require_run()?.compare_system(before)
+    }
+
     fn share_url(&self) -> Result<String, InputError> {
         self.require_run()?.share_url()
     }

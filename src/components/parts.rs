@@ -75,6 +75,7 @@ pub enum Part {
     Inspector,
     Code,
     Script,
+    System,
     Pane(&'static PaneInfo),
     /// What can be done to what is picked.
     Actions(Selection),

@@ -25,6 +25,7 @@ pub fn variant_label(variant: &VariantInfo) -> String {
         VariantKind::Correct => variant.title.to_owned(),
         VariantKind::Bug => format!("Bug: {}", variant.title),
         VariantKind::Cost => format!("Trade-off: {}", variant.title),
+        VariantKind::Example => format!("Example: {}", variant.title),
     }
 }
 
@@ -46,9 +47,9 @@ pub fn VariantMenu() -> impl IntoView {
         playground.revision.track();
         playground.variant.get().kind == VariantKind::Correct && !playground.read(is_sound)
     });
-    let has_script = Memo::new(move |_| {
+    let is_edited = Memo::new(move |_| {
         playground.revision.track();
-        playground.read(|session| session.run_as_opened().settings.script.is_some())
+        playground.read(|session| session.run_as_opened().settings.source.is_some())
     });
     let tours = expect_context::<Tours>();
     let is_asking = Memo::new(move |_| tours.is_running() && tours.standing.get() == StepStatus::Asking);
@@ -57,7 +58,8 @@ pub fn VariantMenu() -> impl IntoView {
         let option = move |variant: &'static VariantInfo| {
             let is_chosen = variant.id == chosen;
             let label = move || match is_chosen {
-                true if has_script.get() => "Edited script".to_owned(),
+                true if is_edited.get() && playground.lab.get().takes_system() => "Your system".to_owned(),
+                true if is_edited.get() => "Edited script".to_owned(),
                 true if weakened.get() => WEAKENED.to_owned(),
                 true if variant.kind == VariantKind::Bug && is_asking.get() => HIDDEN_BUG.to_owned(),
                 _ => variant_label(variant),
@@ -67,11 +69,12 @@ pub fn VariantMenu() -> impl IntoView {
         playground.lab.get().variants.iter().map(option).collect_view()
     };
     let look = move || match playground.variant.get().kind {
-        _ if has_script.get() => ("cost", Icon::Code),
+        _ if is_edited.get() => ("cost", Icon::Code),
         VariantKind::Correct if weakened.get() => ("weakened", Icon::Warning),
         VariantKind::Correct => ("correct", Icon::Check),
         VariantKind::Bug => ("bug", Icon::Bug),
         VariantKind::Cost => ("cost", Icon::Clock),
+        VariantKind::Example => ("cost", Icon::Code),
     };
     view! {
         <label class="choice variant" data-kind=move || look().0>

@@ -1,5 +1,6 @@
 //! Long computations that add-ons request, usually in a worker. Each job is a chunk of its own.
 
+mod faults;
 mod seeds;
 mod statistics;
 
@@ -11,6 +12,11 @@ use crate::platform::worker::JobRequest;
 
 /// Answers a request. Both are JSON.
 type Job = fn(&str) -> Result<String, InputError>;
+
+split_point! {
+    fn load_faults() -> Job = faults::answer;
+    chunk "faults" at faults_on_shared_on_controls_on_widgets_on_kit_on_engine
+}
 
 split_point! {
     fn load_seeds() -> Job = seeds::answer;
@@ -36,6 +42,7 @@ pub async fn run(JobRequest { job, input, lab }: JobRequest) -> Result<String, S
         lab.load_panes().await.map_err(not_loaded)?;
     }
     let loaded = match job.as_str() {
+        "faults" => load_faults().await,
         "seeds" => load_seeds().await,
         "statistics" => load_statistics().await,
         "histories" => load_histories().await,

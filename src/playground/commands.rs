@@ -151,7 +151,7 @@ impl Playground {
             Ok(variant) => {
                 self.archive();
                 run.variant = variant;
-                run.settings.script = None;
+                run.settings.source = None;
                 run.commands.clear();
                 run.end = None;
                 self.restart(&run);

@@ -32,6 +32,7 @@ mod pair;
 mod publish;
 mod settings;
 mod story;
+mod system;
 
 use lab::info::{LabInfo, VariantInfo};
 use lab::state::VerdictState;
@@ -236,12 +237,12 @@ impl Playground {
     /// Goes to where the run is best seen first: a given time, its recorded end, or the lab's
     /// opening.
     pub fn go_to_start(self, time_us: Option<u64>) {
-        let (has_script, end_us) = self.read(|session| {
+        let (has_source, end_us) = self.read(|session| {
             let run = session.run_as_opened();
-            (run.settings.script.is_some(), run.end.as_ref().map(|end| end.time_us))
+            (run.settings.source.is_some(), run.end.as_ref().map(|end| end.time_us))
         });
         match time_us.max(end_us) {
-            Some(until_us) if has_script => self.catch_up(until_us, move || self.jump_to_start(time_us)),
+            Some(until_us) if has_source => self.catch_up(until_us, move || self.jump_to_start(time_us)),
             // Programs expect a later run to be at its start when the call returns.
             Some(until_us) if let Some(delay) = api::delay_ready() => self.catch_up(until_us, move || {
                 self.jump_to_start(time_us);

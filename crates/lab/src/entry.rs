@@ -23,6 +23,9 @@ pub type Open = fn(RunConfig<'_>, u64, &[Stamped<Value>]) -> Result<Opened, Inpu
 /// Returns the fault model, the node count and the requests planned for a seed.
 pub type Workload = fn(RunConfig<'_>, u64) -> (FaultModel, u32, Vec<Stamped<Value>>);
 
+/// Validates a run's system, and returns the display names of its machines in the order of their ids.
+pub type ReadSystem = fn(RunConfig<'_>) -> Result<Vec<String>, InputError>;
+
 /// A lab's metadata and its type-erased functions.
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
@@ -32,6 +35,8 @@ pub struct Entry {
     pub open: Open,
     /// Returns the node names.
     pub names: fn(RunConfig<'_>) -> Names,
+    /// The reader of systems, in a lab that [takes one](LabInfo::takes_system).
+    pub read_system: Option<ReadSystem>,
     /// The pane functions. `None` in the published page, which loads them separately.
     pub panes: Option<Panes>,
     /// Checks that a JSON value is one of the given operations.
@@ -63,6 +68,7 @@ impl Entry {
             info,
             open: erased::open::<L>,
             names: |run_config| Setup::<L>::of(run_config).names.into(),
+            read_system: None,
             panes: if cfg!(split) { None } else { Some(Panes::of::<L>(info)) },
             check_op: |op, names, known| read_op::<L>(op, names, known).map(|_| ()),
             #[cfg(not(target_family = "wasm"))]

@@ -141,16 +141,22 @@ pub struct Showcase {
 }
 
 impl LabInfo {
-    /// Whether the lab's nodes send messages, which is so if it has a setting for their latency.
+    /// Whether the lab's nodes send messages, which is so if a setting or a system gives their latency.
     #[must_use]
     pub fn has_network(&self) -> bool {
-        self.params.iter().any(|param| param.id() == sim::ParamKey::LATENCY_MS)
+        self.takes_system() || self.params.iter().any(|param| param.id() == sim::ParamKey::LATENCY_MS)
     }
 
     /// Whether the lab's nodes run a script that the user can replace.
     #[must_use]
     pub fn takes_script(&self) -> bool {
         self.lenses.iter().any(|lens| matches!(lens, LensKind::Script))
+    }
+
+    /// Whether the lab simulates a system that the user can replace.
+    #[must_use]
+    pub fn takes_system(&self) -> bool {
+        self.lenses.iter().any(|lens| matches!(lens, LensKind::System))
     }
 
     /// Defaults for the fields that a lab leaves out: `..LabInfo::BASE`.
@@ -291,6 +297,8 @@ pub enum VariantKind {
     Bug,
     /// Correct, but less efficient.
     Cost,
+    /// Another system to start from, in a lab that takes one.
+    Example,
 }
 
 impl VariantKind {
@@ -301,6 +309,7 @@ impl VariantKind {
             Self::Correct => "correct",
             Self::Bug => "bug",
             Self::Cost => "cost",
+            Self::Example => "example",
         }
     }
 }

@@ -261,8 +261,8 @@ pub const IN_ORDER: ParamInfo =
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Settings {
     given: Map<&'static str, Setting>,
-    /// The source of the nodes, in a lab that [takes one](crate::LabInfo::takes_script). `session::Run::set_script` validates it.
-    pub script: Option<Arc<str>>,
+    /// The user's [script](crate::LabInfo::takes_script) or [system](crate::LabInfo::takes_system). `session::Run` validates it.
+    pub source: Option<Arc<str>>,
 }
 
 impl Settings {

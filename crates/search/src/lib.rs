@@ -15,6 +15,7 @@ mod seeds;
 #[cfg(not(target_family = "wasm"))]
 mod settings;
 mod shrink;
+pub mod single_faults;
 mod space;
 #[cfg(not(target_family = "wasm"))]
 pub mod statistics;

@@ -1,5 +1,7 @@
 //! The difference between two runs that are shown side by side.
 
+use std::sync::Arc;
+
 use lab::params::ParamInfo;
 use lab::summary::{Severity, Summary, SummaryLine};
 use lab::{InputError, LabInfo};
@@ -10,10 +12,10 @@ use crate::catalog::Catalog;
 use crate::run::Run;
 use crate::session::Session;
 
-/// How the second of two runs differs from the first: by its variant, by settings, or as another branch.
+/// How the second of two runs differs from the first: by its variant, by settings, by its system, or as another branch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contrast {
-    /// The value of the address's `compare` parameter. Empty for a branch, which links cannot express.
+    /// The value of the address's `compare` parameter. Empty for a branch or a system, which links cannot express.
     pub text: String,
     difference: Difference,
 }
@@ -25,6 +27,8 @@ enum Difference {
     Settings(Vec<(String, String)>),
     /// The letter of a branch of the same run.
     Branch(String),
+    /// The text of the system before an edit.
+    System(Arc<str>),
 }
 
 impl Contrast {
@@ -44,12 +48,18 @@ impl Contrast {
         Self { text: String::new(), difference: Difference::Branch(id.to_owned()) }
     }
 
+    /// Compares with the same run under the system of `before`.
+    #[must_use]
+    pub fn of_system(before: &Run) -> Self {
+        Self { text: String::new(), difference: Difference::System(before.settings.source.clone().unwrap_or_default()) }
+    }
+
     /// The other branch, if the second run is one.
     #[must_use]
     pub fn branch(&self) -> Option<&str> {
         match &self.difference {
             Difference::Branch(id) => Some(id),
-            Difference::Variant(_) | Difference::Settings(_) => None,
+            Difference::Variant(_) | Difference::Settings(_) | Difference::System(_) => None,
         }
     }
 
@@ -58,7 +68,12 @@ impl Contrast {
         let mut data = first.to_json();
         match &self.difference {
             Difference::Branch(_) => {}
-            Difference::Variant(id) => data["variant"] = (*id).into(),
+            Difference::System(text) => return first.with_system(text),
+            Difference::Variant(id) => {
+                data["variant"] = (*id).into();
+                // A system would replace the variant's example.
+                data.as_object_mut().map(|fields| fields.remove("system"));
+            }
             Difference::Settings(changes) => {
                 let (params, mut settings) = (first.entry.info.params, first.settings.clone());
                 for (key, value) in changes {
@@ -74,7 +89,12 @@ impl Contrast {
     /// Names one of the two runs by what differs: the values of the compared settings, or else its variant.
     #[must_use]
     pub fn label(&self, run: &Run) -> String {
-        let Difference::Settings(changes) = &self.difference else { return run.variant.title.to_owned() };
+        let changes = match &self.difference {
+            Difference::Settings(changes) => changes,
+            Difference::System(text) if run.settings.source.as_ref() == Some(text) => return "Before".to_owned(),
+            Difference::System(_) => return "After".to_owned(),
+            Difference::Variant(_) | Difference::Branch(_) => return run.variant.title.to_owned(),
+        };
         let describe = |param: &ParamInfo| {
             let value = match param.to_json(run.settings.get(run.variant.overrides, param)) {
                 Value::String(text) => text,

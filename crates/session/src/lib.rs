@@ -20,6 +20,7 @@ mod session;
 pub mod sorting;
 pub mod space_time;
 pub mod story_log;
+mod system;
 
 pub use catalog::{Catalog, Code, Family, LabListing, Lazy, LoadError, Loading, TourEntry, TourText};
 pub use contrast::Contrast;

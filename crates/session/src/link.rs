@@ -150,7 +150,7 @@ impl Run {
     /// Fails if the run has too many commands to fit in a link.
     pub fn command_line(&self) -> Result<String, InputError> {
         let mut line = "netsplit run ".to_owned();
-        if self.commands.is_empty() && self.settings.script.is_none() {
+        if self.commands.is_empty() && self.settings.source.is_none() {
             line += &format!("{} --variant {} --seed {}", self.entry.info.id, self.variant.id, self.seed);
             if let Value::Object(set) = self.settings.to_json(self.entry.info.params) {
                 for (key, value) in set {

@@ -96,7 +96,7 @@ pub fn title(session: &Session, time_us: f64) -> String {
     let run = session.run_as_opened();
     let variant = match run.variant.kind {
         VariantKind::Correct => String::new(),
-        VariantKind::Bug | VariantKind::Cost => format!(" ({})", run.variant.title),
+        VariantKind::Bug | VariantKind::Cost | VariantKind::Example => format!(" ({})", run.variant.title),
     };
     format!("{}{variant}, seed {}, at {}", run.entry.info.title, run.seed, seconds(time_us as u64))
 }

@@ -1,5 +1,7 @@
 //! A run as data: a lab, a variant, a seed, settings and timed commands.
 
+use std::sync::Arc;
+
 use serde_json::{Map, Value, json};
 use sim::{Command, NodeId, Set, Stamped};
 use view::layout::Point;
@@ -26,7 +28,10 @@ const SCRIPT_FORMAT_VERSION: u64 = 2;
 /// The format of a run with custom names.
 const NAMES_FORMAT_VERSION: u64 = 3;
 
-/// The largest script, in bytes.
+/// The format of a run with a system.
+const SYSTEM_FORMAT_VERSION: u64 = 4;
+
+/// The largest script or system, in bytes.
 pub const SCRIPT_BYTES_MAX: usize = 64 * 1024;
 
 /// The engine version. It is incremented whenever any golden digest changes.
@@ -190,12 +195,7 @@ impl Run {
         if !self.entry.info.takes_script() {
             return Err(InputError::new("script", format!("{} runs no script; own-node does", self.entry.info.id)));
         }
-        let source = lab::text::normalize(source);
-        if source.len() > SCRIPT_BYTES_MAX {
-            let (size, limit) = (source.len().div_ceil(1024), SCRIPT_BYTES_MAX / 1024);
-            return Err(InputError::new("script", format!("has {size} KiB; the limit is {limit} KiB")));
-        }
-        self.settings.script = Some(source.into_owned().into());
+        self.settings.source = Some(checked_source(source, "script")?);
         Ok(())
     }
 
@@ -215,11 +215,11 @@ impl Run {
         check_depth(value)?;
         let mut fields = Fields::of(value, "a run")?;
         let format = fields.whole("format", u64::MAX)?.unwrap_or(FORMAT_VERSION);
-        if !(FORMAT_VERSION..=NAMES_FORMAT_VERSION).contains(&format) {
+        if !(FORMAT_VERSION..=SYSTEM_FORMAT_VERSION).contains(&format) {
             return Err(InputError::new(
                 "format",
                 format!(
-                    "{format} is not known here; this netsplit reads formats {FORMAT_VERSION} to {NAMES_FORMAT_VERSION}"
+                    "{format} is not known here; this netsplit reads formats {FORMAT_VERSION} to {SYSTEM_FORMAT_VERSION}"
                 ),
             ));
         }
@@ -257,6 +257,9 @@ impl Run {
             }
             None => {}
         }
+        if fields.get("system").is_some() {
+            run.set_system(fields.text("system")?)?;
+        }
         if let Some(commands) = fields.get("commands") {
             run.set_commands(commands)?;
         }
@@ -279,7 +282,8 @@ impl Run {
         let names = self.names();
         let mut map = Map::new();
         let has_names = !self.custom_names.pairs().is_empty();
-        let format = match self.settings.script {
+        let format = match self.settings.source {
+            Some(_) if self.entry.info.takes_system() => SYSTEM_FORMAT_VERSION,
             _ if has_names => NAMES_FORMAT_VERSION,
             Some(_) => SCRIPT_FORMAT_VERSION,
             None => FORMAT_VERSION,
@@ -292,8 +296,8 @@ impl Run {
         map.insert("seed".into(), self.seed.into());
         let info = self.entry.info;
         map.insert("set".into(), self.settings.to_json(info.params));
-        if let Some(source) = &self.settings.script {
-            map.insert("script".into(), (**source).into());
+        if let Some(source) = &self.settings.source {
+            map.insert(if info.takes_system() { "system" } else { "script" }.into(), (**source).into());
         }
         debug_assert!(self.commands.len() <= COMMANDS_MAX, "a run has too many commands");
         let commands = self.commands.iter();
@@ -312,6 +316,16 @@ impl Run {
         }
         Value::Object(map)
     }
+}
+
+/// Normalizes a script or a system, and checks its size.
+pub(crate) fn checked_source(text: &str, place: &str) -> Result<Arc<str>, InputError> {
+    let text = lab::text::normalize(text);
+    if text.len() > SCRIPT_BYTES_MAX {
+        let (size, limit) = (text.len().div_ceil(1024), SCRIPT_BYTES_MAX / 1024);
+        return Err(InputError::new(place, format!("has {size} KiB; the limit is {limit} KiB")));
+    }
+    Ok(text.into_owned().into())
 }
 
 /// Rejects a seed above [`SEED_MAX`].

@@ -65,6 +65,14 @@ impl<L: Lab> Scenario<L> {
         self
     }
 
+    /// Sets the system to simulate.
+    #[must_use]
+    #[track_caller]
+    pub fn system(mut self, text: &str) -> Self {
+        self.run.set_system(text).unwrap_or_else(|error| panic!("{error}"));
+        self
+    }
+
     /// Applies settings such as `nodes=5 latency-ms=10..20`. Settings decide the names of nodes, so they come before any
     /// command.
     #[must_use]

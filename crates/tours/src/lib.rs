@@ -34,9 +34,9 @@ use lab::info::LabInfo;
 use session::run::Run;
 use words::Paragraph;
 
-/// The current format version. Older versions still load: format 3 lacks `zoom`, format 2 also lacks `expect`, and format 1
+/// The current format version. Older versions still load: format 4 lacks `system`, format 3 also lacks `zoom`, format 2 also lacks `expect`, and format 1
 /// also lacks predictions, goals, and conditions on metrics and fields.
-pub const FORMAT_VERSION: u64 = 4;
+pub const FORMAT_VERSION: u64 = 5;
 
 /// The maximum size of a tour's text, in bytes.
 pub const BYTES_MAX: usize = 256 * 1024;

@@ -88,6 +88,9 @@ fn read_tour(catalog: &Catalog, value: &Value, lines: source::Lines) -> Result<T
     if value.get("names").is_some() {
         reader.require_format(4).map_err(|error| error.within("names"))?;
     }
+    if value.get("system").is_some() {
+        reader.require_format(5).map_err(|error| error.within("system"))?;
+    }
     let mut steps = Vec::with_capacity(items.len());
     for (index, item) in items.iter().enumerate() {
         steps.push(reader.step(item, index > 0).map_err(|error| error.within(&format!("step[{index}]")))?);
@@ -102,6 +105,9 @@ pub(crate) fn read_run(catalog: &Catalog, fields: &mut Fields<'_>) -> Result<Run
     }
     run.set_seed(fields.whole("seed", SEED_MAX)?.unwrap_or(1))?;
     read_settings(fields, &mut run)?;
+    if fields.get("system").is_some() {
+        run.set_system(fields.text("system")?)?;
+    }
     if let Some(names) = fields.get("names") {
         run.custom_names = CustomNames::from_json(&run.names(), names)?;
     }
@@ -150,6 +156,12 @@ impl Reader {
             }
             let mut run = Run { variant: self.base.entry.info.variant(fields.text("variant")?)?, ..self.base.clone() };
             read_settings(&mut fields, &mut run)?;
+            if fields.get("system").is_some() {
+                self.require_format(5).map_err(|error| error.within("system"))?;
+                run = run.with_system(fields.text("system")?)?;
+            } else if run.variant.kind == lab::VariantKind::Example {
+                run.settings.source = None;
+            }
             let commands = self.commands;
             *self = Self { commands, ..Self::new(run, self.format)? };
         }

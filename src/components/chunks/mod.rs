@@ -23,6 +23,7 @@ use super::lenses::explanation::ExplanationLens;
 use super::lenses::inspector::InspectorLens;
 use super::lenses::metrics::Metrics;
 use super::lenses::script::ScriptLens;
+use super::lenses::system::SystemLens;
 use super::more::items::MoreItems;
 use super::pane::PaneLens;
 use super::panel::Panel;
@@ -146,6 +147,7 @@ fn code(part: Part) -> Option<AnyView> {
     match part {
         Part::Code => Some(view! { <CodeLens /> }.into_any()),
         Part::Script => Some(view! { <ScriptLens /> }.into_any()),
+        Part::System => Some(view! { <SystemLens /> }.into_any()),
         _ => None,
     }
 }

@@ -101,7 +101,7 @@ fn show(part: Part) -> AnyView {
             ("controls", || Box::pin(load_controls()))
         }
         Checks | Metrics | CommandList | Causes | CauseMarks(_) | Inspector => ("lenses", || Box::pin(load_lenses())),
-        Code | Script => ("code", || Box::pin(load_code())),
+        Code | Script | System => ("code", || Box::pin(load_code())),
         Pane(_) => ("panes", || Box::pin(load_panes())),
         Diagram(_) | SpaceTimeBar | SpaceTimeLens | ComparisonLens => ("space_time", || Box::pin(load_space_time())),
         LogForm | LogLoader => ("logs", || Box::pin(load_logs())),

@@ -95,7 +95,7 @@ fn CompareButton() -> impl IntoView {
     let tours = router.tours();
     move || {
         let lab = playground.lab.get();
-        let is_faulty = playground.variant.get().kind != VariantKind::Correct;
+        let is_faulty = matches!(playground.variant.get().kind, VariantKind::Bug | VariantKind::Cost);
         (is_faulty && playground.contrast.with(Option::is_none) && !tours.has_card() && !app.in_challenge()).then(|| {
             let open = move |_| match playground.read(|session| read_contrast(lab.variants[0].id, &session.run())) {
                 Ok(contrast) => {

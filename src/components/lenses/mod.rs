@@ -9,6 +9,7 @@ pub mod inspector;
 pub mod metrics;
 pub mod script;
 pub mod story;
+pub mod system;
 pub mod wire;
 
 use leptos::prelude::*;

@@ -104,7 +104,7 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
     let suspended = Memo::new(move |_| {
         playground.verdicts.with(|verdicts| verdicts.iter().filter(|verdict| verdict.suspended.is_some()).count())
     });
-    let takes_script = Memo::new(move |_| playground.lab.get().takes_script());
+    let editor = Memo::new(move |_| Tab::editor_of(playground.lab.get()));
     let button = move |tab: Tab| {
         let alarm = move || {
             (tab == Tab::Checks && violated.get())
@@ -132,7 +132,7 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
     };
     view! {
         <div class="tabs" role="tablist" aria-label="Panel" on:keydown=move |event| focus::rove(&event)>
-            {move || takes_script.get().then(|| button(Tab::Script))}
+            {move || editor.get().map(button)}
             {Tab::COMMON.map(button)}
         </div>
     }
@@ -162,6 +162,7 @@ fn lens_part(kind: LensKind) -> AnyView {
         LensKind::Inspector => Part::Inspector,
         LensKind::Code => Part::Code,
         LensKind::Script => Part::Script,
+        LensKind::System => Part::System,
         LensKind::SpaceTime => Part::SpaceTimeLens,
         LensKind::Comparison => Part::ComparisonLens,
         LensKind::Pane(info) => Part::Pane(info),

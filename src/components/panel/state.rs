@@ -1,5 +1,6 @@
 //! The panel's state: the selected tab, the lenses that it shows, and on a phone whether it is expanded.
 
+use lab::LabInfo;
 use leptos::prelude::*;
 use view::lens::LensKind;
 
@@ -20,6 +21,7 @@ const OF_NETWORK: [LensKind; 3] = [LensKind::Wire, LensKind::SpaceTime, LensKind
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tab {
     Script,
+    System,
     Story,
     Checks,
     Inspect,
@@ -29,10 +31,16 @@ impl Tab {
     /// The tabs that every lab has.
     pub const COMMON: [Self; 3] = [Self::Story, Self::Checks, Self::Inspect];
 
+    /// The tab with a lab's editor, if it has one.
+    pub fn editor_of(lab: &LabInfo) -> Option<Self> {
+        lab.lenses.iter().map(|&kind| Self::of(kind)).find(|tab| matches!(tab, Self::Script | Self::System))
+    }
+
     /// The tab that holds a lens.
     fn of(kind: LensKind) -> Self {
         match kind {
             LensKind::Script => Self::Script,
+            LensKind::System => Self::System,
             LensKind::Story => Self::Story,
             LensKind::Checks => Self::Checks,
             _ => Self::Inspect,
@@ -42,6 +50,7 @@ impl Tab {
     pub const fn title(self) -> &'static str {
         match self {
             Self::Script => "Script",
+            Self::System => "Edit",
             Self::Story => "Story",
             Self::Checks => "Checks",
             Self::Inspect => "Inspect",
@@ -52,6 +61,7 @@ impl Tab {
     pub const fn element_id(self) -> &'static str {
         match self {
             Self::Script => "tab-script",
+            Self::System => "tab-system",
             Self::Story => "tab-story",
             Self::Checks => "tab-checks",
             Self::Inspect => "tab-inspect",
@@ -216,9 +226,9 @@ impl PanelState {
         }
     }
 
-    /// Shows lenses together, in the tab of the first. Without any, the panel returns to the script or the story.
+    /// Shows lenses together, in the tab of the first. Without any, the panel returns to the editor or the story.
     fn show(self, lenses: Vec<LensKind>) {
-        let usual = if self.playground.lab.get_untracked().takes_script() { Tab::Script } else { Tab::Story };
+        let usual = Tab::editor_of(self.playground.lab.get_untracked()).unwrap_or(Tab::Story);
         self.tab.set(lenses.first().map_or(usual, |&first| Tab::of(first)));
         self.expanded.set(!lenses.is_empty());
         self.is_opened.set(false);
@@ -248,7 +258,7 @@ impl PanelState {
     fn add(self, kind: LensKind) {
         self.choose(kind);
         match self.tab.get_untracked() {
-            Tab::Script => {}
+            Tab::Script | Tab::System => {}
             Tab::Story => self.tab.set(Tab::of(kind)),
             Tab::Checks | Tab::Inspect => self.extra.update(|extra| extra.push(kind)),
         }

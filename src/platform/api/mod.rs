@@ -49,6 +49,10 @@ pub trait Api: Clone + 'static {
     fn undo(&self) -> Result<bool, InputError>;
     /// Shows another branch.
     fn set_branch(&self, id: &str) -> Result<(), InputError>;
+    /// Replaces the run's system, and keeps its faults.
+    fn set_system(&self, text: &str) -> Result<(), InputError>;
+    /// Replays the run beside the same run under an earlier system.
+    fn compare_system(&self, before: &str) -> Result<(), InputError>;
     /// The link to the run.
     fn share_url(&self) -> Result<String, InputError>;
     /// The stage as a text of SVG that stands alone.
@@ -131,6 +135,8 @@ pub fn install(api: impl Api, tours: impl TourApi) {
     method("apply", own!(api => act_on(move |command| api.apply(&from_js(&command, "command")?))));
     method("undo", own!(api => answer_or_throw(move || api.undo().map(JsValue::from))));
     method("setBranch", own!(api => act_on(move |id| api.set_branch(&text(&id, "branch")?))));
+    method("setSystem", own!(api => act_on(move |system| api.set_system(&text(&system, "system")?))));
+    method("compareSystem", own!(api => act_on(move |system| api.compare_system(&text(&system, "system")?))));
     method("shareUrl", own!(api => answer_or_throw(move || api.share_url().map(JsValue::from))));
     method("exportSvg", own!(api => answer_or_throw(move || api.export_svg().map(JsValue::from))));
     method(

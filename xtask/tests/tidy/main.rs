@@ -23,7 +23,7 @@ const ARROWS: [(&str, &[&str]); 33] = [
     ("algorithms", &["sim", "check"]),
     ("lab", &["sim", "check", "algorithms", "view"]),
     ("session", &["sim", "check", "algorithms", "view", "render", "lab"]),
-    ("search", &["sim", "check", "lab", "session"]),
+    ("search", &["sim", "check", "view", "lab", "session"]),
     ("tours", &["sim", "view", "lab", "session"]),
     ("formats", &["sim", "histories", "algorithms", "view", "render", "lab", "session"]),
     ("maelstrom", &["sim", "histories"]),

@@ -16,7 +16,7 @@ pub const FOR_HELP: &str = "Simulated time, such as 250ms or 1m [default: 10s, o
 /// The length of a run without `--for`, in µs.
 const HORIZON_US: u64 = 10_000_000;
 
-/// `--variant`, `--set` and `--script`.
+/// `--variant`, `--set`, `--script` and `--system`.
 #[derive(Clone, Default, clap::Args)]
 pub struct LabOptions {
     /// A variant of the lab, such as a known bug [default: correct]
@@ -30,6 +30,10 @@ pub struct LabOptions {
     /// A JavaScript file for the nodes of the lab own-node
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub script: Option<String>,
+
+    /// A TOML file that describes the system for the lab own-system
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, conflicts_with = "variant")]
+    pub system: Option<String>,
 }
 
 impl LabOptions {
@@ -45,6 +49,9 @@ impl LabOptions {
         if let Some(path) = &self.script {
             run.set_script(&input::read_file(path)?).map_err(|error| input::in_file(path, &error))?;
         }
+        if let Some(path) = &self.system {
+            run.set_system(&input::read_file(path)?).map_err(|error| input::in_file(path, &error.problem))?;
+        }
         input::check_runnable(run)
     }
 
@@ -53,11 +60,12 @@ impl LabOptions {
         let variant = self.variant.iter().map(|variant| ["--variant".to_owned(), variant.clone()]);
         let settings = self.set.iter().map(|(key, value)| ["--set".to_owned(), format!("{key}={value}")]);
         let script = self.script.iter().map(|path| ["--script".to_owned(), path.clone()]);
-        variant.chain(settings).chain(script).flatten().collect()
+        let system = self.system.iter().map(|path| ["--system".to_owned(), path.clone()]);
+        variant.chain(settings).chain(script).chain(system).flatten().collect()
     }
 }
 
-/// `--seed`, `--variant`, `--set`, `--script` and `--commands`.
+/// `--seed`, `--variant`, `--set`, `--script`, `--system` and `--commands`.
 #[derive(Default, clap::Args)]
 pub struct RunOptions {
     /// The seed of all randomness in the run [default: 1]
@@ -101,6 +109,7 @@ impl RunOptions {
             ("--variant", self.lab.variant.is_some()),
             ("--set", !self.lab.set.is_empty()),
             ("--script", self.lab.script.is_some()),
+            ("--system", self.lab.system.is_some()),
             ("--commands", self.commands.is_some()),
         ];
         match options.iter().find(|(_, given)| *given) {

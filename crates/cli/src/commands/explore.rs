@@ -1,7 +1,8 @@
-//! `netsplit explore`: searches for violations by running many seeds under random faults, or by one of two other methods.
+//! `netsplit explore`: searches for violations by running many seeds under random faults, or by another method.
 
 mod exhaustive;
 mod guided;
+mod single_faults;
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -35,6 +36,9 @@ varies the number of nodes and some intervals, unless `--set` fixes them.
 
 `--exhaustive` checks safety in every state of a lab's small scopes (a few nodes, messages in any
 order, one crash), and prints their bounds and whether it finished.
+
+`--single-faults` tries each crash, slowdown, error and cut on the system of the lab own-system,
+and lists the objectives that it breaks and whether the system recovers.
 
 Guided and exhaustive search are sequential: they use one core whatever `--jobs` says, and cannot
 resume. Ctrl-C prints the summary of a guided search so far.";
@@ -79,6 +83,10 @@ pub struct Args {
     #[arg(long)]
     json: bool,
 
+    /// Try each single fault on a system (own-system only)
+    #[arg(long, conflicts_with_all = ["exhaustive", "shrink"])]
+    single_faults: bool,
+
     #[command(flatten, next_help_heading = "Random search")]
     seeds: SeedOptions,
 
@@ -98,7 +106,14 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, matches: &ArgMatches, out: &mut Output) -> Result<u8, Failure> {
-    if args.exhaustive.exhaustive {
+    if args.single_faults {
+        args::refuse(
+            matches,
+            "explore --single-faults",
+            &[RANDOM_OPTIONS, GUIDED_OPTIONS, EXHAUSTIVE_OPTIONS].concat(),
+        )?;
+        single_faults::search(&args.options.run(&args.lab)?, args.json, out)
+    } else if args.exhaustive.exhaustive {
         args::refuse(matches, "explore --exhaustive", &[RANDOM_OPTIONS, GUIDED_OPTIONS].concat())?;
         exhaustive::search(args, &args.options.run(&args.lab)?, out)
     } else if args.guided.guided {

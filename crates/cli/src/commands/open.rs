@@ -54,7 +54,7 @@ const EXAMPLES: &[(&str, &str)] = &[
 const REPLAY: &str = "test.json";
 const LOG: &str = "test.log";
 
-const RUN_OPTIONS: &[&str] = &["seed", "variant", "set", "script", "commands", "at"];
+const RUN_OPTIONS: &[&str] = &["seed", "variant", "set", "script", "system", "commands", "at"];
 
 /// Show a run in the page, in a browser
 #[derive(clap::Args)]
@@ -146,7 +146,7 @@ fn prepare_recording(recording: &Recording, extras: &mut Vec<Extra>) -> String {
 /// The query and the fragment that name a run. A fresh run goes into the query, because the page then starts to play it.
 fn address_of(run: &Run, at_us: Option<u64>) -> Result<(String, String), Failure> {
     let (mut query, mut fragment) = (form_urlencoded::Serializer::new(String::new()), String::new());
-    if run.commands.is_empty() && run.layout.is_empty() && run.end.is_none() && run.settings.script.is_none() {
+    if run.commands.is_empty() && run.layout.is_empty() && run.end.is_none() && run.settings.source.is_none() {
         // With a variant, the page adds no opening settings of its own.
         query.append_pair("lab", run.entry.info.id).append_pair("variant", run.variant.id);
         query.append_pair("seed", &run.seed.to_string());

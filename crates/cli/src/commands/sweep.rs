@@ -47,7 +47,7 @@ const EXAMPLES: &[(&str, &str)] = &[
 ];
 
 /// The ids of the options that only a measurement takes.
-const MEASURE_OPTIONS: &[&str] = &["metric", "seeds", "shard", "variant", "set", "script", "commands", "for"];
+const MEASURE_OPTIONS: &[&str] = &["metric", "seeds", "shard", "variant", "set", "script", "system", "commands", "for"];
 
 /// The most bars of a printed histogram.
 const BARS_MAX: u64 = 12;

@@ -68,10 +68,10 @@ impl<'a> RunConfig<'a> {
         (low, high)
     }
 
-    /// Returns the user's script, if the run has one.
+    /// Returns the user's script or system, if the run has one.
     #[must_use]
-    pub fn script(&self) -> Option<&'a str> {
-        self.settings.script.as_deref()
+    pub fn source(&self) -> Option<&'a str> {
+        self.settings.source.as_deref()
     }
 
     /// Returns a parameter as a count, saturating at `u32::MAX`.

@@ -13,10 +13,15 @@ impl Session {
     /// Returns the lab's current prompt or hint.
     #[must_use]
     pub fn goal(&self) -> Goal {
-        // The hints describe a built-in script.
-        if self.run.settings.script.is_some() {
+        // The hints describe a built-in script or system.
+        if self.run.settings.source.is_some() {
+            let title = if self.run.entry.info.takes_system() {
+                "This is your system."
+            } else {
+                "Every node runs your script."
+            };
             let text = "Break it by hand, or let Find a bug try faults for you.";
-            return Goal { title: "Every node runs your script.".into(), text: text.into(), ..Goal::default() };
+            return Goal { title: title.into(), text: text.into(), ..Goal::default() };
         }
         let now = self.core.progress().cast_of(self.core.net(), self.core.spans().in_charge());
         let existing = self.names.first(self.core.net().machine_count());
@@ -54,7 +59,7 @@ impl Session {
     /// Whether the reader has given a command that the guide did not ask for. [`Session::goal`] may then be false.
     #[must_use]
     pub fn is_free_play(&self) -> bool {
-        self.core.progress().departure.is_some() && self.run.settings.script.is_none()
+        self.core.progress().departure.is_some() && self.run.settings.source.is_none()
     }
 
     /// The text in place of the guide's step during free play: the faults on `stage`, or else the latest command.

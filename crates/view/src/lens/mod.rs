@@ -9,6 +9,7 @@ pub mod ring;
 pub mod script;
 pub mod sorting;
 pub mod space_time;
+pub mod system;
 
 pub use comparison::Comparison;
 pub use inspector::Inspector;
@@ -38,6 +39,8 @@ pub enum LensKind {
     Code,
     /// An editor for the script that the nodes run.
     Script,
+    /// An editor for the system that the run simulates.
+    System,
     /// What happened, in sentences.
     Story,
     /// A pane that a lab has of its own.
@@ -70,6 +73,7 @@ impl LensKind {
             Self::Wire => "wire",
             Self::Code => "code",
             Self::Script => "script",
+            Self::System => "system",
             Self::Story => "story",
             Self::Pane(info) => info.id,
         }
@@ -87,6 +91,7 @@ impl LensKind {
             Self::Wire => "Wire",
             Self::Code => "Code",
             Self::Script => "Script",
+            Self::System => "Edit",
             Self::Story => "Story",
             Self::Pane(info) => info.title,
         }
@@ -104,6 +109,7 @@ impl LensKind {
             Self::Wire => "On the wire",
             Self::Code => "Code",
             Self::Script => "The script that every node runs",
+            Self::System => "Edit the system",
             Self::Story => "What happened",
             Self::Pane(info) => info.heading,
         }
@@ -125,6 +131,10 @@ pub trait Question: Any {
 
 impl Question for script::Ask {
     type Answer = script::Script;
+}
+
+impl Question for system::Ask {
+    type Answer = system::System;
 }
 
 impl Question for ring::Ask {

@@ -7,6 +7,8 @@ use lab::summary::{Severity, SummaryLine};
 use serde_json::{Map, Value, json};
 use session::Divergence;
 use session::{Run, Session, link};
+use view::duration;
+use view::lens::system::{self, Figures};
 
 use crate::exit;
 use crate::output::say;
@@ -41,6 +43,10 @@ pub fn to_json(session: &Session, recorded: &Run) -> Map<String, Value> {
     report.insert("time_us".into(), state.time_us.into());
     report.insert("digest".into(), state.digest.clone().into());
     report.insert("metrics".into(), Value::Object(session.metrics()));
+    if let Some(system) = session.ask(&system::Ask) {
+        let components = system.components.into_iter().map(|component| (component.name, json!(component.figures)));
+        report.insert("components".into(), Value::Object(components.collect()));
+    }
     report.insert("verdicts".into(), json!(state.verdicts));
     report.insert("summary".into(), json!(state.summary));
     report.insert("state".into(), json!(state));
@@ -67,6 +73,14 @@ pub fn print(session: &Session, out: &mut impl Write) -> io::Result<()> {
     )?;
     for (name, value) in session.metrics() {
         writeln!(out, "  {name}: {value}")?;
+    }
+    for component in session.ask(&system::Ask).unwrap_or_default().components {
+        let Figures { received, succeeded, failed, waiting, p50_us, p99_us, .. } = component.figures;
+        let (name, p50, p99) = (component.name, duration(p50_us), duration(p99_us));
+        writeln!(
+            out,
+            "  {name}: {received} received, {succeeded} succeeded, {failed} failed, {waiting} waiting, p50 {p50}, p99 {p99}"
+        )?;
     }
     for verdict in session.verdicts() {
         let why = match (&verdict.reason, verdict.step) {

@@ -164,11 +164,11 @@ impl Lab for ScriptLab {
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let mut config: Config = run.config();
-        if let Some(template) = starters::template(run.variant.id).filter(|_| run.script().is_none()) {
+        if let Some(template) = starters::template(run.variant.id).filter(|_| run.source().is_none()) {
             config.workload = template.workload;
         }
         config.source =
-            run.script().map_or_else(|| starters::source(config.workload, run.variant.id).into(), Into::into);
+            run.source().map_or_else(|| starters::source(config.workload, run.variant.id).into(), Into::into);
         // A service is there if the script has its name as a string.
         let is_used =
             |name: &&str| ['"', '\'', '`'].iter().any(|quote| config.source.contains(&format!("{quote}{name}{quote}")));

@@ -1,0 +1,48 @@
+//! The system's editor. This only passes on the run's text and machines; `assets/addons/system.js` does the rest.
+
+use leptos::prelude::*;
+use serde_json::{Value, json};
+use view::lens::{LensKind, system};
+
+use crate::app::tour::Tours;
+use crate::app::use_app;
+use crate::platform::hooks;
+use crate::playground::use_playground;
+use crate::reactive::Memo;
+
+/// The Edit lens.
+#[component]
+pub fn SystemLens() -> impl IntoView {
+    let (app, playground) = (use_app(), use_playground());
+    let tours = expect_context::<Tours>();
+    hooks::start_addon("system");
+    // The text, the machines as JSON, and whether the text is the user's.
+    let system = Memo::new(move |_| {
+        playground.revision.track();
+        playground.read(|session| {
+            let system = session.ask(&system::Ask).unwrap_or_default();
+            (system.source.to_string(), machines(&system), session.run_as_opened().settings.source.is_some())
+        })
+    });
+    view! {
+        <section class="lens lens-system" aria-label=LensKind::System.heading()>
+            <netsplit-system
+                data-source=move || system.with(|it| it.0.clone())
+                data-machines=move || system.with(|it| it.1.clone())
+                data-edited=move || system.with(|it| it.2.then_some(""))
+                data-locked=move || (tours.is_running() || app.in_challenge()).then_some("")
+            ></netsplit-system>
+        </section>
+    }
+    .into_any()
+}
+
+fn machines(system: &system::System) -> String {
+    let mut machines = Vec::new();
+    for component in &system.components {
+        for machine in &component.machines {
+            machines.push(json!({"id": machine.id, "component": component.name, "name": machine.name}));
+        }
+    }
+    Value::Array(machines).to_string()
+}
