@@ -31,7 +31,7 @@ const FAMILIES: [(&str, &str); 13] = [
     ("storage", "What is left after a crash?"),
     ("parallel", "Why is it not faster?"),
     ("operations", "Will it hold up in production?"),
-    ("custom", "Does your algorithm work?"),
+    ("custom", "Does your design work?"),
 ];
 
 /// The families that are compiled without the feature `all-families`.

@@ -77,7 +77,7 @@ pub const PATHS: [Path; 12] = [
     Path::new("Consensus", &["raft-election", "raft-log", "state-machine", "paxos", "lease-election", "own-node"]),
     Path::new(
         "Surviving outages",
-        &["timeouts-and-fallbacks", "retry-backoff", "circuit-breaker", "bulkhead", "failover"],
+        &["timeouts-and-fallbacks", "retry-backoff", "circuit-breaker", "bulkhead", "failover", "own-system"],
     ),
     Path::new("From client to server", &["rpc", "service-discovery", "load-balancing", "gateway", "cache", "canary"]),
     Path::new("Dynamo-style databases", &["hash-ring", "quorum", "gossip", "vector-clocks"]),

@@ -55,7 +55,7 @@ pub fn has_board(lab: &LabListing) -> bool {
 /// Returns whether a lab runs scripts. The page loads the sandbox only for these labs.
 #[must_use]
 pub fn runs_scripts(lab: &LabListing) -> bool {
-    lab.family.id == CUSTOM.id
+    lab.card.id == "own-node"
 }
 
 /// Returns the run that the page opens a lab with. In a lab that runs scripts, that is the hunt for its first template's bug.

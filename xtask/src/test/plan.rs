@@ -120,7 +120,7 @@ mod tests {
     fn a_part_selects_nothing_else() {
         let plan = Plan::of_parts(&["paxos", "embed", "custom"]).unwrap();
         assert!(!plan.lints && !plan.published);
-        assert_eq!(systems::id_list(&plan.labs), "paxos,own-node");
+        assert_eq!(systems::id_list(&plan.labs), "paxos,own-node,own-system");
         assert!(plan.features.iter().map(|feature| feature.name).eq(["embed"]));
         assert!(Plan::of_parts(&["paxo"]).is_err_and(|error| error.contains("no part `paxo`")));
     }

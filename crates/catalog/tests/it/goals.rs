@@ -27,7 +27,7 @@ fn way(lab: &str) -> Vec<Try> {
         "raft-log" => vec![Press(0), Press(0), Watch, Press(1)],
         "amdahl" | "assembly" | "own-node" | "work-stealing" => vec![Press(0), Press(0)],
         "race" => vec![Press(0), Watch],
-        "dining-philosophers" => vec![Press(0)],
+        "dining-philosophers" | "own-system" => vec![Press(0)],
         "pipeline" => vec![Press(0), Press(0), Press(0)],
         "fan-out-fan-in" => vec![Press(0), Press(0)],
         "worker-pool" => vec![Press(0)],

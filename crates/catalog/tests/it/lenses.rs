@@ -44,6 +44,7 @@ fn each_lab_opens_lenses_that_it_offers() {
                 LensKind::Pane(info) => session.pane(info.id, &PaneAsk::default()).is_some(),
                 LensKind::Metrics => !session.figures().is_empty(),
                 LensKind::Checks | LensKind::Wire | LensKind::Code | LensKind::Story => true,
+                LensKind::System => session.ask(&view::lens::system::Ask).is_some_and(|it| !it.components.is_empty()),
                 LensKind::Script => session.ask(&view::lens::script::Ask).is_some_and(|it| !it.source.is_empty()),
             };
             assert!(offered, "{} has nothing for {kind:?}", info.id);

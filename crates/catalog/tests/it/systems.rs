@@ -141,13 +141,16 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
     need(files(&folder.join("experiments"), ".json").len() == listed, "set `experiments` in its family's catalog.json");
     let tested = sources_with_shared(folder).iter().any(|text| text.contains("#[test]"));
     need(tested, "the lab has no tests: add a `#[test]` to tests.rs or lab/tests.rs");
+    // A lab with an editor shows the user's text in place of its own code.
+    let editor = [LensKind::Script, LensKind::System].into_iter().find(|kind| info.lenses.contains(kind));
+    let source = editor.unwrap_or(LensKind::Code);
     for kind in [
         LensKind::Checks,
         LensKind::Metrics,
         LensKind::Inspector,
         LensKind::SpaceTime,
         LensKind::Wire,
-        if info.takes_script() { LensKind::Script } else { LensKind::Code },
+        source,
         LensKind::Story,
     ] {
         need(info.lenses.contains(&kind), &format!("`lenses` must include {}", kind.id()));

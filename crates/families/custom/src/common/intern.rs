@@ -1,4 +1,4 @@
-//! Static strings for the names that a script chooses, because message kinds and row labels are `&'static str`.
+//! Static strings for the names that a script or a system chooses, because message kinds, row labels and properties have `&'static str`.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -9,6 +9,7 @@ const WORD_BYTES_MAX: usize = 24;
 
 thread_local! {
     static WORDS: RefCell<BTreeSet<&'static str>> = const { RefCell::new(BTreeSet::new()) };
+    static TEXTS: RefCell<BTreeSet<&'static str>> = const { RefCell::new(BTreeSet::new()) };
 }
 
 /// Returns a short identifier as it is, and "other" for any other text. Use it only for display.
@@ -22,5 +23,17 @@ pub(crate) fn word(text: &str) -> &'static str {
             word
         }
         None => "other",
+    })
+}
+
+/// Returns a static copy of a text. Unlike [`word`] it never gives up, so use it only for a few short texts per run.
+pub(crate) fn text(text: &str) -> &'static str {
+    TEXTS.with_borrow_mut(|texts| match texts.get(text) {
+        Some(known) => known,
+        None => {
+            let copy: &'static str = text.to_owned().leak();
+            texts.insert(copy);
+            copy
+        }
     })
 }

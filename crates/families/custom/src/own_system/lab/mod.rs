@@ -1,0 +1,211 @@
+//! The lab: its settings, examples and operations.
+
+mod read;
+mod setup;
+#[cfg(test)]
+mod tests;
+
+use std::any::Any;
+
+use lab::info::VariantKind;
+use lab::prelude::*;
+use lab::scene::SceneModel;
+use view::lens::system;
+
+use super::client_model::SystemClients;
+use super::oracle::{SystemMetrics, SystemOracle};
+use super::panes::{self, COMPONENTS};
+use super::scene::SystemScene;
+use super::system::Kind;
+use super::{Config, Msg, Node, Op, words};
+
+/// The lab's entry in the catalog.
+pub static ENTRY: Entry = Entry {
+    read_system: Some(|run| {
+        let system = setup::system_of(run)?;
+        Ok((0..system.machines.len() as u32).map(|node| system.machine_name(NodeId(node))).collect())
+    }),
+    ..Entry::of::<SystemLab>(&INFO)
+};
+
+/// The lab's panes, which the page loads on demand.
+pub static PANES: Panes = Panes::of::<SystemLab>(&INFO);
+
+/// Payments, in the opening shop.
+const PAYMENTS: &str = "n5";
+
+const fn example(id: &'static str, title: &'static str, summary: &'static str) -> VariantInfo {
+    VariantInfo { id, title, summary, kind: VariantKind::Example, overrides: &[] }
+}
+
+static INFO: LabInfo = LabInfo {
+    id: "own-system",
+    title: "Build your own system",
+    aliases: &["system-design"],
+    family: "Your own",
+    summary: "Draw your architecture, send requests through it, break it and fix it.",
+    topics: &["architecture", "microservices", "SLO"],
+    prompt: ("Can slow payments take browsing down?", "Browsing never calls Payments. Watch the shop’s workers."),
+    actions: &[action("Slow down Payments", || vec![cmd::request(PAYMENTS, Op::Slow(3_000))])
+        .then_watch("Each payment now takes 3 s, and holds one of the shop’s workers.")],
+    hints: &[hint(
+        Trigger::Note("overloaded"),
+        "Slow payments took browsing down too.",
+        "Click the call to Payments, limit its calls at once to 6, then replay the outage.",
+    )
+    .expecting_violation()
+    .leads_to("grow-a-shop")],
+    variants: &[
+        VariantInfo { title: "Example: Shop", ..correct("A shop with a cache, a payment provider and a queue.") },
+        example("monolith", "One service", "One service and a database. Crash either, and every request hangs."),
+        example("replicas", "Replicas", "A timeout and a retry hide a crashed replica, but not a slow dependency."),
+        example("services", "Services", "A bulkhead and a circuit breaker contain Payments. Now raise the traffic."),
+        example(
+            "cached",
+            "Cache and queue",
+            "A cache absorbs the reads, and a queue holds orders while the database is down.",
+        ),
+        example(
+            "retry-storm",
+            "Retry storm",
+            "The database is slow from 3 s to 5 s. Retries then keep it overloaded for good.",
+        ),
+        example("cold-cache", "Cold cache", "The cache is flushed at 5 s, and the database cannot take the misses."),
+        example(
+            "recommendations",
+            "Fan-out",
+            "Ads goes down at 2 s, and Reviews gets slow at 7 s. Only one call has a timeout for it.",
+        ),
+    ],
+    params: &[
+        param(Config::TRAFFIC),
+        param(Config::EVENTS),
+        param(Config::OBJECTIVES),
+        param(Config::CALL_TIMEOUT_MS),
+        param(Config::CALL_LIMIT),
+        param(Config::RETRY_BUDGET),
+        param(Config::SINGLE_FLIGHT),
+    ],
+    ops: &[
+        op("slow", "Slow down", "Each request takes this long at this machine.").with(&[ops::number(
+            "Time in ms",
+            3_000,
+            (0, 600_000),
+        )]),
+        op("errors", "Return errors", "This share of the machine’s requests fails.").with(&[ops::number(
+            "Percent",
+            50,
+            (0, 100),
+        )]),
+        op("recover", "Recover", "Ends a slowdown and errors."),
+        op("flush", "Flush", "A cache drops its entries."),
+        op("burst", "Send a burst", "A client sends this many extra requests at once.")
+            .with(&[ops::number("Requests", 100, (1, 1_000))])
+            .for_any_node()
+            .sent_to(&["c"]),
+    ],
+    metrics: SystemMetrics::IDS,
+    speed: 0.5,
+    showcase: Showcase {
+        commands: || vec![cmd::request(PAYMENTS, Op::Slow(3_000)).at_ms(1_000)],
+        from_us: 1_000_000,
+        until_us: 4_000_000,
+        still_us: 3_800_000,
+        speed: 0.5,
+    },
+    lenses: &[
+        LensKind::System,
+        LensKind::Pane(&COMPONENTS),
+        LensKind::Checks,
+        LensKind::Metrics,
+        LensKind::Inspector,
+        LensKind::SpaceTime,
+        LensKind::Wire,
+        LensKind::Story,
+    ],
+    opening_lenses: &[LensKind::System, LensKind::Pane(&COMPONENTS), LensKind::Checks],
+    ..LabInfo::BASE
+};
+
+pub(super) struct SystemLab;
+
+impl Lab for SystemLab {
+    type Protocol = Node;
+    type Oracle = SystemOracle;
+    type Clients = SystemClients;
+
+    fn setup(run: RunConfig<'_>) -> Setup<Self> {
+        setup::setup(run)
+    }
+
+    /// The opening shop meets its objectives up to this load, unless a default policy cuts its calls short.
+    fn is_sound(run: RunConfig<'_>) -> bool {
+        let config: Config = run.config();
+        !config.objectives || config.traffic_percent <= 150 && config.call_timeout_us == 0 && config.call_limit == 0
+    }
+
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(SystemScene::new(setup::config_of(run).system))
+    }
+
+    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
+        move |id, node| {
+            let Some(component) = world.config().system.component_of(id) else { return };
+            (node.role, node.small) = (component.kind.name().into(), component.kind == Kind::Client);
+            if let Some(pool) = world.node(id).and_then(Node::machine).and_then(|machine| machine.pool.as_ref()) {
+                let (running, waiting) = (pool.running().len(), pool.queue().len());
+                let (workers, room) = (component.workers, component.queue);
+                node.work.pools = vec![view::stage::Pool { name: "workers".into(), waiting, room, running, workers }];
+            }
+        }
+    }
+
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
+        let [Some(a), Some(b)] = link.ids.map(|id| world.config().system.component_of(id)) else { return false };
+        let has_call =
+            a.calls.iter().any(|call| call.callee == b.index) || b.calls.iter().any(|call| call.callee == a.index);
+        has_call || a.index == b.index && a.failover_us.is_some()
+    }
+
+    fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
+        let shape = match msg {
+            Msg::Request { .. } => MessageShape::Circle,
+            Msg::Response { answer, .. } if answer.is_success() => MessageShape::Diamond,
+            Msg::Response { .. } => MessageShape::Square,
+            Msg::Heartbeat { .. } => MessageShape::Ring,
+        };
+        (shape, None)
+    }
+
+    fn detail(node: &Node, _: &Names) -> Value {
+        let Some(machine) = node.machine() else { return json!({}) };
+        json!({
+            "requests": machine.jobs.len(),
+            "queued": machine.pool.as_ref().map_or(0, |pool| pool.queue().len()),
+            "calls": machine.caller.open_calls(),
+            "backlog": machine.backlog,
+            "standby": machine.failover.as_ref().is_some_and(|failover| !failover.is_primary()),
+        })
+    }
+
+    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
+        words::narrate(record, names)
+    }
+
+    fn metrics(oracle: &SystemOracle, _: &ClientLedger) -> Vec<u64> {
+        oracle.metrics.values()
+    }
+
+    fn opening_us(_: &World<Node>) -> u64 {
+        0
+    }
+
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+        panes::components(context)
+    }
+
+    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+        question.downcast_ref::<system::Ask>()?;
+        Some(Box::new(panes::describe(context)))
+    }
+}

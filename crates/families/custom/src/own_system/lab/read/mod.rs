@@ -1,0 +1,190 @@
+//! Reads a system's file. `docs/OWN-SYSTEM.md` documents the format. Each error names its line.
+
+mod calls;
+mod events;
+mod graph;
+mod value;
+
+use sim::Named;
+use toml::de::{DeTable, DeValue};
+
+use crate::own_system::system::{Component, Kind, Objective, Route, System, Takes};
+use value::{Result, Table, Value, error_at, suggestion};
+
+const FORMAT: u32 = 1;
+const COMPONENTS_MAX: usize = 20;
+const MACHINES_MAX: u32 = 60;
+/// The most requests a second of all clients together.
+const RATE_MAX: u64 = 5_000;
+const NAME_CHARS_MAX: usize = 24;
+const ROUTES_MAX: usize = 20;
+const COUNT_MAX: u32 = 1_000_000;
+const KEYS_MAX: u32 = 10_000;
+const LATENCY_US_MAX: u64 = 1_000_000;
+
+const DEFAULT_LATENCY_US: u64 = 1_000;
+const DEFAULT_KEYS: u32 = 100;
+const DEFAULT_WINDOW_US: u64 = 5_000_000;
+const DEFAULT_REDELIVER_US: u64 = 5_000_000;
+
+const KINDS: [Kind; 5] = [Kind::Client, Kind::Service, Kind::Cache, Kind::Database, Kind::Queue];
+
+/// Parses and validates a system.
+pub(in crate::own_system) fn read(text: &str) -> Result<System> {
+    let document = DeTable::parse(text).map_err(|error| {
+        error_at(text, error.span().map_or(0, |span| span.start), format!("is not TOML: {}", error.message()))
+    })?;
+    let document = DeValue::Table(document.into_inner());
+    let root = Value::root(text, &document);
+    // A newer format may have keys that this one does not know.
+    if let Some((_, format)) = root.entries()?.iter().find(|(key, _)| *key == "format") {
+        format.count(FORMAT, FORMAT).map_err(|_| format.expected("1, the only format that this netsplit reads"))?;
+    }
+    let root =
+        root.table(&["format", "title", "latency", "client", "service", "cache", "database", "queue", "event"])?;
+    root.read("title", Value::text)?;
+    let latency_us = root.read("latency", read_latency)?.unwrap_or((DEFAULT_LATENCY_US, DEFAULT_LATENCY_US));
+    let mut system = System { source: text.into(), latency_us, ..System::default() };
+    let mut tables = Vec::new();
+    for (kind, name, value) in declarations(&root)? {
+        check_name(name, &system.components, &value)?;
+        let table = value.table(&keys_of(kind))?;
+        system.components.push(read_component(system.components.len(), kind, name, &table)?);
+        tables.push(table);
+    }
+    assign_machines(&mut system, &tables)?;
+    let mut call_values = Vec::new();
+    for (index, table) in tables.iter().enumerate() {
+        call_values.push(calls::read_routes(&mut system.components, index, table)?);
+    }
+    system.events = root.read("event", |value| events::read(&system, value))?.unwrap_or_default();
+    graph::check(&mut system, &tables, &call_values)?;
+    Ok(system)
+}
+
+fn read_latency(value: &Value<'_>) -> Result<(u64, u64)> {
+    let range_us = value.as_range_us().filter(|&(_, high_us)| high_us <= LATENCY_US_MAX);
+    range_us.ok_or_else(|| value.expected("a time of up to 1 s, such as \"1ms\" or \"5..15ms\""))
+}
+
+/// Lists the components' tables in the order of the file.
+fn declarations<'a>(root: &Table<'a>) -> Result<Vec<(Kind, &'a str, Value<'a>)>> {
+    let mut declared = Vec::new();
+    for kind in KINDS {
+        for (name, value) in root.read(kind.name(), Value::entries)?.unwrap_or_default() {
+            if !value.is_table() {
+                return Err(value.error(format!("a {0} needs a name in its heading, such as [{0}.Name]", kind.name())));
+            }
+            declared.push((kind, name, value));
+        }
+    }
+    view::order::by_key(&mut declared, |(_, _, value)| value.offset as u64);
+    if let Some((_, _, value)) = declared.get(COMPONENTS_MAX) {
+        return Err(value.error(format!("the system has {} components; the limit is {COMPONENTS_MAX}", declared.len())));
+    }
+    if declared.is_empty() {
+        return Err(root.value.error("the system has no component; start with a table such as [client.Users]"));
+    }
+    Ok(declared)
+}
+
+fn check_name(name: &str, others: &[Component], value: &Value<'_>) -> Result<()> {
+    if name.trim().is_empty() || name.chars().count() > NAME_CHARS_MAX || name.chars().any(char::is_control) {
+        return Err(value.error(format!("a name is one line of 1 to {NAME_CHARS_MAX} characters")));
+    }
+    match others.iter().find(|other| other.name == name) {
+        Some(other) => Err(value.error(format!("a {} already has this name", other.kind.name()))),
+        None => Ok(()),
+    }
+}
+
+fn keys_of(kind: Kind) -> Vec<&'static str> {
+    let own: &[&str] = match kind {
+        Kind::Client => return vec!["rate", "calls", "objective"],
+        Kind::Service => &["route", "rate-limit"],
+        Kind::Cache => &["keys", "ttl", "single-flight"],
+        Kind::Database => &["failover"],
+        Kind::Queue => &["redeliver"],
+    };
+    [&["replicas", "workers", "queue", "takes", "errors", "calls"], own].concat()
+}
+
+/// Reads all of a component but its calls.
+fn read_component(index: usize, kind: Kind, name: &str, table: &Table<'_>) -> Result<Component> {
+    let failover_us = table.read("failover", |value| value.time_us_within(100_000, 600_000_000))?;
+    let replicas = match table.get("replicas") {
+        Some(value) if failover_us.is_some() => {
+            value.count(1, 1).map_err(|_| value.error("a database with `failover` has one primary and one standby"))?
+                + 1
+        }
+        Some(value) => value.count(1, MACHINES_MAX)?,
+        None => 1 + u32::from(failover_us.is_some()),
+    };
+    let mut routes = vec![Route::default()];
+    for (name, value) in table.read("route", Value::entries)?.unwrap_or_default() {
+        check_name(name, &[], &value)?;
+        if routes.len() > ROUTES_MAX {
+            return Err(value.error(format!("a service has at most {ROUTES_MAX} routes")));
+        }
+        routes.push(Route { name: name.to_owned(), steps: Vec::new() });
+    }
+    let redeliver_us = table.read("redeliver", |value| value.time_us_within(100_000, 600_000_000))?;
+    Ok(Component {
+        index,
+        name: name.to_owned(),
+        kind,
+        first_node: 0,
+        replicas,
+        depth: 0,
+        workers: table.read("workers", |value| value.count(1, COUNT_MAX))?,
+        queue: table.read("queue", |value| value.count(0, COUNT_MAX))?,
+        takes: table.read("takes", Value::takes)?.unwrap_or(Takes::Constant(0)),
+        errors_ppm: table.read("errors", Value::share_ppm)?.unwrap_or(0),
+        calls: Vec::new(),
+        routes,
+        rate_milli: if kind == Kind::Client { table.need("rate")?.rate_milli(RATE_MAX)? } else { 0 },
+        objective: table.read("objective", read_objective)?.unwrap_or_default(),
+        rate_limit: table.read("rate-limit", |value| value.count(1, COUNT_MAX))?,
+        keys: table.read("keys", |value| value.count(1, KEYS_MAX))?.unwrap_or(DEFAULT_KEYS),
+        ttl_us: table.read("ttl", Value::time_us)?,
+        single_flight: table.read("single-flight", Value::flag)?.unwrap_or(false),
+        failover_us,
+        redeliver_us: redeliver_us.unwrap_or(DEFAULT_REDELIVER_US),
+    })
+}
+
+fn read_objective(value: &Value<'_>) -> Result<Objective> {
+    let table = value.table(&["success", "p99", "window"])?;
+    Ok(Objective {
+        success_ppm: table.read("success", Value::share_ppm)?,
+        p99_us: table.read("p99", |value| value.time_us_within(100, 60_000_000))?,
+        window_us: table
+            .read("window", |value| value.time_us_within(1_000_000, 60_000_000))?
+            .unwrap_or(DEFAULT_WINDOW_US),
+    })
+}
+
+/// Numbers the machines: the servers first, then the clients.
+fn assign_machines(system: &mut System, tables: &[Table<'_>]) -> Result<()> {
+    let total: u32 = system.components.iter().map(|component| component.replicas).sum();
+    if total > MACHINES_MAX {
+        let largest = system.components.iter().max_by_key(|component| component.replicas).map_or(0, |it| it.index);
+        let value = tables[largest].get("replicas").unwrap_or(&tables[largest].value);
+        return Err(value.error(format!("the system has {total} machines; the limit is {MACHINES_MAX}")));
+    }
+    for is_client in [false, true] {
+        for component in system.components.iter_mut().filter(|it| (it.kind == Kind::Client) == is_client) {
+            component.first_node = system.machines.len() as u32;
+            system.machines.extend(component.nodes().map(|_| component.index as u16));
+        }
+    }
+    Ok(())
+}
+
+/// Finds a component by a name that `value` contains.
+fn find_component<'a>(components: &'a [Component], name: &str, value: &Value<'_>) -> Result<&'a Component> {
+    components.iter().find(|component| component.name == name).ok_or_else(|| {
+        let names: Vec<&str> = components.iter().map(|component| component.name.as_str()).collect();
+        value.error(format!("there is no component \"{name}\"; {}", suggestion(name, &names)))
+    })
+}

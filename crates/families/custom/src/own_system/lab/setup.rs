@@ -1,0 +1,113 @@
+//! Turns a run's text and settings into a cluster.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use check::Property;
+use lab::InputError;
+use lab::prelude::*;
+
+use super::{SystemLab, read};
+use crate::common::intern;
+use crate::own_system::oracle::{Monitor, SystemOracle, Target};
+use crate::own_system::system::{Component, Kind, System};
+use crate::own_system::words::percent;
+use crate::own_system::{Config, Op, scene};
+
+/// The time for which a sweep injects faults, and the calm after it, in µs.
+const CHAOS_US: u64 = 4_000_000;
+const CALM_US: u64 = 3_000_000;
+
+/// Machines slow down, fail, lose their entries and recover.
+const TROUBLE: PlannedOps<Op> = PlannedOps {
+    interval_us: 1_000_000,
+    until_us: CHAOS_US,
+    swarm: true,
+    next: |stream, nodes| {
+        let node = NodeId(stream.range(0, u64::from(nodes) - 1) as u32);
+        let ops = [Op::Slow(stream.range(10, 3_000)), Op::Errors(stream.range(1, 100) as u32), Op::Flush, Op::Recover];
+        Some(Command::Request { node, op: ops[stream.range(0, 3) as usize] })
+    },
+};
+
+thread_local! {
+    /// The system that was read last. A run is set up again whenever its names are needed.
+    static LATEST: RefCell<Option<Rc<System>>> = const { RefCell::new(None) };
+}
+
+fn example(variant: &str) -> &'static str {
+    match variant {
+        "monolith" => include_str!("../examples/monolith.toml"),
+        "replicas" => include_str!("../examples/replicas.toml"),
+        "services" => include_str!("../examples/services.toml"),
+        "cached" => include_str!("../examples/cached.toml"),
+        "retry-storm" => include_str!("../examples/retry-storm.toml"),
+        "cold-cache" => include_str!("../examples/cold-cache.toml"),
+        "recommendations" => include_str!("../examples/recommendations.toml"),
+        _ => include_str!("../examples/shop.toml"),
+    }
+}
+
+/// Reads the user's system, or else the variant's example.
+pub(super) fn system_of(run: RunConfig<'_>) -> Result<Rc<System>, InputError> {
+    let text = run.source().unwrap_or_else(|| example(run.variant.id));
+    if let Some(system) = LATEST.with_borrow(|latest| latest.clone().filter(|system| *system.source == *text)) {
+        return Ok(system);
+    }
+    let system = Rc::new(read::read(text)?);
+    LATEST.set(Some(Rc::clone(&system)));
+    Ok(system)
+}
+
+/// Returns the run's configuration, with the default policies of its settings filled in.
+pub(super) fn config_of(run: RunConfig<'_>) -> Config {
+    let config: Config = run.config();
+    let mut system = System::clone(&system_of(run).expect("`Run::set_system` has validated it"));
+    for component in system.components.iter_mut().filter(|component| component.kind != Kind::Client) {
+        component.single_flight |= config.single_flight;
+        for call in &mut component.calls {
+            call.timeout_us = call.timeout_us.or((config.call_timeout_us > 0).then_some(config.call_timeout_us));
+            call.limit = call.limit.or((config.call_limit > 0).then_some(config.call_limit));
+            call.budget_percent =
+                call.budget_percent.or((config.retry_budget_percent > 0).then_some(config.retry_budget_percent));
+        }
+    }
+    Config { system: Rc::new(system), ..config }
+}
+
+pub(super) fn setup(run: RunConfig<'_>) -> Setup<SystemLab> {
+    let config = config_of(run);
+    let system = Rc::clone(&config.system);
+    let servers = system.servers();
+    let names = check::Names::servers_and_clients(servers, system.machines.len() as u32 - servers);
+    let judged = system.components.iter().filter(|_| config.objectives);
+    let oracle = SystemOracle::new(names.clone(), judged.flat_map(|client| monitors(client, &names)).collect());
+    // The opening shop misses its objectives under almost any fault, which is its lesson.
+    let is_fragile = config.objectives && run.source().is_none() && run.variant.id == run.info.variants[0].id;
+    let kinds: &[FaultKind] = if is_fragile { &[FaultKind::DuplicateMessage] } else { &FaultKind::NO_DISKS };
+    let mut setup = Setup {
+        fault_model: FaultModel { servers, ..FaultModel::of(kinds, CHAOS_US, CALM_US) },
+        planned_ops: if is_fragile { Vec::new() } else { vec![TROUBLE] },
+        ..Setup::new(names, config, oracle, scene::layout(&system))
+    };
+    (setup.cluster.link.latency_us, setup.cluster.disk_sync_us) = (system.latency_us, (0, 0));
+    setup
+}
+
+/// Makes a property of each of a client's objectives.
+fn monitors(client: &Component, names: &check::Names) -> Vec<Monitor> {
+    let (objective, node) = (client.objective, client.node(0));
+    let targets = [objective.success_ppm.map(Target::SuccessPpm), objective.p99_us.map(Target::P99Us)];
+    let monitor = |target| {
+        let (id, goal) = match target {
+            Target::SuccessPpm(ppm) => ("success", format!("{} succeed", percent(ppm))),
+            Target::P99Us(limit_us) => ("p99", format!("p99 under {}", view::duration(limit_us))),
+        };
+        let name = format!("{}: {goal}", client.name);
+        let claim = format!("{name}, in every window of {}", view::duration(objective.window_us));
+        let id = format!("{}-{id}", names.of(node));
+        let property = Property::always(intern::text(&id), intern::text(&name), intern::text(&claim));
+        Monitor::new(property, node, target, objective.window_us)
+    };
+    targets.into_iter().flatten().map(monitor).collect()
+}

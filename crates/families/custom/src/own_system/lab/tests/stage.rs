@@ -1,0 +1,49 @@
+//! The picture of each example, and its callout.
+
+use lab::cmd;
+use testkit::scene;
+
+use super::*;
+use crate::own_system::Op;
+
+#[test]
+fn every_example_has_a_clean_scene() {
+    for variant in ENTRY.info.variants {
+        assert_eq!(scene::problems(&mut example(variant.id).session_at_ms(0), 9_000_000, 6), [""; 0], "{}", variant.id);
+    }
+}
+
+#[test]
+fn the_callout_names_the_bottleneck_and_what_it_waits_for() {
+    let slow = |variant, node| example(variant).at_ms(1_000, cmd::request(node, Op::Slow(3_000)));
+    for (scenario, at_ms, title, text) in [
+        (slow("correct", "n5"), 3_800, "Shop has no free worker.", "32 of 32 workers are waiting for Payments."),
+        (
+            slow("services", "n5"),
+            3_000,
+            "The circuit breaker is open.",
+            "Calls to Payments are rejected at once. Those",
+        ),
+        (example("monolith").at_ms(1_000, cmd::crash("n1")), 3_000, "Calls to Shop hang.", "There is no timeout."),
+        (example("retry-storm"), 8_000, "Database has no free worker.", "its callers add retries."),
+        (example("recommendations"), 4_000, "Calls to Ads time out.", "The answer goes out without it."),
+    ] {
+        let session = scenario.session_at_ms(at_ms);
+        scene::save(&session, &format!("own-system-{at_ms}-{}", session.run().variant.id));
+        let callout = scene::scene(&session).callout.unwrap();
+        assert!(callout.title == title && callout.text.contains(text), "{callout:?}");
+    }
+}
+
+#[test]
+fn a_healthy_system_has_no_callout() {
+    for (variant, until_ms) in
+        [("correct", 6_000), ("cached", 6_000), ("retry-storm", 2_900), ("recommendations", 1_900)]
+    {
+        let mut session = example(variant).session_at_ms(0);
+        for time_ms in (500..until_ms).step_by(100) {
+            session.seek(time_ms * 1_000);
+            assert_eq!(scene::scene(&session).callout, None, "{variant} at {time_ms} ms");
+        }
+    }
+}

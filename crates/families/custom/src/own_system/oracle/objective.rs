@@ -1,0 +1,104 @@
+//! Checks one objective of a client over a sliding window.
+//!
+//! Each request is judged once: when it ends, or when it has waited so long that it can no longer be good. So a system that hangs
+//! misses its objectives, and one that recovers meets them again.
+
+use std::collections::VecDeque;
+
+use check::Property;
+use sim::NodeId;
+
+use super::tally::Tally;
+use crate::own_system::system::MILLION;
+use crate::own_system::{Answer, JobId};
+
+/// The time by which the window slides, in µs.
+pub(super) const TICK_US: u64 = 250_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::own_system) enum Target {
+    /// At least this share succeeds. A request that has waited for a whole window counts as failed.
+    SuccessPpm(u32),
+    /// At most one request in a hundred takes longer than this, whether it succeeds or not.
+    P99Us(u64),
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::own_system) struct Counts {
+    pub all: u64,
+    pub bad: u64,
+}
+
+#[derive(Clone, Debug)]
+pub(in crate::own_system) struct Monitor {
+    pub property: Property,
+    pub client: NodeId,
+    pub target: Target,
+    pub window_us: u64,
+    /// The counts of each tick in the window, oldest first.
+    ticks: VecDeque<Counts>,
+    current: Counts,
+    /// The requests up to this one have been judged, even if they are still open.
+    judged: JobId,
+    pub is_missed: bool,
+}
+
+impl Monitor {
+    pub fn new(property: Property, client: NodeId, target: Target, window_us: u64) -> Self {
+        let (ticks, current) = Default::default();
+        Self { property, client, target, window_us, ticks, current, judged: 0, is_missed: false }
+    }
+
+    pub(super) fn on_end(&mut self, id: JobId, answer: Answer, latency_us: u64) {
+        if id > self.judged {
+            self.count(match self.target {
+                Target::SuccessPpm(_) => !answer.is_success() || latency_us > self.window_us,
+                Target::P99Us(limit_us) => latency_us > limit_us,
+            });
+        }
+    }
+
+    /// Slides the window to `now_us`, and judges it.
+    pub(super) fn tick(&mut self, requests: &Tally, now_us: u64) {
+        let (patience_us, allowed_ppm) = match self.target {
+            Target::SuccessPpm(ppm) => (self.window_us, MILLION - ppm),
+            Target::P99Us(limit_us) => (limit_us, MILLION / 100),
+        };
+        for (id, began_us) in requests.open_after((self.client, self.judged)) {
+            if began_us + patience_us >= now_us {
+                break;
+            }
+            self.judged = id;
+            self.count(true);
+        }
+        self.ticks.push_back(std::mem::take(&mut self.current));
+        let ticks_max = self.window_us.div_ceil(TICK_US);
+        if self.ticks.len() as u64 > ticks_max {
+            self.ticks.pop_front();
+        }
+        // At the start of a run, the error budget is that of a whole window at the same rate.
+        let Counts { all, bad } = self.counts();
+        self.is_missed = bad * u64::from(MILLION) * self.ticks.len() as u64 > all * u64::from(allowed_ppm) * ticks_max;
+    }
+
+    /// The judged requests in the window.
+    pub fn counts(&self) -> Counts {
+        self.ticks
+            .iter()
+            .fold(Counts::default(), |sum, tick| Counts { all: sum.all + tick.all, bad: sum.bad + tick.bad })
+    }
+
+    fn count(&mut self, is_bad: bool) {
+        self.current.all += 1;
+        self.current.bad += u64::from(is_bad);
+    }
+
+    /// Describes the window: "62 of the latest 980 requests failed".
+    pub fn describe(&self) -> String {
+        let Counts { all, bad } = self.counts();
+        match self.target {
+            Target::SuccessPpm(_) => format!("{bad} of the latest {all} requests failed"),
+            Target::P99Us(_) => format!("{bad} of the latest {all} requests took too long"),
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! The figures of each component, as a table and as data.
+
+use algorithms::traffic::Histogram;
+use lab::prelude::*;
+use view::duration;
+use view::lens::system::{self, Figures};
+use view::pane::{Block, Column, Item, Row, Table};
+
+use super::lab::SystemLab;
+use super::oracle::SystemOracle;
+use super::system::Component;
+
+pub(super) const COMPONENTS: PaneInfo =
+    PaneInfo { id: "components", title: "Components", heading: "Requests at each component" };
+
+pub(super) fn figures(component: &Component, oracle: &SystemOracle) -> Figures {
+    let (mut figures, mut latencies_us) = (Figures::default(), Histogram::new());
+    for tally in component.nodes().map(|node| &oracle.tallies[node.index()]) {
+        figures.received += tally.received;
+        figures.succeeded += tally.succeeded;
+        figures.failed += tally.failed;
+        figures.waiting += tally.waiting();
+        figures.degraded += tally.degraded;
+        latencies_us.merge(&tally.latencies_us);
+    }
+    Figures {
+        mean_us: latencies_us.total().checked_div(latencies_us.count()).unwrap_or(0),
+        p50_us: latencies_us.quantile(500_000).unwrap_or(0),
+        p99_us: latencies_us.quantile(990_000).unwrap_or(0),
+        ..figures
+    }
+}
+
+pub(super) fn components(LabContext { world, oracle, .. }: LabContext<'_, SystemLab>) -> Pane {
+    let row = |component: &Component| {
+        let Figures { received, succeeded, failed, p99_us, .. } = figures(component, oracle);
+        let p99 = if succeeded == 0 { "–".to_owned() } else { duration(p99_us) };
+        let cells = [received.to_string(), failed.to_string(), p99];
+        Row::new(Item::new(component.name.as_str()), cells.map(|cell| vec![Item::new(cell)]).into())
+    };
+    Pane::of([Block::Table(Table {
+        caption: "Since the start of the run".into(),
+        corner: "Component".into(),
+        columns: ["Received", "Failed", "p99"].map(Column::of_numbers).into(),
+        rows: world.config().system.components.iter().map(row).collect(),
+    })])
+}
+
+pub(super) fn describe(LabContext { world, oracle, names, .. }: LabContext<'_, SystemLab>) -> system::System {
+    let system = &world.config().system;
+    let machine = |node| system::Machine { id: names.of(node).to_owned(), name: system.machine_name(node) };
+    let component = |component: &Component| system::Component {
+        name: component.name.clone(),
+        kind: component.kind.name(),
+        machines: component.nodes().map(machine).collect(),
+        callees: component.callees(),
+        figures: figures(component, oracle),
+    };
+    system::System {
+        source: system.source.clone(),
+        components: system.components.iter().map(component).collect(),
+        objectives: oracle.monitors.iter().map(|monitor| monitor.property.id).collect(),
+    }
+}

@@ -1,0 +1,193 @@
+//! The stage: a card for each machine, in tiers by the depth of its calls.
+
+mod callout;
+mod cards;
+mod recent;
+
+use std::rc::Rc;
+
+use lab::prelude::*;
+use lab::scene::{Events, SceneModel};
+use view::scene::{Control, Headline, Identity, MessageLabel, NodeKind, Scene, Wire};
+
+use super::lab::SystemLab;
+use super::machine::Machine;
+use super::oracle::Target;
+use super::system::{Component, Kind, System};
+use super::{Config, Msg, Node};
+use recent::{Activity, TailLatency, WINDOW_US};
+
+/// The most tiers. Longer chains of calls share them.
+const TIERS_MAX: usize = 6;
+/// The calls in progress from which a link is drawn thick.
+const BUSY_CALLS: usize = 8;
+
+fn tier(system: &System, component: &Component) -> usize {
+    let deepest = system.components.iter().map(|component| component.depth).max().unwrap_or(0);
+    if deepest < TIERS_MAX { component.depth } else { (component.depth * (TIERS_MAX - 1)).div_ceil(deepest) }
+}
+
+/// The machines' positions in the run, by id. The stage uses them only for a node that is dragged.
+pub(super) fn layout(system: &System) -> Vec<layout::Point> {
+    let tiers: Vec<usize> =
+        system.machines.iter().map(|&index| tier(system, &system.components[usize::from(index)])).collect();
+    let columns = tiers.iter().max().map_or(1, |last| last + 1);
+    let spread = |index: usize, count: usize, length: i32| (2 * index as i32 + 1) * length / (2 * count as i32);
+    let point = |(node, &tier): (usize, &usize)| {
+        let peers = |nodes: &[usize]| nodes.iter().filter(|&&other| other == tier).count();
+        layout::Point {
+            x: spread(tier, columns, layout::WIDTH),
+            y: spread(peers(&tiers[..node]), peers(&tiers), layout::HEIGHT),
+        }
+    };
+    tiers.iter().enumerate().map(point).collect()
+}
+
+#[derive(Clone)]
+pub(super) struct SystemScene {
+    system: Rc<System>,
+    /// By machine.
+    activities: Vec<Activity>,
+    /// 100 for each request of a client that succeeded, and 0 for each that failed.
+    successes: Events,
+    latency: TailLatency,
+}
+
+/// A running machine at the displayed moment.
+#[derive(Clone, Copy)]
+struct MachineView<'a> {
+    node: NodeId,
+    system: &'a System,
+    component: &'a Component,
+    machine: &'a Machine,
+    activity: &'a Activity,
+    now_us: u64,
+}
+
+impl<'a> MachineView<'a> {
+    /// The number of its calls in progress to a component.
+    fn calls_to(&self, callee: usize) -> usize {
+        let sites = self.component.calls.iter().zip(&self.machine.caller.sites);
+        sites.filter(|(call, _)| call.callee == callee).map(|(_, site)| site.open as usize).sum()
+    }
+
+    /// The component that the most of its calls are waiting for, and their number.
+    fn most_awaited(&self) -> Option<(&'a Component, usize)> {
+        let counts = self
+            .component
+            .callees()
+            .into_iter()
+            .rev()
+            .map(|index| (&self.system.components[index], self.calls_to(index)));
+        counts.max_by_key(|&(_, count)| count)
+    }
+
+    fn queued(&self) -> usize {
+        self.machine.pool.as_ref().map_or(0, |pool| pool.queue().len())
+    }
+}
+
+impl SystemScene {
+    pub fn new(system: Rc<System>) -> Self {
+        let activities = vec![Activity::new(); system.machines.len()];
+        Self { system, activities, successes: Events::new(WINDOW_US), latency: TailLatency::default() }
+    }
+
+    fn view<'a>(&'a self, node: NodeId, world: &'a World<Node>) -> Option<MachineView<'a>> {
+        Some(MachineView {
+            node,
+            system: &self.system,
+            component: self.system.component_of(node)?,
+            machine: world.node(node)?.machine().filter(|machine| !machine.conditions.is_down())?,
+            activity: &self.activities[node.index()],
+            now_us: world.time_us(),
+        })
+    }
+
+    fn wires(&self, world: &World<Node>) -> Vec<Wire> {
+        let mut wires = Vec::new();
+        for component in &self.system.components {
+            for (from, callee) in
+                component.nodes().flat_map(|from| component.callees().into_iter().map(move |it| (from, it)))
+            {
+                let busy = self.view(from, world).is_some_and(|view| view.calls_to(callee) >= BUSY_CALLS);
+                let to_replicas = self.system.components[callee].nodes();
+                wires.extend(to_replicas.map(|to| Wire { busy, ..Wire::new(from.index(), to.index()) }));
+            }
+        }
+        wires
+    }
+
+    fn headlines(&self, LabContext { world, oracle, ledger, .. }: LabContext<'_, SystemLab>) -> Vec<Headline> {
+        let now_us = world.time_us();
+        let is_missed = |is_latency: bool| {
+            oracle.monitors.iter().any(|it| it.is_missed && matches!(it.target, Target::P99Us(_)) == is_latency)
+        };
+        let clients = self.system.components.iter().filter(|component| component.kind == Kind::Client);
+        let oldest_us =
+            clients.filter_map(|client| ledger.waiting(client.node(0)).next()).map(|(.., began_us)| began_us).min();
+        // While nothing ends, the requests that hang are the news.
+        let hanging_us = oldest_us.map(|began_us| now_us - began_us).filter(|&waited_us| waited_us > WINDOW_US);
+        let success = self.successes.mean_headline(Headline::percent, "Requests that succeed", now_us);
+        let label = "p99 latency";
+        let mut history_us = self.latency.history_us();
+        match (self.latency.p99_us(now_us), hanging_us) {
+            (None, None) => vec![success, Headline::duration(label, history_us).showing("–")],
+            (None, Some(hanging_us)) => {
+                history_us.push(hanging_us);
+                vec![success.showing("0 %").warn_if(true), Headline::duration(label, history_us).warn_if(true)]
+            }
+            (Some(p99_us), _) => {
+                history_us.push(p99_us);
+                let share = success.history.last().copied().unwrap_or(100);
+                let warning = share < 90 || share < 100 && is_missed(false);
+                vec![success.warn_if(warning), Headline::duration(label, history_us).warn_if(is_missed(true))]
+            }
+        }
+    }
+}
+
+impl SceneModel<SystemLab> for SystemScene {
+    fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, SystemLab>) {
+        for (node, &note) in record.noted() {
+            self.activities[node.index()].observe(note, record.time_us);
+        }
+        for completion in context.ledger.completions() {
+            self.successes.add(record.time_us, if completion.service == Service::Failed { 0 } else { 100 });
+            self.latency.add(completion.latency_us, record.time_us);
+        }
+    }
+
+    fn identity(&self, node: NodeId, _: &Names) -> Identity {
+        let kind = match self.system.component_of(node).map(|component| component.kind) {
+            Some(Kind::Client) => NodeKind::Client,
+            Some(Kind::Cache | Kind::Database) => NodeKind::Database,
+            Some(Kind::Queue) => NodeKind::Queue,
+            Some(Kind::Service) | None => NodeKind::Service,
+        };
+        Identity::new(self.system.machine_name(node), kind)
+    }
+
+    fn scene(&self, context: LabContext<'_, SystemLab>) -> Scene {
+        let (world, mut cards, mut views) = (context.world, Vec::new(), Vec::new());
+        for component in &self.system.components {
+            for node in component.nodes() {
+                let view = self.view(node, world);
+                cards.push(cards::card(node, tier(&self.system, component), component, view, world));
+                views.extend(view);
+            }
+        }
+        Scene {
+            cards,
+            wires: self.wires(world),
+            callout: callout::bottleneck(&views, world),
+            headlines: self.headlines(context),
+            controls: vec![Control::slider(Config::TRAFFIC.key, "Traffic", (25, 400), 25)],
+            ..Scene::default()
+        }
+    }
+
+    fn label(&self, _: &Msg, _: &Names) -> Option<MessageLabel> {
+        None
+    }
+}

@@ -1,0 +1,231 @@
+//! A system as plain data. `lab::read` builds it from the user's text.
+
+use std::ops::Range;
+use std::rc::Rc;
+
+use algorithms::traffic::breaker::Rules;
+use algorithms::traffic::{Backoff, Policy, Service};
+use sim::{Named, NodeId};
+
+/// The most requests in flight in the whole system. Each machine gets an equal share.
+const IN_FLIGHT_MAX: usize = 60_000;
+/// The most requests in flight at one machine.
+const MACHINE_IN_FLIGHT_MAX: usize = 10_000;
+
+pub(super) const MILLION: u32 = 1_000_000;
+
+/// An index into [`Component::routes`].
+pub(super) type RouteId = u16;
+/// An index into [`Component::calls`].
+pub(super) type CallId = u16;
+
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct System {
+    pub source: Rc<str>,
+    /// The one-way latency of every link, as a range.
+    pub latency_us: (u64, u64),
+    pub components: Vec<Component>,
+    pub events: Vec<Event>,
+    /// The component of each machine. Servers come first, then clients.
+    pub machines: Vec<u16>,
+}
+
+impl System {
+    pub fn component_of(&self, node: NodeId) -> Option<&Component> {
+        Some(&self.components[usize::from(*self.machines.get(node.index())?)])
+    }
+
+    pub fn callee(&self, call: &Call) -> &Component {
+        &self.components[call.callee]
+    }
+
+    /// The most requests, and the most calls, that one machine holds. It rejects more.
+    pub fn in_flight_max(&self) -> usize {
+        (IN_FLIGHT_MAX / self.machines.len().max(1)).min(MACHINE_IN_FLIGHT_MAX)
+    }
+
+    pub fn servers(&self) -> u32 {
+        self.components.iter().filter(|it| it.kind != Kind::Client).map(|it| it.replicas).sum()
+    }
+
+    /// Returns a machine's display name: "Shop 2".
+    pub fn machine_name(&self, node: NodeId) -> String {
+        match self.component_of(node) {
+            Some(component) if component.replicas == 1 => component.name.clone(),
+            Some(component) => format!("{} {}", component.name, component.replica_of(node) + 1),
+            None => String::new(),
+        }
+    }
+
+    /// The machines of the components that call this one.
+    pub fn callers_of<'a>(&'a self, callee: &'a Component) -> impl Iterator<Item = NodeId> + 'a {
+        let calls_it = |it: &&Component| it.calls.iter().any(|call| call.callee == callee.index);
+        self.components.iter().filter(calls_it).flat_map(Component::nodes)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
+pub(super) enum Kind {
+    Client,
+    Service,
+    Cache,
+    Database,
+    Queue,
+}
+
+/// A client, service, cache, database or queue. Limits apply to each replica.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Component {
+    /// Its position in [`System::components`].
+    pub index: usize,
+    pub name: String,
+    pub kind: Kind,
+    pub first_node: u32,
+    pub replicas: u32,
+    /// The length of the longest chain of calls that leads to it.
+    pub depth: usize,
+    /// The requests that it works on at once. For a queue, the messages that it delivers at once.
+    pub workers: Option<u32>,
+    /// The requests that may wait for a worker. For a queue, the messages that it holds.
+    pub queue: Option<u32>,
+    pub takes: Takes,
+    pub errors_ppm: u32,
+    /// The calls of all routes.
+    pub calls: Vec<Call>,
+    /// The first route has the calls of a request that names none.
+    pub routes: Vec<Route>,
+    /// A client's requests in 1,000 seconds.
+    pub rate_milli: u64,
+    pub objective: Objective,
+    /// A service's most requests a second.
+    pub rate_limit: Option<u32>,
+    /// The number of a cache's keys, which are equally popular.
+    pub keys: u32,
+    pub ttl_us: Option<u64>,
+    pub single_flight: bool,
+    /// The silence after which a database's standby takes over.
+    pub failover_us: Option<u64>,
+    /// The time after which a queue delivers a message again.
+    pub redeliver_us: u64,
+}
+
+impl Component {
+    pub fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (self.first_node..self.first_node + self.replicas).map(NodeId)
+    }
+
+    pub const fn node(&self, replica: usize) -> NodeId {
+        NodeId(self.first_node + replica as u32)
+    }
+
+    pub const fn replica_of(&self, node: NodeId) -> usize {
+        (node.0 - self.first_node) as usize
+    }
+
+    /// The indices of the components that it calls, each once.
+    pub fn callees(&self) -> Vec<usize> {
+        let mut callees = Vec::new();
+        for call in &self.calls {
+            if !callees.contains(&call.callee) {
+                callees.push(call.callee);
+            }
+        }
+        callees
+    }
+
+    /// The number of workers that requests wait for. A queue accepts any number of requests at once.
+    pub fn pool_size(&self) -> Option<u32> {
+        self.workers.filter(|_| self.kind != Kind::Queue)
+    }
+}
+
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct Route {
+    pub name: String,
+    /// The steps run in order, and the calls of one step in parallel.
+    pub steps: Vec<Range<CallId>>,
+}
+
+/// A call with its policies.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Call {
+    /// An index into [`System::components`].
+    pub callee: usize,
+    pub route: RouteId,
+    /// The limit for each attempt.
+    pub timeout_us: Option<u64>,
+    pub backoff: Backoff,
+    pub budget_percent: Option<u32>,
+    pub breaker: Option<Rules>,
+    /// The bulkhead: the most calls at once.
+    pub limit: Option<u32>,
+    pub hedge_us: Option<u64>,
+    pub balance: Policy,
+    pub optional: bool,
+}
+
+/// The distribution of a component's own work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Takes {
+    Constant(u64),
+    Exponential(u64),
+    Uniform(u64, u64),
+    /// Uniform from half the median up to the median, with an exponential tail through the 99th percentile.
+    Percentiles {
+        p50_us: u64,
+        p99_us: u64,
+    },
+}
+
+impl Takes {
+    /// Returns a time for 32 random bits.
+    pub fn time_us(self, random: u32) -> u64 {
+        let between = |low: u64, high: u64, random: u32| low + (((high - low + 1) * u64::from(random)) >> 32);
+        match self {
+            Self::Constant(time_us) => time_us,
+            Self::Exponential(mean_us) => Service::Exponential.time_us(mean_us, random),
+            Self::Uniform(low_us, high_us) => between(low_us, high_us, random),
+            Self::Percentiles { p50_us, .. } if random >> 31 == 0 => between(p50_us / 2, p50_us, random << 1),
+            // One in fifty of the upper half exceeds the 99th percentile, which is ln 50 = 3.912 means into the tail.
+            Self::Percentiles { p50_us, p99_us } => {
+                p50_us + Service::Exponential.time_us((p99_us - p50_us) * 1_000 / 3_912, random << 1)
+            }
+        }
+    }
+
+    /// The mean, or the median if that was given.
+    pub const fn typical_us(self) -> u64 {
+        match self {
+            Self::Constant(time_us) | Self::Exponential(time_us) | Self::Percentiles { p50_us: time_us, .. } => time_us,
+            Self::Uniform(low_us, high_us) => low_us.midpoint(high_us),
+        }
+    }
+}
+
+/// A client's service level objectives.
+#[derive(Clone, Copy, Debug, Default, Hash)]
+pub(super) struct Objective {
+    pub success_ppm: Option<u32>,
+    pub p99_us: Option<u64>,
+    pub window_us: u64,
+}
+
+/// One change to some machines, for a period.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Event {
+    pub from_us: u64,
+    pub until_us: Option<u64>,
+    pub nodes: Range<u32>,
+    pub change: Change,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Change {
+    Takes(Takes),
+    ErrorsPpm(u32),
+    RateMilli(u64),
+    Down,
+    /// Drops the messages from the component of this machine.
+    Cut(NodeId),
+    Flush,
+}
