@@ -98,6 +98,13 @@ impl SceneModel<RetryLab> for RetryScene {
         }
         scene.cards.push(cards::database(world));
         scene.shelves.push(cards::queue(world));
+        if clients.len() == 1 {
+            // A phone has room for the tree only below a single row of cards.
+            scene.flow = Flow::Down;
+            for card in &mut scene.cards {
+                card.tier = 0;
+            }
+        }
         scene
     }
 
