@@ -14,6 +14,7 @@ mod distance;
 mod edits;
 mod evidence;
 mod explain;
+mod first_press;
 mod fixtures;
 mod free_play;
 mod gestures;

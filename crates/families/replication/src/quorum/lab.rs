@@ -130,7 +130,7 @@ static INFO: LabInfo = LabInfo {
         op("delete", "Delete", "A client deletes a key, which leaves a tombstone.").with(&[KEY]).for_any_node(),
     ],
     metrics: QuorumMetrics::IDS,
-    speed: 0.03,
+    speed: 0.06,
     showcase: Showcase {
         commands: || INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0)).collect(),
         from_us: 400_000, until_us: 800_000, still_us: 533_000, speed: 0.05 },
