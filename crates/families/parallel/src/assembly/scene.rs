@@ -9,7 +9,7 @@ use super::oracle::position;
 use super::overlap::Join;
 use super::process::Process;
 use super::{Config, FRAGMENT_LETTERS, GENOME_LETTERS, SAFE_OVERLAP};
-use crate::jobs::common::{Baseline, JobChart, duration, time_column, undisturbed_time_us};
+use crate::jobs::common::{Baseline, JobChart, duration, time_column, times_title, undisturbed_time_us};
 use crate::jobs::oracle::ends;
 use crate::jobs::{PROCESS, Unused};
 
@@ -27,6 +27,8 @@ pub(super) struct AssemblyScene {
     /// The time that the job took with each number of workers.
     times_us: sim::Map<u32, u64>,
     baseline: Baseline<(u32, u64)>,
+    /// The entry of `times_us` that comes from the baseline, because its job was replaced or disturbed.
+    projected: Option<u32>,
     /// Whether a job has had gaps, or has joined pieces on overlaps that can match by chance.
     shows_genome: bool,
 }
@@ -93,7 +95,13 @@ const fn can_go_wrong(job: &Config) -> bool {
 impl AssemblyScene {
     pub fn new(config: &Config) -> Self {
         let (times_us, baseline) = (sim::Map::new(), Baseline::new());
-        Self { chart: JobChart::new(1_000_000), times_us, baseline, shows_genome: can_go_wrong(config) }
+        Self {
+            chart: JobChart::new(1_000_000),
+            times_us,
+            baseline,
+            projected: None,
+            shows_genome: can_go_wrong(config),
+        }
     }
 
     /// A row per level, and a bar per task that spans the workers whose results it covers.
@@ -139,9 +147,17 @@ impl AssemblyScene {
     fn comparison(&self) -> BoardPart {
         let column = |workers: u32| {
             let press = Press::new(workers, format!("Run on {workers} workers"));
-            time_column(&workers.to_string(), self.times_us.get(&workers).copied(), press)
+            time_column(
+                &workers.to_string(),
+                self.times_us.get(&workers).copied(),
+                self.projected == Some(workers),
+                press,
+            )
         };
-        BoardPart::new("Job time in ms, by workers", Content::Histogram(POOL_SIZES.map(column).to_vec()))
+        BoardPart::new(
+            times_title("workers", self.projected.is_some()),
+            Content::Histogram(POOL_SIZES.map(column).to_vec()),
+        )
     }
 
     fn callout(&self, process: &Process, rows: &[BarRow], elapsed_us: Option<u64>) -> Option<Callout> {
@@ -188,11 +204,15 @@ impl SceneModel<AssemblyLab> for AssemblyScene {
             let process = world.node(PROCESS)?;
             Some((process.job.workers, undisturbed_time_us(process.scheduler.as_ref()?, self.chart.start_us)))
         };
-        if let Some((workers, time_us)) = self.baseline.observe(record, measure) {
+        if let Some((workers, time_us)) = self.baseline.observe(record, measure)
+            && !self.times_us.contains_key(&workers)
+        {
             self.times_us.insert(workers, time_us);
+            self.projected = Some(workers);
         }
         if let Some(elapsed_us) = oracle.job.elapsed_us.filter(|_| ends(record) && !oracle.job.disturbed) {
             self.times_us.insert(oracle.job.workers, elapsed_us);
+            self.projected.take_if(|workers| *workers == oracle.job.workers);
         }
     }
 

@@ -180,9 +180,18 @@ pub fn undisturbed_time_us(scheduler: &Scheduler, start_us: u64) -> u64 {
     now_us - start_us
 }
 
-/// A column of job times. One without a time says so, or it would look like the fastest.
-pub fn time_column(label: &str, time_us: Option<u64>, press: Press) -> lab::scene::Column {
-    let label = if time_us.is_some() { label.to_owned() } else { format!("try {label}") };
+/// The title of a chart of job times, which explains the asterisk of [`time_column`] if a column has one.
+pub fn times_title(by: &str, has_projection: bool) -> String {
+    if has_projection { "Job time in ms (* projected)".to_owned() } else { format!("Job time in ms, by {by}") }
+}
+
+/// A column of job times. One without a time says so, or it would look like the fastest. A projected time gets an asterisk.
+pub fn time_column(label: &str, time_us: Option<u64>, is_projected: bool, press: Press) -> lab::scene::Column {
+    let label = match time_us {
+        None => format!("try {label}"),
+        Some(_) if is_projected => format!("{label}*"),
+        Some(_) => label.to_owned(),
+    };
     lab::scene::Column { label, count: time_us.unwrap_or(0) / 1_000, press: Some(press), ..Default::default() }
 }
 

@@ -7,7 +7,7 @@ use lab::scene::*;
 use super::Policy;
 use super::lab::StealingLab;
 use super::process::Process;
-use crate::jobs::common::{Baseline, JobChart, duration, time_column, undisturbed_time_us};
+use crate::jobs::common::{Baseline, JobChart, duration, time_column, times_title, undisturbed_time_us};
 use crate::jobs::oracle::ends;
 use crate::jobs::{Note, PROCESS, Unused};
 
@@ -27,6 +27,8 @@ pub(super) struct StealingScene {
     /// The time that the latest complete job took under each policy, with the current cost of a take.
     times_us: sim::Map<Policy, u64>,
     baseline: Baseline<(Policy, u64)>,
+    /// The entry of `times_us` that comes from the baseline, because its job was replaced or disturbed.
+    projected: Option<Policy>,
     take_us: u64,
     /// Whether a worker was slowed down in the current job.
     is_slowed: bool,
@@ -52,6 +54,7 @@ impl StealingScene {
             chart: JobChart::new(3_000_000),
             times_us: sim::Map::new(),
             baseline: Baseline::new(),
+            projected: None,
             take_us: 0,
             is_slowed: false,
         }
@@ -60,6 +63,7 @@ impl StealingScene {
     fn forget_times(&mut self) {
         self.times_us.clear();
         self.baseline.clear();
+        self.projected = None;
     }
 
     fn gantt(&self, world: &World<Process>) -> BoardPart {
@@ -96,10 +100,14 @@ impl StealingScene {
             time_column(
                 label,
                 self.times_us.get(&policy).copied(),
+                self.projected == Some(policy),
                 Press::new(id, format!("Run the same tasks: {label}")),
             )
         };
-        BoardPart::new("Job time in ms, by policy", Content::Histogram((0..).zip(POLICIES).map(column).collect()))
+        BoardPart::new(
+            times_title("policy", self.projected.is_some()),
+            Content::Histogram((0..).zip(POLICIES).map(column).collect()),
+        )
     }
 
     fn callout(&self, process: &Process) -> Option<Callout> {
@@ -164,8 +172,11 @@ impl SceneModel<StealingLab> for StealingScene {
             let scheduler = process.scheduler.as_ref().filter(|_| process.job.policy != Policy::Stealing)?;
             Some((process.job.policy, undisturbed_time_us(scheduler, self.chart.start_us)))
         };
-        if let Some((policy, time_us)) = self.baseline.observe(record, measure) {
+        if let Some((policy, time_us)) = self.baseline.observe(record, measure)
+            && !self.times_us.contains_key(&policy)
+        {
             self.times_us.insert(policy, time_us);
+            self.projected = Some(policy);
         }
         for note in record.notes() {
             match note {
@@ -177,6 +188,7 @@ impl SceneModel<StealingLab> for StealingScene {
         let is_comparable = !process.is_stopped && !self.is_slowed && !oracle.job.disturbed;
         if let Some(elapsed_us) = oracle.job.elapsed_us.filter(|_| ends(record) && is_comparable) {
             self.times_us.insert(process.job.policy, elapsed_us);
+            self.projected.take_if(|policy| *policy == process.job.policy);
         }
     }
 

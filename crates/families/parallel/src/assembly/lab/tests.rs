@@ -67,7 +67,17 @@ fn the_tree_halves_at_each_level_and_an_early_press_keeps_the_opening_time() {
     };
     assert_eq!(tree.rows.iter().map(|row| row.bars.len()).collect::<Vec<_>>(), [16, 8, 4, 2, 1, 0, 0]);
     let times: Vec<_> = times.iter().map(|it| (it.label.as_str(), it.count)).collect();
-    assert_eq!(times, [("try 4", 0), ("8", 700), ("16", 600), ("try 32", 0), ("try 64", 0)]);
+    assert_eq!(times, [("try 4", 0), ("8*", 700), ("16", 600), ("try 32", 0), ("try 64", 0)]);
+    assert_eq!(board[1].title, "Job time in ms (* projected)");
+}
+
+#[test]
+fn a_job_that_has_finished_is_not_called_projected() {
+    let late = job("").at_ms(1_000, cmd::set_text("workers", "16"));
+    let repeated = job("").at_ms(100, cmd::set_text("workers", "16")).at_ms(1_000, cmd::set_text("workers", "8"));
+    for scenario in [late, repeated] {
+        assert_eq!(scene(&scenario.session_at_ms(2_000)).board[1].title, "Job time in ms, by workers");
+    }
 }
 
 #[test]

@@ -141,5 +141,5 @@ fn an_early_press_keeps_the_opening_time() {
     let comparison = testkit::scene::scene(&early.session_at_ms(2_000)).board.remove(1).content;
     let lab::scene::Content::Histogram(columns) = comparison else { panic!("the comparison comes second") };
     let times: Vec<_> = columns.iter().map(|it| (it.label.as_str(), it.count)).collect();
-    assert_eq!(times, [("static", 2_500), ("try shared", 0), ("stealing", 1_000)]);
+    assert_eq!(times, [("static*", 2_500), ("try shared", 0), ("stealing", 1_000)]);
 }
