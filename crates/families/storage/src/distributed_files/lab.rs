@@ -53,7 +53,7 @@ static INFO: LabInfo = LabInfo {
         ),
         hint(
             Trigger::Note("repaired"),
-            "Every chunk has its replicas again.",
+            "The cluster has repaired itself.",
             "The dead node was not needed for that. What if a whole rack loses power?",
         )
         .with_actions(&[action("Crash rack 2", || ["d4", "d5", "d6"].map(cmd::crash).into())]),

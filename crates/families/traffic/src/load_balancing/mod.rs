@@ -104,7 +104,7 @@ enum Strategy {
     SmoothWeighted,
     #[choice("Least connections")]
     LeastConnections,
-    #[choice("p2c", "Two random choices")]
+    #[choice("p2c", "Two choices")]
     P2c,
     #[choice("Hash of the user")]
     Hash,

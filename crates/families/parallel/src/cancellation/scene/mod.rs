@@ -124,7 +124,7 @@ impl SceneModel<CancellationLab> for CancellationScene {
             ],
             controls: vec![
                 Control::slider("check-every-ms", "Check every", (0, 500), 50),
-                Control::slider("fail-item", "Failing task", (0, u64::from(context.world.config().items)), 1),
+                Control::slider("fail-item", "Preset failure", (0, u64::from(context.world.config().items)), 1),
             ],
             key_moment,
             ..Scene::default()

@@ -21,8 +21,9 @@ pub(super) fn server_name(number: usize) -> String {
 
 pub(super) fn client(node: NodeId, world: &World<Node>) -> Card {
     let waiting = world.node(node).and_then(Node::client).map(|client| client.sent.saturating_sub(client.answered));
-    let row = running("Waiting", waiting.map(|count| count.to_string()).unwrap_or_default());
-    Card { chars: 12, rows: vec![row], ..Card::new(node.index(), CLIENT_TIER) }
+    // A phone shows the value without its label.
+    let row = running("Requests", waiting.map(|count| format!("{count} waiting")).unwrap_or_default());
+    Card { chars: 20, rows: vec![row], ..Card::new(node.index(), CLIENT_TIER) }
 }
 
 pub(super) fn balancer(world: &World<Node>) -> Card {

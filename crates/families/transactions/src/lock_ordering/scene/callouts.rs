@@ -39,13 +39,15 @@ fn deadlock(cycle: &[NodeId], locks: &Locks) -> Option<Callout> {
     let first = *cycle.iter().min()?;
     let (wanted, second) = locks.blocker(first)?;
     let (wanted, held) = (name(wanted), name(locks.blocker(second)?.0));
+    let first_card = Target::Node(first.index());
     let (first, second) = (client_name(first), client_name(second));
     Some(match cycle.len() {
         1 => about_database(
             format!("Deadlock: one transfer locks {wanted} twice."),
             format!("{first} waits for a lock that only {first} can release."),
         ),
-        2 => about_database(
+        2 => Callout::new(
+            first_card,
             "Deadlock: each waits for the other.",
             format!("{first} holds {held} and needs {wanted}. {second} holds {wanted} and needs {held}."),
         ),
