@@ -2,6 +2,7 @@
 import { openLens } from "./controls.mjs";
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { PER_LAB, selectedLabs } from "./selection.mjs";
+import { indexed } from "./systems.mjs";
 
 const RAFT = "?lab=raft-log&variant=correct&paused=1&t=300ms";
 const lens = (page) => page.getByRole("region", { name: "Code", exact: true });
@@ -94,8 +95,8 @@ test("every lab shows its last handler", PER_LAB, async ({ page }) => {
   test.slow();
   await open(page, RAFT);
   for (const { id: lab } of selectedLabs) {
-    // It shows its script instead.
-    if (lab === "own-node") continue;
+    // It shows its script or its system instead.
+    if (!indexed.some(({ id }) => id === lab)) continue;
     await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => (window.netsplit.pause(), window.netsplit.seek(300_000))), lab);
     await expect(async () => {
       await openLens(page, "Code", (button) => button.dispatchEvent("click"));

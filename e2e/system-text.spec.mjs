@@ -110,7 +110,7 @@ function verdicts(text) {
   const file = test.info().outputPath("system.toml");
   writeFileSync(file, text);
   const { status, stderr } = spawnSync(process.env.NETSPLIT_CLI, ["run", "own-system", "--system", file, "--for", "1ms"], { encoding: "utf8" });
-  return { schema: new Ajv({ strictTypes: false }).validate(schema, parse(text)), program: status === 0, stderr };
+  return { schema: new Ajv({ strictTypes: false, allowUnionTypes: true }).validate(schema, parse(text)), program: status === 0, stderr };
 }
 
 test("the schema and the command line accept and refuse the same texts", () => {

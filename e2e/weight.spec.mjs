@@ -6,10 +6,11 @@ import { systems } from "./systems.mjs";
 
 /** The limits of a first screen, in bytes after brotli. */
 const LIMITS = { homeAndRaft: 600_000, lab: 750_000, labWithEditor: 1_500_000 };
+const WITH_EDITOR = ["own-node", "own-system"];
 
 function limitOf(screen) {
   if (/^(home|raft-)/.test(screen)) return LIMITS.homeAndRaft;
-  return screen === "own-node" ? LIMITS.labWithEditor : LIMITS.lab;
+  return WITH_EDITOR.includes(screen) ? LIMITS.labWithEditor : LIMITS.lab;
 }
 
 const stemOf = (file) => file.replace(/-[0-9a-f]{16}\.wasm$/, "");
@@ -63,7 +64,7 @@ test("the first screen of the home page and of every lab keeps to its budget", a
 });
 
 for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {
-  test(`switching to ${id} takes four requests at most, and more only for a board or for scripts`, PER_LAB, async ({ page }) => {
+  test(`switching to ${id} takes four requests at most, and more only for a board or an editor`, PER_LAB, async ({ page }) => {
     const ahead = page.waitForResponse(new RegExp(`/${builtFile("panes", "wasm")}`));
     await open(page, "?lab=raft-election&paused=1");
     await ahead;
@@ -76,8 +77,8 @@ for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {
     page.off("request", note);
     const forBoard = asked.some((url) => url.endsWith(`/${builtFile("board", "wasm")}`));
     expect(forBoard, `${id} loads the board's code`).toBe(await page.evaluate(() => window.netsplit.getState().scene?.board.length > 0));
-    const forScripts = id === "own-node" ? asked.filter((url) => /\/(sandbox|script|code|checkers|stills)-/.test(url)).length : 0;
-    expect.soft(asked.length - Number(forBoard) - forScripts, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
+    const forEditor = WITH_EDITOR.includes(id) ? asked.filter((url) => /\/(sandbox|script|system|code|checkers|stills)-/.test(url)).length : 0;
+    expect.soft(asked.length - Number(forBoard) - forEditor, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
     expect(asked.length, id).toBeGreaterThanOrEqual(1);
   });
 }

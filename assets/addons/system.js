@@ -7,9 +7,8 @@ import { SystemLens } from "./system/lens.js";
 let lens;
 
 class SystemElement extends HTMLElement {
-  static observedAttributes = ["data-source", "data-machines", "data-locked", "data-select"];
+  static observedAttributes = ["data-source", "data-machines", "data-locked"];
   #isQueued = false;
-  #hasRequest = false;
 
   connectedCallback() {
     lens.attach(this);
@@ -20,9 +19,7 @@ class SystemElement extends HTMLElement {
     lens.detach(this);
   }
 
-  /** @param {string} name */
-  attributeChangedCallback(name) {
-    this.#hasRequest ||= name === "data-select";
+  attributeChangedCallback() {
     this.#queueUpdate();
   }
 
@@ -32,16 +29,11 @@ class SystemElement extends HTMLElement {
     this.#isQueued = true;
     await undefined;
     this.#isQueued = false;
-    const { source, machines = "[]", locked, select } = this.dataset;
+    const { source, machines = "[]", locked } = this.dataset;
     const run = netsplit.run();
     if (!this.isConnected || !source || run.lab !== LAB) return;
     // After two quick edits the attribute may be one behind.
     lens.editing.follow({ source: run.system ?? source, machines: JSON.parse(machines), isLocked: locked !== undefined });
-    if (this.#hasRequest && select) {
-      const { from, to } = JSON.parse(select);
-      lens.editing.selectBetween(from, to);
-    }
-    this.#hasRequest = false;
   }
 }
 

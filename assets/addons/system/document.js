@@ -37,7 +37,7 @@ export class SystemDocument {
   /** The text from before the edits that answer the latest outage. @type {string | undefined} */
   before;
   isStored = true;
-  /** The outage as it was after the latest edit. @type {ReturnType<typeof currentOutage> | undefined} */
+  /** The outage that the latest edit answered. @type {ReturnType<typeof currentOutage> | undefined} */
   #outage;
   /** @type {string[]} */
   #past = [];
@@ -86,7 +86,7 @@ export class SystemDocument {
       if (isNewOutage || this.before === undefined) this.before = previous;
       // Both runs of a comparison need the same events.
       if (JSON.stringify(this.system.events) !== eventsBefore) this.before = undefined;
-      this.#outage = currentOutage(this.system);
+      this.#outage = { ...currentOutage(this.system), isViolated: outage.isViolated };
       this.#remember(previous);
     }
     this.mistake = undefined;

@@ -2,7 +2,7 @@
 import { LAB, SystemDocument, describeError } from "./document.js";
 import { addCall, addComponent, freeName, renameComponent } from "./edits.js";
 import { KIND_FORMS } from "./fields.js";
-import { callProblem, componentNamed } from "./model.js";
+import { callProblem, componentNamed, readSystem } from "./model.js";
 import { samePath } from "./toml.js";
 
 /** @import { Machine } from "./faults.js" */
@@ -113,7 +113,13 @@ export class Editing {
 
   /** @param {string} old @param {string} name */
   rename(old, name) {
+    const { document } = this;
     this.change((text) => renameComponent(text, old, name), { component: name });
+    // A comparison finds a fault's machine by name.
+    if (!this.problem && document.before && !componentNamed(readSystem(document.before), name)) {
+      document.before = renameComponent(document.before, old, name);
+      this.#changed();
+    }
   }
 
   /** @param {string} text @param {import("../kit/drafts.js").Draft} [draft] */

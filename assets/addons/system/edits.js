@@ -22,7 +22,7 @@ takes = "~10ms"
 const DEFAULTS = {
   client: { rate: 20, objective: { success: "99%" } },
   service: { workers: 16, queue: 50, takes: "~10ms" },
-  cache: { keys: 100, ttl: "5s" },
+  cache: { ttl: "5s" },
   database: { workers: 4, takes: "~10ms" },
   queue: {},
 };

@@ -35,7 +35,7 @@ export const KIND_FORMS = {
       FIELDS.rate,
       { key: "objective.success", label: "Should succeed", none: "no objective", values: ["90%", "95%", "99%", "99.9%"], unit: "%" },
       { key: "objective.p99", label: "p99 should be under", none: "no objective", values: ["50ms", "100ms", "200ms", "500ms", "1s", "2s"], unit: "ms" },
-      { key: "objective.window", label: "Measured over", none: "default", values: ["1s", "2s", "5s", "10s", "30s"], unit: "s", needs: "objective" },
+      { key: "objective.window", label: "Measured over", none: "5 s", values: ["1s", "2s", "10s", "30s"], unit: "s", needs: "objective" },
     ],
     lessons: [["tail latency", "gateway"]],
   },
@@ -49,8 +49,8 @@ export const KIND_FORMS = {
     title: "Cache",
     summary: "Calls on a miss",
     fields: [
-      { key: "keys", label: "Keys", none: "default", values: [1, 10, 100, 1000, 10000], unit: "" },
-      { key: "ttl", label: "TTL", none: "default", values: ["1s", "5s", "10s", "30s", "1m"], unit: "s" },
+      { key: "keys", label: "Keys", none: "100", values: [1, 10, 1000, 10000], unit: "" },
+      { key: "ttl", label: "TTL", none: "never expires", values: ["1s", "5s", "10s", "30s", "1m"], unit: "s" },
       { key: "single-flight", label: "Single flight", none: "off", values: [[true, "on"]] },
       ...SERVER,
     ],
@@ -65,7 +65,7 @@ export const KIND_FORMS = {
   queue: {
     title: "Queue",
     summary: "Accepts now, delivers later",
-    fields: [{ key: "redeliver", label: "Redelivers after", none: "default", values: ["500ms", "1s", "2s", "5s", "10s"], unit: "s" }, ...SERVER],
+    fields: [{ key: "redeliver", label: "Redelivers after", none: "5 s", values: ["500ms", "1s", "2s", "10s"], unit: "s" }, ...SERVER],
     lessons: [["work queues", "work-queue"], ["delivery guarantees", "delivery-guarantees"]],
   },
 };
@@ -78,13 +78,13 @@ export const POLICIES = [
   { key: "jitter", label: "Jitter", none: "none", values: ["full", "equal", "decorrelated"], needs: "backoff" },
   { key: "budget", label: "Retry budget", none: "no limit", values: ["5%", "10%", "20%", "50%"], unit: "%", needs: "retries" },
   { key: "breaker", label: "Circuit breaker", none: "off", values: [[true, "on"], [3, "after 3 failures"], [10, "after 10 failures"]], unit: "" },
-  { key: "limit", label: "Calls at once", none: "no limit", values: [1, 2, 4, 8, 16, 32], unit: "" },
+  { key: "limit", label: "Calls at once", none: "no limit", values: [1, 2, 4, 6, 8, 16, 32], unit: "" },
   { key: "hedge", label: "Hedge after", none: "never", values: ["10ms", "20ms", "50ms", "100ms", "200ms"], unit: "ms" },
   { key: "optional", label: "If it fails", none: "fail too", values: [[true, "carry on"]] },
 ];
 
 /** @type {Field} */
-export const BALANCE = { key: "balance", label: "Load balancing", none: "default", values: ["round-robin", "random", "least-connections", "two-choices", "latency-aware"] };
+export const BALANCE = { key: "balance", label: "Load balancing", none: "round-robin", values: ["random", "least-connections", "two-choices", "latency-aware"] };
 
 /** @type {Lesson[]} */
 export const POLICY_LESSONS = [
@@ -97,7 +97,7 @@ export const POLICY_LESSONS = [
 ];
 
 /** @type {Field} */
-export const LATENCY = { key: "latency", label: "Network latency", none: "default", values: ["0ms", "1ms", "5ms", "20ms", "50ms"], unit: "ms" };
+export const LATENCY = { key: "latency", label: "Network latency", none: "1 ms", values: ["0ms", "5ms", "10ms", "20ms", "50ms"], unit: "ms" };
 
 /** A value as the forms show it: "~10ms" is "about 10 ms". @param {unknown} value @returns {string} */
 export function valueText(value) {

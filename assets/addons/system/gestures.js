@@ -12,6 +12,7 @@ export class Gestures {
   #editing;
   #layers;
   #overlay;
+  #focusForm;
   #listeners = new AbortController();
   /** @type {{ pointerId: number, x: number, y: number, card: SVGGraphicsElement | null, link: Element | null, hasMoved: boolean } | undefined} */
   #press;
@@ -20,7 +21,7 @@ export class Gestures {
 
   /** @param {Editing} editing @param {Element} stage @param {() => void} focusForm */
   constructor(editing, stage, focusForm) {
-    this.stage = stage;
+    [this.stage, this.#focusForm] = [stage, focusForm];
     [this.#editing, this.#layers, this.#overlay] = [editing, /** @type {Element} */ (stage.querySelector(".layers")), new Overlay(editing, stage)];
     const options = { capture: true, signal: this.#listeners.signal };
     addEventListener("pointerdown", (event) => this.#down(event), options);
@@ -28,7 +29,7 @@ export class Gestures {
     addEventListener("pointerup", (event) => this.#up(event), options);
     addEventListener("pointercancel", (event) => event.isTrusted && this.#end(), options);
     addEventListener("click", (event) => this.#click(event), options);
-    addEventListener("keydown", (event) => this.#key(event, focusForm), options);
+    addEventListener("keydown", (event) => this.#key(event), options);
   }
 
   draw() {
@@ -53,7 +54,15 @@ export class Gestures {
   /** @param {Element} element */
   #select(element) {
     const [one, other] = this.#componentsOf(element);
-    if (one !== undefined) this.#editing.selectBetween(one, other);
+    if (one === undefined) return;
+    this.#editing.selectBetween(one, other);
+    if (other !== undefined) this.#leaveCard();
+  }
+
+  /** Closes the tools of the card that the stage has selected, because the form now shows a call. */
+  #leaveCard() {
+    /** @type {HTMLElement | null} */ (this.stage.querySelector(".picked-name"))?.click();
+    this.#focusForm();
   }
 
   /** @param {PointerEvent} event */
@@ -88,7 +97,9 @@ export class Gestures {
     this.#end();
     if (card && hasMoved) {
       const { target, from, to } = this.#dropAt(event, card);
-      if (target) this.#editing.connect(from, to);
+      if (!target) return;
+      this.#editing.connect(from, to);
+      this.#leaveCard();
     } else if (card) {
       this.#select(card);
     } else if (link && !hasMoved) {
@@ -109,8 +120,8 @@ export class Gestures {
     if ((link && !event.shiftKey) || (this.#swallowsClick && card)) event.stopPropagation();
   }
 
-  /** @param {KeyboardEvent} event @param {() => void} focusForm */
-  #key(event, focusForm) {
+  /** @param {KeyboardEvent} event */
+  #key(event) {
     if (event.key === "Escape" && this.#press?.card) return this.#end();
     const [card, link] = [".node", ".link"].map((selector) => this.#closest(event.target, selector));
     if ((event.key !== "Enter" && event.key !== " ") || event.shiftKey) return;
@@ -120,7 +131,6 @@ export class Gestures {
     event.preventDefault();
     event.stopPropagation();
     this.#select(link);
-    focusForm();
   }
 
   /** The card of another component under the pointer. @param {PointerEvent} event @param {Element} card */

@@ -199,6 +199,8 @@ pub const FEATURES: &[Feature] = &[
         suite: Suite::Specs(&["script"]),
         sources: &[
             "assets/addons/script",
+            "assets/addons/kit/code-editor",
+            "assets/addons/kit/drafts",
             "assets/addons/recording",
             "src/app/recording",
             "src/components/lenses/script",
@@ -208,6 +210,18 @@ pub const FEATURES: &[Feature] = &[
             "crates/maelstrom/",
             "crates/families/custom/src/",
             "xtask/src/sandbox",
+        ],
+    },
+    Feature {
+        name: "systems",
+        suite: Suite::Specs(&["system", "system-text"]),
+        sources: &[
+            "assets/addons/system",
+            "assets/addons/kit/",
+            "assets/addons/search/faults",
+            "src/components/lenses/system",
+            "crates/families/custom/src/own_system/",
+            "docs/system.schema",
         ],
     },
     Feature {

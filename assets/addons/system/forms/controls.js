@@ -122,7 +122,12 @@ function Setting({ field: { label, none, values, unit }, value, onChange }) {
   /** @type {[unknown, string][]} */
   const options = values.map((it) => (Array.isArray(it) ? [it[0], it[1]] : [it, valueText(it)]));
   if (none) options.unshift([undefined, none]);
-  if (!options.some(([other]) => other === value)) options.splice(none ? 1 : 0, 0, [value, valueText(value)]);
+  if (!options.some(([other]) => other === value)) {
+    // The same value may be written in another way, or be the default.
+    const twin = options.find(([, text]) => text === valueText(value));
+    if (twin) twin[0] = value;
+    else options.splice(none ? 1 : 0, 0, [value, valueText(value)]);
+  }
   if (unit !== undefined) options.push([OTHER, "Other…"]);
   /** @param {unknown} chosen */
   const choose = (chosen) => {

@@ -4,7 +4,7 @@ import { addEvent, changeEvent } from "../edits.js";
 import { FIELDS, valueText } from "../fields.js";
 import { componentNamed } from "../model.js";
 import { remove } from "../toml.js";
-import { choice, settings } from "./controls.js";
+import { choice, settings, textButton } from "./controls.js";
 import { deleteButton } from "./shared.js";
 
 /** @import { Editing } from "../editing.js" */
@@ -37,7 +37,7 @@ function effectsFor(system, { name, kind, fields }) {
 }
 
 /** @param {Record<string, any>} event */
-export const eventTitle = (event) => `${event.on} ${effectsOf(event).map((key) => EFFECTS[key]).join(" and ")}`;
+const eventTitle = (event) => `${event.on} ${effectsOf(event).map((key) => EFFECTS[key]).join(" and ")}`;
 
 /** A button that opens an event's form. @param {Editing} editing @param {number} index */
 export function eventButton(editing, index) {
@@ -52,6 +52,14 @@ export function scheduleEvent(editing, component) {
   const startS = Math.ceil(netsplit.getState().time_us / 1e6) + LEAD_S;
   const event = { at: `${startS}s`, until: `${startS + LENGTH_S}s`, on: component.name, [key]: value };
   editing.change((text) => addEvent(text, event), { event: editing.system.events.length });
+}
+
+/** The runs of *Find a bug* have their events turned off. @param {Editing} editing */
+function eventsOffNote(editing) {
+  const run = netsplit.run();
+  const { events, ...set } = run.set;
+  const turnOn = () => netsplit.load({ ...run, set }).then(() => editing.report(""), (/** @type {Error} */ error) => editing.report(error.message));
+  return events === false && h("p", {}, "Scheduled events are off in this run. ", textButton("Turn them on", turnOn));
 }
 
 /** @param {Editing} editing @param {number} index @returns {import("./shared.js").Form} */
@@ -70,15 +78,16 @@ export function eventForm(editing, index) {
     change({ on: other.name, replica: undefined, ...(!fits && { ...NO_EFFECT, [effects[0][0]]: effects[0][1] }) });
   }
   /** @param {string} key */
-  const setEffect = (key) => change({ ...NO_EFFECT, [key]: Object.fromEntries(possible)[key], ...(key === "flush" && { until: undefined }) });
+  const setEffect = (key) => change({ ...NO_EFFECT, [key]: Object.fromEntries(possible)[key], ...(key === "flush" && { until: undefined }), ...(key === "cut" && { replica: undefined }) });
 
   const count = editing.machines.filter((machine) => machine.component === event.on).length;
   /** @type {Field[]} */
-  const replica = count > 1 ? [{ key: "replica", label: "Replica", none: "all", values: Array.from({ length: count }, (_, at) => at + 1) }] : [];
+  const replica = count > 1 && !("cut" in event) ? [{ key: "replica", label: "Replica", none: "all", values: Array.from({ length: count }, (_, at) => at + 1) }] : [];
   const amounts = current.flatMap((key) => (key in FIELDS ? [{ ...FIELDS[key], none: undefined }] : []));
   const effects = [...new Set([...possible.map(([key]) => key), ...current])];
   const peers = [...new Set([event.cut, ...neighbors(system, event.on)])];
   const body = [
+    eventsOffNote(editing),
     choice("Component", system.components.map((it) => [it, it.name]), component, moveTo),
     choice("What happens", effects.map((key) => [key, EFFECTS[key]]), current[0], setEffect),
     "cut" in event && choice("Cut off from", peers.map((name) => [name, name]), event.cut, (cut) => change({ cut })),

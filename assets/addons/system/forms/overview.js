@@ -3,12 +3,10 @@ import { h } from "preact";
 import { LATENCY } from "../fields.js";
 import { fileActions } from "../files.js";
 import { set } from "../toml.js";
-import { actionMenu, settings, textRow } from "./controls.js";
-import { eventTitle } from "./event.js";
-import { callTitle } from "./shared.js";
+import { actionMenu, section, settings, textRow } from "./controls.js";
+import { eventButton } from "./event.js";
 
 /** @import { Editing } from "../editing.js" */
-/** @import { Action } from "./controls.js" */
 /** @import { Form } from "./shared.js" */
 
 const STEPS = [
@@ -19,18 +17,11 @@ const STEPS = [
 
 /** @param {Editing} editing @returns {Form} */
 export function overview(editing) {
-  const { components, calls, events, fields } = editing.system;
-  /** @param {string} label @param {import("../editing.js").Selection} selection @returns {Action} */
-  const opens = (label, selection) => [label, () => editing.select(selection)];
-  const parts = actionMenu("Edit a part", [
-    ["Components", components.map(({ name }) => opens(name, { component: name }))],
-    ["Calls", calls.map((call) => opens(callTitle(call), { call: call.path }))],
-    ["Scheduled events", events.map((event, index) => opens(eventTitle(event), { event: index }))],
-    ["System", [opens("Title and latency", { settings: true })]],
-  ]);
+  const { events, fields } = editing.system;
   const body = [
-    h("div", { class: "system-menus" }, parts, actionMenu("New, open, save", fileActions(editing))),
+    actionMenu("New, open, save", [...fileActions(editing), ["This system", [["Title and latency", () => editing.select({ settings: true })]]]]),
     h("ul", { class: "system-steps" }, STEPS.map(([lead, text]) => h("li", {}, h("b", {}, lead), ` ${text}`))),
+    events.length > 0 && section("Scheduled events", events.map((_, index) => eventButton(editing, index))),
   ];
   return { title: fields.title || "Your system", body };
 }
