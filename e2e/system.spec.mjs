@@ -150,8 +150,11 @@ test.describe("on a phone", () => {
     await page.locator(".layers").scrollIntoViewIfNeeded();
     await connect(page, "App", "Database", dragFinger);
     await expect(heading(page)).toHaveText("App → Database");
+    await (await card(page, "App")).tap();
+    await page.getByRole("textbox", { name: "Name" }).fill("Web");
     await (await card(page, "Users")).tap();
     await expect(heading(page)).toHaveText("Users");
+    expect((await system(page)).client.Users.calls[0].to, "a typed name goes to the card that it was typed for").toBe("Web");
     expect(await page.evaluate(() => document.scrollingElement.scrollWidth)).toBe(390);
     await expectAccessible(page);
   });
@@ -178,7 +181,9 @@ test("a mistake in the text names its line, leaves the last good system running,
   await open(page, `${LAB}&variant=monolith`);
   await expect(heading(page)).not.toHaveText("Small");
   expect((await run(page)).system).toBeUndefined();
-  await expect(page.getByRole("option", { name: /^Small \(/ })).toHaveCount(1);
+  await page.getByRole("button", { name: /^Continue with Small/ }).click();
+  await expect(problem(page)).toContainText("Line 10");
+  expect((await run(page)).system).toBe(SMALL);
 });
 
 test("a file is opened as people save it, and saved again", async ({ page }) => {

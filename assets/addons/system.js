@@ -48,7 +48,9 @@ export async function start(page, options) {
   document.documentElement.toggleAttribute("data-scripted", wasScripted);
   await ready;
   lens ??= new SystemLens(page);
-  if (!customElements.get("netsplit-system")) customElements.define("netsplit-system", SystemElement);
+  // An embed hides its panel, where the forms would still take the focus.
+  const hasPanel = !document.documentElement.hasAttribute("data-chrome");
+  if (hasPanel && !customElements.get("netsplit-system")) customElements.define("netsplit-system", SystemElement);
   if (options?.findsBugs) {
     lens.flush();
     showFaultList(page);

@@ -5,13 +5,16 @@ import { readSystem } from "./model.js";
 export const LAB = "own-system";
 const UNDO_STEPS_MAX = 200;
 
+/** @typedef {import("../kit/drafts.js").Draft & { message?: string, line?: number }} SystemDraft It has the message and line of its mistake. */
+
+/** @type {DraftStore<SystemDraft>} */
 export const drafts = new DraftStore("netsplit-system-drafts");
 
 /**
  * A text that the page has refused.
  * @typedef {object} Mistake
  * @property {string} text
- * @property {string} message
+ * @property {string} [message] A draft that has not run yet has none.
  * @property {number} [line]
  */
 
@@ -72,7 +75,7 @@ export class SystemDocument {
     const draft = isLocked ? undefined : drafts.load().find(({ base }) => base === source);
     this.#draft = draft ?? { source: "" };
     // It only comes back into the editor. The run stays the one that was opened.
-    if (draft && draft.source !== source) this.mistake = { text: draft.source, message: "This draft has a mistake, or has not run yet." };
+    if (draft && draft.source !== source) this.mistake = { text: draft.source, message: draft.message, line: draft.line };
     return true;
   }
 
@@ -108,7 +111,7 @@ export class SystemDocument {
     this.#store(text);
   }
 
-  /** Starts a new run of another text, without faults. @param {string} text @param {import("../kit/drafts.js").Draft} [draft] */
+  /** Starts a new run of another text, without faults. A draft is then typed over it. @param {string} text @param {SystemDraft} [draft] */
   async open(text, draft) {
     const [past, previous] = [this.#past, this.source];
     try {
@@ -121,7 +124,8 @@ export class SystemDocument {
       this.mistake = { text, ...describeError(error) };
     }
     this.#draft = draft ?? { source: "" };
-    this.#store();
+    if (draft && draft.source !== text) this.type(draft.source);
+    else this.#store();
   }
 
   undo() {
@@ -170,6 +174,7 @@ export class SystemDocument {
   #store(source = this.text) {
     const id = drafts.idFor(this.#draft.id, this.#draft.source);
     this.#draft = { id, source };
-    this.isStored = drafts.save({ id, source, base: this.source, savedMs: Date.now() });
+    const mistake = this.mistake?.text === source ? this.mistake : undefined;
+    this.isStored = drafts.save({ id, source, base: this.source, message: mistake?.message, line: mistake?.line, savedMs: Date.now() });
   }
 }

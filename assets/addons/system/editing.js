@@ -122,7 +122,7 @@ export class Editing {
     }
   }
 
-  /** @param {string} text @param {import("../kit/drafts.js").Draft} [draft] */
+  /** @param {string} text @param {import("./document.js").SystemDraft} [draft] */
   async open(text, draft) {
     await this.document.open(text, draft);
     this.selectOnStage({});

@@ -45,11 +45,16 @@ function saveFile(text) {
   save(`${name}.toml`, new Blob([text], { type: "application/toml" }));
 }
 
+/** Opens each draft other than the open one, newest first. @param {Editing} editing @returns {Action[]} */
+export function draftActions(editing) {
+  const others = drafts.load().filter(({ source }) => source !== editing.document.text);
+  return others.map((draft) => [withTime(titleOf(draft.source) || titleOf(draft.base) || "Untitled", draft), () => editing.open(draft.base, draft)]);
+}
+
 /** @param {Editing} editing @returns {[string, Action[]][]} */
 export function fileActions(editing) {
-  const others = drafts.load().filter(({ source }) => source !== editing.document.text);
   return [
     ["", [["New system", () => editing.open(NEW_SYSTEM)], ["Open a file…", () => chooseFile(editing)], ["Save as a file", () => saveFile(editing.document.text)]]],
-    ["Your drafts", others.map((draft) => [withTime(titleOf(draft.source) || "Untitled", draft), () => editing.open(draft.source, draft)])],
+    ["Your drafts", draftActions(editing)],
   ];
 }

@@ -9,6 +9,7 @@ import { Overlay, nodeIds } from "./overlay.js";
 const CLICK_SLACK_PX = 6;
 
 export class Gestures {
+  stage;
   #editing;
   #layers;
   #overlay;
@@ -71,6 +72,8 @@ export class Gestures {
     this.#swallowsClick = false;
     if (!event.isPrimary || event.button !== 0 || event.shiftKey || !this.#closest(event.target, ".layers")) return;
     const [card, link] = [".node", ".link"].map((selector) => this.#closest(event.target, selector));
+    // A finger moves the focus only after it has selected something else, which would then get the typed value.
+    /** @type {HTMLElement | null} */ (document.querySelector(".system-form input:focus"))?.blur();
     this.#press = { pointerId: event.pointerId, x: event.clientX, y: event.clientY, card, link, hasMoved: false };
   }
 

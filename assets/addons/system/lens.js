@@ -52,8 +52,8 @@ export class SystemLens {
   }
 
   #drawStage() {
-    // An embed or a talk has no panel to edit in.
-    const canEdit = this.#host && !this.editing.isLocked && !document.documentElement.matches("[data-chrome], [data-present]");
+    // A talk has no panel to edit in.
+    const canEdit = this.#host && !this.editing.isLocked && !document.documentElement.hasAttribute("data-present");
     const stage = canEdit ? document.querySelector("main .stage") : null;
     if (this.#gestures?.stage !== stage) {
       this.#gestures?.remove();

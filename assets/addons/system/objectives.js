@@ -15,11 +15,12 @@ function line({ property, name, status, reason }) {
   return h("li", { key: property, class: status, title: reason ?? undefined }, mark, h("span", {}, name));
 }
 
-export function Objectives() {
-  const [, setVerdicts] = useState([]);
-  useLayoutEffect(() => netsplit.on("verdict", setVerdicts), []);
-  // An edit replaces the run, which is no change of a verdict.
-  const objectives = netsplit.getState().verdicts.filter((/** @type {Verdict} */ { property }) => /^c\d+-/.test(property));
+/** Starts from the given verdicts, and follows the run. @param {{ verdicts: Verdict[] }} props */
+export function Objectives({ verdicts }) {
+  const [latest, setLatest] = useState(verdicts);
+  useLayoutEffect(() => setLatest(verdicts), [verdicts]);
+  useLayoutEffect(() => netsplit.on("verdict", setLatest), []);
+  const objectives = latest.filter(({ property }) => /^c\d+-/.test(property));
   const list = objectives.length > 0 ? h("ul", {}, objectives.map(line)) : h("p", {}, "None yet. Click a client to set one.");
   return h("div", { class: "system-objectives" }, h("h3", {}, "Your objectives"), list);
 }

@@ -35,6 +35,8 @@ export class Overlay {
     stage.toggleAttribute("data-editing", true);
     render(addButton(editing), this.#foot);
     this.#observer.observe(this.#links, { subtree: true, childList: true, attributeFilter: ["viewBox", "points", "aria-label"] });
+    // The style has the stage's scale, on which the pill's size depends.
+    this.#observer.observe(this.#layers, { attributeFilter: ["style"] });
   }
 
   get #links() {

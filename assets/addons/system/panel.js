@@ -31,9 +31,9 @@ export class Panel {
     const { isLocked, showsText, selection } = this.#editing;
     const hadFocus = this.element.contains(document.activeElement);
     const parts = isLocked ? this.#locked() : showsText ? this.#asText() : this.#asForm();
-    render([parts, h(Objectives, { key: "objectives" })], this.element);
+    render([parts, h(Objectives, { key: "objectives", verdicts: netsplit.getState().verdicts })], this.element);
     if (showsText && !isLocked) this.#text.update();
-    if (selection !== this.#selection) this.element.querySelector(".system-form")?.scrollTo(0, 0);
+    if (selection !== this.#selection) this.#scrollToTop();
     this.#selection = selection;
     // The control that was used may be gone.
     if (hadFocus && !this.element.contains(document.activeElement)) this.focus();
@@ -46,6 +46,13 @@ export class Panel {
   /** Stops following the run. */
   clear() {
     render(null, this.element);
+  }
+
+  /** On a phone the whole tab scrolls, and not the form. */
+  #scrollToTop() {
+    this.element.querySelector(".system-form")?.scrollTo(0, 0);
+    const list = this.element.closest(".lens-list");
+    list?.scrollBy(0, Math.min(0, this.element.getBoundingClientRect().top - list.getBoundingClientRect().top));
   }
 
   #selectedForm() {
@@ -87,11 +94,16 @@ export class Panel {
     ];
   }
 
+  /** @param {import("./document.js").Mistake} mistake */
+  #describe({ message, line }) {
+    if (!message) return ["This draft has not run yet. ", textButton("Run it", () => this.#text.run())];
+    return [line && [textButton(`Line ${line}`, () => this.#text.goToLine(line)), ": "], message, h("small", {}, "The last good system is still running.")];
+  }
+
   #foot() {
     const editing = this.#editing;
     const { canUndo, canRedo, canCompare, mistake, isStored } = editing.document;
-    const line = mistake?.line;
-    const said = mistake && [line && [textButton(`Line ${line}`, () => this.#text.goToLine(line)), ": "], mistake.message, h("small", {}, "The last good system is still running.")];
+    const said = mistake && this.#describe(mistake);
     const buttons = [
       canCompare && button("Replay and compare", () => editing.compare(), { key: "compare", class: "primary", title: "Replays this run beside the system from before your edits" }),
       iconButton("Undo the edit", "M9 14L4 9l5-5M4 9h10a6 6 0 010 12h-3", canUndo, () => editing.undo()),

@@ -82,8 +82,6 @@ export class TextView {
       this.#editor = editor;
       this.element.replaceChildren(editor.element);
       this.update();
-      // A draft that has come back does not know its mistake yet. Running it tells, or applies it if it has none.
-      if (this.#editing.document.mistake) this.run();
     };
     this.#load({ onEdit: () => this.#onEdit(), onRun: () => this.run(), onReady });
   }

@@ -19,7 +19,7 @@ const SCHEDULE = [
 ];
 
 /** @type {Record<string, string>} */
-const EFFECTS = { takes: "slows down", errors: "fails", rate: "changes its rate", down: "is down", cut: "is cut off", flush: "is flushed" };
+const EFFECTS = { takes: "slows down", errors: "fails", rate: "changes rate", down: "is down", cut: "is cut off", flush: "is flushed" };
 const NO_EFFECT = Object.fromEntries(Object.keys(EFFECTS).map((key) => [key, undefined]));
 /** A new event starts this long after the present moment, and lasts this long, in seconds. */
 const [LEAD_S, LENGTH_S] = [2, 10];
@@ -59,7 +59,7 @@ function eventsOffNote(editing) {
   const run = netsplit.run();
   const { events, ...set } = run.set;
   const turnOn = () => netsplit.load({ ...run, set }).then(() => editing.report(""), (/** @type {Error} */ error) => editing.report(error.message));
-  return events === false && h("p", {}, "Scheduled events are off in this run. ", textButton("Turn them on", turnOn));
+  return events === "off" && h("p", {}, "Scheduled events are off in this run. ", textButton("Turn them on", turnOn));
 }
 
 /** @param {Editing} editing @param {number} index @returns {import("./shared.js").Form} */

@@ -1,7 +1,7 @@
 // The panel while nothing is selected, and the form of the system's own settings.
 import { h } from "preact";
 import { LATENCY } from "../fields.js";
-import { fileActions } from "../files.js";
+import { draftActions, fileActions } from "../files.js";
 import { set } from "../toml.js";
 import { actionMenu, section, settings, textRow } from "./controls.js";
 import { eventButton } from "./event.js";
@@ -18,7 +18,9 @@ const STEPS = [
 /** @param {Editing} editing @returns {Form} */
 export function overview(editing) {
   const { events, fields } = editing.system;
+  const [latest] = netsplit.run().system === undefined ? draftActions(editing) : [];
   const body = [
+    latest && h("button", { class: "system-item", onClick: latest[1] }, `Continue with ${latest[0]}`),
     actionMenu("New, open, save", [...fileActions(editing), ["This system", [["Title and latency", () => editing.select({ settings: true })]]]]),
     h("ul", { class: "system-steps" }, STEPS.map(([lead, text]) => h("li", {}, h("b", {}, lead), ` ${text}`))),
     events.length > 0 && section("Scheduled events", events.map((_, index) => eventButton(editing, index))),
