@@ -144,6 +144,16 @@ test("the keyboard edits a call, and a double click and a stroke still break thi
 test.describe("on a phone", () => {
   test.use({ hasTouch: true, viewport: { width: 390, height: 664 } });
 
+  test("a tap on a call opens the folded tab, and cuts nothing", async ({ page }) => {
+    await open(page, LAB);
+    await expect.poll(() => page.evaluate(() => Boolean(customElements.get("netsplit-system"))), "the editor loads while it is folded").toBe(true);
+    await page.touchscreen.tap(...(await onLink(page, await idOf(page, "Shop 1"), await idOf(page, "Payments"), 0.8)));
+    await expect(heading(page)).toHaveText("Shop → Payments");
+    await expect(heading(page)).toBeInViewport();
+    await choose(page, "Calls at once", "6");
+    expect(await run(page)).toMatchObject({ commands: [], system: expect.stringContaining("limit = 6") });
+  });
+
   test("a finger adds a component and a call", async ({ page }) => {
     await openLab(page, SMALL);
     await add(page, "Database");

@@ -33,7 +33,7 @@ class SystemElement extends HTMLElement {
     const run = netsplit.run();
     if (!this.isConnected || !source || run.lab !== LAB) return;
     // After two quick edits the attribute may be one behind.
-    lens.editing.follow({ source: run.system ?? source, machines: JSON.parse(machines), isLocked: locked !== undefined });
+    lens.follow({ source: run.system ?? source, machines: JSON.parse(machines), isLocked: locked !== undefined });
   }
 }
 
@@ -47,12 +47,13 @@ export async function start(page, options) {
   const { ready } = netsplit;
   document.documentElement.toggleAttribute("data-scripted", wasScripted);
   await ready;
-  lens ??= new SystemLens(page);
   // An embed hides its panel, where the forms would still take the focus.
-  const hasPanel = !document.documentElement.hasAttribute("data-chrome");
-  if (hasPanel && !customElements.get("netsplit-system")) customElements.define("netsplit-system", SystemElement);
+  if (!lens && !document.documentElement.hasAttribute("data-chrome")) {
+    lens = new SystemLens(page);
+    customElements.define("netsplit-system", SystemElement);
+  }
   if (options?.findsBugs) {
-    lens.flush();
+    lens?.flush();
     showFaultList(page);
   }
 }

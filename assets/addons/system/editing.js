@@ -37,6 +37,11 @@ export class Editing {
     return call && this.system.calls.find(({ path }) => samePath(path, call));
   }
 
+  /** The components of some machines. @param {string[]} ids */
+  componentsOf(ids) {
+    return ids.flatMap((id) => this.machines.find((machine) => machine.id === id)?.component ?? []);
+  }
+
   /** Follows the open run. @param {{ source: string, machines: Machine[], isLocked: boolean }} run */
   follow({ source, machines, isLocked }) {
     [this.machines, this.isLocked] = [machines, isLocked];

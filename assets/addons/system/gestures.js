@@ -1,12 +1,10 @@
 // The stage's gestures while the Edit tab shows: a click selects a card or a call, and a drag between cards adds a call.
 // They are taken in the capture phase. Double clicks, strokes, pinches and drags with Shift stay the stage's own.
 import { callProblem } from "./model.js";
-import { Overlay, nodeIds } from "./overlay.js";
+import { Overlay } from "./overlay.js";
+import { cancelStageGesture, hasLeft, nearestLink, nodeIds } from "./pointer.js";
 
 /** @import { Editing } from "./editing.js" */
-
-/** A pointer that moves less than this has clicked, in pixels. */
-const CLICK_SLACK_PX = 6;
 
 export class Gestures {
   stage;
@@ -49,7 +47,7 @@ export class Gestures {
 
   /** The components of a card or a link. @param {Element} element */
   #componentsOf(element) {
-    return nodeIds(element).flatMap((id) => this.#editing.machines.find((machine) => machine.id === id)?.component ?? []);
+    return this.#editing.componentsOf(nodeIds(element));
   }
 
   /** @param {Element} element */
@@ -81,7 +79,7 @@ export class Gestures {
   #move(event) {
     const press = this.#press;
     if (press?.pointerId !== event.pointerId) return;
-    const isFar = Math.hypot(event.clientX - press.x, event.clientY - press.y) >= CLICK_SLACK_PX;
+    const isFar = hasLeft(press, event);
     if (isFar && !press.hasMoved && press.card) this.#takeOver(event);
     press.hasMoved ||= isFar;
     if (!press.card) return;
@@ -106,8 +104,8 @@ export class Gestures {
     } else if (card) {
       this.#select(card);
     } else if (link && !hasMoved) {
-      // Where links overlap, the stage knows the nearest. It would catch a message there, or cut the link.
-      const nearest = this.#layers.querySelector(".link.nearest") ?? link;
+      // The stage would catch a message there, or cut the link.
+      const nearest = nearestLink(link);
       this.#takeOver(event);
       this.#select(nearest);
     } else if (!hasMoved) {
@@ -143,10 +141,10 @@ export class Gestures {
     return { target: under && to !== undefined && to !== from ? under : undefined, from, to };
   }
 
-  /** Ends the stage's own gesture with this pointer. @param {PointerEvent} event */
-  #takeOver({ pointerId, pointerType }) {
+  /** @param {PointerEvent} event */
+  #takeOver(event) {
     this.#swallowsClick = true;
-    this.#layers.dispatchEvent(new PointerEvent("pointercancel", { pointerId, pointerType, isPrimary: true, bubbles: true }));
+    cancelStageGesture(this.#layers, event);
   }
 
   #end() {

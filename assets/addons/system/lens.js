@@ -1,5 +1,6 @@
 // Connects the editor's parts to each other, and to the page for as long as the Edit tab shows.
 import { Editing } from "./editing.js";
+import { unfoldOnCall } from "./folded.js";
 import { Gestures } from "./gestures.js";
 import { Panel } from "./panel.js";
 import { TextView } from "./text-view.js";
@@ -16,11 +17,23 @@ export class SystemLens {
   #presenting = new MutationObserver(() => this.#drawStage());
   /** @type {HTMLElement | undefined} */
   #host;
+  /** The node ids of the link that was tapped while the tab was folded. @type {string[]} */
+  #tapped = [];
 
   /** @param {{ addon: (name: string, options: object) => Promise<unknown> }} page */
   constructor(page) {
     this.#text = new TextView(this.editing, (options) => page.addon("system-text", options));
     this.#panel = new Panel(this.editing, this.#text);
+    unfoldOnCall((ids) => (this.#tapped = ids));
+  }
+
+  /** Follows the open run. @param {Parameters<Editing["follow"]>[0]} run */
+  follow(run) {
+    this.editing.follow(run);
+    const [one, other] = this.editing.componentsOf(this.#tapped.splice(0));
+    if (one === undefined) return;
+    this.editing.selectBetween(one, other);
+    this.#host?.closest(".panel")?.scrollIntoView({ block: "nearest" });
   }
 
   /** @param {HTMLElement} host */

@@ -4,6 +4,7 @@ import { make } from "../kit/dom.js";
 import { addButton } from "./add-menu.js";
 import { idsOf } from "./faults.js";
 import { policySummary } from "./fields.js";
+import { nodeIds } from "./pointer.js";
 
 /** @import { Editing } from "./editing.js" */
 
@@ -11,9 +12,6 @@ import { policySummary } from "./fields.js";
 
 /** The pill's size, in multiples of its font size. */
 const PILL = { letterWidth: 0.56, padding: 1.6, height: 1.85 };
-
-/** The node ids in the name of a card or a link. @param {Element} element @returns {string[]} */
-export const nodeIds = (element) => /^(?:Link )?(\w+)(?:–(\w+))?/.exec(element.getAttribute("aria-label") ?? "")?.slice(1).filter(Boolean) ?? [];
 
 export class Overlay {
   #editing;
