@@ -26,6 +26,9 @@ test("page.d.ts declares exactly the members of window.netsplit, and their resul
   // Raft's nodes have no work queues, and a lab whose code has not loaded has fewer fields.
   samples["getState()"].push(await api.evaluate(async (api) => (await api.load({ lab: "retry-backoff" }), api.getState())));
   samples["labs()"].push(await api.evaluate((api) => api.labs()));
+  for (const method of ["setSystem", "compareSystem"]) {
+    samples[`${method}()`] = [await api.evaluate(async (api, method) => (await api.load({ lab: "own-system" }), api[method]("[client.Users]\nrate = 1")), method)];
+  }
   const sampled = Object.keys(samples).map((name) => name.split("(")[0]);
   expect(Object.keys(members).filter((name) => !sampled.includes(name)).sort()).toEqual(["ready", "version"]);
 

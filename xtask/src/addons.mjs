@@ -9,8 +9,8 @@ const { metafile } = await build({ entryPoints, metafile: true, bundle: true, fo
 
 // A library's licence goes where its code goes.
 for (const [file, { inputs }] of Object.entries(metafile.outputs)) {
-  for (const library of new Set(Object.keys(inputs).flatMap((input) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input) ?? []))) {
+  for (const library of new Set(Object.keys(inputs).flatMap((input) => /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input) ?? []))) {
     const licence = readdirSync(library).find((name) => /^licen[cs]e/i.test(name));
-    appendFileSync(file, `/*! ${library.replace("node_modules/", "")}\n${readFileSync(`${library}/${licence}`, "utf8")}*/\n`);
+    appendFileSync(file, `/*! ${library.replace(/.*node_modules\//, "")}\n${readFileSync(`${library}/${licence}`, "utf8")}*/\n`);
   }
 }
