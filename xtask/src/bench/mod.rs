@@ -11,8 +11,8 @@ use std::process::{Command, Stdio};
 use crate::{browser, build, files, paths, proc};
 use table::Table;
 
-const PARTS: [&str; 10] =
-    ["engine", "peers", "ledger", "wasm", "scrub", "checker", "transactions", "memory", "load", "scripts"];
+const PARTS: [&str; 11] =
+    ["engine", "peers", "ledger", "wasm", "scrub", "checker", "transactions", "memory", "load", "scripts", "system"];
 
 pub fn command(args: &[String]) -> Result<(), String> {
     let named: Vec<&str> = args.iter().map(String::as_str).filter(|&arg| arg != "--json").collect();
@@ -76,7 +76,7 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
             native.args(["--bench", "labs", "--", part]).arg(&inputs);
             table.read(&output(native, "the labs' benchmark")?)?;
             match part {
-                "ledger" | "transactions" => Ok(()),
+                "ledger" | "transactions" | "system" => Ok(()),
                 "checker" => porcupine(&inputs, table),
                 _ => page(part, &inputs, table),
             }

@@ -5,6 +5,7 @@ mod checker;
 mod ledger;
 #[path = "../../../sim/benches/common/measure.rs"]
 mod measure;
+mod system;
 mod transactions;
 
 use std::hint::black_box;
@@ -26,6 +27,7 @@ fn main() {
         "scrub" => [10_000, 100_000, 1_000_000].into_iter().map(scrub).collect(),
         "checker" => checker::bench(),
         "ledger" => return ledger::bench(),
+        "system" => return system::bench(),
         "transactions" => return transactions::bench(path),
         "memory" => json!([memory()]),
         other => return eprintln!("there is no part `{other}`"),

@@ -76,7 +76,8 @@ pub fn print(session: &Session, out: &mut impl Write) -> io::Result<()> {
     }
     for component in session.ask(&system::Ask).unwrap_or_default().components {
         let Figures { received, succeeded, failed, waiting, p50_us, p99_us, .. } = component.figures;
-        let (name, p50, p99) = (component.name, duration(p50_us), duration(p99_us));
+        let ids: Vec<&str> = component.machines.iter().map(|machine| machine.id.as_str()).collect();
+        let (name, p50, p99) = (format!("{} ({})", component.name, ids.join(", ")), duration(p50_us), duration(p99_us));
         writeln!(
             out,
             "  {name}: {received} received, {succeeded} succeeded, {failed} failed, {waiting} waiting, p50 {p50}, p99 {p99}"

@@ -50,13 +50,13 @@ static INFO: LabInfo = LabInfo {
         .then_watch("Each payment now takes 3 s, and holds one of the shop’s workers.")],
     hints: &[hint(
         Trigger::Note("overloaded"),
-        "Slow payments took browsing down too.",
-        "Click the call to Payments, limit its calls at once to 6, then replay the outage.",
+        "Browsing went down too.",
+        "Click the call to Payments, and allow six calls at once.",
     )
     .expecting_violation()
     .leads_to("grow-a-shop")],
     variants: &[
-        VariantInfo { title: "Example: Shop", ..correct("A shop with a cache, a payment provider and a queue.") },
+        VariantInfo { title: "Shop", ..correct("A shop with a cache, a payment provider and a queue.") },
         example("monolith", "One service", "One service and a database. Crash either, and every request hangs."),
         example("replicas", "Replicas", "A timeout and a retry hide a crashed replica, but not a slow dependency."),
         example("services", "Services", "A bulkhead and a circuit breaker contain Payments. Now raise the traffic."),
@@ -152,6 +152,8 @@ impl Lab for SystemLab {
         move |id, node| {
             let Some(component) = world.config().system.component_of(id) else { return };
             (node.role, node.small) = (component.kind.name().into(), component.kind == Kind::Client);
+            // The user has named it, so its id stays off the stage.
+            node.is_renamed = true;
             if let Some(pool) = world.node(id).and_then(Node::machine).and_then(|machine| machine.pool.as_ref()) {
                 let (running, waiting) = (pool.running().len(), pool.queue().len());
                 let (workers, room) = (component.workers, component.queue);

@@ -12,8 +12,10 @@ use crate::own_system::system::{Change, Component, Kind};
 use crate::own_system::words::decimal;
 use crate::own_system::{CallFailure, Node, Refusal};
 
-const ROW_CHARS: usize = 18;
-const CALLEE_CHARS: usize = 11;
+/// The width of a card with one row, and of one with more. Two fit across a phone.
+const SHORT_ROW_CHARS: usize = 13;
+const ROW_CHARS: usize = 16;
+const CALLEE_CHARS: usize = 9;
 
 /// A row that a card can have.
 #[derive(Clone, Copy)]
@@ -59,9 +61,10 @@ pub(super) fn card(
         Some(view) => status(view),
         None => world.is_up(node).then(|| Status::new(StatusKind::Crashed, "Down")),
     };
+    let rows: Vec<Row> = figures(component).into_iter().map(row).collect();
     Card {
-        chars: ROW_CHARS,
-        rows: figures(component).into_iter().map(row).collect(),
+        chars: if rows.len() == 1 { SHORT_ROW_CHARS } else { ROW_CHARS },
+        rows,
         status,
         outcomes: (component.kind == Kind::Client).then(|| view.map(outcomes).unwrap_or_default()),
         ..Card::new(node.index(), tier)

@@ -9,7 +9,7 @@ use sim::Named;
 use toml::de::{DeTable, DeValue};
 
 use crate::own_system::system::{Component, Kind, Objective, Route, System, Takes};
-use value::{Result, Table, Value, error_at, suggestion};
+use value::{QUOTE_NAMES, Result, Table, Value, error_at, suggestion};
 
 const FORMAT: u32 = 1;
 const COMPONENTS_MAX: usize = 20;
@@ -31,9 +31,7 @@ const KINDS: [Kind; 5] = [Kind::Client, Kind::Service, Kind::Cache, Kind::Databa
 
 /// Parses and validates a system.
 pub(in crate::own_system) fn read(text: &str) -> Result<System> {
-    let document = DeTable::parse(text).map_err(|error| {
-        error_at(text, error.span().map_or(0, |span| span.start), format!("is not TOML: {}", error.message()))
-    })?;
+    let document = DeTable::parse(text).map_err(|error| syntax_error(text, &error))?;
     let document = DeValue::Table(document.into_inner());
     let root = Value::root(text, &document);
     // A newer format may have keys that this one does not know.
@@ -60,6 +58,14 @@ pub(in crate::own_system) fn read(text: &str) -> Result<System> {
     system.events = root.read("event", |value| events::read(&system, value))?.unwrap_or_default();
     graph::check(&mut system, &tables, &call_values)?;
     Ok(system)
+}
+
+fn syntax_error(text: &str, error: &toml::de::Error) -> lab::InputError {
+    let offset = error.span().map_or(0, |span| span.start);
+    let is_in_heading =
+        text.get(..offset).and_then(|before| before.rsplit('\n').next()).is_some_and(|line| line.starts_with('['));
+    let advice = if is_in_heading { format!("; {QUOTE_NAMES}") } else { String::new() };
+    error_at(text, offset, format!("is not TOML: {}{advice}", error.message()))
 }
 
 fn read_latency(value: &Value<'_>) -> Result<(u64, u64)> {

@@ -10,6 +10,18 @@ use crate::own_system::system::{MILLION, Takes};
 /// The longest time in a system: an hour.
 const TIME_US_MAX: u64 = 3_600_000_000;
 
+/// Common words for some of the keys.
+const SYNONYMS: [(&str, &str); 6] = [
+    ("retry", "retries"),
+    ("bulkhead", "limit"),
+    ("circuit-breaker", "breaker"),
+    ("fallback", "optional"),
+    ("threads", "workers"),
+    ("latency", "takes"),
+];
+
+pub(super) const QUOTE_NAMES: &str = "a name with dots, spaces or accents needs quotes, as in [service.\"My Shop\"]";
+
 pub(super) type Result<T> = std::result::Result<T, InputError>;
 
 /// Returns an error for the line that contains a byte offset.
@@ -21,7 +33,8 @@ pub(super) fn error_at(text: &str, offset: usize, problem: String) -> InputError
 /// Continues an error about a wrong name with the closest known one, or else with all of them.
 pub(super) fn suggestion(given: &str, known: &[&str]) -> String {
     let same_letters = known.iter().copied().find(|name| name.to_lowercase() == given.to_lowercase());
-    match same_letters.or_else(|| closest(given, known)) {
+    let synonym = SYNONYMS.iter().find(|(word, key)| *word == given && known.contains(key)).map(|(_, key)| *key);
+    match same_letters.or(synonym).or_else(|| closest(given, known)) {
         Some(name) => format!("did you mean \"{name}\"?"),
         None if known.is_empty() => "there are none".to_owned(),
         None => format!("use one of {}", known.join(", ")),
@@ -104,6 +117,9 @@ impl<'a> Value<'a> {
     pub fn table(&self, keys: &[&str]) -> Result<Table<'a>> {
         let entries = self.entries()?;
         match entries.iter().find(|(key, _)| !keys.contains(key)) {
+            Some((key, value)) if value.is_table() && !self.path.is_empty() && closest(key, keys).is_none() => {
+                Err(value.error(format!("is not a setting here; {QUOTE_NAMES}")))
+            }
             Some((key, value)) => Err(value.error(format!("is not a setting here; {}", suggestion(key, keys)))),
             None => Ok(Table { value: self.clone(), entries }),
         }
@@ -139,7 +155,8 @@ impl<'a> Value<'a> {
     pub fn share_ppm(&self) -> Result<u32> {
         let ppm = match self.as_text() {
             Some(text) => text.trim().strip_suffix('%').and_then(|percent| scaled(percent, 10_000)),
-            None => self.digits().and_then(|digits| scaled(digits, MILLION.into())),
+            // A bare 1 could mean 1 % or 100 %.
+            None => self.digits().filter(|&digits| digits != "1").and_then(|digits| scaled(digits, MILLION.into())),
         };
         let ppm = ppm.and_then(|ppm| u32::try_from(ppm).ok()).filter(|&ppm| ppm <= MILLION);
         ppm.ok_or_else(|| self.expected("a share from \"0%\" to \"100%\""))
@@ -189,7 +206,7 @@ impl<'a> Value<'a> {
                 .map(|(low, high)| if low == high { Takes::Constant(low) } else { Takes::Uniform(low, high) }),
         };
         takes.ok_or_else(|| {
-            self.expected("\"10ms\", a mean such as \"~10ms\", a range such as \"80..120ms\", or { p50, p99 }")
+            self.expected("\"10ms\", a mean such as \"~10ms\", a rising range such as \"80..120ms\", or { p50, p99 }, all within an hour")
         })
     }
 }
