@@ -104,9 +104,10 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(20, 60),
         DISK_SYNC,
         DISTANCE,
+        param(Config::OWN_WORDS),
     ],
-    // Two replicas can generate the same word, which would look like a faulty merge.
-    opens_with: &[("latency-ms", "130..150"), ("update-every-ms", "0")],
+    // A word that two replicas generate would look like a faulty merge.
+    opens_with: &[("latency-ms", "130..150"), ("update-every-ms", "0"), ("own-words", "on")],
     ops: &[
         op("insert", "Type", "Inserts text into the replica’s text.")
             .with(&[POSITION, ops::typed("Text", "milk ", 200)]),

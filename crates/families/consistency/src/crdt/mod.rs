@@ -52,6 +52,9 @@ struct Config {
     /// The longest time between a replica's gossip messages, in µs.
     #[param("gossip-every-ms", title = "Gossip interval", default = 200, bounds = 20..=10_000)]
     gossip_us: u64,
+    /// Each replica generates words of its own, so that the text has none twice.
+    #[param(title = "Each replica types its own words", default = false)]
+    own_words: bool,
     bugs: Bugs,
 }
 

@@ -19,6 +19,24 @@ fn idle(settings: &str) -> Scenario<CrdtLab> {
     Scenario::opening(&ENTRY).set(settings)
 }
 
+#[test]
+fn generated_edits_never_repeat_a_word() {
+    let mut session = idle("update-every-ms=200")
+        .at_ms(2_000, cmd::partition(&[&["n1"], &["n2", "n3"]]))
+        .at_ms(4_000, cmd::heal_all())
+        .session_at_ms(0);
+    let mut longest = 0;
+    for time_ms in (0..10_000).step_by(100) {
+        session.seek(time_ms * 1_000);
+        for shelf in scene(&session).shelves {
+            let words: sim::Set<&str> = shelf.cells.iter().map(|cell| cell.text.as_str()).collect();
+            assert_eq!(words.len(), shelf.cells.len(), "at {time_ms} ms: {:?}", shelf.cells);
+            longest = longest.max(words.len());
+        }
+    }
+    assert!(longest >= 5);
+}
+
 /// Alice and Bob make one update each at 500 ms, across a partition that heals after one second.
 fn partitioned(settings: &str, alice: Op, bob: Op) -> Scenario<CrdtLab> {
     idle(settings)
