@@ -115,9 +115,10 @@ static INFO: LabInfo = LabInfo {
 /// Sends two bursts around the next window boundary, against an algorithm. Without background load, the timeline then holds still.
 fn straddle(algorithm: Algorithm) -> Vec<cmd::LabCommand> {
     vec![
+        // The first command labels the timeline mark.
+        cmd::request("c1", Op::Straddle),
         cmd::set(Config::ALGORITHM, algorithm),
         cmd::set(Config::REQUEST_EVERY_MS, 0),
-        cmd::request("c1", Op::Straddle),
     ]
 }
 

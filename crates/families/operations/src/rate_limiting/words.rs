@@ -47,8 +47,11 @@ fn narrate_note(note: Note) -> Narration {
         Note::Answered { admitted: false } => routine("gets 429 Too Many Requests"),
         Note::TimedOut(count) => event(format!("gives up on {}", requests(count))).because("no answer came in time"),
         Note::Dropped(count) => event(format!("drops {}", requests(count))).because("too many are unanswered"),
-        Note::Straddled { rule, admitted } => milestone(format!("got {} through", requests(admitted)))
-            .because(format!("the limit is {} per {}", rule.limit, duration(rule.window_us))),
+        Note::Straddled { rule, admitted } => {
+            let (limit, window) = (rule.limit, duration(rule.window_us));
+            milestone(format!("gets {admitted} of its {} burst requests through", 2 * rule.straddle_burst()))
+                .because(format!("they share a limit of {limit} per {window} with its other requests"))
+        }
         Note::Exhausted => event("allows the last request that fits the limit"),
         Note::CountsLost => milestone("assumes that the quota is spent").because("it lost its counts in the crash"),
     }

@@ -30,6 +30,13 @@ struct Straddle {
     admitted: u64,
 }
 
+impl Rule {
+    /// The number of requests in each burst of a straddle.
+    pub(super) fn straddle_burst(self) -> u64 {
+        2 * self.limit.max(1)
+    }
+}
+
 impl Actor<Node> for Client {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
         schedule_load(fx);
@@ -70,11 +77,11 @@ impl Actor<Node> for Client {
             }
             Timer::BeforeBoundary => {
                 self.straddle = Some(Straddle { rule, first_id: self.next_id, end_id: None, admitted: 0 });
-                self.burst(2 * rule.limit.max(1), fx);
+                self.burst(rule.straddle_burst(), fx);
                 fx.set_timer(Timer::AfterBoundary, rule.window_us / 5);
             }
             Timer::AfterBoundary => {
-                self.burst(2 * rule.limit.max(1), fx);
+                self.burst(rule.straddle_burst(), fx);
                 if let Some(straddle) = &mut self.straddle {
                     straddle.end_id = Some(self.next_id);
                 }

@@ -145,3 +145,14 @@ fn the_scene_fits_every_window() {
         save(&session, name);
     }
 }
+
+#[test]
+fn the_first_button_is_marked_and_narrated_as_two_bursts() {
+    let mut session = opening().session_at_ms(600);
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    assert_eq!(session.strip().marks[0].short, "straddle sent to c1");
+    assert!(step_until(&mut session, 2_000_000, |it| it.goal().done.len() == 1));
+    assert_eq!(headline_values(&session)[0], "20/10");
+    let text = session.sentence(session.step_count()).unwrap().text;
+    assert!(text.contains("gets 19 of its 40 burst requests through") && text.contains("other requests"), "{text}");
+}
