@@ -55,7 +55,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Given("arrivals-per-s"),
             "Latency is not linear in load.",
-            "In the long run, going from 70 % to 90 % utilization triples it. What about 110 %?",
+            "At 90 % it triples in the long run, though short samples vary widely. What about 110 %?",
         )
         .with_actions(&[action("Send 110 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])]),
         hint(

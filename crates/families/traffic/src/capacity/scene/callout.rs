@@ -95,8 +95,10 @@ fn steep_curve(sample: Sample, world: &World<Node>) -> Option<Callout> {
         return None;
     }
     let percent = theory::load_ppm(config) / 10_000;
-    let (work, latency) = (duration(config.service_us), duration(config.service_us + wait_us));
-    let measured = sample.point().map_or(String::new(), |(_, us)| format!(" Measured so far: {}.", duration(us)));
-    let text = format!("At {percent} %, expect {work} of work to take {latency}.{measured}");
+    let mut text = format!("At {percent} %, the long-run mean is {}.", duration(config.service_us + wait_us));
+    if let Some((_, measured_us)) = sample.point() {
+        let (measured, span) = (duration(measured_us), duration(world.time_us() - sample.started_us));
+        text += &format!(" Measurements settle slowly: {measured} after {span}.");
+    }
     Some(Callout::new(Target::Board(Place::new(0, 0, 0)), "A little more load, much more latency", text))
 }

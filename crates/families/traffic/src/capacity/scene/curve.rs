@@ -19,6 +19,7 @@ const POINTS_MAX: usize = 24;
 pub(super) struct Sample {
     load_ppm: u64,
     service_us: u64,
+    pub started_us: u64,
     count: u64,
     /// The total time that they spent in the server.
     actual_us: u64,
@@ -74,7 +75,7 @@ impl LatencyCurve {
     pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
         let (load_ppm, service_us) = (theory::load_ppm(world.config()), world.config().service_us);
         if (load_ppm, service_us) != (self.sample.load_ppm, self.sample.service_us) {
-            self.start_sample(load_ppm, service_us);
+            self.start_sample(load_ppm, service_us, record.time_us);
         }
         if let Event::Timer { timer: Timer::Serve { visit, .. }, .. } = record.event
             && let Some(&Note::Served { took_us, .. }) = record.notes().next()
@@ -85,14 +86,14 @@ impl LatencyCurve {
         }
     }
 
-    fn start_sample(&mut self, load_ppm: u64, service_us: u64) {
+    fn start_sample(&mut self, load_ppm: u64, service_us: u64, started_us: u64) {
         self.earlier.extend(self.sample.point());
         // Points for another service time belong to another curve.
         self.earlier.retain(|&(load, _)| load != load_ppm && service_us == self.sample.service_us);
         if self.earlier.len() > POINTS_MAX {
             self.earlier.remove(0);
         }
-        self.sample = Sample { load_ppm, service_us, ..Sample::default() };
+        self.sample = Sample { load_ppm, service_us, started_us, ..Sample::default() };
     }
 
     pub fn part(&self, config: &Config) -> BoardPart {
@@ -102,10 +103,10 @@ impl LatencyCurve {
         if let Some(point) = self.sample.point() {
             points.push(point);
         }
-        let theory = if self.line.is_empty() { "" } else { "Theory" };
+        let theory = if self.line.is_empty() { "" } else { "Long-run theory" };
         let series = vec![
             Series { label: theory, points: line, hue: hue(2), measured: false },
-            Series { label: "Measured", points, hue: hue(1), measured: true },
+            Series { label: "Measured so far", points, hue: hue(1), measured: true },
             Series { label: "100 %", points: vec![(FULL_PPM, 0), (FULL_PPM, top_us)], ..Series::default() },
         ];
         let (x_max, y_max) = ((LOAD_MAX_PPM, "120 %".into()), (top_us, duration(top_us)));

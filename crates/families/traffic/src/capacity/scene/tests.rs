@@ -54,6 +54,13 @@ fn the_showcase_ends_with_a_long_queue_on_the_steep_part() {
 }
 
 #[test]
+fn the_callout_explains_a_measurement_that_is_far_from_theory() {
+    let session = opening().at_ms(13_400, cmd::set(Config::ARRIVALS_PER_S, 90)).session_at_ms(23_400);
+    let text = scene(&session).callout.unwrap().text;
+    assert_eq!(text, "At 90 %, the long-run mean is 100 ms. Measurements settle slowly: 182 ms after 10 s.");
+}
+
+#[test]
 fn an_overload_leaves_a_backlog() {
     let set = |rate| cmd::set(Config::ARRIVALS_PER_S, rate);
     let mut session = opening().at_ms(500, set(150)).at_ms(2_500, set(50)).session_at_ms(500);
