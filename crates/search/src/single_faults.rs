@@ -9,8 +9,8 @@ use view::lens::system::{self, Component, System};
 pub const FAULT_FROM_US: u64 = 2_000_000;
 /// The time at which it is repaired, in µs.
 pub const FAULT_UNTIL_US: u64 = 7_000_000;
-/// The time at which recovery is judged, in µs.
-pub const JUDGED_US: u64 = 37_000_000;
+/// The time that a system has to recover after the repair, in µs. The next window of its objectives is judged.
+const RECOVERY_US: u64 = 25_000_000;
 
 /// The time that a slow component takes for each request, in ms.
 const SLOW_MS: u64 = 3_000;
@@ -30,7 +30,7 @@ pub struct Finding {
     pub fault: String,
     /// The names of the properties that it violates.
     pub broken: Vec<&'static str>,
-    /// Whether all objectives are met again at [`JUDGED_US`].
+    /// Whether all objectives are met again at [`SingleFaults::judged_us`].
     pub recovers: bool,
     /// The run with the fault. It ends at the first violation, if there is one.
     pub run: Run,
@@ -41,6 +41,7 @@ pub struct SingleFaults {
     base: Run,
     faults: Vec<Fault>,
     has_objectives: bool,
+    judged_us: u64,
 }
 
 impl SingleFaults {
@@ -52,7 +53,8 @@ impl SingleFaults {
     pub fn new(run: &Run) -> Result<Self, InputError> {
         let mut base = Run { commands: Vec::new(), end: None, ..run.clone() };
         let info = base.entry.info;
-        let Some(system) = base.open()?.ask(&system::Ask) else {
+        let session = base.open()?;
+        let Some(system) = session.ask(&system::Ask) else {
             return Err(InputError::new("", format!("{} has no system; own-system does", info.id)));
         };
         base.settings.set(info.params, "events", "off")?;
@@ -67,7 +69,8 @@ impl SingleFaults {
         let spike = (SPIKE * usual).min(traffic.max);
         let name = format!("Traffic rises to {spike} %");
         faults.push(Fault { name, inject: set_traffic(spike), repair: set_traffic(usual) });
-        Ok(Self { base, faults, has_objectives: !system.objectives.is_empty() })
+        let judged_us = FAULT_UNTIL_US + RECOVERY_US + 1_000 * session.metrics()["window-ms"].as_u64().unwrap_or(0);
+        Ok(Self { base, faults, has_objectives: !system.objectives.is_empty(), judged_us })
     }
 
     /// The number of faults.
@@ -80,6 +83,12 @@ impl SingleFaults {
     #[must_use]
     pub const fn has_objectives(&self) -> bool {
         self.has_objectives
+    }
+
+    /// The time at which recovery is judged, in µs.
+    #[must_use]
+    pub const fn judged_us(&self) -> u64 {
+        self.judged_us
     }
 
     /// Runs the system under one fault.
@@ -101,7 +110,7 @@ impl SingleFaults {
         let mut run = self.base.clone();
         run.set_commands(&commands.into())?;
         let mut session = run.open()?;
-        session.seek(JUDGED_US);
+        session.seek(self.judged_us);
         let (broken, recovers) = (violated(&session), session.metrics()["objectives-missed"] == 0);
         if let Some(violation) = session.violation() {
             session.seek_step(violation.step);

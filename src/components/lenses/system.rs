@@ -6,16 +6,14 @@ use view::lens::{LensKind, system};
 
 use crate::app::tour::Tours;
 use crate::app::use_app;
-use crate::platform::hooks;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
-/// The Edit lens.
+/// The Edit lens. The panel's tabs start its add-on.
 #[component]
 pub fn SystemLens() -> impl IntoView {
     let (app, playground) = (use_app(), use_playground());
     let tours = expect_context::<Tours>();
-    hooks::start_addon("system");
     // The text, the machines as JSON, and whether the text is the user's.
     let system = Memo::new(move |_| {
         playground.revision.track();

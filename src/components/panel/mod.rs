@@ -3,12 +3,14 @@
 mod state;
 mod summary;
 
+use catalog::address::Chrome;
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use view::lens::LensKind;
 
+use crate::app::use_router;
 use crate::components::list::For;
-use crate::platform::focus;
+use crate::platform::{focus, hooks};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
@@ -105,6 +107,13 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
         playground.verdicts.with(|verdicts| verdicts.iter().filter(|verdict| verdict.suspended.is_some()).count())
     });
     let editor = Memo::new(move |_| Tab::editor_of(playground.lab.get()));
+    // The system is also edited on the stage, while a phone's panel is folded.
+    let has_panel = use_router().chrome == Chrome::Full;
+    Effect::new(move |_| {
+        if has_panel && editor.get() == Some(Tab::System) {
+            hooks::start_addon("system");
+        }
+    });
     let button = move |tab: Tab| {
         let alarm = move || {
             (tab == Tab::Checks && violated.get())

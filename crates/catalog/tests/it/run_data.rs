@@ -126,8 +126,8 @@ fn what_is_wrong_with_a_run_is_named() {
         "format: 2 is for a run with a script, and this has none"
     );
     assert_eq!(
-        error(json!({"format": 4, "lab": "raft-election"})),
-        "format: 4 is not known here; this netsplit reads formats 1 to 3"
+        error(json!({"format": 5, "lab": "raft-election"})),
+        "format: 5 is not known here; this netsplit reads formats 1 to 4"
     );
     assert!(
         error(json!({"lab": "raft-election", "variant": "x"}))

@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use console::style;
-use search::single_faults::{FAULT_FROM_US, FAULT_UNTIL_US, Finding, JUDGED_US, SingleFaults};
+use search::single_faults::{FAULT_FROM_US, FAULT_UNTIL_US, Finding, SingleFaults};
 use serde_json::json;
 use session::{Run, link};
 
@@ -33,7 +33,7 @@ pub fn search(base: &Run, as_json: bool, out: &mut Output) -> Result<u8, Failure
     if as_json {
         writeln!(out, "{}", json!({"kind": "summary", "tried": faults.count(), "violations": violations}))?;
     } else {
-        let [from, until, judged] = [FAULT_FROM_US, FAULT_UNTIL_US, JUDGED_US].map(view::duration);
+        let [from, until, judged] = [FAULT_FROM_US, FAULT_UNTIL_US, faults.judged_us()].map(view::duration);
         writeln!(
             out,
             "Each fault lasts from {from} to {until}, and recovery is judged at {judged}. --json gives each run's link."

@@ -15,7 +15,8 @@ pub(super) enum Task {
     Timeout(AttemptId),
     Retry(OpenCallId),
     Hedge(OpenCallId),
-    Redeliver(JobId),
+    /// A message whose delivery failed is due again.
+    Redeliver,
     /// The event with this index begins.
     BeginEvent(u16),
     EndEvent(u16),

@@ -40,6 +40,8 @@ const DRAW_BACKOFF: u32 = 5;
 
 /// A generous estimate of the memory that a request or a call takes, in the machine, the oracle and the ledger together.
 const REQUEST_BYTES: usize = 600;
+/// The same for a message in flight.
+const MESSAGE_BYTES: usize = 400;
 
 #[derive(Clone, Debug, Default, Hash, Params)]
 struct Config {
@@ -226,8 +228,8 @@ impl Protocol for Node {
     }
 
     fn keyframe_bytes(&self) -> usize {
-        self.machine().map_or(0, |machine| {
-            REQUEST_BYTES * (machine.jobs.len() + machine.caller.open_calls()) + machine.cache.bytes()
-        })
+        let Some(machine) = self.machine() else { return 0 };
+        let requests = machine.jobs.len() + machine.caller.open_calls();
+        REQUEST_BYTES * requests + MESSAGE_BYTES * machine.messages_max.0 as usize + machine.cache.bytes()
     }
 }

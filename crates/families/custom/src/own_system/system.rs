@@ -28,6 +28,8 @@ pub(super) struct System {
     pub events: Vec<Event>,
     /// The component of each machine. Servers come first, then clients.
     pub machines: Vec<u16>,
+    /// The messages in flight at once if every retry and hedge is used.
+    pub messages_max: u64,
 }
 
 impl System {

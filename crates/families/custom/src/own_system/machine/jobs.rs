@@ -135,19 +135,14 @@ impl Machine {
 
     pub(super) fn start_deliveries(&mut self, fx: &mut Fx<'_, Node>) {
         // Half of the machine's room stays free for new messages.
-        let room = fx.config().system.in_flight_max() as u32 / 2;
-        let limit = my_component(fx).workers.map_or(room, |workers| workers.min(room));
-        while self.deliveries < limit && u64::from(self.deliveries) < self.backlog {
+        let room = fx.config().system.in_flight_max() as u64 / 2;
+        let workers = my_component(fx).workers.unwrap_or(u32::MAX);
+        while self.deliveries < workers && u64::from(self.deliveries + self.delayed) < room.min(self.backlog) {
             self.deliveries += 1;
             self.latest_job += 1;
-            self.deliver(self.latest_job, fx);
+            self.jobs.insert(self.latest_job, Job::new(Origin::Delivery, 0, fx.monotonic_us()));
+            self.run_steps(self.latest_job, fx);
         }
-    }
-
-    /// Delivers a message, for the first time or again.
-    pub(super) fn deliver(&mut self, id: JobId, fx: &mut Fx<'_, Node>) {
-        self.jobs.insert(id, Job::new(Origin::Delivery, 0, fx.monotonic_us()));
-        self.run_steps(id, fx);
     }
 
     /// Makes the job's next calls, until it has to wait for one or is finished.
@@ -197,7 +192,9 @@ impl Machine {
             Origin::Caller { .. } => self.finish(id, Answer::Error, fx),
             Origin::Delivery => {
                 let wait_us = (began_us + my_component(fx).redeliver_us).saturating_sub(fx.monotonic_us());
-                self.agenda.schedule(Task::Redeliver(id), wait_us, fx);
+                self.agenda.schedule(Task::Redeliver, wait_us, fx);
+                self.jobs.remove(&id);
+                (self.deliveries, self.delayed) = (self.deliveries - 1, self.delayed + 1);
             }
         }
     }

@@ -5,7 +5,7 @@ mod jobs;
 use std::collections::BTreeMap;
 
 use algorithms::traffic::{Arrivals, Discipline, Pool, Usage, random};
-use sim::{Disk, Fx, NodeId};
+use sim::{Aside, Disk, Fx, NodeId};
 
 use super::agenda::{Agenda, Task, Ticket};
 use super::cache::Cache;
@@ -38,6 +38,10 @@ pub(super) struct Machine {
     /// A queue's messages, including those that it is delivering.
     pub backlog: u64,
     pub deliveries: u32,
+    /// The messages that wait for their redelivery.
+    delayed: u32,
+    /// Its share of [`System::messages_max`](super::system::System::messages_max).
+    pub messages_max: Aside<u64>,
 }
 
 fn my_component<'a>(fx: &Fx<'a, Node>) -> &'a Component {
@@ -73,6 +77,8 @@ impl Machine {
             failover: Failover::new(component, fx.me(), epoch),
             backlog,
             deliveries: 0,
+            delayed: 0,
+            messages_max: Aside(fx.config().system.messages_max / fx.config().system.machines.len() as u64),
         };
         machine.schedule_events(fx);
         machine.start_timers(fx);
@@ -117,7 +123,7 @@ impl Machine {
                 self.on_call_finished(finished, fx);
             }
             Task::Hedge(call) => self.caller.hedge(call, &mut self.agenda, fx),
-            Task::Redeliver(job) => self.deliver(job, fx),
+            Task::Redeliver => self.delayed -= 1,
             Task::BeginEvent(index) => {
                 self.change(Some(index), fx.config().system.events[usize::from(index)].change, fx)
             }
@@ -224,7 +230,8 @@ impl Machine {
     /// Drops what a crash would: requests, calls and cached entries.
     fn lose_memory(&mut self, fx: &Fx<'_, Node>) {
         self.jobs.clear();
-        (self.pool, self.cache, self.deliveries) = (idle_pool(my_component(fx)), Cache::default(), 0);
+        (self.pool, self.cache) = (idle_pool(my_component(fx)), Cache::default());
+        (self.deliveries, self.delayed) = (0, 0);
         self.caller.reset(my_component(fx), fx);
         self.agenda.retain(|task| matches!(task, Task::BeginEvent(_) | Task::EndEvent(_)));
     }

@@ -34,6 +34,8 @@ pub(super) struct SystemMetrics {
     objectives_missed: u64,
     /// The time for which any objective has been missed.
     missed_ms: u64,
+    /// The longest window of an objective.
+    window_ms: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -52,20 +54,20 @@ impl SystemOracle {
     pub fn new(names: Names, monitors: Vec<Monitor>) -> Self {
         let mut properties: Vec<Property> = monitors.iter().map(|monitor| monitor.property).collect();
         properties.extend([ENDS_ONCE, WITHIN_LIMITS, QUEUEING]);
+        let window_ms = monitors.iter().map(|monitor| monitor.window_us / 1_000).max().unwrap_or(0);
         Self {
             tallies: vec![Tally::default(); names.first().count()],
             board: Board::new(&properties, names),
             inexact: Vec::new(),
             monitors,
             next_tick_us: TICK_US,
-            metrics: SystemMetrics::default(),
+            metrics: SystemMetrics { window_ms, ..SystemMetrics::default() },
         }
     }
 
     fn slide_windows(&mut self, at: At, world: &World<Node>) {
         // After a long silence, earlier ticks would only push empty counts through the window.
-        let longest_us = self.monitors.iter().map(|monitor| monitor.window_us).max().unwrap_or(0);
-        let earliest_us = at.time_us.saturating_sub(2 * longest_us) / TICK_US * TICK_US;
+        let earliest_us = at.time_us.saturating_sub(2_000 * self.metrics.window_ms + TICK_US) / TICK_US * TICK_US;
         self.next_tick_us = self.next_tick_us.max(earliest_us);
         while self.next_tick_us <= at.time_us {
             for monitor in &mut self.monitors {

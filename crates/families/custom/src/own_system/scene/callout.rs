@@ -55,7 +55,9 @@ fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String,
             format!("{waiting} of {} workers are waiting for {}.", workers * replicas().count(), name(callee))
         }
         _ if is_retried => format!("{} requests are queued, and its callers add retries.", view.queued()),
-        _ if view.queued() == 0 => "Requests arrive faster than it finishes them, and it has no queue.".to_owned(),
+        _ if view.component.queue == Some(0) => {
+            "Requests arrive faster than it finishes them, and it has no queue.".to_owned()
+        }
         _ => format!("Requests arrive faster than it finishes them: {} are queued.", view.queued()),
     };
     Some((format!("{} has no free worker.", name(view.component)), text))

@@ -138,7 +138,9 @@ impl SystemScene {
                 vec![success.showing("0 %").warn_if(true), Headline::duration(label, history_us).warn_if(true)]
             }
             (Some(p99_us), _) => {
-                history_us.push(p99_us);
+                // The objective also counts the requests that are still waiting.
+                let waited_us = oldest_us.filter(|_| is_missed(true)).map_or(0, |began_us| now_us - began_us);
+                history_us.push(p99_us.max(waited_us));
                 let share = success.history.last().copied().unwrap_or(100);
                 let warning = share < 90 || share < 100 && is_missed(false);
                 vec![success.warn_if(warning), Headline::duration(label, history_us).warn_if(is_missed(true))]

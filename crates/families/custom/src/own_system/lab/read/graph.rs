@@ -9,6 +9,8 @@ use crate::own_system::words::decimal;
 const ATTEMPTS_MAX: u64 = 10_000;
 /// The same for all requests of one second.
 const ATTEMPTS_PER_SECOND_MAX: u64 = 1_000_000;
+/// The most messages that those attempts may keep in flight.
+const MESSAGES_MAX: u64 = 50_000;
 
 /// Checks the system, and sets the depth of each component. `calls` has the value of each call of each component.
 pub(super) fn check(system: &mut System, tables: &[Table<'_>], calls: &[Vec<Value<'_>>]) -> Result<()> {
@@ -23,7 +25,8 @@ pub(super) fn check(system: &mut System, tables: &[Table<'_>], calls: &[Vec<Valu
             system.components[callee].depth = system.components[callee].depth.max(depth + 1);
         }
     }
-    check_load(system, tables, &callees_first)
+    system.messages_max = check_load(system, tables, &callees_first)?;
+    Ok(())
 }
 
 /// Searches depth-first from the last component of `path`.
@@ -46,7 +49,8 @@ fn visit(system: &System, calls: &[Vec<Value<'_>>], path: &mut Vec<usize>, done:
     Ok(())
 }
 
-fn check_load(system: &System, tables: &[Table<'_>], callees_first: &[usize]) -> Result<()> {
+/// Returns [`System::messages_max`].
+fn check_load(system: &System, tables: &[Table<'_>], callees_first: &[usize]) -> Result<u64> {
     // The most attempts that one request to each route of each component causes.
     let mut attempts = vec![Vec::<u64>::new(); system.components.len()];
     for &index in callees_first {
@@ -67,7 +71,7 @@ fn check_load(system: &System, tables: &[Table<'_>], callees_first: &[usize]) ->
             attempts[index].push(caused);
         }
     }
-    let (mut rate_milli, mut attempts_milli) = (0, 0);
+    let (mut rate_milli, mut attempts_milli, mut messages) = (0, 0, 0);
     for client in system.components.iter().filter(|component| component.kind == Kind::Client) {
         let (peak_milli, value) = (peak_rate_milli(system, client), tables[client.index].need("rate")?);
         rate_milli += peak_milli;
@@ -85,8 +89,15 @@ fn check_load(system: &System, tables: &[Table<'_>], callees_first: &[usize]) ->
             );
             return Err(value.error(problem));
         }
+        messages = attempts_milli / 1_000 * 2 * system.latency_us.1 / 1_000_000;
+        if messages > MESSAGES_MAX {
+            let problem = format!(
+                "up to {messages} messages can be in flight; the limit is {MESSAGES_MAX}, so lower the rate, the latency or the retries"
+            );
+            return Err(value.error(problem));
+        }
     }
-    Ok(())
+    Ok(messages)
 }
 
 fn peak_rate_milli(system: &System, client: &Component) -> u64 {

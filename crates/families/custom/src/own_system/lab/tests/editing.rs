@@ -48,3 +48,10 @@ fn single_faults_are_tolerated_or_pass_or_last() {
         assert!(session.violation().is_some(), "{}", finding.fault);
     }
 }
+
+#[test]
+fn recovery_is_judged_once_the_fault_has_left_the_window() {
+    let text = "[client.C]; rate = 20; calls = [{ to = 'A', timeout = '1s' }]; objective = { success = '99%', window = '60s' }; [service.A]";
+    let finding = SingleFaults::new(&system(text).session_at_ms(0).run()).unwrap().try_fault(1).unwrap();
+    assert_eq!((finding.broken.len(), finding.recovers), (1, true));
+}

@@ -130,3 +130,10 @@ fn requests_beyond_the_cap_are_rejected_visibly() {
     assert!(waiting == 10_000 && failed > 2_000);
     assert_eq!(testkit::scene::callout_title(&scenario.session_at_ms(2_500)), "C rejects requests.");
 }
+
+#[test]
+fn a_failed_delivery_does_not_hold_up_the_next_message() {
+    let text = "[client.C]; rate = 20; calls = ['Q']; [queue.Q]; workers = 1; calls = ['S']; [service.S]; takes = '10ms'; errors = '10%'";
+    let run = system(text).run_until_ms(60_000);
+    assert_near(figures(&run, "S").succeeded, figures(&run, "C").succeeded, 3);
+}

@@ -52,6 +52,10 @@ fn a_system_past_a_limit_is_refused() {
         ("[service.A];replicas = 60;[service.B]".to_owned(), "has 61 machines; the limit is 60"),
         ("[client.A];rate = 3000;[client.B];rate = 2000.5".to_owned(), "5000.5 requests a second; the limit is 5000"),
         (format!("{chain}[service.S5]"), "11110 attempts; the limit is 10000"),
+        (
+            "latency = '1s';[client.A];rate = 5000;calls = [{ to = 'B', retries = 9 }];[service.B]".to_owned(),
+            "100000 messages can be in flight; the limit is 50000",
+        ),
         ("#".repeat(70_000), "the limit is 64 KiB"),
     ] {
         assert!(error(&text).contains(expected), "{}", error(&text));
