@@ -50,7 +50,7 @@ test("the schema accepts every shipped tour, the guide's example and every comma
 test("the schema and the command line both refuse wrong tours", () => {
   const answer = '{ says = "D", when = { note = "became-leader" } }';
   const wrong = [
-    ["format", step().replace("2", "5")],
+    ["format", step().replace("2", "6")],
     ["expect", step('expect = { metric = "leaders", is = 0 }')],
     ["id", step().replace('"a"', '"A b"')],
     ["title", step().replace('"A"', `"${"a".repeat(81)}"`)],
