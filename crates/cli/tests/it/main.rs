@@ -20,3 +20,4 @@ mod released;
 mod ring;
 mod scripts;
 mod sweep;
+mod systems;
