@@ -13,7 +13,7 @@ export interface LabInfo {
   speed?: number;
   /** The settings that the lab opens with when no variant is given. */
   opens_with?: Settings;
-  variants?: { id: string; title: string; kind: "correct" | "bug" | "cost" | "example" | "example"; summary: string }[];
+  variants?: { id: string; title: string; kind: "correct" | "bug" | "cost" | "example"; summary: string }[];
   params?: { key: string; title: string; kind: string; default: string | number | boolean; min: number; max: number; unit: string; live: boolean; choices: string[] }[];
   ops?: { id: string; title: string; summary: string; form: string }[];
   lenses?: string[];
