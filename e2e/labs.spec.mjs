@@ -19,7 +19,7 @@ async function enter(control) {
 }
 
 /** Acts on the run with `press`, and returns its digest. */
-async function journey(page, press) {
+async function journey(page, press, id) {
   const offer = page.locator(".invitation .acts button:enabled").first();
   if (await offer.count()) {
     await press(offer);
@@ -36,7 +36,8 @@ async function journey(page, press) {
   await wait(page, 1_500_000);
   const node = await page.evaluate(() => window.netsplit.getState().nodes.find((node) => node.up).id);
   await press(page.locator(`.node[aria-label^="${node},"]`));
-  if (press === enter) await expect(button(page, `Deselect ${node}`)).toBeFocused();
+  // A user's system calls its machines by name.
+  if (press === enter) await expect(page.getByRole("button", { name: id === "own-system" ? /^Deselect / : `Deselect ${node}`, exact: true })).toBeFocused();
   await press(button(page.locator(".tools"), "Crash"));
   expect((await commands(page)).at(-1)).toMatchObject({ do: "crash", node });
   await wait(page, 500_000);
@@ -63,7 +64,7 @@ for (const { id } of selectedLabs) {
       const variant = id === "own-node" ? "&variant=correct" : "";
       await open(page, `?lab=${id}${variant}&paused=1&stage=network&theme=${theme}`);
       await expect(page.getByRole("button", { name: /^Speed: / })).toBeVisible();
-      const digest = await journey(page, press);
+      const digest = await journey(page, press, id);
       if (viewport === DESK) {
         await readPanes(page, press);
         // The markup is the same in both themes.

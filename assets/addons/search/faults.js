@@ -7,6 +7,7 @@
  * @property {string} fault
  * @property {string[]} broken The objectives that it violates.
  * @property {boolean} recovers
+ * @property {number} judged_us The time at which recovery is judged.
  * @property {boolean} has_objectives
  * @property {object} run It ends at the first violation.
  */

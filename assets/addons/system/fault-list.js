@@ -23,10 +23,11 @@ export function showFaultList(page) {
   const { lab, variant, seed, set, system } = netsplit.run();
   const bar = make("progress", { "aria-label": "Faults tried" });
   const status = make("p", { role: "status" }, "Trying each fault…");
+  const judged = make("span");
   const groups = { lasting: group("Never recovers"), breaking: group("Breaks an objective"), harmless: group("Survives") };
   const sheet = dialog(
     "Find a bug",
-    make("p", {}, "Each fault happens alone, from 2 s to 7 s, without your scheduled events. The system then has 30 s to recover."),
+    make("p", {}, "Each fault happens alone, from 2 s to 7 s, without your scheduled events. ", judged),
     bar,
     status,
     ...Object.values(groups).map(({ element }) => element),
@@ -63,6 +64,7 @@ export function showFaultList(page) {
   function onResult(result) {
     if (result.problem) return end(`The search failed: ${result.problem}.`);
     if (!result.has_objectives) return end("This system has no objectives to break. Click a client, and set one.");
+    judged.textContent = `The system has recovered if it meets its objectives again at ${result.judged_us / 1e6} s.`;
     const isBroken = result.broken.length > 0;
     done += 1;
     if (done === 1 && isBroken) {
