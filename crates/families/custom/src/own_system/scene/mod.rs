@@ -189,7 +189,7 @@ impl SceneModel<SystemLab> for SystemScene {
         }
     }
 
-    fn label(&self, _: &Msg, _: &Names) -> Option<MessageLabel> {
-        None
+    fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
+        matches!(msg, Msg::Heartbeat { .. }).then(|| MessageLabel::new("heartbeat"))
     }
 }
