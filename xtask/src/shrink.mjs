@@ -11,6 +11,9 @@ const FEATURES = BulkMemory | BulkMemoryOpt | ExtendedConst | Multivalue | Mutab
 // As -O3, because the simulator's speed counts, and a smaller result is no smaller once it is compressed.
 binaryen.setOptimizeLevel(3);
 binaryen.setShrinkLevel(0);
+// LLVM has already inlined what is hot. More of it makes functions less alike, which costs half a percent after compression.
+binaryen.setFlexibleInlineMaxSize(0);
+binaryen.setOneCallerInlineMaxSize(300);
 // Low memory is the end of the stack, where nothing ever is: so offsets can be a part of what loads and stores.
 binaryen.setLowMemoryUnused(true);
 binaryen.setDebugInfo(false);

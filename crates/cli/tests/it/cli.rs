@@ -143,7 +143,7 @@ fn list_describes_every_lab() {
         assert_eq!(lab["variants"][0]["id"], "correct");
         for variant in lab["variants"].as_array().unwrap() {
             has(variant, &["id", "title", "kind"]);
-            assert!(["correct", "bug", "cost"].contains(&variant["kind"].as_str().unwrap()));
+            assert!(["correct", "bug", "cost", "example"].contains(&variant["kind"].as_str().unwrap()));
         }
         for param in lab["params"].as_array().unwrap() {
             has(param, &["key", "default", "min", "max", "unit", "live"]);
