@@ -31,7 +31,10 @@ fn a_mistake_names_its_line_and_a_way_out() {
         ("[service.A];errors = 1", "line 2: service.A.errors: must be a share"),
         ("[service.A];threads = 1", "line 2: service.A.threads: is not a setting here; did you mean \"workers\"?"),
         ("[service.api.example.com]", "line 1: service.api.example: is not a setting here; a name with dots"),
-        ("[service.Büro]", "line 1: is not TOML: invalid unquoted key; a name with dots, spaces or accents"),
+        (
+            "[service.Büro]",
+            "line 1: is not TOML: invalid unquoted key, expected letters, numbers, `-`, `_`; a name with",
+        ),
         ("[client.A]", "line 1: client.A: `rate` is missing"),
         ("[service.A];[[event]];at = '2s';until = '1s';on = 'A'", "line 4: event.until: must be later than `at`"),
         ("format = 2;new = 1", "line 1: format: must be 1"),
