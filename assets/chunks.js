@@ -11,6 +11,9 @@ const CHUNKS = {};
 const LABS = {};
 /** The tours on the shelf: the file of each with its length in bytes, and the lab that it is about. */
 const TOURS = {};
+// The build writes only the hash of each file.
+for (const [name, entry] of Object.entries(CHUNKS)) entry[0] = `./${name.replaceAll("_", "-")}-${entry[0]}.wasm`;
+for (const [name, entry] of Object.entries(TOURS)) entry[0] = `./tour-${name}-${entry[0]}.toml`;
 /** The lab that opens when the address names none; `crates/catalog/src/address.rs` decides. */
 const LAB_DEFAULT = "raft-election";
 

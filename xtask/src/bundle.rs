@@ -143,6 +143,11 @@ fn hashed_name(stem: &str, ending: &str, content: &[u8]) -> String {
     format!("{stem}-{}.{ending}", Fnv::new().field(content).hex())
 }
 
+/// The hash in a [`hashed_name`]. The loader derives the rest of the name, which keeps its tables small.
+fn hash_in(name: &str) -> &str {
+    name.rsplit(['-', '.']).nth(1).unwrap_or(name)
+}
+
 fn cargo_home() -> Result<PathBuf, String> {
     let set = std::env::var_os("CARGO_HOME").filter(|home| !home.is_empty()).map(PathBuf::from);
     let usual = || Some(std::env::home_dir()?.join(".cargo"));
@@ -333,7 +338,7 @@ impl Page {
             for (id, file) in system.tours()? {
                 let text = files::read(&file)?;
                 let name = self.named(&format!("tour-{id}"), "toml", &text)?;
-                tours.push(format!("\"{id}\": [\"./{name}\", {}, \"{}\"]", text.len(), system.id));
+                tours.push(format!("\"{id}\": [\"{}\", {}, \"{}\"]", hash_in(&name), text.len(), system.id));
             }
         }
         Ok(tours)
@@ -473,7 +478,7 @@ fn loader(source: &str, chunks: &[Chunk], tours: &[String]) -> Result<String, St
         // A family with one lab has nothing that several of its labs need.
         let is_there = |ground: &&str| chunks.iter().any(|other| other.own() == *ground);
         let ground = chunk.grounds().skip(1).find(is_there).map(|ground| format!(", \"{ground}\"")).unwrap_or_default();
-        format!("{}: [\"./{}\", {}{ground}]", chunk.own(), chunk.file, chunk.bytes)
+        format!("{}: [\"{}\", {}{ground}]", chunk.own(), hash_in(&chunk.file), chunk.bytes)
     });
     let mut labs = Vec::new();
     for system in systems::all()? {
@@ -670,11 +675,11 @@ mod tests {
             chunk("clocks_on_time", "clocks-4567.wasm", 8),
             chunk("hash_ring_on_partitioning", "hash-ring-89ab.wasm", 9),
         ];
-        let tour = "\"three-nodes\": [\"./tour-three-nodes-4567.toml\", 9, \"vector-clocks\"]".to_owned();
+        let tour = "\"three-nodes\": [\"4567\", 9, \"vector-clocks\"]".to_owned();
         let text = loader(&source, &chunks, &[tour]).expect("it can be filled in");
         assert!(text.contains("const TOURS = { \"three-nodes\": ["), "{text}");
-        let list = "time: [\"./time-0123.wasm\", 7], clocks: [\"./clocks-4567.wasm\", 8, \"time\"], \
-                    hash_ring: [\"./hash-ring-89ab.wasm\", 9]";
+        let list = "time: [\"0123\", 7], clocks: [\"4567\", 8, \"time\"], \
+                    hash_ring: [\"89ab\", 9]";
         assert!(text.contains(&format!("const CHUNKS = {{ {list} }};")), "{text}");
         assert!(text.contains("\"vector-clocks\": \"vector_clocks\""), "{text}");
         assert!(text.contains("export const __wasm_split_load_clocks_on_time = loader(\"clocks\");\n"), "{text}");
