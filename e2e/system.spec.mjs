@@ -175,7 +175,7 @@ test("a mistake in the text names its line, leaves the last good system running,
   page.on("request", (request) => asked.push(request.url()));
   await openLab(page);
   expect(asked.filter((url) => /\/(system-text|script|sandbox)-/.test(url))).toEqual([]);
-  await button(page, "As text").click();
+  await choose(page, "New, open, save", "Edit as text");
   await write(page, SMALL);
   await expect(heading(page)).toHaveText("Small");
   await write(page, SMALL.replace("takes", "taks"));

@@ -71,7 +71,7 @@ export class Panel {
     const { title, body } = selected ?? overview(editing);
     const back = selected && button("‹", () => editing.select({}), { class: "system-back", "aria-label": "Back to the system" });
     return [
-      head(back, title, textButton("As text", () => editing.showText(true))),
+      head(back, title, back && textButton("As text", () => editing.showText(true))),
       h("div", { key: selected?.key ?? "overview", class: "system-form" }, !selected && addButton(editing), ...body),
       this.#foot(),
     ];

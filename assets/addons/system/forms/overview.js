@@ -21,7 +21,7 @@ export function overview(editing) {
   const [latest] = netsplit.run().system === undefined ? draftActions(editing) : [];
   const body = [
     latest && h("button", { class: "system-item", onClick: latest[1] }, `Continue with ${latest[0]}`),
-    actionMenu("New, open, save", [...fileActions(editing), ["This system", [["Title and latency", () => editing.select({ settings: true })]]]]),
+    actionMenu("New, open, save", [...fileActions(editing), ["This system", [["Edit as text", () => editing.showText(true)], ["Title and latency", () => editing.select({ settings: true })]]]]),
     h("ul", { class: "system-steps" }, STEPS.map(([lead, text]) => h("li", {}, h("b", {}, lead), ` ${text}`))),
     events.length > 0 && section("Scheduled events", events.map((_, index) => eventButton(editing, index))),
   ];
