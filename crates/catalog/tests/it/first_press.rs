@@ -1,4 +1,4 @@
-//! What a reader sees after pressing a lab's first button, with playback paced as on the page.
+//! Tests of the first seconds after a lab's first button is pressed, with the page's playback pacing.
 
 use render::pace::Pacer;
 use render::{Arranger, Viewport};
