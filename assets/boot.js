@@ -5,7 +5,7 @@
 // when a script asks for the promise `ready`, or when the page has nothing better to do. Until then calls say what they wait for.
 // The names of the built files come from the attributes of this script's own tag, so this file never goes stale.
 (() => {
-  const NEED_A_RUN = ["run", "getState", "play", "pause", "step", "seek", "setSpeed", "apply", "undo", "setBranch", "shareUrl", "exportSvg"];
+  const NEED_A_RUN = ["run", "getState", "play", "pause", "step", "seek", "setSpeed", "apply", "undo", "setBranch", "shareUrl", "exportSvg", "setSystem", "compareSystem"];
   const { js, wasm, chunks, addons, worker, engines, version } = document.currentScript.dataset;
   // `netsplitFile` is there when the page is a single file or a copy of chosen labs; see `single.js` and `subset.js`.
   const inPage = (path) => window.netsplitFile?.(path) ?? new URL(path, document.baseURI).href;

@@ -1,6 +1,6 @@
 // The editor's state and its actions, which the panel and the stage share.
 import { LAB, SystemDocument, describeError } from "./document.js";
-import { addCall, addComponent, freeName, renameComponent } from "./edits.js";
+import { addCall, addComponent, freeName, keepPlainCalls, renameComponent } from "./edits.js";
 import { KIND_FORMS } from "./fields.js";
 import { callProblem, componentNamed, readSystem } from "./model.js";
 import { samePath } from "./toml.js";
@@ -91,7 +91,7 @@ export class Editing {
   change(edit, selection) {
     this.attempt(() => {
       if (this.document.mistake) throw new Error("Fix the text first, or press Undo.");
-      this.document.edit(edit(this.document.source));
+      this.document.edit(keepPlainCalls(edit(this.document.source)));
       this.selection = selection ?? this.selection;
     });
   }

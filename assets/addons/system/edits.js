@@ -2,7 +2,7 @@
 import { KINDS, componentNamed, listPath, readSystem, targetText } from "./model.js";
 import * as toml from "./toml.js";
 
-/** @import { Call, Component, System } from "./model.js" */
+/** @import { Call, Component } from "./model.js" */
 
 export const NEW_SYSTEM = `format = 1
 title = "My system"
@@ -78,6 +78,14 @@ export function renameRoute(text, component, old, route) {
   return toml.renameKey(redirect(text, component, old, route), listPath(component, old), route);
 }
 
+/** Gives `calls = []` to each service that has only routes but is called without one, which is otherwise an error. @param {string} text */
+export function keepPlainCalls(text) {
+  const { components, calls } = readSystem(text);
+  const isCalledPlainly = (/** @type {Component} */ { name }) => calls.some(({ to, toRoute }) => to === name && toRoute === undefined);
+  const lacking = components.filter((component) => component.routes.length > 0 && !component.fields.calls && isCalledPlainly(component));
+  return lacking.reduce((edited, component) => toml.set(edited, listPath(component), []), text);
+}
+
 /** Removes a route. Its callers then call the component itself. @param {string} text @param {Component} component @param {string} route */
 export const removeRoute = (text, component, route) => setField(redirect(text, component, route, undefined), component, ["route", route], undefined);
 
@@ -87,16 +95,14 @@ function redirect(text, { name }, old, route) {
   return calls.reduce((edited, call) => setTarget(edited, call, targetText(name, route)), text);
 }
 
-/** The route that a new call starts in or leads to: the first one, if all requests use routes. @param {System} system @param {Component} component */
-function usualRoute({ calls }, { name, fields, routes }) {
-  const isCalledPlainly = calls.some(({ to, toRoute }) => to === name && toRoute === undefined);
-  return fields.calls || isCalledPlainly ? undefined : routes[0];
+/** The route that a new call starts in or leads to: the first one, if all requests use routes. @param {Component} component */
+function usualRoute({ fields, routes }) {
+  return fields.calls ? undefined : routes[0];
 }
 
 /** Adds a call, and returns its path too. @param {string} text @param {Component} from @param {Component} to */
 export function addCall(text, from, to) {
-  const system = readSystem(text);
-  return appendCall(text, listPath(from, usualRoute(system, from)), targetText(to.name, usualRoute(system, to)));
+  return appendCall(text, listPath(from, usualRoute(from)), targetText(to.name, usualRoute(to)));
 }
 
 /** @param {string} text @param {toml.Path} list @param {unknown} value */

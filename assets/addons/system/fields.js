@@ -36,6 +36,7 @@ export const KIND_FORMS = {
       { key: "objective.success", label: "Should succeed", none: "no objective", values: ["90%", "95%", "99%", "99.9%"], unit: "%" },
       { key: "objective.p99", label: "p99 should be under", none: "no objective", values: ["50ms", "100ms", "200ms", "500ms", "1s", "2s"], unit: "ms" },
       { key: "objective.window", label: "Measured over", none: "5 s", values: ["1s", "2s", "10s", "30s"], unit: "s", needs: "objective" },
+      { key: "objective.deadline", label: "Counts as failed after", none: "5 s at most", values: ["500ms", "1s", "10s", "30s"], unit: "s", needs: "objective" },
     ],
     lessons: [["tail latency", "gateway"]],
   },

@@ -11,6 +11,15 @@ pub const FAULT_FROM_US: u64 = 2_000_000;
 pub const FAULT_UNTIL_US: u64 = 7_000_000;
 /// The time that a system has to recover after the repair, in µs. The next window of its objectives is judged.
 const RECOVERY_US: u64 = 25_000_000;
+/// The time after an objective's patience in which the last hung request is certain to be judged, in µs.
+const JUDGING_US: u64 = 500_000;
+
+/// The period before the judgment in which a backlog has to shrink, in µs.
+const DRAIN_US: u64 = 10_000_000;
+/// A backlog counts as normal up to this many messages above twice its size before the fault.
+const BACKLOG_SLACK: u64 = 100;
+/// The name under which a finding lists a backlog that does not drain. Clients' objectives end at a queue's acknowledgment.
+const QUEUES_DRAIN: &str = "Queues should drain";
 
 /// The time that a slow component takes for each request, in ms.
 const SLOW_MS: u64 = 3_000;
@@ -28,9 +37,9 @@ struct Fault {
 pub struct Finding {
     /// The fault: "Payments crashes".
     pub fault: String,
-    /// The names of the properties that it violates.
+    /// The names of the properties that it violates, and a backlog that does not drain.
     pub broken: Vec<&'static str>,
-    /// Whether all objectives are met again at [`SingleFaults::judged_us`].
+    /// Whether all objectives are met again, and the queues drain, at [`SingleFaults::judged_us`].
     pub recovers: bool,
     /// The run with the fault. It ends at the first violation, if there is one.
     pub run: Run,
@@ -69,7 +78,8 @@ impl SingleFaults {
         let spike = (SPIKE * usual).min(traffic.max);
         let name = format!("Traffic rises to {spike} %");
         faults.push(Fault { name, inject: set_traffic(spike), repair: set_traffic(usual) });
-        let judged_us = FAULT_UNTIL_US + RECOVERY_US + 1_000 * session.metrics()["window-ms"].as_u64().unwrap_or(0);
+        let recovery_us = RECOVERY_US.max(1_000 * metric(&session, "patience-ms") + JUDGING_US);
+        let judged_us = FAULT_UNTIL_US + recovery_us + 1_000 * metric(&session, "window-ms");
         Ok(Self { base, faults, has_objectives: !system.objectives.is_empty(), judged_us })
     }
 
@@ -110,14 +120,27 @@ impl SingleFaults {
         let mut run = self.base.clone();
         run.set_commands(&commands.into())?;
         let mut session = run.open()?;
-        session.seek(self.judged_us);
-        let (broken, recovers) = (violated(&session), session.metrics()["objectives-missed"] == 0);
+        let [usual, earlier, last] = [FAULT_FROM_US - 1, self.judged_us - DRAIN_US, self.judged_us].map(|time_us| {
+            session.seek(time_us);
+            metric(&session, "backlog")
+        });
+        let is_stuck = last >= earlier && last > 2 * usual + BACKLOG_SLACK;
+        let (mut broken, recovers) = (violated(&session), !is_stuck && metric(&session, "objectives-missed") == 0);
+        if is_stuck {
+            broken.push(QUEUES_DRAIN);
+        }
         if let Some(violation) = session.violation() {
             session.seek_step(violation.step);
+        }
+        if !broken.is_empty() {
             run.end = session.run().end;
         }
         Ok(Finding { fault: fault.name.clone(), broken, recovers, run })
     }
+}
+
+fn metric(session: &Session, id: &str) -> u64 {
+    session.metrics()[id].as_u64().unwrap_or(0)
 }
 
 fn violated(session: &Session) -> Vec<&'static str> {

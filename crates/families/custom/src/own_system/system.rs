@@ -210,6 +210,8 @@ pub(super) struct Objective {
     pub success_ppm: Option<u32>,
     pub p99_us: Option<u64>,
     pub window_us: u64,
+    /// The time after which a request counts as failed.
+    pub deadline_us: u64,
 }
 
 /// One change to some machines, for a period.

@@ -97,14 +97,17 @@ pub(super) fn setup(run: RunConfig<'_>) -> Setup<SystemLab> {
 /// Makes a property of each of a client's objectives.
 fn monitors(client: &Component, names: &check::Names) -> Vec<Monitor> {
     let (objective, node) = (client.objective, client.node(0));
-    let targets = [objective.success_ppm.map(Target::SuccessPpm), objective.p99_us.map(Target::P99Us)];
+    let success = objective.success_ppm.map(|ppm| Target::Success { ppm, deadline_us: objective.deadline_us });
+    let targets = [success, objective.p99_us.map(Target::P99Us)];
     let monitor = |target| {
-        let (id, goal) = match target {
-            Target::SuccessPpm(ppm) => ("success", format!("{} succeed", percent(ppm))),
-            Target::P99Us(limit_us) => ("p99", format!("p99 under {}", view::duration(limit_us))),
+        let (id, value, claim) = match target {
+            Target::Success { ppm, .. } => ("success", percent(ppm), "of the requests succeed"),
+            Target::P99Us(limit_us) => ("p99", view::duration(limit_us), "is enough for 99 % of the requests"),
         };
-        let name = format!("{}: {goal}", client.name);
-        let claim = format!("{name}, in every window of {}", view::duration(objective.window_us));
+        // A noun, because the name also labels the violation.
+        let name = format!("{}: {value} {id} target", client.name);
+        let claim =
+            format!("{}: {value} {claim}, in every window of {}", client.name, view::duration(objective.window_us));
         let id = format!("{}-{id}", names.of(node));
         let property = Property::always(intern::text(&id), intern::text(&name), intern::text(&claim));
         Monitor::new(property, node, target, objective.window_us)

@@ -36,6 +36,10 @@ pub(super) struct SystemMetrics {
     missed_ms: u64,
     /// The longest window of an objective.
     window_ms: u64,
+    /// The longest time before an objective judges a request that hangs.
+    patience_ms: u64,
+    /// The messages in all queues that are up.
+    backlog: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -55,13 +59,14 @@ impl SystemOracle {
         let mut properties: Vec<Property> = monitors.iter().map(|monitor| monitor.property).collect();
         properties.extend([ENDS_ONCE, WITHIN_LIMITS, QUEUEING]);
         let window_ms = monitors.iter().map(|monitor| monitor.window_us / 1_000).max().unwrap_or(0);
+        let patience_ms = monitors.iter().map(|monitor| monitor.target.patience_us() / 1_000).max().unwrap_or(0);
         Self {
             tallies: vec![Tally::default(); names.first().count()],
             board: Board::new(&properties, names),
             inexact: Vec::new(),
             monitors,
             next_tick_us: TICK_US,
-            metrics: SystemMetrics { window_ms, ..SystemMetrics::default() },
+            metrics: SystemMetrics { window_ms, patience_ms, ..SystemMetrics::default() },
         }
     }
 
@@ -83,8 +88,10 @@ impl SystemOracle {
             self.metrics.missed_ms += u64::from(self.metrics.objectives_missed > 0) * TICK_US / 1_000;
             self.next_tick_us += TICK_US;
         }
+        self.metrics.backlog = 0;
         for node in (0..self.tallies.len() as u32).map(NodeId) {
             if let Some(machine) = world.node(node).and_then(Node::machine) {
+                self.metrics.backlog += machine.backlog;
                 self.audit(node, machine, at, world);
             }
         }

@@ -17,10 +17,19 @@ pub(super) const TICK_US: u64 = 250_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::own_system) enum Target {
-    /// At least this share succeeds. A request that has waited for a whole window counts as failed.
-    SuccessPpm(u32),
+    /// At least this share succeeds. A request that takes longer than the deadline counts as failed.
+    Success { ppm: u32, deadline_us: u64 },
     /// At most one request in a hundred takes longer than this, whether it succeeds or not.
     P99Us(u64),
+}
+
+impl Target {
+    /// The time after which an open request is bad, however it ends.
+    pub const fn patience_us(self) -> u64 {
+        match self {
+            Self::Success { deadline_us: limit_us, .. } | Self::P99Us(limit_us) => limit_us,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -52,7 +61,7 @@ impl Monitor {
     pub(super) fn on_end(&mut self, id: JobId, answer: Answer, latency_us: u64) {
         if id > self.judged {
             self.count(match self.target {
-                Target::SuccessPpm(_) => !answer.is_success() || latency_us > self.window_us,
+                Target::Success { deadline_us, .. } => !answer.is_success() || latency_us > deadline_us,
                 Target::P99Us(limit_us) => latency_us > limit_us,
             });
         }
@@ -60,12 +69,12 @@ impl Monitor {
 
     /// Slides the window to `now_us`, and judges it.
     pub(super) fn tick(&mut self, requests: &Tally, now_us: u64) {
-        let (patience_us, allowed_ppm) = match self.target {
-            Target::SuccessPpm(ppm) => (self.window_us, MILLION - ppm),
-            Target::P99Us(limit_us) => (limit_us, MILLION / 100),
+        let allowed_ppm = match self.target {
+            Target::Success { ppm, .. } => MILLION - ppm,
+            Target::P99Us(_) => MILLION / 100,
         };
         for (id, began_us) in requests.open_after((self.client, self.judged)) {
-            if began_us + patience_us >= now_us {
+            if began_us + self.target.patience_us() >= now_us {
                 break;
             }
             self.judged = id;
@@ -93,11 +102,13 @@ impl Monitor {
         self.current.bad += u64::from(is_bad);
     }
 
-    /// Describes the window: "62 of the latest 980 requests failed".
+    /// Describes the window: "62 of the latest 980 requests took too long".
     pub fn describe(&self) -> String {
         let Counts { all, bad } = self.counts();
         match self.target {
-            Target::SuccessPpm(_) => format!("{bad} of the latest {all} requests failed"),
+            Target::Success { deadline_us, .. } => {
+                format!("{bad} of the latest {all} requests failed or took over {}", view::duration(deadline_us))
+            }
             Target::P99Us(_) => format!("{bad} of the latest {all} requests took too long"),
         }
     }

@@ -8,7 +8,7 @@ use super::MachineView;
 use super::recent::WINDOW_US;
 use crate::common::clip;
 use crate::own_system::machine::Origin;
-use crate::own_system::system::Component;
+use crate::own_system::system::{Component, Kind};
 use crate::own_system::{CallFailure, Node, Refusal};
 
 /// The longest name in a callout, which has to fit its title.
@@ -82,9 +82,10 @@ fn failing(view: MachineView<'_>, failure: CallFailure) -> Option<(String, &'sta
         1.. => "The queue keeps the messages.",
         0 if call.optional => "The answer goes out without it.",
         0 if call.backoff.tries > 1 && matches!(failure, CallFailure::Error | CallFailure::TimedOut) => {
-            "It retries them."
+            if call.budget_percent.is_some() { "It retries as many as its budget allows." } else { "It retries them." }
         }
-        0 => "Those requests fail.",
+        0 if view.component.kind == Kind::Client => "Those requests fail.",
+        0 => "Its callers get errors.",
     };
     Some((name(view.system.callee(call)), effect))
 }
@@ -127,8 +128,9 @@ fn hanging_calls(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<(String
     (waited_us > WINDOW_US).then(|| {
         let (count, waited) = (view.calls_to(call.callee), duration(waited_us));
         let calls = if count == 1 { "One call has".to_owned() } else { format!("{count} calls have") };
-        let timeout = if call.timeout_us.is_none() { " There is no timeout." } else { "" };
-        let title = format!("Calls to {} hang.", name(view.system.callee(call)));
+        let (verb, timeout) =
+            if call.timeout_us.is_none() { ("hang", " There is no timeout.") } else { ("are slow", "") };
+        let title = format!("Calls to {} {verb}.", name(view.system.callee(call)));
         (title, format!("{calls} waited for up to {waited}.{timeout}"))
     })
 }

@@ -14,6 +14,7 @@ const MESSAGES_MAX: u64 = 50_000;
 
 /// Checks the system, and sets the depth of each component. `calls` has the value of each call of each component.
 pub(super) fn check(system: &mut System, tables: &[Table<'_>], calls: &[Vec<Value<'_>>]) -> Result<()> {
+    check_routes(system, tables, calls)?;
     let mut callees_first = Vec::new();
     for index in 0..system.components.len() {
         visit(system, calls, &mut vec![index], &mut callees_first)?;
@@ -26,6 +27,23 @@ pub(super) fn check(system: &mut System, tables: &[Table<'_>], calls: &[Vec<Valu
         }
     }
     system.messages_max = check_load(system, tables, &callees_first)?;
+    Ok(())
+}
+
+/// Refuses a call that names no route of a service that has only routes. It would succeed without reaching anything.
+fn check_routes(system: &System, tables: &[Table<'_>], calls: &[Vec<Value<'_>>]) -> Result<()> {
+    for (component, values) in system.components.iter().zip(calls) {
+        for (call, value) in component.calls.iter().zip(values) {
+            let callee = system.callee(call);
+            if let Some(route) = callee.routes.get(1)
+                && call.route == 0
+                && tables[callee.index].get("calls").is_none()
+            {
+                let (name, route) = (&callee.name, &route.name);
+                return Err(value.error(format!("\"{name}\" has only routes; call one, such as \"{name}.{route}\"")));
+            }
+        }
+    }
     Ok(())
 }
 
@@ -95,6 +113,18 @@ fn check_load(system: &System, tables: &[Table<'_>], callees_first: &[usize]) ->
                 "up to {messages} messages can be in flight; the limit is {MESSAGES_MAX}, so lower the rate, the latency or the retries"
             );
             return Err(value.error(problem));
+        }
+    }
+    for queue in system.components.iter().filter(|component| component.kind == Kind::Queue) {
+        // While its deliveries fail, a queue repeats all that it has room for.
+        let room = (system.in_flight_max() as u64 / 2).min(queue.queue.map_or(u64::MAX, u64::from));
+        let attempts = u64::from(queue.replicas) * room * attempts[queue.index][0];
+        messages += attempts * 2 * system.latency_us.1 / queue.redeliver_us;
+        if messages > MESSAGES_MAX {
+            let problem = format!(
+                "with redelivery, up to {messages} messages can be in flight; the limit is {MESSAGES_MAX}, so raise `redeliver`, or lower `queue` or the retries"
+            );
+            return Err(tables[queue.index].value.error(problem));
         }
     }
     Ok(messages)

@@ -25,6 +25,7 @@ const LATENCY_US_MAX: u64 = 1_000_000;
 const DEFAULT_LATENCY_US: u64 = 1_000;
 const DEFAULT_KEYS: u32 = 100;
 const DEFAULT_WINDOW_US: u64 = 5_000_000;
+const DEFAULT_DEADLINE_US: u64 = 5_000_000;
 const DEFAULT_REDELIVER_US: u64 = 5_000_000;
 
 const KINDS: [Kind; 5] = [Kind::Client, Kind::Service, Kind::Cache, Kind::Database, Kind::Queue];
@@ -160,13 +161,15 @@ fn read_component(index: usize, kind: Kind, name: &str, table: &Table<'_>) -> Re
 }
 
 fn read_objective(value: &Value<'_>) -> Result<Objective> {
-    let table = value.table(&["success", "p99", "window"])?;
+    let table = value.table(&["success", "p99", "window", "deadline"])?;
+    let window_us =
+        table.read("window", |value| value.time_us_within(1_000_000, 60_000_000))?.unwrap_or(DEFAULT_WINDOW_US);
+    let deadline_us = table.read("deadline", |value| value.time_us_within(100, 60_000_000))?;
     Ok(Objective {
         success_ppm: table.read("success", Value::share_ppm)?,
         p99_us: table.read("p99", |value| value.time_us_within(100, 60_000_000))?,
-        window_us: table
-            .read("window", |value| value.time_us_within(1_000_000, 60_000_000))?
-            .unwrap_or(DEFAULT_WINDOW_US),
+        window_us,
+        deadline_us: deadline_us.unwrap_or(window_us.min(DEFAULT_DEADLINE_US)),
     })
 }
 

@@ -32,6 +32,17 @@ fn requests_that_hang_count_once_and_a_fault_suspends_nothing() {
 }
 
 #[test]
+fn a_hang_breaks_the_success_objective_at_the_deadline_however_long_the_window() {
+    let violated = |deadline: &str| {
+        let text = format!(
+            "[client.C]; rate = 50; calls = ['S']; objective = {{ success = '99%', window = '60s'{deadline} }}; [service.S]"
+        );
+        system(&text).at_ms(1_000, cmd::crash("n1")).run_until_ms(10_000).violated().len()
+    };
+    assert_eq!([violated(""), violated(", deadline = '20s'")], [1, 0]);
+}
+
+#[test]
 fn a_request_that_ends_twice_or_never_is_caught() {
     let _proof = testkit::must_violate("ends-once");
     for copies in [0, 2] {

@@ -1,7 +1,7 @@
 //! Edits keep the user's faults, and the search tells a passing failure from a lasting one.
 
 use lab::cmd;
-use search::single_faults::SingleFaults;
+use search::single_faults::{Finding, SingleFaults};
 use serde_json::json;
 
 use super::*;
@@ -40,8 +40,12 @@ fn single_faults_are_tolerated_or_pass_or_last() {
         (finding.broken.clone(), finding.recovers)
     };
     assert_eq!([result("No fault"), result("A 1 crashes")], [(vec![], true), (vec![], true)]);
-    assert_eq!(result("B returns errors"), (vec!["C: 99 % succeed"], true));
-    assert_eq!(result("B crashes"), (vec!["C: 99 % succeed"], false), "without a timeout, A's workers wait forever");
+    assert_eq!(result("B returns errors"), (vec!["C: 99 % success target"], true));
+    assert_eq!(
+        result("B crashes"),
+        (vec!["C: 99 % success target"], false),
+        "without a timeout, A's workers wait forever"
+    );
     for finding in findings.iter().filter(|finding| !finding.broken.is_empty()) {
         let mut session = finding.run.open().unwrap();
         session.check_end().unwrap();
@@ -54,4 +58,36 @@ fn recovery_is_judged_once_the_fault_has_left_the_window() {
     let text = "[client.C]; rate = 20; calls = [{ to = 'A', timeout = '1s' }]; objective = { success = '99%', window = '60s' }; [service.A]";
     let finding = SingleFaults::new(&system(text).session_at_ms(0).run()).unwrap().try_fault(1).unwrap();
     assert_eq!((finding.broken.len(), finding.recovers), (1, true));
+}
+
+#[test]
+fn recovery_is_judged_after_hung_requests_are() {
+    let finding = |objective: &str, fault: &str| {
+        let text = format!(
+            "[client.C]; rate = 20; calls = ['A']; objective = {objective}; [service.A]; workers = 4; calls = ['B']; [service.B]"
+        );
+        find(&text, fault)
+    };
+    assert!(finding("{ success = '99%', window = '30s', deadline = '30s' }", "A crashes").recovers);
+    let stuck = finding("{ p99 = '40s' }", "B crashes");
+    assert_eq!((stuck.broken.len(), stuck.recovers), (1, false));
+}
+
+#[test]
+fn a_backlog_that_never_drains_is_no_recovery() {
+    let finding = |workers: &str| {
+        let text = format!(
+            "[client.C]; rate = 50; calls = ['Q']; objective = {{ success = '99%' }}
+            [queue.Q]; redeliver = '1s'; calls = ['W']; {workers}; [service.W]; workers = 2; takes = '20ms'"
+        );
+        let Finding { broken, recovers, .. } = find(&text, "W crashes");
+        (broken, recovers)
+    };
+    assert_eq!(finding(""), (vec!["Queues should drain"], false));
+    assert_eq!(finding("workers = 2"), (vec![], true));
+}
+
+fn find(text: &str, fault: &str) -> Finding {
+    let faults = SingleFaults::new(&system(text).session_at_ms(0).run()).unwrap();
+    (0..faults.count()).map(|index| faults.try_fault(index).unwrap()).find(|finding| finding.fault == fault).unwrap()
 }

@@ -24,6 +24,10 @@ fn a_mistake_names_its_line_and_a_way_out() {
             "[service.A];calls = ['B'];[service.B];calls = ['A']",
             "line 4: service.B.calls: the calls form a cycle: A → B → A; remove one of them",
         ),
+        (
+            "[service.A];route.buy = [];[service.B];calls = ['A']",
+            "line 4: service.B.calls: \"A\" has only routes; call one, such as \"A.buy\"",
+        ),
         ("[service.A];takes = 5", "line 2: service.A.takes: must be \"10ms\", a mean"),
         ("[service.A];workers = -1", "line 2: service.A.workers: must be a whole number from 1 to 1000000, not -1"),
         ("[service.A];errors = 10", "line 2: service.A.errors: must be a share from \"0%\" to \"100%\", not 10"),
@@ -58,6 +62,10 @@ fn a_system_past_a_limit_is_refused() {
         (
             "latency = '1s';[client.A];rate = 5000;calls = [{ to = 'B', retries = 9 }];[service.B]".to_owned(),
             "100000 messages can be in flight; the limit is 50000",
+        ),
+        (
+            "latency = '1s';[queue.Q];redeliver = '100ms';calls = ['B'];[service.B]".to_owned(),
+            "with redelivery, up to 100000 messages can be in flight",
         ),
         ("#".repeat(70_000), "the limit is 64 KiB"),
     ] {

@@ -22,7 +22,7 @@ fn the_callout_names_the_bottleneck_and_what_it_waits_for() {
             slow("services", "n5"),
             3_000,
             "The circuit breaker is open.",
-            "Calls to Payments are rejected at once. Those",
+            "Calls to Payments are rejected at once. Its callers get errors.",
         ),
         (example("monolith").at_ms(1_000, cmd::crash("n1")), 3_000, "Calls to Shop hang.", "There is no timeout."),
         (example("retry-storm"), 8_000, "Database has no free worker.", "its callers add retries."),
