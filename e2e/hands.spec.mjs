@@ -280,6 +280,29 @@ test("a client is asked with values of one's own, and what cannot be done is not
   await expect(page.getByRole("button", { name: "Undo" })).toBeEnabled();
 });
 
+test("a request goes to a running node by default, and the form says why a crashed one takes none", async ({ page }) => {
+  await open(page, "?lab=three-phase-commit&paused=1");
+  await page.evaluate(() => window.netsplit.apply({ do: "crash", node: "n1" }));
+  await use(page, "Request");
+  const form = page.getByRole("dialog", { name: "Request" });
+  await expect(form.getByRole("button", { name: "Transfer" })).toBeEnabled();
+  await form.getByRole("combobox", { name: "Send to" }).selectOption({ label: "Coordinator (n1)" });
+  await expect(form.getByRole("button", { name: "Transfer" })).toBeDisabled();
+  await expect(form).toContainText("This node is down.");
+});
+
+test("a double click whose first click was elsewhere crashes nothing", async ({ page }) => {
+  await open(page, "?lab=raft-election&paused=1");
+  const node = page.getByRole("button", { name: /^n2, / });
+  await node.hover();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await expect(node).toHaveAttribute("aria-pressed", "true");
+  expect((await state(page)).nodes.every(({ up }) => up)).toBe(true);
+  await node.dblclick();
+  await expect(node).toHaveAccessibleName(/crashed/);
+});
+
 test.describe("by touch", () => {
   test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 

@@ -10,7 +10,7 @@ use view::{Condition, Node, Work};
 use crate::components::list::For;
 use crate::platform::focus;
 use crate::playground::{Selection, use_playground};
-use crate::reactive::Memo;
+use crate::reactive::{Memo, StoredValue};
 
 use super::super::ring::use_ring;
 use super::PICKED_ID;
@@ -19,6 +19,8 @@ use super::gesture::Gestures;
 
 /// How far an arrow key moves a node, in units of the stage.
 const NUDGE: i32 = 16;
+/// The longest time between the clicks of a double click, in ms.
+const DOUBLE_CLICK_MS: f64 = 2_000.0;
 
 /// All nodes.
 #[component]
@@ -122,6 +124,8 @@ fn NodeView(index: usize) -> impl IntoView {
         // Panes light it up as well.
         playground.pointed.set(node.get_untracked().filter(|_| here).map(|node| Id::Node(node.id)));
     };
+    // A tap on a menu that closes and a quick tap on the node beneath it also make a `dblclick`.
+    let first_click_ms = StoredValue::new(f64::NEG_INFINITY);
     let is_fixed = Memo::new(move |_| playground.is_one_machine());
     let key = move |event: leptos::ev::KeyboardEvent| {
         let Some(node) = node.get_untracked() else { return };
@@ -163,7 +167,10 @@ fn NodeView(index: usize) -> impl IntoView {
             }
             aria-pressed=move || picked.get().to_string()
             aria-keyshortcuts=move || if is_fixed.get() { "X" } else { "X ArrowLeft ArrowRight ArrowUp ArrowDown" }
-            on:click=move |_| {
+            on:click=move |event| {
+                if event.detail() == 1 {
+                    first_click_ms.set_value(event.time_stamp());
+                }
                 if !gestures.takes_click() {
                     pick();
                 }
@@ -172,8 +179,10 @@ fn NodeView(index: usize) -> impl IntoView {
             on:pointerleave=move |_| point(false)
             on:focus=move |_| point(true)
             on:blur=move |_| point(false)
-            on:dblclick=move |_| {
-                if let Some(node) = node.get_untracked() {
+            on:dblclick=move |event| {
+                if event.time_stamp() - first_click_ms.get_value() < DOUBLE_CLICK_MS
+                    && let Some(node) = node.get_untracked()
+                {
                     playground.select(None);
                     playground.execute(&toggle(&node));
                 }

@@ -3,6 +3,7 @@
 use lab::command::{NamedCommand, NamedOp, OpArg};
 use lab::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
 use leptos::prelude::*;
+use view::{Condition, Node};
 
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
@@ -35,21 +36,39 @@ pub fn any_request(playground: Playground) -> bool {
     !choices(playground, None).is_empty()
 }
 
-/// Which operations can be asked of whom.
+/// Lists the operations, each with the ids of the nodes that accept it. The first of them is the default.
 fn choices(playground: Playground, of: Option<&str>) -> Vec<(&'static OpInfo, Vec<String>)> {
-    let nodes: Vec<(String, bool)> =
-        playground.stage.with_untracked(|stage| stage.nodes.iter().map(|node| (node.id.clone(), node.small)).collect());
-    let ops = playground.lab.get_untracked().ops.iter();
-    let asked = ops.map(|op| {
-        let fits = |(id, small): &&(String, bool)| {
-            of.is_none_or(|of| of == id) && (op.of == OpTarget::Anybody || !*small) && op.can_be_sent_to(id)
+    let targets = |op: &OpInfo, nodes: &[Node]| -> Vec<String> {
+        let accepts = |node: &&Node| {
+            of.is_none_or(|of| of == node.id)
+                && (op.of == OpTarget::Anybody || !node.small)
+                && op.can_be_sent_to(&node.id)
         };
-        let mut whom: Vec<_> = nodes.iter().filter(fits).cloned().collect();
-        // A client retries and knows whom to ask, so it comes first.
-        view::order::by_key(&mut whom, |(_, small)| !*small);
-        (op, whom.into_iter().map(|(id, _)| id).collect::<Vec<_>>())
-    });
-    asked.filter(|(_, whom)| !whom.is_empty()).collect()
+        let mut targets: Vec<&Node> = nodes.iter().filter(accepts).collect();
+        // A crashed node takes no request. A client retries and finds the right server, so it comes before the servers.
+        view::order::by_key(&mut targets, |node| (is_down(node), !node.small));
+        targets.into_iter().map(|node| node.id.clone()).collect()
+    };
+    let ops = playground.lab.get_untracked().ops.iter();
+    let all = ops.map(|op| (op, playground.stage.with_untracked(|stage| targets(op, &stage.nodes))));
+    all.filter(|(_, targets)| !targets.is_empty()).collect()
+}
+
+fn is_down(node: &Node) -> bool {
+    node.condition == Condition::Crashed
+}
+
+/// Pairs node ids with their labels in a menu: "Coordinator (n1)".
+fn node_options(playground: Playground, ids: Vec<String>) -> Vec<(String, String)> {
+    let label = |id: &str| {
+        playground.stage.with_untracked(|stage| match stage.nodes.iter().find(|node| node.id == id) {
+            Some(node) if !node.is_renamed && !node.identity.name.is_empty() => {
+                format!("{} ({id})", node.identity.name)
+            }
+            _ => id.to_owned(),
+        })
+    };
+    ids.into_iter().map(|id| (id.clone(), label(&id))).collect()
 }
 
 /// The values of an operation's arguments, as its example has them. The node of an example may not be there.
@@ -108,9 +127,13 @@ pub fn AskForm(of: Option<String>) -> impl IntoView {
         let command = Memo::new(move |_| {
             Some(NamedCommand::Request { node: whom.get(), op: args.with_value(|args| operation(op, args)) })
         });
-        let pairs = |names: Vec<String>| names.into_iter().map(|name| (name.clone(), name)).collect::<Vec<_>>();
+        let summary = move || {
+            let id = whom.get();
+            let is_down = playground.stage.with(|stage| stage.nodes.iter().any(|node| node.id == id && is_down(node)));
+            if is_down { "This node is down. Restart it to send it a request." } else { op.summary }
+        };
         let node = move |name: &'static str, value: RwSignal<String>| {
-            let options = Signal::stored(servers.with_value(|all| pairs(all.clone())));
+            let options = Signal::stored(node_options(playground, servers.get_value()));
             view! { <Choice name=name value=value options=options /> }.into_any()
         };
         let fields = args.with_value(|args| {
@@ -131,9 +154,9 @@ pub fn AskForm(of: Option<String>) -> impl IntoView {
             <form on:submit=on_submit(command)>
                 <div class="fields">
                     {fields}
-                    <Choice name="Send to" value=whom options=Signal::stored(pairs(nodes)) />
+                    <Choice name="Send to" value=whom options=Signal::stored(node_options(playground, nodes)) />
                 </div>
-                <p class="small">{op.summary}</p>
+                <p class="small">{move || summary().to_owned()}</p>
                 <div class="row">
                     <Submit name=op.title command />
                 </div>
