@@ -7,10 +7,10 @@
 
 /** The files of chunks by name, each with its length in bytes, and the chunk that it builds on if it builds on one. */
 const CHUNKS = {};
-/** The chunk with the code of each lab. */
-const LABS = {};
 /** The tours on the shelf: the file of each with its length in bytes, and the lab that it is about. */
 const TOURS = {};
+/** The chunk with the code of each lab. Every lab has a tour, so the first screen needs no second list of labs. */
+const LABS = Object.fromEntries(Object.values(TOURS).map(([, , lab]) => [lab, lab.replaceAll("-", "_")]));
 // The build writes only the hash of each file.
 for (const [name, entry] of Object.entries(CHUNKS)) entry[0] = `./${name.replaceAll("_", "-")}-${entry[0]}.wasm`;
 for (const [name, entry] of Object.entries(TOURS)) entry[0] = `./tour-${name}-${entry[0]}.toml`;

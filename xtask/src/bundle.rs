@@ -335,7 +335,11 @@ impl Page {
     fn tours(&mut self) -> Result<Vec<String>, String> {
         let mut tours = Vec::new();
         for system in systems::all()? {
-            for (id, file) in system.tours()? {
+            let files = system.tours()?;
+            if files.is_empty() {
+                return Err(format!("the lab {} needs a tour; the loader finds its chunk through it", system.id));
+            }
+            for (id, file) in files {
                 let text = files::read(&file)?;
                 let name = self.named(&format!("tour-{id}"), "toml", &text)?;
                 tours.push(format!("\"{id}\": [\"{}\", {}, \"{}\"]", hash_in(&name), text.len(), system.id));
@@ -480,12 +484,8 @@ fn loader(source: &str, chunks: &[Chunk], tours: &[String]) -> Result<String, St
         let ground = chunk.grounds().skip(1).find(is_there).map(|ground| format!(", \"{ground}\"")).unwrap_or_default();
         format!("{}: [\"{}\", {}{ground}]", chunk.own(), hash_in(&chunk.file), chunk.bytes)
     });
-    let mut labs = Vec::new();
-    for system in systems::all()? {
-        labs.push(format!("\"{}\": \"{}\"", system.id, system.id.replace('-', "_")));
-    }
     let list = list.collect::<Vec<_>>().join(", ");
-    for (name, content) in [("CHUNKS", list), ("LABS", labs.join(", ")), ("TOURS", tours.join(", "))] {
+    for (name, content) in [("CHUNKS", list), ("TOURS", tours.join(", "))] {
         fill_in(&mut text, &format!("const {name} = {{}};"), &format!("const {name} = {{ {content} }};"))?;
     }
     for chunk in chunks {
@@ -681,7 +681,6 @@ mod tests {
         let list = "time: [\"0123\", 7], clocks: [\"4567\", 8, \"time\"], \
                     hash_ring: [\"89ab\", 9]";
         assert!(text.contains(&format!("const CHUNKS = {{ {list} }};")), "{text}");
-        assert!(text.contains("\"vector-clocks\": \"vector_clocks\""), "{text}");
         assert!(text.contains("export const __wasm_split_load_clocks_on_time = loader(\"clocks\");\n"), "{text}");
         assert!(loader("nothing", &[], &[]).is_err());
     }
