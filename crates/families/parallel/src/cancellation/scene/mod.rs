@@ -50,7 +50,7 @@ impl CancellationScene {
         let is_canceled = request.canceled_us.is_some();
         match (request.answered_us, is_canceled) {
             (Some(_), _) => self.gantt.end(0, now_us),
-            (None, true) => self.gantt.set(0, now_us, SpanState::Blocked, "still waiting", None),
+            (None, true) => self.gantt.set(0, now_us, SpanState::Blocked, "waiting", None),
             (None, false) => self.gantt.set(0, now_us, SpanState::Working, "waiting", None),
         }
         for (lane, task) in (1..).zip(&self.tasks) {

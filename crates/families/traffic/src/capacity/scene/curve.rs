@@ -103,13 +103,16 @@ impl LatencyCurve {
         if let Some(point) = self.sample.point() {
             points.push(point);
         }
+        // The plot clamps a point to its top.
+        let is_clamped = points.iter().any(|&(_, latency_us)| latency_us > top_us);
+        let top_label = format!("{}{}", if is_clamped { "≥ " } else { "" }, duration(top_us));
         let theory = if self.line.is_empty() { "" } else { "Long-run theory" };
         let series = vec![
             Series { label: theory, points: line, hue: hue(2), measured: false },
             Series { label: "Measured so far", points, hue: hue(1), measured: true },
             Series { label: "100 %", points: vec![(FULL_PPM, 0), (FULL_PPM, top_us)], ..Series::default() },
         ];
-        let (x_max, y_max) = ((LOAD_MAX_PPM, "120 %".into()), (top_us, duration(top_us)));
+        let (x_max, y_max) = ((LOAD_MAX_PPM, "120 %".into()), (top_us, top_label));
         let curve = Curve { x_max, y_max, series, current: Some(self.dot(config, top_us)) };
         BoardPart::new("Latency by utilization", Content::Curve(curve))
     }
