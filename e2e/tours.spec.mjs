@@ -369,7 +369,7 @@ test("a step does not end on a callout about an earlier moment", async ({ page }
   await button(page, "Next").click();
   await expect(page.locator(".scene-callout")).toContainText("The clients pause.");
   await ready(page);
-  await expect(page.locator(".scene-callout")).toHaveText("");
+  await expect(page.locator(".scene-callout")).toContainText(/^The nodes have\s*converged/);
 });
 
 test("the header does not name the bug until the question is answered", async ({ page }) => {
