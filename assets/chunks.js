@@ -1,6 +1,5 @@
 // Fetches the page's chunks, code that is a file of its own and comes when it is first needed, and the texts of tours.
-// `cargo xtask build` fills in which there are, and adds the functions by which the main file asks for chunks. Unsplit
-// pages do without.
+// `cargo xtask build` fills in which there are. Unsplit pages do without.
 //
 // A chunk fits only the main file that it was made with: with another one it would write over its memory. So what
 // arrives has to be, to the last byte, what its name says. The page says what went wrong, and offers to try again.
@@ -114,6 +113,9 @@ const loader = (name) => async (callback, data) => {
   table.get(callback)(data, there);
 };
 
+/** The main file's imports, named `__wasm_split_load_CHUNK_on_BASE`. Listing them would add 1.3 KB to every first screen. */
+const imports = new Proxy({}, { get: (_, name) => loader(name.replace(/^__wasm_split_load_|_on_.*/g, "")) });
+
 /** The chunk with a lab's panes: its own, or one that it shares with labs on the same ground. */
 const panesOf = (lab) => [lab, CHUNKS[lab]?.[2]].map((name) => `${name}_panes`).find((name) => CHUNKS[name]);
 
@@ -160,4 +162,4 @@ const prepare = async () => {
 };
 
 // The two tables and `panesOf` are for `xtask/src/site/inventory.mjs`.
-export { CHUNKS, LABS, attach, panesOf, prepare, problem, tour };
+export { CHUNKS, LABS, attach, imports, panesOf, prepare, problem, tour };

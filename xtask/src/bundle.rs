@@ -488,9 +488,6 @@ fn loader(source: &str, chunks: &[Chunk], tours: &[String]) -> Result<String, St
     for (name, content) in [("CHUNKS", list), ("TOURS", tours.join(", "))] {
         fill_in(&mut text, &format!("const {name} = {{}};"), &format!("const {name} = {{ {content} }};"))?;
     }
-    for chunk in chunks {
-        text.push_str(&format!("export const __wasm_split_load_{} = loader(\"{}\");\n", chunk.point, chunk.own()));
-    }
     Ok(text)
 }
 
@@ -518,7 +515,8 @@ fn start(Code { js, wasm, chunks, addons }: &Code) -> Vec<String> {
     lines
 }
 
-/// wasm-bindgen imports the loader as a module once for each chunk. This keeps the first of those imports, and its use.
+/// wasm-bindgen imports the loader as a module once for each chunk. This keeps the first of those imports and its use, and
+/// takes the loader's `imports` in place of the module.
 fn import_loader_once(glue: &str) -> String {
     let (import_end, use_start) = (format!(" from \"{LOADER}\""), format!("\"{LOADER}\": import"));
     let (mut has_import, mut has_use) = (false, false);
@@ -529,7 +527,11 @@ fn import_loader_once(glue: &str) -> String {
         line if line.starts_with(&use_start) => !std::mem::replace(&mut has_use, true),
         _ => true,
     };
-    glue.split_inclusive('\n').filter(is_kept).collect()
+    let rewrite = |line: &str| match line.strip_prefix("import * as ").and_then(|rest| rest.split_once(&import_end)) {
+        Some((name, end)) => format!("import {{ imports as {name} }}{import_end}{end}"),
+        None => line.to_owned(),
+    };
+    glue.split_inclusive('\n').filter(is_kept).map(rewrite).collect()
 }
 
 /// Removes the comments from HTML, with the whitespace before each.
@@ -681,8 +683,15 @@ mod tests {
         let list = "time: [\"0123\", 7], clocks: [\"4567\", 8, \"time\"], \
                     hash_ring: [\"89ab\", 9]";
         assert!(text.contains(&format!("const CHUNKS = {{ {list} }};")), "{text}");
-        assert!(text.contains("export const __wasm_split_load_clocks_on_time = loader(\"clocks\");\n"), "{text}");
         assert!(loader("nothing", &[], &[]).is_err());
+    }
+
+    #[test]
+    fn the_glue_takes_the_loaders_imports_once() {
+        let glue = "import * as import1 from \"./chunks.js\"\nimport * as import2 from \"./chunks.js\"\n\
+                    \"./chunks.js\": import1,\n\"./chunks.js\": import2,\n";
+        let expected = "import { imports as import1 } from \"./chunks.js\"\n\"./chunks.js\": import1,\n";
+        assert_eq!(import_loader_once(glue), expected);
     }
 
     #[test]
