@@ -1,7 +1,7 @@
 //! Narration. Single requests are routine, and the story tells of changes: faults, overloads, breakers and failovers.
 
 use lab::prelude::*;
-use view::duration;
+pub(super) use view::duration;
 
 use super::system::Change;
 use super::{Answer, CallFailure, Msg, Node, Note, Refusal};

@@ -74,7 +74,7 @@ impl AmdahlScene {
             y_max: (top * 1_000_000, format!("{top}×")),
             series: vec![
                 Series { label, points, ..Series::default() },
-                Series { label: "measured", points: measured, measured: true, hue: Some(0) },
+                Series { label: "simulated", points: measured, measured: true, hue: Some(0) },
             ],
             current: (speedup_ppm > 0).then(|| ((self.job.workers.into(), speedup_ppm), times(speedup_ppm))),
         };

@@ -10,6 +10,7 @@ use sim::NodeId;
 
 use super::tally::Tally;
 use crate::own_system::system::MILLION;
+use crate::own_system::words::duration;
 use crate::own_system::{Answer, JobId};
 
 /// The time by which the window slides, in µs.
@@ -107,7 +108,7 @@ impl Monitor {
         let Counts { all, bad } = self.counts();
         match self.target {
             Target::Success { deadline_us, .. } => {
-                format!("{bad} of the latest {all} requests failed or took over {}", view::duration(deadline_us))
+                format!("{bad} of the latest {all} requests failed or took over {}", duration(deadline_us))
             }
             Target::P99Us(_) => format!("{bad} of the latest {all} requests took too long"),
         }
