@@ -83,7 +83,7 @@ const tests = {
     await open("?lab=paxos&paused=1");
     const { digest, width, height } = await evaluate(async () => {
       await new Promise((onload) => document.head.append(Object.assign(document.createElement("script"), { src: "embed.js", onload })));
-      const lab = window.netsplitEmbed.createLab("body", { lab: "raft-election", seed: 7, t: "1s" });
+      const lab = window.netsplitEmbed.createLab("body", { lab: "raft-election", variant: "correct", seed: 7, t: "1s" });
       const { width, height } = await createImageBitmap(await lab.exportImage({ format: "png", caption: true }));
       return { digest: (await lab.getState()).digest, width, height };
     });
