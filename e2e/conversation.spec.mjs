@@ -111,6 +111,16 @@ test("two clicks give a verdict on the stage, and a double click crashes", async
   await expect(page.getByRole("slider", { name: "Latency" })).toBeVisible();
 });
 
+test("a double click on a header whose first click was elsewhere only selects it", async ({ page }) => {
+  await openChat(page);
+  const header = page.locator(".stage .st-badge").nth(1);
+  await header.hover();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await expect(header).toHaveAttribute("aria-pressed", "true");
+  await expect(page.locator(".stage .st-header").nth(1)).not.toContainText("crashed");
+});
+
 test("by keyboard: choose a clock, skew one, delay a message and cut", async ({ page }) => {
   await openChat(page);
   await page.getByRole("button", { name: "Hybrid timestamps" }).press("Enter");

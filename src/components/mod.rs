@@ -5,6 +5,7 @@ mod challenge_list;
 mod chunks;
 mod comparison_bar;
 mod debug;
+mod double_click;
 mod drawing;
 mod first_visit;
 mod guide;

@@ -7,10 +7,11 @@ use view::placement::Outline;
 use view::shapes;
 use view::{Condition, Node, Work};
 
+use crate::components::double_click::DoubleClick;
 use crate::components::list::For;
 use crate::platform::focus;
 use crate::playground::{Selection, use_playground};
-use crate::reactive::{Memo, StoredValue};
+use crate::reactive::Memo;
 
 use super::super::ring::use_ring;
 use super::PICKED_ID;
@@ -19,8 +20,6 @@ use super::gesture::Gestures;
 
 /// How far an arrow key moves a node, in units of the stage.
 const NUDGE: i32 = 16;
-/// The longest time between the clicks of a double click, in ms.
-const DOUBLE_CLICK_MS: f64 = 2_000.0;
 
 /// All nodes.
 #[component]
@@ -124,8 +123,7 @@ fn NodeView(index: usize) -> impl IntoView {
         // Panes light it up as well.
         playground.pointed.set(node.get_untracked().filter(|_| here).map(|node| Id::Node(node.id)));
     };
-    // A tap on a menu that closes and a quick tap on the node beneath it also make a `dblclick`.
-    let first_click_ms = StoredValue::new(f64::NEG_INFINITY);
+    let double_click = DoubleClick::new();
     let is_fixed = Memo::new(move |_| playground.is_one_machine());
     let key = move |event: leptos::ev::KeyboardEvent| {
         let Some(node) = node.get_untracked() else { return };
@@ -168,9 +166,7 @@ fn NodeView(index: usize) -> impl IntoView {
             aria-pressed=move || picked.get().to_string()
             aria-keyshortcuts=move || if is_fixed.get() { "X" } else { "X ArrowLeft ArrowRight ArrowUp ArrowDown" }
             on:click=move |event| {
-                if event.detail() == 1 {
-                    first_click_ms.set_value(event.time_stamp());
-                }
+                double_click.record(&event);
                 if !gestures.takes_click() {
                     pick();
                 }
@@ -180,7 +176,7 @@ fn NodeView(index: usize) -> impl IntoView {
             on:focus=move |_| point(true)
             on:blur=move |_| point(false)
             on:dblclick=move |event| {
-                if event.time_stamp() - first_click_ms.get_value() < DOUBLE_CLICK_MS
+                if double_click.began_here(&event)
                     && let Some(node) = node.get_untracked()
                 {
                     playground.select(None);

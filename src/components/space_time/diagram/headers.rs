@@ -10,6 +10,7 @@ use view::Condition;
 
 use super::super::SpaceTimeState;
 use super::DiagramView;
+use crate::components::double_click::DoubleClick;
 use crate::components::list::For;
 use crate::platform::{events, focus, timers};
 use crate::playground::Selection;
@@ -88,7 +89,8 @@ fn node_button(state: SpaceTimeState, header: Memo<Header>, area: Memo<Rect>) ->
     });
     let is_selected = move || header.get().id.is_some_and(|id| playground.selected.get() == Some(Selection::Node(id)));
     let select = move || playground.select(header.get_untracked().id.map(Selection::Node));
-    let toggle_power = move |_| {
+    let double_click = DoubleClick::new();
+    let toggle_power = move || {
         let Header { id: Some(id), condition, .. } = header.get_untracked() else { return };
         playground.select(None);
         playground.execute(&if condition == Condition::Crashed {
@@ -112,8 +114,15 @@ fn node_button(state: SpaceTimeState, header: Memo<Header>, area: Memo<Rect>) ->
             tabindex="0"
             aria-label=move || label.get()
             aria-pressed=move || is_selected().to_string()
-            on:click=move |_| select()
-            on:dblclick=toggle_power
+            on:click=move |event| {
+                double_click.record(&event);
+                select();
+            }
+            on:dblclick=move |event| {
+                if double_click.began_here(&event) {
+                    toggle_power();
+                }
+            }
             on:keydown=key
         >
             {target(area)}
