@@ -52,7 +52,10 @@ fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String,
     let text = match view.most_awaited() {
         Some((callee, count)) if 2 * count >= workers => {
             let waiting: usize = replicas().map(|replica| replica.calls_to(callee.index).min(workers)).sum();
-            format!("{waiting} of {} workers are waiting for {}.", workers * replicas().count(), name(callee))
+            // Calls form no cycle, so the chain ends.
+            let chain = std::iter::successors(blocker(callee, all), |&next| blocker(next, all));
+            let cause = chain.last().map(|last| format!(", which is waiting for {}", name(last))).unwrap_or_default();
+            format!("{waiting} of {} workers are waiting for {}{cause}.", workers * replicas().count(), name(callee))
         }
         _ if is_retried => format!("{} requests are queued, and its callers add retries.", view.queued()),
         _ if view.component.queue == Some(0) => {
@@ -61,6 +64,24 @@ fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String,
         _ => format!("Requests arrive faster than it finishes them: {} are queued.", view.queued()),
     };
     Some((format!("{} has no free worker.", name(view.component)), text))
+}
+
+/// The callee that holds up a component's answers, if it is not its own work that does.
+fn blocker<'a>(component: &Component, all: &[MachineView<'a>]) -> Option<&'a Component> {
+    all.iter().filter(|view| view.component.index == component.index).find_map(|view| {
+        let (callee, count) = view.most_awaited()?;
+        let calls = view.machine.caller.calls.values();
+        let mut to_callee = calls.filter(|call| component.calls[usize::from(call.site)].callee == callee.index);
+        let is_slow = view.now_us.saturating_sub(to_callee.next()?.began_us) >= QUEUED_US;
+        let holds_up_most = match component.kind {
+            // It acknowledges a message before it delivers it.
+            Kind::Queue => false,
+            // With `single-flight`, many requests wait for one call.
+            Kind::Cache => true,
+            _ => 2 * count >= view.machine.jobs.len(),
+        };
+        (is_slow && holds_up_most).then_some(callee)
+    })
 }
 
 fn refusal(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<(String, String)> {

@@ -36,6 +36,27 @@ fn the_callout_names_the_bottleneck_and_what_it_waits_for() {
 }
 
 #[test]
+fn the_callout_follows_a_wait_to_the_end_of_the_chain() {
+    let text = |middle: &str, crashed: &str| {
+        let file = format!(
+            "[client.Users];rate = 50;calls = ['Web'];[service.Web];workers = 4;calls = ['Middle'];\
+             {middle};calls = ['Store'];[service.Store];calls = ['Disk'];[database.Disk]"
+        );
+        let session = system(&file).at_ms(500, cmd::crash(crashed)).session_at_ms(3_000);
+        scene::scene(&session).callout.unwrap().text
+    };
+    let cache = "[cache.Middle];keys = 1;ttl = '10ms';single-flight = true";
+    for (middle, crashed, expected) in [
+        ("[service.Middle]", "n4", "4 of 4 workers are waiting for Middle, which is waiting for Disk."),
+        (cache, "n3", "4 of 4 workers are waiting for Middle, which is waiting for Store."),
+        ("[service.Middle]", "n2", "4 of 4 workers are waiting for Middle."),
+        ("[queue.Middle];takes = '1s'", "n4", "4 of 4 workers are waiting for Middle."),
+    ] {
+        assert_eq!(text(middle, crashed), expected, "{middle} with {crashed} down");
+    }
+}
+
+#[test]
 fn a_healthy_system_has_no_callout() {
     for (variant, until_ms) in
         [("correct", 6_000), ("cached", 6_000), ("retry-storm", 2_900), ("recommendations", 1_900)]
