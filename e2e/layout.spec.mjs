@@ -137,6 +137,19 @@ for (const system of selectedLabs) {
   });
 }
 
+test("a phone has room for a switch, a slider and two buttons, also in the system's font", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, "?tour=charged-twice");
+  await expect(page.getByRole("button", { name: "Heal all" })).toBeVisible();
+  for (const font of ["Inter", "system-ui"]) {
+    const hiddenWidth = await page.locator(".live-controls").evaluate((controls, font) => {
+      controls.style.fontFamily = font;
+      return controls.scrollWidth - controls.clientWidth;
+    }, font);
+    expect(hiddenWidth, font).toBe(0);
+  }
+});
+
 test("the cells of the Log pane show their whole text", async ({ page }) => {
   await open(page, "?lab=raft-log&variant=correct&paused=1&t=3s&lens=log");
   const cells = page.locator(".pane-grid .cell:not(.empty) .item");
