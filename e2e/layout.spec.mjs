@@ -150,6 +150,31 @@ test("a phone has room for a switch, a slider and two buttons, also in the syste
   }
 });
 
+test("a phone's slider keeps its whole label after a partition and a drag", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await open(page, "?lab=idempotency&paused=1&t=1s");
+  const drag = async (from, to) => {
+    await page.mouse.move(...from);
+    await page.mouse.down();
+    await page.mouse.move(...to, { steps: 8 });
+    await page.mouse.up();
+  };
+  const { x, y } = await page.getByRole("button", { name: /^n1, / }).boundingBox();
+  await drag([4, y - 14], [386, y - 14]);
+  await drag([x + 60, y + 12], [x + 80, y + 22]);
+  await expect(page.getByRole("button", { name: "Heal all" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Distance is latency" })).toBeVisible();
+
+  const label = page.locator(".live-controls").getByText("Message loss");
+  // `scrollWidth` is rounded, and a fraction of a pixel is enough for an ellipsis.
+  const hiddenWidth = await label.evaluate((text) => {
+    const range = document.createRange();
+    range.selectNodeContents(text);
+    return range.getBoundingClientRect().width - text.getBoundingClientRect().width;
+  });
+  expect(hiddenWidth).toBeLessThan(0.02);
+});
+
 test("the cells of the Log pane show their whole text", async ({ page }) => {
   await open(page, "?lab=raft-log&variant=correct&paused=1&t=3s&lens=log");
   const cells = page.locator(".pane-grid .cell:not(.empty) .item");
