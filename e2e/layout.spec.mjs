@@ -5,6 +5,7 @@ import { control, openTab, use } from "./controls.mjs";
 import { expect, open, settled, test } from "./fixtures.mjs";
 import { overlaps, overlapsInTour, stageTextFaults } from "./overlaps.mjs";
 import { PER_LAB, STAGE_EXAMPLES, selectedLabs } from "./selection.mjs";
+import { dragMouse } from "./stage.mjs";
 import { filesOf } from "./systems.mjs";
 
 /** Phones upright and held sideways, a laptop at 200 %, tablets, desks, a hall. */
@@ -153,15 +154,9 @@ test("a phone has room for a switch, a slider and two buttons, also in the syste
 test("a phone's slider keeps its whole label after a partition and a drag", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await open(page, "?lab=idempotency&paused=1&t=1s");
-  const drag = async (from, to) => {
-    await page.mouse.move(...from);
-    await page.mouse.down();
-    await page.mouse.move(...to, { steps: 8 });
-    await page.mouse.up();
-  };
   const { x, y } = await page.getByRole("button", { name: /^n1, / }).boundingBox();
-  await drag([4, y - 14], [386, y - 14]);
-  await drag([x + 60, y + 12], [x + 80, y + 22]);
+  await dragMouse(page, [[4, y - 14], [386, y - 14]]);
+  await dragMouse(page, [[x + 60, y + 12], [x + 80, y + 22]]);
   await expect(page.getByRole("button", { name: "Heal all" })).toBeVisible();
   await expect(page.getByRole("button", { name: "Distance is latency" })).toBeVisible();
 
