@@ -1,8 +1,7 @@
 // Starts the page: offers `window.netsplit` at once, then loads the wasm, and says so plainly when that fails.
 //
-// The hand-shake: the wasm's `main` runs inside `init` below. It says by its promise `opened()` that a run is open, for
-// which a lab's code may have to come first, and by `speaks()` that the methods of `window.netsplit` are there: they come
-// when a script asks for the promise `ready`, or when the page has nothing better to do. Until then calls say what they wait for.
+// The hand-shake: the wasm's `main` runs inside `init` below, and installs the methods of `window.netsplit`. It says by its
+// promise `opened()` that a run is open, for which a lab's code may have to come first. Until then calls say what they wait for.
 // The names of the built files come from the attributes of this script's own tag, so this file never goes stale.
 (() => {
   const NEED_A_RUN = ["run", "getState", "play", "pause", "step", "seek", "setSpeed", "apply", "undo", "setBranch", "shareUrl", "exportSvg", "setSystem", "compareSystem"];
@@ -22,25 +21,22 @@
     loader?.attach(exports);
     // Where `first.js` has made a frame, that stays until there is a run in its place.
     document.querySelector("body > #boot")?.remove();
-    return { glue, loader };
+    return glue;
   };
 
   const open = async () => {
-    const { glue, loader } = await started;
+    const glue = await started;
     await glue.opened();
-    isOpen = true;
     clear();
     const whenIdle = globalThis.requestIdleCallback ?? setTimeout;
-    whenIdle(async () => {
-      if (await (loader?.prepare() ?? true)) glue.speaks();
+    whenIdle(() => {
       // Last of all, so that it never competes with what the visitor waits for. The page works without it.
       if (worker) setTimeout(() => keepOffline().catch(() => {}), 2000);
     });
   };
 
   const methods = async () => {
-    const { glue } = await started;
-    await glue.speaks();
+    await started;
     return window.netsplit;
   };
 
@@ -112,7 +108,6 @@
     active.postMessage(performance.getEntriesByType("resource").map(({ name }) => name));
   };
 
-  let isOpen = false;
   const started = start();
   const opened = open();
   let ready;
@@ -121,12 +116,12 @@
     get ready() {
       // A scripted page has no first visitor to prompt; see style/guide.css.
       document.documentElement.setAttribute("data-scripted", "");
-      return (ready ??= Promise.all([methods(), opened]).then(([netsplit]) => netsplit));
+      return (ready ??= opened.then(methods));
     },
     load: async (run) => (await methods()).load(run),
   };
   const early = () => {
-    throw new Error(isOpen ? "not ready: await netsplit.ready" : "no run is open");
+    throw new Error("no run is open");
   };
   for (const name of NEED_A_RUN) window.netsplit[name] = early;
   // The message is the report; a caller who awaits `ready` gets the rejection as well.

@@ -16,11 +16,6 @@ for (const [name, entry] of Object.entries(TOURS)) entry[0] = `./tour-${name}-${
 /** The lab that opens when the address names none; `crates/catalog/src/address.rs` decides. */
 const LAB_DEFAULT = "raft-election";
 
-/** The chunks that nobody waits for yet and somebody will soon: what can be done to what is picked, and by scripts. */
-const SOON = ["actions"];
-/** What most labs need beside their own code. An embed stays with one lab, and does without. */
-const LIKELY = ["panes", "lenses"];
-
 /** How long a chunk may take. */
 const PATIENCE_MS = 60_000;
 
@@ -29,8 +24,6 @@ let attach;
 const attached = new Promise((done) => (attach = done));
 const loads = new Map();
 const problems = new Map();
-/** The style sheets that chunks have brought, by their place in the cascade. */
-const sheets = [];
 /** Files that have not come as they should, or not yet. */
 const failed = new Set();
 
@@ -81,11 +74,6 @@ const take = async (name) => {
     const [bytes] = await Promise.all([fetched(CHUNKS[name], isWasm), ground && load(ground)]);
     const code = await WebAssembly.compile(bytes);
     await WebAssembly.instantiate(code, { __wasm_split: await attached });
-    for (const styles of globalThis.document ? WebAssembly.Module.customSections(code, "styles") : []) {
-      const sheet = (sheets[new Uint8Array(styles)[0]] = new CSSStyleSheet());
-      sheet.replaceSync(new TextDecoder().decode(styles.slice(1)));
-      document.adoptedStyleSheets = [...new Set([...sheets.flat(), ...document.adoptedStyleSheets])];
-    }
     problems.delete(name);
   } catch (error) {
     problems.set(name, error?.message ?? String(error));
@@ -116,50 +104,21 @@ const loader = (name) => async (callback, data) => {
 /** The main file's imports, named `__wasm_split_load_CHUNK_on_BASE`. Listing them would add 1.3 KB to every first screen. */
 const imports = new Proxy({}, { get: (_, name) => loader(name.replace(/^__wasm_split_load_|_on_.*/g, "")) });
 
-/** The chunk with a lab's panes: its own, or one that it shares with labs on the same ground. */
-const panesOf = (lab) => [lab, CHUNKS[lab]?.[2]].map((name) => `${name}_panes`).find((name) => CHUNKS[name]);
-
 /** Why a chunk is not there, in words. */
-const problem = (name) => problems.get(name.replace(/^(.*)_panes$/, (_, lab) => panesOf(lab))) ?? "";
+const problem = (name) => problems.get(name) ?? "";
 
 /** The text of a tour on the shelf. */
 const tour = async (id) => new TextDecoder().decode(await fetched(TOURS[id], isNoPage));
 
-/** On a first visit a lab plays before its controls are fetched; see `src/components/first_visit.rs`. */
-const isFirstVisit = () => {
-  try {
-    return localStorage.getItem("netsplit-visited") !== "1";
-  } catch {
-    return true;
-  }
-};
-
-// The lab that the address names opens as soon as the main file runs, so its chunk comes beside, and so does what stands around its
-// stage, or what reads a link. At home the catalogue comes first, and the main file asks for the hero's lab. It also has to find out
-// the lab of a link, of somebody's own tour, or of an alias.
+// The lab that the address names opens as soon as the main file runs, so its chunk comes beside. The main file has to find out the
+// lab of a link, of somebody's own tour, or of an alias.
 const query = new URLSearchParams(globalThis.location?.search ?? "");
-const isHome = !["lab", "tour", "challenge", "embed", "present"].some((name) => query.has(name));
-const around = globalThis.location?.hash ? "shared" : isHome ? "home" : isFirstVisit() ? "" : "controls";
-// A worker shows nothing.
-if (globalThis.document && CHUNKS[around]) load(around).catch(() => {});
 const [wanted, known] = [query.get("tour"), TOURS[query.get("tour")]];
-if (globalThis.document && !location.hash && !isHome && (known || wanted === null)) {
+// A worker shows nothing.
+if (globalThis.document && !location.hash && (known || wanted === null)) {
   const chunk = LABS[query.get("challenge")?.split("/")[0] ?? query.get("lab") ?? known?.[2] ?? LAB_DEFAULT];
   if (chunk) load(chunk).catch(() => {});
 }
 
-/** Fetches what will be wanted soon, the panes of the labs that are there included, and says whether all of it has come. */
-const prepare = async () => {
-  // The page is also idle while it waits for its stage, and that must not have to share a slow line.
-  await Promise.allSettled(loads.values());
-  const soon = [...SOON, ...[...loads.keys()].map((name) => `${name}_panes`)].filter((name) => CHUNKS[name]);
-  const all = Promise.all(soon.map(load));
-  if (!query.has("embed")) all.then(() => Promise.all(LIKELY.map(load))).catch(() => {});
-  return all.then(
-    () => true,
-    () => false,
-  );
-};
-
-// The two tables and `panesOf` are for `xtask/src/site/inventory.mjs`.
-export { CHUNKS, LABS, attach, imports, panesOf, prepare, problem, tour };
+// The two tables are for `xtask/src/site/inventory.mjs`.
+export { CHUNKS, LABS, attach, imports, problem, tour };

@@ -1,5 +1,5 @@
 //! `netsplit.export`: pictures, captions and traces of the open run. They come from a replay, as on the command line, so the open
-//! run does not move. The code for diagrams, traces and panes is loaded on demand.
+//! run does not move.
 
 use formats::export::{self, FRAMES_MAX, Subject, TraceFormat};
 use lab::InputError;
@@ -8,7 +8,7 @@ use lab::json::{self, Fields};
 use serde_json::Value;
 use session::story_log::captions;
 use session::{LoadError, Run, Session, picture};
-use view::{PaneAsk, PaneInfo, Picture, Theme};
+use view::{PaneAsk, Picture, Theme};
 
 use crate::loader::split_point;
 use crate::platform::theme;
@@ -17,31 +17,7 @@ use crate::playground::Playground;
 /// The size limit of one export.
 const BYTES_MAX: usize = 64 << 20;
 
-/// Draws a stage at a time, in µs.
-type DrawStage = fn(&Session, f64, Theme, picture::Size) -> String;
-/// Draws a pane, unless it needs the code of other labs.
-type DrawPane = fn(&Session, &PaneInfo, &PaneAsk, Theme, picture::Size) -> Option<String>;
-/// Writes a run up to a time, in µs.
-type Trace = fn(&Run, u64, TraceFormat) -> Result<String, InputError>;
-
-split_point! {
-    fn load_ring_export() -> DrawStage = picture::ring;
-    chunk "ring" at ring_on_partitioning_on_kit_on_engine
-}
-
-split_point! {
-    fn load_pane_export() -> DrawPane = draw_pane;
-    chunk "stills" at stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
-
-split_point! {
-    fn load_diagram_exports() -> (DrawStage, Trace) = (picture::diagram, trace);
-    chunk "traces" at traces_on_space_time_on_widgets_on_kit_on_engine
-}
-
-fn draw_pane(session: &Session, info: &PaneInfo, ask: &PaneAsk, theme: Theme, size: picture::Size) -> Option<String> {
-    Some(picture::pane(session, info, &session.whole_pane(catalog::catalog(), info.id, ask)?, theme, size))
-}
+split_point!(tools: fn exporter() -> fn(&ExportRequest) -> Result<Value, InputError> = ExportRequest::render);
 
 fn trace(run: &Run, horizon_us: u64, format: TraceFormat) -> Result<String, InputError> {
     let mut all = String::new();
@@ -133,39 +109,47 @@ impl ExportRequest {
         Ok(Self { run, format, subject, ask, theme, size, times_us, listed })
     }
 
-    /// Renders the export: one text, or one for each requested time.
-    pub async fn render(self) -> Result<Value, InputError> {
-        let missing =
-            |LoadError(problem)| InputError::new("export", format!("its code could not be loaded: {problem}"));
-        match self.format {
-            Format::Trace(format) => {
-                let (_, trace) = load_diagram_exports().await.map_err(missing)?;
-                return trace(&self.run, self.times_us[0], format).map(Value::from);
+    /// Loads the code for exports, and returns one text, or one for each requested time.
+    pub async fn fulfill(self) -> Result<Value, InputError> {
+        match exporter().load().await {
+            Ok(render) => render(&self),
+            Err(LoadError(problem)) => {
+                Err(InputError::new("export", format!("its code could not be loaded: {problem}")))
             }
-            Format::Caption => {
-                let texts = captions(&mut self.run.open()?.with_display_names(), &self.times_us);
-                return Ok(self.answer(texts.into_iter().map(Value::from).collect()));
-            }
-            Format::Svg => {}
         }
-        let draw: DrawStage = match self.subject {
-            Subject::Stage(Picture::Network) => picture::network,
-            Subject::Stage(Picture::Ring) => load_ring_export().await.map_err(missing)?,
-            Subject::Stage(Picture::SpaceTime) => load_diagram_exports().await.map_err(missing)?.0,
-            Subject::Pane(info) => {
-                let draw = load_pane_export().await.map_err(missing)?;
-                return self.frames(&|session| draw(session, info, &self.ask, self.theme, self.size));
-            }
-        };
-        self.frames(&|session| Some(draw(session, session.time_us() as f64, self.theme, self.size)))
     }
 
-    fn frames(&self, draw: &dyn Fn(&Session) -> Option<String>) -> Result<Value, InputError> {
+    fn render(&self) -> Result<Value, InputError> {
+        match self.format {
+            Format::Trace(format) => trace(&self.run, self.times_us[0], format).map(Value::from),
+            Format::Caption => {
+                let texts = captions(&mut self.run.open()?.with_display_names(), &self.times_us);
+                Ok(self.answer(texts.into_iter().map(Value::from).collect()))
+            }
+            Format::Svg => self.frames(),
+        }
+    }
+
+    /// Draws the present moment. Returns `None` for a pane that needs the code of other labs.
+    fn draw(&self, session: &Session) -> Option<String> {
+        let (time_us, theme, size) = (session.time_us() as f64, self.theme, self.size);
+        Some(match self.subject {
+            Subject::Stage(Picture::Network) => picture::network(session, time_us, theme, size),
+            Subject::Stage(Picture::Ring) => picture::ring(session, time_us, theme, size),
+            Subject::Stage(Picture::SpaceTime) => picture::diagram(session, time_us, theme, size),
+            Subject::Pane(info) => {
+                picture::pane(session, info, &session.whole_pane(catalog::catalog(), info.id, &self.ask)?, theme, size)
+            }
+        })
+    }
+
+    fn frames(&self) -> Result<Value, InputError> {
         let mut session = self.run.open()?.with_display_names();
         let (mut frames, mut bytes) = (Vec::new(), 0);
         for &at_us in &self.times_us {
             session.seek(at_us);
-            let frame = draw(&session).ok_or_else(|| InputError::new("lens", "needs other labs: open it first"))?;
+            let frame =
+                self.draw(&session).ok_or_else(|| InputError::new("lens", "needs other labs: open it first"))?;
             bytes += frame.len();
             check_size(bytes)?;
             frames.push(Value::from(frame));

@@ -12,7 +12,6 @@ use view::lens::LensKind;
 use view::pane::RunAt;
 
 use super::state::AppState;
-use crate::loader::codec::{Codec, codec, missing};
 use crate::loader::{LoadFailure, Resource};
 use crate::platform::{dom, media, net};
 use crate::playground::{Playground, read_contrast};
@@ -31,21 +30,10 @@ fn recording_speed(lab_speed: f64, end_us: u64) -> f64 {
 
 impl AppState {
     /// Opens the run that an address names, then calls `then`.
-    pub(super) fn open_address(self, opening: StartupOptions, then: impl FnOnce(&StartupOptions) + 'static) {
+    pub(super) fn open_address(self, mut opening: StartupOptions, then: impl FnOnce(&StartupOptions) + 'static) {
         if opening.recording.is_some() {
-            self.open_recording(opening, Box::new(then));
-        } else if opening.linked || opening.compare.is_some() {
-            self.loader.with_codec(
-                move |codec| self.open_known_lab(opening.resolve_link(codec.lab_of, codec.read), then),
-                drop,
-            );
-        } else {
-            self.open_known_lab(opening, then);
+            return self.open_recording(opening, Box::new(then));
         }
-    }
-
-    /// The same, once the address's lab is known.
-    fn open_known_lab(self, mut opening: StartupOptions, then: impl FnOnce(&StartupOptions) + 'static) {
         let lab = opening.lab;
         let show_problems = move |opening: &StartupOptions| {
             self.notices.problem.set((!opening.problems.is_empty()).then(|| opening.problems.join(" · ")));
@@ -53,7 +41,7 @@ impl AppState {
         show_problems(&opening);
         let open = move || {
             let known = opening.problems.len();
-            let run = match opening.read_run(|run| (codec().ok_or_else(missing)?.read)(run)) {
+            let run = match opening.read_run() {
                 Ok(run) => run,
                 Err(error) => return self.notices.report(error.to_string()),
             };
@@ -180,7 +168,7 @@ impl AppState {
         let open = move |run: Result<Run, InputError>| {
             done(run.map(|run| self.switch_to(&run, None).loads.update(|loads| *loads += 1)));
         };
-        let lab = codec().and_then(|codec| (codec.lab_of)(&run)).map_or("", |lab| lab.card.id);
+        let lab = Run::lab_of(catalog::catalog(), &run).map_or("", |lab| lab.card.id);
         let on_failure = move |failure| {
             let problem = match failure {
                 LoadFailure::Superseded => "is superseded by a newer one".to_owned(),
@@ -197,21 +185,20 @@ impl AppState {
         self,
         run: Value,
         then: impl FnOnce(Result<Run, InputError>) + 'static,
-        on_failure: impl FnOnce(LoadFailure) + Clone + 'static,
+        on_failure: impl FnOnce(LoadFailure) + 'static,
     ) {
-        let on_codec_failure = on_failure.clone();
-        let with_codec = move |codec: Codec| {
-            let lab = (codec.lab_of)(&run);
-            let read = move || (codec.read)(&run);
-            match (lab, read()) {
-                (Some(lab), Ok(run)) => self.loader.request(Resource::Lab(lab), move || then(Ok(run)), on_failure),
-                (Some(lab), Err(_)) if lab.entry().is_err() => {
-                    self.loader.request(Resource::Lab(lab), move || then(read()), on_failure)
-                }
-                (_, result) => then(result),
-            }
+        let lab = Run::lab_of(catalog::catalog(), &run);
+        let read = move || match &run {
+            Value::String(text) => Run::from_text(catalog::catalog(), text),
+            data => Run::from_json(catalog::catalog(), data),
         };
-        self.loader.with_codec(with_codec, on_codec_failure);
+        match (lab, read()) {
+            (Some(lab), Ok(run)) => self.loader.request(Resource::Lab(lab), move || then(Ok(run)), on_failure),
+            (Some(lab), Err(_)) if lab.entry().is_err() => {
+                self.loader.request(Resource::Lab(lab), move || then(read()), on_failure)
+            }
+            (_, result) => then(result),
+        }
     }
 
     fn open_or_report(self, run: Result<Run, InputError>, open: impl FnOnce(&Run)) {

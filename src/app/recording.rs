@@ -5,21 +5,18 @@ use leptos::task::spawn_local;
 use session::{Run, Session};
 
 use super::state::AppState;
-use crate::loader::{Resource, split_point};
+use crate::loader::split_point;
 use crate::platform::{api, hooks, media, net};
 
 type Then = Box<dyn FnOnce(&StartupOptions)>;
 
-split_point! {
-    fn load_chunk() -> fn(AppState, StartupOptions, Then) = AppState::fetch_recording;
-    chunk "recording" at recording_on_custom_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
+split_point!(custom: fn fetcher() -> fn(AppState, StartupOptions, Then) = AppState::fetch_recording);
 
 impl AppState {
     /// Opens the recording that an address names, then calls `then`.
     pub(super) fn open_recording(self, opening: StartupOptions, then: Then) {
         spawn_local(async move {
-            match load_chunk().await {
+            match fetcher().load().await {
                 Ok(fetch) => fetch(self, opening, then),
                 Err(error) => self.notices.report(error.0),
             }
@@ -31,10 +28,9 @@ impl AppState {
         hooks::start_addon("recording");
         net::fetch_text(&path.clone(), move |text| {
             match text.and_then(|text| catalog::read_recording(&text).map_err(|error| error.to_string())) {
-                // The stage's code comes with any lab.
                 Ok(run) => {
-                    let lab = Resource::Lab(opening.lab);
-                    self.loader.request(lab, move || self.show_recording(&run, opening, then), drop);
+                    self.show_recording(&run, opening, then);
+                    api::set_ready();
                 }
                 Err(problem) => {
                     opening.problems.push(format!("{path}: {problem}"));

@@ -2,25 +2,23 @@
 
 use lab::InputError;
 use leptos::prelude::untrack;
-use leptos::task::spawn_local;
+use session::Run;
 
 use super::state::AppState;
-use crate::loader::codec::{self, Codec, codec};
 use crate::loader::{LoadFailure, Resource};
 use crate::platform::location;
-use crate::playground::Playground;
 
 /// The largest state that a tab saves.
 const SAVED_BYTES_MAX: usize = 1 << 20;
 
 impl AppState {
-    /// The state to save when the page is unloaded. It is empty if it is too large, and `None` if it cannot be written yet.
+    /// The state to save when the page is unloaded. It is empty if it is too large, and `None` if there is no run to save.
     pub(super) fn snapshot(self) -> Option<String> {
         // A second reload before the first has been restored must not lose anything.
         if let Some(saved) = self.restoring.get_value() {
             return Some(saved);
         }
-        let saved = self.current_run().filter(|it| !untrack(|| it.is_recording()))?.save(codec()?).to_string();
+        let saved = self.current_run().filter(|it| !untrack(|| it.is_recording()))?.save().to_string();
         Some(if saved.len() <= SAVED_BYTES_MAX { saved } else { String::new() })
     }
 
@@ -38,31 +36,24 @@ impl AppState {
             }
         };
         self.restoring.set_value(Some(saved.clone()));
-        let read = move |codec: Codec| {
-            let json = match (codec.parse)(&saved) {
-                Ok(json) => json,
-                Err(error) => return finish(Err(error)),
-            };
-            let lab = (codec.lab_of)(&json["open"]["run"]);
-            let open = move || {
-                self.from_link.set(false);
-                finish(self.current_run().map_or(Ok(()), |playground| playground.restore(&json, codec)));
-            };
-            match lab {
-                Some(lab) => self.loader.request(Resource::Lab(lab), open, on_failure),
-                None => open(),
-            }
+        let json = match lab::json::parse(saved.as_bytes(), "it is damaged") {
+            Ok(json) => json,
+            Err(error) => return finish(Err(error)),
         };
-        self.loader.with_codec(read, on_failure);
+        let lab = Run::lab_of(catalog::catalog(), &json["open"]["run"]);
+        let open = move || {
+            self.from_link.set(false);
+            finish(self.current_run().map_or(Ok(()), |playground| playground.restore(&json)));
+        };
+        match lab {
+            Some(lab) => self.loader.request(Resource::Lab(lab), open, on_failure),
+            None => open(),
+        }
     }
 
     /// Reloads the page at a link to the open run.
     pub fn reload(self) {
-        spawn_local(async move {
-            // Without the codec there is no link, and the current address has to do.
-            let _ = codec::load().await;
-            let link = self.current_run().and_then(Playground::long_url);
-            location::reload(link.as_deref());
-        });
+        let link = self.current_run().and_then(|playground| playground.share_url().ok());
+        location::reload(link.as_deref());
     }
 }

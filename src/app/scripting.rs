@@ -10,7 +10,7 @@ use super::export::{self, ExportRequest};
 use super::state::AppState;
 use crate::platform::api::{Api, Settle, placed};
 use crate::platform::theme;
-use crate::playground::{Playground, load_explainer};
+use crate::playground::Playground;
 
 impl AppState {
     fn require_run(self) -> Result<Playground, InputError> {
@@ -105,15 +105,12 @@ impl Api for AppState {
 
     fn export(&self, options: &Value, settle: Settle) -> Result<(), InputError> {
         let request = ExportRequest::read(options, self.require_run()?)?;
-        leptos::task::spawn_local(async move { settle(request.render().await) });
+        leptos::task::spawn_local(async move { settle(request.fulfill().await) });
         Ok(())
     }
 
     fn explain(&self, settle: Settle) -> Result<(), InputError> {
-        let playground = self.require_run()?;
-        leptos::task::spawn_local(
-            async move { settle(load_explainer().await.and_then(|explain| explain(playground))) },
-        );
+        settle(self.require_run()?.explain());
         Ok(())
     }
 

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use session::Run;
 use tours::challenge::Challenge;
 
-use crate::loader::{LoadViews, Loader};
+use crate::loader::Loader;
 use crate::notices::Notices;
 use crate::platform::dom;
 use crate::playground::Playground;
@@ -43,10 +43,10 @@ pub struct AppState {
 
 impl AppState {
     /// Starts without a run. The playground will belong to the current reactive owner.
-    pub fn new(debug: bool, load_views: LoadViews) -> Self {
+    pub fn new(debug: bool) -> Self {
         Self {
             notices: Notices::new(),
-            loader: Loader::new(debug, load_views),
+            loader: Loader::new(debug),
             playground: RwSignal::new(None),
             from_link: RwSignal::new(false),
             attempt: RwSignal::new(None),

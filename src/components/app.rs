@@ -8,12 +8,14 @@ use crate::platform::{api, dom, keyboard, location, theme};
 use crate::playground::Playground;
 use crate::reactive::{Memo, RwSignal};
 
-use super::chunks::provide_parts;
+use super::debug::Debug;
+use super::dialogs::{Dialog, HelpOpen};
 use super::header::Header;
-use super::more::HelpOpen;
-use super::parts::Part;
-use super::run_views::{self, run_views};
-use super::sound::Sound;
+use super::home::{Catalog, Introduction};
+use super::lazy::{LazyLoadNotice, LazyLoads};
+use super::run_views::{Hero, LabPage};
+use super::sent::Sent;
+use super::sound::{Sound, Tones};
 use super::story_mode::provide_story_mode;
 
 /// Reads the address, opens its run, and shows it.
@@ -21,16 +23,15 @@ use super::story_mode::provide_story_mode;
 pub fn App() -> impl IntoView {
     let opening = address::read(&location::query(), &location::fragment());
     theme::set(opening.theme);
-    let app = AppState::new(opening.debug, run_views::load);
+    let app = AppState::new(opening.debug);
     provide_context(app);
-    let failed_chunks = provide_parts();
+    provide_context(LazyLoads::new());
     let router = Router::new(app, &opening);
     provide_context(router);
-    let asked = RwSignal::new(false);
-    api::on_requested(move || asked.set(true));
-    let has_asked = Memo::new(move |_| asked.get());
     let tours = router.tours();
     provide_context(tours);
+    tours.emit_events();
+    api::install(app, tours);
     theme::on_system_change(move || app.theme_changed());
     router.start(opening);
     location::on_fragment_change(move || {
@@ -55,16 +56,15 @@ pub fn App() -> impl IntoView {
         <div class="notices">
             <Problem />
             <Loading />
-            {failed_chunks}
-            {move || (open.get() && app.from_link.get()).then(|| Part::Sent.show())}
+            <LazyLoadNotice />
+            {move || (open.get() && app.from_link.get()).then(|| view! { <Sent /> })}
         </div>
         // Whatever belongs to one place is made anew in another, and what it held on to is let go.
-        {move || if router.home.get() { view! { <Home open=open idle=has_asked /> }.into_any() } else { view! { <Lab open=open idle=has_asked /> }.into_any() }}
-        {move || (open.get() && router.debug).then(|| Part::Debug.show())}
+        {move || if router.home.get() { view! { <Home open /> }.into_any() } else { open.get().then(|| view! { <LabPage /> }).into_any() }}
+        {move || (open.get() && router.debug).then(|| view! { <Debug /> })}
         <p class="unseen" role="status" aria-live="polite">{announcement}</p>
-        {move || help_wanted.get().then(|| Part::Help(help).show())}
-        {move || (open.get() && sound.on.get()).then(|| Part::Tones.show())}
-        {move || has_asked.get().then(|| Part::Interface.show())}
+        {move || help_wanted.get().then(|| Dialog::Help.show())}
+        {move || (open.get() && sound.on.get()).then(|| view! { <Tones /> })}
         {move || black.get().then(|| view! { <div class="black" aria-label="Black screen" role="img"></div> })}
     }
 }
@@ -104,19 +104,13 @@ fn key_of_run(playground: Playground, key: &str) -> bool {
     true
 }
 
-/// A lab, as large as the window. `idle` says that it is time to fetch what a first visitor needs later.
-#[component]
-fn Lab(open: Memo<bool>, idle: Memo<bool>) -> impl IntoView {
-    (move || open.get().then(|| (run_views().lab)(idle))).into_any()
-}
-
 /// The home page: a live lab, and all the others below.
 #[component]
-fn Home(open: Memo<bool>, idle: Memo<bool>) -> impl IntoView {
+fn Home(open: Memo<bool>) -> impl IntoView {
     view! {
-        {Part::Introduction.show()}
-        {move || open.get().then(|| (run_views().hero)())}
-        {Part::Catalog(idle).show()}
+        <Introduction />
+        {move || open.get().then(|| view! { <Hero /> })}
+        <Catalog />
     }
     .into_any()
 }

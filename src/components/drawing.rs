@@ -2,11 +2,10 @@
 
 use leptos::prelude::*;
 use leptos::svg::G;
-use render::Figure;
 use render::patch::splices;
+use render::{Figure, svg};
 
 use crate::platform::dom;
-use crate::platform::renderer::renderer;
 use crate::reactive::Effect;
 
 /// A group with one element for each figure that `draw` returns.
@@ -16,7 +15,7 @@ pub fn drawing(class: &'static str, draw: Box<dyn Fn() -> Vec<Figure>>) -> AnyVi
         let Some(group) = group.get() else { return Vec::new() };
         let new = draw();
         for splice in splices(&old.unwrap_or_default(), &new) {
-            dom::replace_children(&group, splice.old, &(renderer().markup)(&new[splice.new]));
+            dom::replace_children(&group, splice.old, &svg::markup(&new[splice.new]));
         }
         new
     });

@@ -1,5 +1,4 @@
-//! The browser's record of earlier visits. On a first visit a lab starts to play before the code of its controls is fetched,
-//! and `style/guide.css` draws attention to the hint's button.
+//! The browser's record of earlier visits. On a first visit, `style/guide.css` draws attention to the hint's button.
 
 use leptos::prelude::*;
 use session::Session;
@@ -9,7 +8,7 @@ use crate::platform::{dom, location, storage};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal};
 
-/// The storage key for the state of the first visit. `assets/chunks.js` reads it too.
+/// The storage key for the state of the first visit.
 const VISITED: &str = "netsplit-visited";
 /// Its value while the visitor has only watched.
 const WATCHED: &str = "signs";
@@ -20,24 +19,21 @@ const USED: &str = "1";
 #[derive(Clone, Copy)]
 pub struct FirstVisit {
     is_first: RwSignal<bool>,
-    /// Whether to render the controls around the stage, which fetches their code.
-    pub surrounded: Memo<bool>,
 }
 
 impl FirstVisit {
-    /// An address with more than a lab and a theme is never a first visit. `idle` turns true when the page has time to fetch more.
-    pub fn new(router: Router, idle: Memo<bool>) -> Self {
+    /// An address with more than a lab and a theme is never a first visit.
+    pub fn new(router: Router) -> Self {
         let is_plain = location::fragment().is_empty()
             && location::query().iter().all(|(key, _)| matches!(&**key, "lab" | "theme"));
         let is_new = storage::get(VISITED).is_none_or(|value| value == WATCHED);
         let is_first = RwSignal::new(is_plain && is_new && !router.embedded);
-        let surrounded = Memo::new(move |before| before == Some(&true) || idle.get() || !is_first.get());
         Effect::new(move |_| {
             storage::set(VISITED, if is_first.get() { WATCHED } else { USED });
             dom::set_root_attribute("data-first-visit", is_first.get().then_some("stage"));
         });
         on_cleanup(|| dom::set_root_attribute("data-first-visit", None));
-        Self { is_first, surrounded }
+        Self { is_first }
     }
 
     /// Ends the first visit when the visitor pauses, gives a command or starts a tour.

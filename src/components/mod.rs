@@ -2,9 +2,9 @@
 
 pub mod app;
 mod challenge_list;
-mod chunks;
 mod comparison_bar;
 mod debug;
+mod dialogs;
 mod double_click;
 mod drawing;
 mod first_visit;
@@ -14,12 +14,12 @@ mod help;
 mod home;
 mod icons;
 mod lab_picker;
+mod lazy;
 mod lenses;
 mod list;
 mod more;
 mod pane;
 mod panel;
-mod parts;
 mod play;
 mod popover;
 mod ring;

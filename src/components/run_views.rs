@@ -1,81 +1,40 @@
 //! The views of an open run: the lab page's body and the home page's hero.
-//!
-//! Nothing needs them before a lab is loaded, so a published page keeps them and the renderer out of the main file, in the chunk
-//! that every lab builds on.
-
-use std::cell::Cell;
 
 use catalog::address::Chrome;
 use leptos::prelude::*;
-use render::BoardRenderer;
-use session::{LabListing, Loading};
 
 use crate::app::{progress, use_app, use_router};
 use crate::loader::split_point;
-use crate::platform::renderer::{self, Renderer};
 use crate::platform::{dom, focus};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
+use super::comparison_bar::ComparisonBar;
 use super::first_visit::FirstVisit;
+use super::home::HeroBar;
 use super::icons::{Glyph, Icon};
-use super::parts::Part;
+use super::lazy::lazy;
+use super::panel::Panel;
 use super::play::PlayButtons;
 use super::ring::RingState;
+use super::second_stage::SecondStage;
 use super::space_time;
 use super::stage::StageView;
+use super::timeline::Timeline;
 
-/// Pointers to the views.
-#[derive(Clone, Copy)]
-pub struct RunViews {
-    /// The stage, playback row and panel. Its argument says when it is time to fetch what a first visitor needs later.
-    pub lab: fn(Memo<bool>) -> AnyView,
-    /// The stage with a small bar below it.
-    pub hero: fn() -> AnyView,
-}
+split_point!(workbench: fn panel() -> fn(()) -> AnyView = |()| view! { <Panel /> }.into_any());
 
-thread_local! {
-    static VIEWS: Cell<Option<RunViews>> = const { Cell::new(None) };
-}
-
-split_point! {
-    fn load_chunk() -> (RunViews, &'static Renderer) = (RunViews { lab, hero }, Renderer::LINKED);
-    chunk "engine" at engine
-}
-
-split_point! {
-    fn load_board() -> &'static BoardRenderer = BoardRenderer::LINKED;
-    chunk "board" at board_on_kit_on_engine
-}
-
-/// Loads the views and the renderers that a lab needs. The loader calls this with every lab.
-pub fn load(lab: &'static LabListing) -> Loading<()> {
-    Box::pin(async move {
-        if catalog::has_board(lab) {
-            load_board().await?.install();
-        }
-        let (views, scene_renderer) = load_chunk().await?;
-        VIEWS.set(Some(views));
-        renderer::install(scene_renderer);
-        Ok(())
-    })
-}
-
-/// The views. Call this only while a run is open.
-pub fn run_views() -> RunViews {
-    VIEWS.get().expect("the views are loaded with every lab")
-}
-
-fn lab(idle: Memo<bool>) -> AnyView {
+/// The stage, the playback row and the panel.
+#[component]
+pub fn LabPage() -> impl IntoView {
     let router = use_router();
     let playground = use_playground();
     provide_context(RingState::new(playground));
     let space_time = space_time::Place::new(playground);
     provide_context(space_time);
-    let visit = FirstVisit::new(router, idle);
+    let visit = FirstVisit::new(router);
     visit.end_when_used();
     Effect::new(move |_| progress::add(progress::LABS, playground.lab.get().id));
-    let around = move |part: Part| move || visit.surrounded.get().then(|| part.clone().show());
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
     // Style sheets could find this out with `:has` on the body, but every redraw would then restyle the whole page.
     let (app, tours) = (use_app(), router.tours());
@@ -98,8 +57,8 @@ fn lab(idle: Memo<bool>) -> AnyView {
     view! {
         <main class:paired=move || paired.get()>
             <StageView />
-            {around(Part::SecondStage)}
-            {move || has_comparison_bar.get().then(|| Part::ComparisonBar.show())}
+            <SecondStage />
+            {move || has_comparison_bar.get().then(|| view! { <ComparisonBar /> })}
         </main>
         // Before the panel, so that the keyboard comes to time right after the stage.
         {(router.chrome != Chrome::None).then(|| {
@@ -113,7 +72,7 @@ fn lab(idle: Memo<bool>) -> AnyView {
                     <div class="transport">
                         <PlayButtons compact=true />
                     </div>
-                    {around(Part::Timeline)}
+                    <Timeline />
                     <button class="square to-panel" aria-label="Go to the story and the checks" on:click=|_| focus::by_id("tab-checks")>
                         <Glyph icon=Icon::Down />
                     </button>
@@ -121,13 +80,15 @@ fn lab(idle: Memo<bool>) -> AnyView {
             }
         })}
         <aside class="panel" aria-label="What is going on" on:focusin=move |_| visit.end()>
-            {around(Part::Panel)}
+            {lazy(panel(), ())}
         </aside>
     }
     .into_any()
 }
 
-fn hero() -> AnyView {
+/// The home page's stage, with a small bar below it.
+#[component]
+pub fn Hero() -> impl IntoView {
     let playground = use_playground();
     provide_context(RingState::new(playground));
     provide_context(space_time::Place::new(playground));
@@ -135,7 +96,7 @@ fn hero() -> AnyView {
         <main>
             <StageView />
         </main>
-        {Part::HeroBar.show()}
+        <HeroBar />
     }
     .into_any()
 }

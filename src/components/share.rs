@@ -7,7 +7,7 @@ use crate::platform::{clipboard, events, files};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, RwSignal};
 
-use super::parts::Part;
+use super::dialogs::Dialog;
 use super::popover::{Closer, Popover};
 
 /// A button that copies the link, and shows it to be copied by hand.
@@ -16,7 +16,7 @@ pub fn Share() -> impl IntoView {
     view! {
         <div class="if-wide" data-control="share">
             <Popover name="Share" below=true>
-                {Part::Links.show()}
+                {Dialog::Share.show()}
             </Popover>
         </div>
     }

@@ -1,4 +1,4 @@
-//! Long computations that add-ons request, usually in a worker. Each job is a chunk of its own.
+//! Long computations that add-ons request, usually in a worker.
 
 mod faults;
 mod seeds;
@@ -10,27 +10,17 @@ use session::LoadError;
 use crate::loader::{load_code, split_point};
 use crate::platform::worker::JobRequest;
 
-/// Answers a request. Both are JSON.
-type Job = fn(&str) -> Result<String, InputError>;
+split_point!(tools: fn job_runner() -> fn(&str, &str) -> Result<String, InputError> = answer);
 
-split_point! {
-    fn load_faults() -> Job = faults::answer;
-    chunk "faults" at faults_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
-
-split_point! {
-    fn load_seeds() -> Job = seeds::answer;
-    chunk "seeds" at seeds_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
-
-split_point! {
-    fn load_statistics() -> Job = statistics::answer;
-    chunk "statistics" at statistics_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
-
-split_point! {
-    fn load_histories() -> Job = formats::jepsen::page::answer;
-    chunk "histories" at histories_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
+/// Runs the job with this name. Its input and its answer are JSON.
+fn answer(job: &str, input: &str) -> Result<String, InputError> {
+    match job {
+        "faults" => faults::answer(input),
+        "seeds" => seeds::answer(input),
+        "statistics" => statistics::answer(input),
+        "histories" => formats::jepsen::page::answer(input),
+        _ => Err(InputError::new("", format!("there is no job {job}"))),
+    }
 }
 
 /// Loads the code of the lab and of the job, then runs the job.
@@ -39,14 +29,7 @@ pub async fn run(JobRequest { job, input, lab }: JobRequest) -> Result<String, S
     if let Some(lab) = lab {
         let lab = catalog::catalog().find(&lab).map_err(|error| error.to_string())?;
         load_code(lab).await.map_err(not_loaded)?;
-        lab.load_panes().await.map_err(not_loaded)?;
     }
-    let loaded = match job.as_str() {
-        "faults" => load_faults().await,
-        "seeds" => load_seeds().await,
-        "statistics" => load_statistics().await,
-        "histories" => load_histories().await,
-        _ => return Err(format!("there is no job {job}")),
-    };
-    loaded.map_err(not_loaded)?(&input).map_err(|error| error.to_string())
+    let answer = job_runner().load().await.map_err(not_loaded)?;
+    answer(&job, &input).map_err(|error| error.to_string())
 }

@@ -1,41 +1,29 @@
-//! Fetches what a run or a tour needs before it can open: a lab's code, a tour's text, or a part of the page's own code.
+//! Fetches what a run or a tour needs before it can open: a lab's code and a tour's text.
 //!
 //! One load is pending at a time, and a newer request supersedes it. The open run keeps playing meanwhile. A load that fails
 //! stays pending, so that the user can retry it.
 
-pub mod codec;
 mod split;
 
 use leptos::task::spawn_local;
-use session::{LabListing, LoadError, Loading, TourEntry};
+use session::{LabListing, LoadError, TourEntry};
 
 use crate::platform::{api, chunks, hooks, sandbox, timers};
 use crate::reactive::{RwSignal, StoredValue};
 
-use codec::{Codec, codec};
 pub use split::chunk_error;
 pub(crate) use split::split_point;
 
 /// How long a load may take before the page shows that it is loading.
 const SLOW_MS: f64 = 250.0;
 
-/// Loads the code that plays tours. The caller supplies it, because that code depends on the rest of the page.
-pub type LoadGuide = fn() -> Loading<()>;
-
-/// Loads the code that shows a lab's runs. The caller supplies it, for the same reason.
-pub type LoadViews = fn(&'static LabListing) -> Loading<()>;
-
 /// Something to load.
 #[derive(Clone, Copy)]
 pub enum Resource {
     /// A lab's code.
     Lab(&'static LabListing),
-    /// A built-in tour: its text, its lab's code, and the tour guide.
-    Tour { tour: &'static TourEntry, lab: &'static LabListing, guide: LoadGuide },
-    /// The code that plays tours and challenges, without a lab.
-    Guide(LoadGuide),
-    /// The [`Codec`].
-    Codec,
+    /// A built-in tour's text, and its lab's code.
+    Tour { tour: &'static TourEntry, lab: &'static LabListing },
 }
 
 impl Resource {
@@ -43,8 +31,6 @@ impl Resource {
         match self {
             Self::Lab(lab) => lab.card.title,
             Self::Tour { tour, .. } => tour.title,
-            Self::Guide(_) => "The guide",
-            Self::Codec => "The run",
         }
     }
 }
@@ -84,27 +70,14 @@ pub struct Loader {
     pub status: RwSignal<Option<LoadStatus>>,
     pending: StoredValue<Option<PendingLoad>>,
     attempts: StoredValue<u32>,
-    /// Whether each lab's panes are loaded along with it.
-    with_panes: StoredValue<bool>,
-    /// The labs that were loaded without their panes. The user can still go back to their runs.
-    without_panes: StoredValue<Vec<&'static LabListing>>,
     /// Whether tests may intercept loads; see [`hooks::before_load`].
     debug: bool,
-    load_views: LoadViews,
 }
 
 impl Loader {
     /// An idle loader.
-    pub fn new(debug: bool, load_views: LoadViews) -> Self {
-        Self {
-            status: RwSignal::new(None),
-            pending: StoredValue::new(None),
-            attempts: StoredValue::new(0),
-            with_panes: StoredValue::new(false),
-            without_panes: StoredValue::new(Vec::new()),
-            debug,
-            load_views,
-        }
+    pub fn new(debug: bool) -> Self {
+        Self { status: RwSignal::new(None), pending: StoredValue::new(None), attempts: StoredValue::new(0), debug }
     }
 
     /// Loads a resource and then calls `on_loaded`. This supersedes the pending load.
@@ -120,14 +93,6 @@ impl Loader {
             on_loaded: Box::new(on_loaded),
             on_failure: Some(Box::new(on_failure)),
         });
-    }
-
-    /// Calls `act` with the codec: at once if it is loaded, and otherwise after requesting it.
-    pub fn with_codec(self, act: impl FnOnce(Codec) + 'static, on_failure: impl FnOnce(LoadFailure) + 'static) {
-        match codec() {
-            Some(codec) => act(codec),
-            None => self.request(Resource::Codec, move || codec().map_or((), act), on_failure),
-        }
     }
 
     /// Starts a new attempt at the pending load.
@@ -168,22 +133,7 @@ impl Loader {
         if self.debug {
             hooks::before_load(lab.card.id).await.map_err(LoadError)?;
         }
-        if catalog::has_board(lab) {
-            // Fetch the board's chunk beside the lab's. A failure is reported below.
-            spawn_local(async move { drop((self.load_views)(lab).await) });
-        }
-        load_code(lab).await?;
-        // Every lab builds on the views' chunk, so it has arrived by now.
-        (self.load_views)(lab).await
-    }
-
-    /// Loads the panes of all labs loaded so far, and from now on with each lab.
-    pub async fn enable_panes(self) -> Result<(), LoadError> {
-        self.with_panes.set_value(true);
-        for lab in self.without_panes.get_value() {
-            load_panes(lab).await?;
-        }
-        Ok(())
+        load_code(lab).await
     }
 
     fn replace_pending(self, load: PendingLoad) {
@@ -195,26 +145,13 @@ impl Loader {
     }
 
     async fn load(self, resource: Resource) -> Result<(), LoadError> {
-        if let Resource::Codec = resource {
-            codec::load().await?;
-        }
-        if let Resource::Tour { tour, .. } = resource {
-            chunks::fetch_tour(tour).await.map_err(LoadError)?;
-        }
-        if let Resource::Tour { guide, .. } | Resource::Guide(guide) = resource {
-            guide().await?;
-            // A tour's conditions read the state of nodes, which comes with the panes.
-            self.enable_panes().await?;
-        }
-        if let Resource::Lab(lab) | Resource::Tour { lab, .. } = resource {
-            self.load_lab(lab).await?;
-            if self.with_panes.get_value() {
-                load_panes(lab).await?;
-            } else {
-                self.without_panes.update_value(|labs| labs.push(lab));
+        match resource {
+            Resource::Lab(lab) => self.load_lab(lab).await,
+            Resource::Tour { tour, lab } => {
+                chunks::fetch_tour(tour).await.map_err(LoadError)?;
+                self.load_lab(lab).await
             }
         }
-        Ok(())
     }
 
     fn is_current(self, attempt: u32) -> bool {
@@ -251,25 +188,11 @@ impl Loader {
     }
 }
 
-split_point! {
-    fn sandbox_loader() -> fn() -> Loading<()> = || Box::pin(async { sandbox::load().await.map_err(LoadError) });
-    chunk "custom" at custom_on_checkers_on_stills_on_panes_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
-
 /// Loads what a lab needs to simulate a run: its code, and the sandbox if it runs scripts.
 pub async fn load_code(lab: &'static LabListing) -> Result<(), LoadError> {
-    lab.load().await.map_err(|error| lab_error(lab, "", error))?;
+    lab.load().await.map_err(|LoadError(problem)| chunk_error(&lab.card.id.replace('-', "_"), problem))?;
     if catalog::runs_scripts(lab) {
-        sandbox_loader().await?().await?;
+        sandbox::load().await.map_err(LoadError)?;
     }
     Ok(())
-}
-
-async fn load_panes(lab: &'static LabListing) -> Result<(), LoadError> {
-    lab.load_panes().await.map_err(|error| lab_error(lab, "_panes", error))
-}
-
-/// The error for one of a lab's chunks, whose name is the lab's with `suffix`.
-fn lab_error(lab: &LabListing, suffix: &str, LoadError(fallback): LoadError) -> LoadError {
-    chunk_error(&(lab.card.id.replace('-', "_") + suffix), fallback)
 }

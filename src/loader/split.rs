@@ -4,27 +4,29 @@ use session::LoadError;
 
 use crate::platform::chunks;
 
-/// Defines an async function that loads a chunk and returns a value from it, usually a function pointer. In a build without
-/// chunks it returns the value at once.
-///
-/// Code that is reachable only through the value stays out of the main file. The name after `at` lists the chunks that this
-/// one builds on.
+/// Defines a function that returns a [`Lazy`](session::Lazy) value, usually a function pointer. Code that is reachable only
+/// through that value is in the named chunk. A build without chunks has nothing to fetch.
 macro_rules! split_point {
-    ($(#[$meta:meta])* $vis:vis fn $name:ident() -> $type:ty = $value:expr; chunk $chunk:literal at $point:ident) => {
-        $(#[$meta])*
-        #[cfg(split)]
-        $vis async fn $name() -> Result<$type, session::LoadError> {
+    // The splitter reads the order of loading from these names.
+    (diagram: $($item:tt)*) => { split_point!(@ "diagram" diagram_on_kit $($item)*); };
+    (workbench: $($item:tt)*) => { split_point!(@ "workbench" workbench_on_diagram_on_kit $($item)*); };
+    (tools: $($item:tt)*) => { split_point!(@ "tools" tools_on_workbench_on_diagram_on_kit $($item)*); };
+    (custom: $($item:tt)*) => { split_point!(@ "custom" custom_on_tools_on_workbench_on_diagram_on_kit $($item)*); };
+    (@ $chunk:literal $point:ident fn $name:ident() -> $type:ty = $value:expr) => {
+        fn $name() -> &'static session::Lazy<$type> {
+            #[cfg(split)]
             #[wasm_split_helpers::wasm_split($point, fallible)]
             fn $name() -> Result<$type, wasm_split_helpers::SplitLoaderError> {
                 Ok($value)
             }
-            $name().await.map_err(|error| $crate::loader::chunk_error($chunk, error.to_string()))
-        }
-
-        $(#[$meta])*
-        #[cfg(not(split))]
-        $vis async fn $name() -> Result<$type, session::LoadError> {
-            Ok($value)
+            #[cfg(not(split))]
+            async fn $name() -> Result<$type, std::convert::Infallible> {
+                Ok($value)
+            }
+            static VALUE: session::Lazy<$type> = session::Lazy::new(|| {
+                Box::pin(async { $name().await.map_err(|error| $crate::loader::chunk_error($chunk, error.to_string())) })
+            });
+            &VALUE
         }
     };
 }

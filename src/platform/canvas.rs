@@ -3,13 +3,12 @@
 use std::cell::RefCell;
 
 use lab::Map;
-use render::{Arranger, Color, Layout, Viewport};
+use render::{Arranger, Color, Layout, Viewport, draw};
 use view::zoom::Zoom;
 use view::{Stage, Theme};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
-use super::renderer::renderer;
 use super::{figures, media};
 
 /// Draws what moves every frame.
@@ -77,16 +76,16 @@ impl Painter {
     /// Draws timers and messages as they are at `time_us`.
     pub fn draw(&self, stage: &Stage, layout: &Layout, time_us: f64) {
         self.clear(stage);
-        figures::paint(&self.context, &self.colors, &(renderer().motion)(stage, layout, time_us, self.still));
+        figures::paint(&self.context, &self.colors, &draw::motion(stage, layout, time_us, self.still));
     }
 
     /// Draws a thumbnail of a session's stage at `time_us`.
     pub fn draw_all(&self, mut stage: Stage, time_us: f64) {
         let (width, height) = (f64::from(self.canvas.width().max(1)), f64::from(self.canvas.height().max(1)));
         let viewport = Viewport::new(THUMBNAIL_WIDTH, THUMBNAIL_WIDTH * height / width);
-        let Some(layout) = (renderer().arrange)(&mut self.arranger.borrow_mut(), &mut stage, viewport) else { return };
+        let Some(layout) = self.arranger.borrow_mut().arrange(&mut stage, viewport) else { return };
         self.clear(&stage);
-        figures::paint(&self.context, &self.colors, &(renderer().all)(&stage, &layout, time_us));
+        figures::paint(&self.context, &self.colors, &draw::all(&stage, &layout, time_us));
     }
 
     /// Clears the canvas, and sets its transform to the units of `stage`.

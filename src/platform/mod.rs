@@ -18,7 +18,6 @@ pub mod location;
 pub mod measure;
 pub mod media;
 pub mod net;
-pub mod renderer;
 pub mod runtime;
 pub mod sandbox;
 pub mod sound;

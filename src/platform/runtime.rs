@@ -1,4 +1,4 @@
-//! Small services of the JavaScript runtime: randomness, memory use, and functions that would be large in wasm.
+//! Small services of the JavaScript runtime: randomness and memory use.
 
 use js_sys::Reflect;
 
@@ -11,9 +11,4 @@ pub fn fresh_seed() -> Option<u64> {
 pub fn memory_bytes() -> f64 {
     let buffer = Reflect::get(&wasm_bindgen::memory(), &"buffer".into()).unwrap_or_default();
     Reflect::get(&buffer, &"byteLength".into()).ok().and_then(|length| length.as_f64()).unwrap_or(0.0)
-}
-
-/// `base` to the power of `exponent`. Rust's `powf` would add 2.4 KB of wasm.
-pub fn power(base: f64, exponent: f64) -> f64 {
-    js_sys::Math::pow(base, exponent)
 }

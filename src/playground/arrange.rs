@@ -10,7 +10,6 @@ use view::layout::{HEIGHT, WIDTH};
 use view::scene::Scene;
 
 use super::{Player, Playground};
-use crate::platform::renderer::renderer;
 
 /// Lays out the stage as a lab's own picture, such as the ring. If it returns `None`, the scene is shown.
 pub type CustomArranger = Box<dyn Fn(&Session, &mut Stage, Viewport) -> Option<Rc<Layout>>>;
@@ -57,7 +56,7 @@ impl Player {
     fn arrange(&mut self, stage: &mut Stage) -> Option<Rc<Layout>> {
         let SceneView { custom, arranger, viewport, .. } = &mut self.scene;
         let layout = custom.as_ref().and_then(|arrange| arrange(&self.session, stage, *viewport));
-        layout.or_else(|| (renderer().arrange)(arranger, stage, *viewport))
+        layout.or_else(|| arranger.arrange(stage, *viewport))
     }
 
     /// The session's stage, with a dragged node where it is held.

@@ -7,24 +7,10 @@ use session::{Contrast, Session};
 use view::Picture;
 
 use super::Playground;
-use crate::loader::split_point;
-
-/// [`Playground::explain`], whose code comes with a chunk.
-type Explain = fn(Playground) -> Result<Value, InputError>;
-
-split_point! {
-    fn load_chunk() -> Explain = Playground::explain;
-    chunk "explain" at explain_on_space_time_on_widgets_on_kit_on_engine
-}
-
-/// Loads the function that explains a violation.
-pub async fn load_explainer() -> Result<Explain, InputError> {
-    load_chunk().await.map_err(|error| InputError::new("", format!("The explanation could not be loaded: {}", error.0)))
-}
 
 impl Playground {
     /// Pauses one step before the first violation and shows what led to it. Returns the same as data.
-    fn explain(self) -> Result<Value, InputError> {
+    pub fn explain(self) -> Result<Value, InputError> {
         let explanation =
             self.read(Session::explain).ok_or_else(|| InputError::new("", "this run has no violation so far"))?;
         let violation = &explanation.violation;

@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 use session::{Run, Session};
 
 use super::Playground;
-use crate::loader::codec::Codec;
 use crate::platform::dom;
 
 /// How many previous runs are kept.
@@ -31,7 +30,6 @@ enum SessionState {
     /// Saved before a reload. It is simulated only if the user goes back to it.
     Saved {
         json: Value,
-        restore: fn(&Value) -> Result<Session, InputError>,
     },
 }
 
@@ -84,7 +82,7 @@ impl Playground {
         let Some(previous) = self.player.try_update_value(|player| player.history.runs.pop()).flatten() else { return };
         let session = match previous.state {
             SessionState::Live(session) => Ok(*session),
-            SessionState::Saved { json, restore } => restore(&json),
+            SessionState::Saved { json } => Session::of_kept(catalog::catalog(), &json),
         };
         match session {
             Ok(session) => {
@@ -100,22 +98,22 @@ impl Playground {
     }
 
     /// Writes the open run with its branches, and the history, as JSON.
-    pub fn save(self, codec: Codec) -> Value {
+    pub fn save(self) -> Value {
         self.player.with_value(|player| {
             let history = player.history.runs.iter().map(|previous| match &previous.state {
-                SessionState::Live(session) => (codec.save)(session),
+                SessionState::Live(session) => Session::to_kept(session),
                 SessionState::Saved { json, .. } => json.clone(),
             });
-            json!({"open": (codec.save)(&player.session), "before": history.collect::<Vec<_>>()})
+            json!({"open": Session::to_kept(&player.session), "before": history.collect::<Vec<_>>()})
         })
     }
 
     /// Restores what [`Playground::save`] wrote. Previous runs whose lab is not loaded are dropped.
-    pub fn restore(self, saved: &Value, codec: Codec) -> Result<(), InputError> {
-        let session = (codec.restore)(&saved["open"])?;
+    pub fn restore(self, saved: &Value) -> Result<(), InputError> {
+        let session = Session::of_kept(catalog::catalog(), &saved["open"])?;
         let history = saved["before"].as_array().into_iter().flatten().filter_map(|json| {
-            let run = (codec.read)(&json["run"]).ok()?;
-            Some(PreviousRun { run, state: SessionState::Saved { json: json.clone(), restore: codec.restore } })
+            let run = Run::from_json(catalog::catalog(), &json["run"]).ok()?;
+            Some(PreviousRun { run, state: SessionState::Saved { json: json.clone() } })
         });
         let history = history.take(HISTORY_MAX).collect();
         self.pause();

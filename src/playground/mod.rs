@@ -47,7 +47,6 @@ use view::pane::{Id, PaneAsk};
 use view::zoom::Zoom;
 use view::{Picture, Sentence, Stage};
 
-use crate::loader::codec::codec;
 use crate::notices::Notices;
 use crate::platform::canvas::Painter;
 use crate::platform::frame::FrameLoop;
@@ -56,7 +55,6 @@ use crate::reactive::{RwSignal, StoredValue};
 
 use arrange::SceneView;
 pub use clock::Effort;
-pub use explain::load_explainer;
 pub use ghost::difference;
 use hand::Hand;
 pub use hand::{Catch, FINGER_REACH, Hovered, REACH};
@@ -388,7 +386,7 @@ impl Playground {
 
     /// The same, longer, and without what compresses: for the page's own use. None before it can be written.
     pub fn long_url(self) -> Option<String> {
-        let link = codec()?.to_link;
+        let link = link::encode;
         self.url(&self.read(Session::run), link).ok()
     }
 

@@ -13,7 +13,6 @@ use view::Stage;
 
 use super::clock::STEPS_PER_FRAME;
 use super::{Player, Playground, open_session};
-use crate::loader::codec::{codec, missing};
 use crate::platform::timers;
 use crate::reactive::{RwSignal, StoredValue};
 
@@ -25,12 +24,12 @@ pub fn read_contrast(text: &str, run: &Run) -> Result<Contrast, InputError> {
 }
 
 fn derive(contrast: &Contrast, first: &Run) -> Result<Run, InputError> {
-    (codec().ok_or_else(missing)?.derive)(contrast, first)
+    contrast.derive(catalog::catalog(), first)
 }
 
 /// A run as data. There is no second run without what writes it.
 fn data_of(run: &Run) -> Value {
-    codec().map_or(Value::Null, |codec| (codec.to_json)(run))
+    run.to_json()
 }
 
 /// What a run is in a pair.

@@ -11,7 +11,7 @@ use std::thread;
 use crate::build::BuildProfile;
 use crate::hash::Fnv;
 use crate::setup::{self, binder};
-use crate::{deferred_styles, files, paths, proc, sandbox, stopwatch, symbols, systems};
+use crate::{files, paths, proc, sandbox, stopwatch, symbols, systems};
 
 /// What shrinks wasm.
 const SHRINKER: &str = "xtask/src/shrink.mjs";
@@ -258,8 +258,7 @@ impl Page {
         for file in files::below(bound)? {
             let name = files::name(&file);
             if let Some(point) = name.strip_prefix("split_").and_then(|rest| rest.strip_suffix(".wasm")) {
-                let mut content = files::read(&file)?;
-                content.extend(self.deferred_styles(point.split("_on_").next().unwrap_or(point))?);
+                let content = files::read(&file)?;
                 let mut chunk = Chunk { point: point.to_owned(), file: String::new(), bytes: content.len() };
                 chunk.file = self.named(&chunk.own().replace('_', "-"), "wasm", &content)?;
                 chunks.push(chunk);
@@ -284,19 +283,6 @@ impl Page {
         };
         let addons = stopwatch::time("add-ons", || self.addons())?;
         Ok(Code { js: self.named("netsplit", "js", glue.as_bytes())?, wasm, chunks, addons })
-    }
-
-    /// The custom sections for the style sheets that `index.html` defers to a chunk.
-    fn deferred_styles(&self, chunk: &str) -> Result<Vec<u8>, String> {
-        let (root, mut sections) = (paths::root(), Vec::new());
-        let html = files::read_text(&root.join("index.html"))?;
-        for (place, line) in (0..).zip(html.lines().filter(|line| line.contains(deferred_styles::MARK))) {
-            if attribute(line, deferred_styles::MARK)? == chunk {
-                let styles = self.minified("css", &files::read(&root.join(attribute(line, "href")?))?)?;
-                sections.extend(deferred_styles::section(place, &styles));
-            }
-        }
-        Ok(sections)
     }
 
     /// Bundles the add-ons, and says what their files are called.
@@ -391,7 +377,6 @@ impl Page {
             let wanted = if line.contains(" data-trunk ") { Some(attribute(line, "rel")?) } else { None };
             match wanted {
                 None => lines.push(line.to_owned()),
-                Some("css") if self.profile == BuildProfile::Publish && line.contains(deferred_styles::MARK) => {}
                 Some("css") => {
                     styles_at.get_or_insert(lines.len());
                     styles.push_str(&files::read_text(&file()?)?);

@@ -7,7 +7,6 @@ mod bench;
 mod browser;
 mod build;
 mod bundle;
-mod deferred_styles;
 mod engines;
 mod files;
 mod git;

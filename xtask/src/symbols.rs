@@ -93,12 +93,12 @@ mod tests {
         let file = |symbols: &[&str]| [b"\0asm\x01", symbols.join("\0").as_bytes(), b"\x02"].concat();
         assert!(misplaced(&file(&[GENERIC]), &families, None).is_empty());
         assert!(misplaced(&file(&[HASH]), &["traffic".to_owned()], None).is_empty());
-        assert!(misplaced(&file(&[SHIM, CLOSURE, DEFAULT]), &families, Some("engine")).is_empty());
+        assert!(misplaced(&file(&[SHIM, CLOSURE, DEFAULT]), &families, Some("kit")).is_empty());
         assert_eq!(misplaced(&file(&[GENERIC, OWN]), &families, None).len(), 1);
         assert!(misplaced(&file(&[OWN]), &families, Some("consensus")).is_empty());
-        assert!(misplaced(&file(&[OWN]), &families, Some("raft_log_panes_on_raft_log_on_consensus")).is_empty());
+        assert!(misplaced(&file(&[OWN]), &families, Some("raft_log_on_raft_on_consensus")).is_empty());
         assert_eq!(misplaced(&file(&[OWN]), &families, Some("clocks_on_time")).len(), 1);
-        assert_eq!(misplaced(&file(&[OWN]), &families, Some("ring")).len(), 1);
+        assert_eq!(misplaced(&file(&[OWN]), &families, Some("workbench")).len(), 1);
         assert_eq!(misplaced(&file(&[OWN]), &families, Some("kit")).len(), 1);
     }
 }

@@ -15,7 +15,7 @@ use std::{env, fs};
 
 use serde_json::Value;
 
-use manifest::{Chunks, Manifest};
+use manifest::Manifest;
 
 /// The families in display order, each with the question that its labs answer.
 const FAMILIES: [(&str, &str); 13] = [
@@ -41,7 +41,7 @@ fn main() {
     let families = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo sets it")).join("../families");
     let (mut code, mut labs, mut tours, mut count) = (String::new(), String::new(), String::new(), 0);
     let (mut headlines, mut experiments) = (Vec::new(), String::new());
-    let (mut board_labs, mut limits) = (Vec::new(), String::new());
+    let mut limits = String::new();
     for (family, question) in FAMILIES {
         let source = families.join(family).join("src");
         let modules = lab_modules(&source);
@@ -53,14 +53,10 @@ fn main() {
         }
         for module in modules {
             if env::var_os("CARGO_FEATURE_ALL_FAMILIES").is_some() || STARTER_FAMILIES.contains(&family) {
-                code.push_str(&code_of(&manifest.chunks(&module), family, &module));
+                code.push_str(&code_of(&manifest.chunk(&module), family, &module));
                 labs.push_str(&listing_of(family, &module));
             } else {
                 labs.push_str(&placeholder_of(family, &module));
-            }
-            let options = manifest.options(&module);
-            if options.board {
-                board_labs.push(module.replace('_', "-"));
             }
             if let Some((tolerates, left_out)) = limits_of(&source.join(&module)) {
                 let lab = module.replace('_', "-");
@@ -68,7 +64,7 @@ fn main() {
                     writeln!(limits, "({lab:?}, ModelLimits {{ tolerates: {tolerates:?}, left_out: {left_out:?} }}),");
             }
             headlines.extend(headlines_of(&source.join(&module), &module.replace('_', "-")));
-            if options.experiments {
+            if manifest.options(&module).experiments {
                 experiments.extend(experiments_of(&source.join(&module), &module.replace('_', "-")));
             }
             for (id, path) in tours_of(&source.join(&module)) {
@@ -87,7 +83,6 @@ fn main() {
     let text = format!(
         "{code}static CATALOG: Catalog = Catalog {{\n    labs: &[\n{labs}    ],\n    tours: &TOURS,\n}};\n\
          static TOURS: [TourEntry; {count}] = [\n{tours}];\n\
-         static BOARD_LABS: &[&str] = &{board_labs:?};\n\
          static LIMITS: &[(&str, ModelLimits)] = &[{limits}];\n\
          /// The experiments of all labs.\n\
          pub static EXPERIMENTS: &[experiment::ExperimentFile] = &[{experiments}];\n\
@@ -115,8 +110,8 @@ fn placeholder_of(family: &str, module: &str) -> String {
     format!("        placeholder::listing({id:?}, {:?}, &{static_name}, {:?}),\n", title(module), title(family))
 }
 
-/// Generates the `Code` static of a lab, and its split points.
-fn code_of(Chunks { lab: chunk, panes }: &Chunks, family: &str, module: &str) -> String {
+/// Generates the `Code` static of a lab, and its split point.
+fn code_of(chunk: &str, family: &str, module: &str) -> String {
     let (static_name, path) = (module.to_uppercase(), format!("{family}::{module}"));
     format!(
         "#[cfg(not(split))]
@@ -124,17 +119,11 @@ static {static_name}: Code = Code::Here(&{path}::ENTRY);
 #[cfg(split)]
 static {static_name}: Code = Code::Apart(
     Lazy::new(|| Box::pin(async {{ code_of_{module}().await.map_err(not_loaded) }})),
-    Lazy::new(|| Box::pin(async {{ panes_of_{module}().await.map_err(not_loaded) }})),
 );
 #[cfg(split)]
 #[wasm_split_helpers::wasm_split({chunk}, fallible)]
 fn code_of_{module}() -> Result<&'static Entry, wasm_split_helpers::SplitLoaderError> {{
     Ok(&{path}::ENTRY)
-}}
-#[cfg(split)]
-#[wasm_split_helpers::wasm_split({panes}, fallible)]
-fn panes_of_{module}() -> Result<&'static Panes, wasm_split_helpers::SplitLoaderError> {{
-    Ok(&{path}::PANES)
 }}
 "
     )

@@ -57,7 +57,7 @@ fn draw(job: &Job, folder: &Path, plans: &mut BTreeMap<String, Plan>) -> Result<
         }
         (run, job.at_us.or(Some(end_us)))
     } else {
-        let mut run = options.read_run(|link| Run::from_json(catalog::catalog(), link)).map_err(text)?;
+        let mut run = options.read_run().map_err(text)?;
         if let Some(commands) = &job.commands {
             run.set_commands(commands).map_err(text)?;
         }

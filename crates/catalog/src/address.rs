@@ -3,12 +3,11 @@
 //! Unknown parameters are ignored. An invalid value is reported on the page and falls back to its
 //! default.
 //!
-//! Parsing has three stages: [`read`] parses the parameters, [`StartupOptions::resolve_link`] finds the
-//! lab of a run link, and [`StartupOptions::read_run`] builds the run once that lab's code has loaded.
+//! Parsing has two stages: [`read`] parses the parameters and finds the lab, and [`StartupOptions::read_run`] builds the
+//! run once that lab's code has loaded.
 
 use lab::command::{TIME_US_MAX, parse_duration};
 use lab::{InputError, json};
-use serde_json::Value;
 use session::run::check_seed;
 use session::{LabListing, Run, link};
 use view::Picture;
@@ -83,42 +82,21 @@ pub struct StartupOptions {
 
 /// The run that a URL requests.
 enum RunRequest {
-    /// A run link. The query is kept as a fallback in case the link is invalid.
-    Linked { text: String, query: Vec<(String, String)> },
+    /// A run link.
+    Linked { text: String },
     /// A new run. The variant and settings are validated once the lab's code has loaded.
     Fresh { variant: Option<String>, seed: u64, settings: Vec<(String, String)> },
 }
 
 impl StartupOptions {
-    /// Resolves the lab of a run link with `lab_of`.
-    ///
-    /// If the link names no known lab, the error from `read_run` is added to the problems and the
-    /// query alone decides what opens.
-    #[must_use]
-    pub fn resolve_link(
-        mut self,
-        lab_of: fn(&Value) -> Option<&'static LabListing>,
-        read_run: fn(&Value) -> Result<Run, InputError>,
-    ) -> Self {
-        let RunRequest::Linked { text, query } = &self.request else { return self };
-        let run = Value::from(text.as_str());
-        if let Some(lab) = lab_of(&run) {
-            self.lab = lab;
-            return self;
-        }
-        let mut plain = read(query, "");
-        plain.problems.splice(..0, read_run(&run).err().map(|error| error.to_string()));
-        plain
-    }
-
-    /// Builds the run, using `read` to decode a link. An invalid link, variant or setting is added
+    /// Builds the run. An invalid link, variant or setting is added
     /// to the problems and falls back to the lab's defaults.
     ///
     /// # Errors
     ///
     /// Fails if the lab's code has not loaded.
-    pub fn read_run(&mut self, read: impl Fn(&Value) -> Result<Run, InputError>) -> Result<Run, InputError> {
-        let mut run = self.read_unnamed_run(read)?;
+    pub fn read_run(&mut self) -> Result<Run, InputError> {
+        let mut run = self.read_unnamed_run()?;
         for (id, name) in &self.names {
             if let Err(error) = run.set_name(id, name) {
                 self.problems.push(error.to_string());
@@ -127,7 +105,7 @@ impl StartupOptions {
         Ok(run)
     }
 
-    fn read_unnamed_run(&mut self, read: impl Fn(&Value) -> Result<Run, InputError>) -> Result<Run, InputError> {
+    fn read_unnamed_run(&mut self) -> Result<Run, InputError> {
         let entry = self.lab.entry()?;
         let mut fresh = Run::of_entry(entry);
         let mut report = |error: InputError| self.problems.push(error.to_string());
@@ -152,7 +130,7 @@ impl StartupOptions {
                 }
                 Ok(fresh)
             }
-            RunRequest::Linked { text, .. } => Ok(read(&text.as_str().into()).unwrap_or_else(|error| {
+            RunRequest::Linked { text } => Ok(Run::from_text(catalog(), text).unwrap_or_else(|error| {
                 report(error);
                 fresh
             })),
@@ -173,7 +151,13 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
 
     let is_linked = link::looks_like_link(fragment);
     let (lab, request) = if is_linked {
-        (catalog().find(DEFAULT_LAB), RunRequest::Linked { text: fragment.to_owned(), query: query.to_vec() })
+        let Some(lab) = Run::lab_of(catalog(), &fragment.into()) else {
+            // The link names no known lab, so the query alone decides what opens.
+            let mut plain = read(query, "");
+            plain.problems.splice(..0, Run::from_text(catalog(), fragment).err().map(|error| error.to_string()));
+            return plain;
+        };
+        (Ok(lab), RunRequest::Linked { text: fragment.to_owned() })
     } else {
         // A challenge or a built-in tour determines which lab to load.
         let challenge_lab = value("challenge").and_then(|id| Some(catalog().find(id.split_once('/')?.0).ok()?.card.id));
@@ -337,18 +321,14 @@ mod tests {
 
     fn open(query: &[(&str, &str)], fragment: &str) -> StartupOptions {
         let query: Vec<_> = query.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
-        read(&query, fragment).resolve_link(|run| Run::lab_of(catalog(), run), read_link)
-    }
-
-    fn read_link(run: &Value) -> Result<Run, InputError> {
-        Run::from_text(catalog(), run.as_str().unwrap())
+        read(&query, fragment)
     }
 
     #[test]
     fn bare_url_opens_the_default_lab() {
         let mut opening = open(&[], "");
         assert_eq!(opening.lab.card.id, DEFAULT_LAB);
-        assert_eq!((opening.read_run(read_link).unwrap().seed, opening.paused, opening.linked), (1, false, false));
+        assert_eq!((opening.read_run().unwrap().seed, opening.paused, opening.linked), (1, false, false));
         assert!(opening.problems.is_empty());
     }
 
@@ -378,7 +358,7 @@ mod tests {
 
     #[test]
     fn only_the_plain_address_of_own_node_opens_the_bug_hunt() {
-        let run = |extra| open(&[("lab", "own-node"), extra], "").read_run(read_link).unwrap();
+        let run = |extra| open(&[("lab", "own-node"), extra], "").read_run().unwrap();
         assert_eq!(run(("theme", "dark")).variant.id, "broadcast-template");
         for extra in [("seed", "7"), ("embed", "1"), ("set.nodes", "5")] {
             assert_eq!(run(extra).variant.id, "correct", "{extra:?}");
@@ -409,7 +389,7 @@ mod tests {
         let mut run = Run::of_lab(catalog(), DEFAULT_LAB).unwrap();
         run.set_seed(9).unwrap();
         let mut opening = open(&[("seed", "4"), ("theme", "dark"), ("t", "1.5s")], &link::encode(&run).unwrap());
-        assert_eq!(opening.read_run(read_link).unwrap().seed, 9);
+        assert_eq!(opening.read_run().unwrap().seed, 9);
         assert_eq!((opening.linked, opening.theme, opening.time_us), (true, Some("dark"), Some(1_500_000)));
     }
 
@@ -430,7 +410,7 @@ mod tests {
         ];
         let mut opening = open(&query, "#v1.broken");
         assert_eq!(opening.problems.len(), 9, "before the lab's code is there nobody knows its variants");
-        let run = opening.read_run(read_link).unwrap();
+        let run = opening.read_run().unwrap();
         let places: Vec<_> = opening.problems.iter().map(|problem| problem.split(':').next().unwrap()).collect();
         assert_eq!(
             places,

@@ -7,8 +7,6 @@ mod lab_search;
 #[cfg(not(feature = "all-families"))]
 mod placeholder;
 
-#[cfg(split)]
-use lab::Panes;
 use lab::{Card, Entry, InputError};
 use search::experiment;
 use session::{Catalog, Code, Family, LabListing, Run, TourEntry, TourText};
@@ -43,13 +41,6 @@ pub const fn catalog() -> &'static Catalog {
 /// Returns the labs of each family, in display order. No slice is empty.
 pub fn families() -> impl Iterator<Item = &'static [LabListing]> {
     CATALOG.labs.chunk_by(|a, b| a.family.id == b.family.id)
-}
-
-/// Returns whether a lab's scene may have a board, as its family's `catalog.json` declares. A published page loads the
-/// board's code only for these labs.
-#[must_use]
-pub fn has_board(lab: &LabListing) -> bool {
-    BOARD_LABS.contains(&lab.card.id)
 }
 
 /// Returns whether a lab runs scripts. The page loads the sandbox only for these labs.

@@ -3,7 +3,7 @@
 use lab::Card;
 use session::{Code, Family, LabListing, Lazy, LoadError, Loading};
 
-static NOT_BUILT: Code = Code::Apart(Lazy::new(still_building), Lazy::new(still_building));
+static NOT_BUILT: Code = Code::Apart(Lazy::new(still_building));
 
 fn still_building<T>() -> Loading<T> {
     Box::pin(async { Err(LoadError("it is still building, and will open when it is ready".to_owned())) })

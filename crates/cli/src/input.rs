@@ -137,7 +137,7 @@ fn from_address(text: &str) -> Option<Result<Run, InputError>> {
         return None;
     }
     let mut opening = address::read(&used, "");
-    let run = opening.read_run(|data| Run::from_json(catalog::catalog(), data));
+    let run = opening.read_run();
     if let Some(problem) = opening.problems.first() {
         return Some(Err(InputError::new("address", problem)));
     }

@@ -2,7 +2,7 @@
 
 use check::FaultModel;
 use serde_json::Value;
-use sim::{NodeId, Stamped};
+use sim::Stamped;
 
 use crate::clients::{self, ServiceLimits};
 use crate::definition::{ClientModel, Lab, RunConfig, Setup};
@@ -10,12 +10,11 @@ use crate::definition::{ClientModel, Lab, RunConfig, Setup};
 use crate::erased::scopes::Scopes;
 #[cfg(not(target_family = "wasm"))]
 use crate::erased::sweeps::{self, Observed, SweepOutcome};
-use crate::erased::{self, Core, Opened, read_op};
+use crate::erased::{self, Opened, read_op};
 use crate::error::InputError;
 use crate::info::LabInfo;
 use crate::names::Names;
 use crate::ops::OpInfo;
-use crate::panes::{self, Panes};
 
 /// Opens a run from its configuration, seed and commands.
 pub type Open = fn(RunConfig<'_>, u64, &[Stamped<Value>]) -> Result<Opened, InputError>;
@@ -37,8 +36,6 @@ pub struct Entry {
     pub names: fn(RunConfig<'_>) -> Names,
     /// The reader of systems, in a lab that [takes one](LabInfo::takes_system).
     pub read_system: Option<ReadSystem>,
-    /// The pane functions. `None` in the published page, which loads them separately.
-    pub panes: Option<Panes>,
     /// Checks that a JSON value is one of the given operations.
     pub check_op: fn(&Value, &Names, &[OpInfo]) -> Result<(), InputError>,
     /// Returns the faults that the algorithm claims to tolerate.
@@ -69,7 +66,6 @@ impl Entry {
             open: erased::open::<L>,
             names: |run_config| Setup::<L>::of(run_config).names.into(),
             read_system: None,
-            panes: if cfg!(split) { None } else { Some(Panes::of::<L>(info)) },
             check_op: |op, names, known| read_op::<L>(op, names, known).map(|_| ()),
             #[cfg(not(target_family = "wasm"))]
             fault_model: |run_config| Setup::<L>::of(run_config).fault_model,
@@ -98,15 +94,5 @@ impl Entry {
     #[must_use]
     pub fn metrics(&self) -> Vec<&'static str> {
         [self.info.metrics, &clients::METRICS[..self.client_metrics]].concat()
-    }
-
-    /// Returns the pane functions, or `None` if the page has not loaded them yet.
-    pub fn loaded_panes(&self) -> Option<&Panes> {
-        self.panes.as_ref().or_else(|| panes::find(self.info))
-    }
-
-    /// Returns a node's state as JSON. It is null while the node is down or the lab's panes are not loaded.
-    pub fn detail(&self, core: &dyn Core, node: NodeId, names: &Names) -> Value {
-        self.loaded_panes().map_or(Value::Null, |panes| (panes.detail)(core, node, names))
     }
 }

@@ -25,5 +25,4 @@ pub use crate::link::LinkContext;
 pub use crate::names::Names;
 pub use crate::narration::{Narration, OTHER, Topic, actor, event, from_notes, milestone, routine};
 pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
-pub use crate::panes::Panes;
 pub use crate::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};

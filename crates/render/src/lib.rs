@@ -28,7 +28,7 @@ pub mod time_axis;
 
 pub use color::Color;
 pub use figure::Figure;
-pub use layout::board_renderer::{BoardRenderer, hotspots};
+pub use layout::board_items::hotspots;
 pub use layout::custom::CustomPicture;
 pub use layout::{Arranger, Layout, Viewport};
 pub use rect::Rect;

@@ -97,8 +97,7 @@ impl Coverage {
 /// Compares the lists in a node's state, such as its log, with those of the other servers. Returns
 /// its largest lead on a logarithmic scale, and whether another server has an entry that it lacks.
 fn compare_logs(core: &dyn Core, names: &Names, node: NodeId, space: &Space) -> (Option<u32>, bool) {
-    let states: Vec<Value> =
-        (0..space.model.servers).map(|server| space.run.entry.detail(core, NodeId(server), names)).collect();
+    let states: Vec<Value> = (0..space.model.servers).map(|server| core.detail(NodeId(server), names)).collect();
     let (mut ahead, mut diverged) = (0, false);
     for (key, own) in states.get(node.index()).and_then(Value::as_object).into_iter().flatten() {
         let Some(own) = own.as_array() else { continue };

@@ -13,7 +13,6 @@ use lab::entry::Entry;
 use lab::error::{InputError, alternatives};
 use lab::info::{Card, VariantInfo};
 use lab::ops::OpInfo;
-use lab::panes::{self, Panes};
 use lab::params::ParamInfo;
 
 /// A pending load of a code chunk.
@@ -32,14 +31,13 @@ pub struct Family {
     pub question: &'static str,
 }
 
-/// The location of a lab's code. A published page fetches one chunk when the lab opens and another
-/// for its panes. Every other build links the code in.
+/// The location of a lab's code. A published page fetches it when the lab opens. Every other build links the code in.
 #[derive(Debug)]
 pub enum Code {
     /// Linked into the program.
     Here(&'static Entry),
     /// Fetched on demand.
-    Apart(Lazy<&'static Entry>, Lazy<&'static Panes>),
+    Apart(Lazy<&'static Entry>),
 }
 
 /// A value that is fetched on demand and then cached. A failed fetch can be retried.
@@ -56,13 +54,18 @@ impl<T: Copy> Lazy<T> {
         Self { load, loaded: OnceLock::new() }
     }
 
-    /// Fetches the value if necessary. Returns it only if this call was the one that loaded it.
-    async fn load(&self) -> Result<Option<T>, LoadError> {
-        if self.loaded.get().is_some() {
-            return Ok(None);
+    /// Returns the value, if it has been fetched.
+    pub fn get(&self) -> Option<T> {
+        self.loaded.get().copied()
+    }
+
+    /// Returns the value, and fetches it first if necessary.
+    pub async fn load(&self) -> Result<T, LoadError> {
+        if let Some(value) = self.get() {
+            return Ok(value);
         }
         let value = (self.load)().await?;
-        Ok(self.loaded.set(value).is_ok().then_some(value))
+        Ok(*self.loaded.get_or_init(|| value))
     }
 }
 
@@ -85,25 +88,15 @@ impl LabListing {
     pub fn entry(&self) -> Result<&'static Entry, InputError> {
         let found = match self.code {
             Code::Here(entry) => Some(*entry),
-            Code::Apart(lazy, _) => lazy.loaded.get().copied(),
+            Code::Apart(lazy) => lazy.get(),
         };
         found.ok_or_else(|| InputError::new("lab", format!("the code of {} is not loaded", self.card.id)))
     }
 
     /// Loads the lab's code if necessary.
     pub async fn load(&self) -> Result<(), LoadError> {
-        if let Code::Apart(lazy, _) = self.code {
+        if let Code::Apart(lazy) = self.code {
             lazy.load().await?;
-        }
-        Ok(())
-    }
-
-    /// Loads the code of the lab's panes if necessary.
-    pub async fn load_panes(&self) -> Result<(), LoadError> {
-        if let Code::Apart(_, lazy) = self.code
-            && let Some(panes) = lazy.load().await?
-        {
-            panes::keep(panes);
         }
         Ok(())
     }
@@ -205,12 +198,6 @@ impl Catalog {
             Err(_) => self.describe_card(&lab.card),
         };
         self.iter().map(described).collect()
-    }
-
-    /// Returns the catalog as JSON, with only the fields of each lab's card.
-    #[must_use]
-    pub fn describe_cards(&self) -> Value {
-        self.iter().map(|lab| self.describe_card(&lab.card)).collect()
     }
 
     fn describe_card(&self, Card { id, title, aliases, family, summary, .. }: &Card) -> Value {

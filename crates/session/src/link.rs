@@ -19,9 +19,6 @@ pub const INFLATED_MAX: usize = 256 * 1024;
 
 const PREFIX: &str = "v1.";
 
-/// The maximum size of an uncompressed deflate block, in bytes.
-const BLOCK_MAX: usize = u16::MAX as usize;
-
 /// Punctuation that ends a link in a sentence, in brackets or in quotes.
 const LINK_ENDS: &str = ".,;:!?)]}<>*\"'`’”»。";
 
@@ -58,16 +55,6 @@ fn clean(payload: &str) -> String {
 /// Encodes a run as a `#v1.…` fragment. Fails if its JSON exceeds [`INFLATED_MAX`], because no
 /// decoder would accept the link.
 pub fn encode(run: &Run) -> Result<String, InputError> {
-    encode_with(run, deflate)
-}
-
-/// Like [`encode`], but without compression, for links that are needed immediately and never shown.
-/// This keeps the compressor out of the caller's chunk.
-pub fn encode_uncompressed(run: &Run) -> Result<String, InputError> {
-    encode_with(run, |bytes| URL_SAFE_NO_PAD.encode(stored_blocks(bytes)))
-}
-
-fn encode_with(run: &Run, pack: impl Fn(&[u8]) -> String) -> Result<String, InputError> {
     let json = run.to_json().to_string();
     if json.len() > INFLATED_MAX {
         let problem = format!(
@@ -78,29 +65,12 @@ fn encode_with(run: &Run, pack: impl Fn(&[u8]) -> String) -> Result<String, Inpu
         );
         return Err(InputError::new("link", problem));
     }
-    Ok(format!("#{PREFIX}{}", pack(json.as_bytes())))
+    Ok(format!("#{PREFIX}{}", deflate(json.as_bytes())))
 }
 
 /// Compresses bytes with raw deflate and encodes them as unpadded base64url.
 pub fn deflate(bytes: &[u8]) -> String {
     URL_SAFE_NO_PAD.encode(compress_to_vec(bytes, 9))
-}
-
-/// Wraps bytes in uncompressed deflate blocks (RFC 1951, 3.2.4). Each block is a header, the
-/// length, its complement and the data.
-fn stored_blocks(bytes: &[u8]) -> Vec<u8> {
-    let count = bytes.len().div_ceil(BLOCK_MAX).max(1);
-    let mut out = Vec::with_capacity(bytes.len() + 5 * count);
-    for index in 0..count {
-        let from = index * BLOCK_MAX;
-        let block = &bytes[from..bytes.len().min(from + BLOCK_MAX)];
-        let length = block.len() as u16;
-        out.push(u8::from(index + 1 == count));
-        out.extend(length.to_le_bytes());
-        out.extend((!length).to_le_bytes());
-        out.extend(block);
-    }
-    out
 }
 
 /// Reverses [`deflate`], allocating at most `most` bytes for the output. The error is a message for
@@ -226,17 +196,4 @@ pub fn data_of(text: &str) -> Result<Value, InputError> {
 
 fn shorten(text: &str) -> String {
     text.chars().take(16).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn stored_blocks_round_trip() {
-        for length in [0, 1, 300, BLOCK_MAX, BLOCK_MAX + 1, 3 * BLOCK_MAX - 1] {
-            let bytes: Vec<u8> = (0..length).map(|index| (index * 31 % 251) as u8).collect();
-            assert_eq!(inflate(&URL_SAFE_NO_PAD.encode(stored_blocks(&bytes)), INFLATED_MAX), Ok(bytes));
-        }
-    }
 }

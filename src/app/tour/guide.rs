@@ -1,73 +1,17 @@
 //! Plays a tour: shows its scenes in the playground and tracks the status of each step. The [`tours`] crate has the format and
 //! the rules.
 
-use std::cell::Cell;
-
 use catalog::address;
-use lab::InputError;
-use serde_json::Value;
-use session::Loading;
-use tours::{Player, Scene, StepStatus, Tour, TourError, link};
+use tours::{Player, Scene, StepStatus, Tour, TourError};
 
 use super::{Ending, StepContent, Tours, ids};
 use crate::app::progress;
-use crate::loader::{Resource, split_point};
-use crate::platform::api::{Settle, TourCall};
+use crate::loader::Resource;
 use crate::platform::{dom, focus, location, media};
-
-/// Pointers to this file's functions. The main file calls them only through these, so that they can be a chunk.
-#[derive(Clone, Copy)]
-pub(super) struct Guide {
-    /// Decodes a tour's link to its text.
-    pub decode: fn(&str) -> Result<String, InputError>,
-    /// [`Tours::load_and_start`].
-    pub load_and_start: fn(Tours, &str, String),
-    /// [`Tours::start`].
-    pub start: fn(Tours, &str, &str, bool),
-    /// [`Tours::update`].
-    pub update: fn(Tours),
-    /// [`Tours::handle_key`].
-    pub key: fn(Tours, &str, bool) -> bool,
-    /// [`Tours::open_for_script`].
-    pub open_for_script: fn(Tours, String, usize, Settle),
-    /// [`Tours::answer_script`].
-    pub answer_script: fn(Tours, TourCall) -> Result<Value, InputError>,
-}
-
-impl Guide {
-    const LINKED: Self = Self {
-        decode: link::decode,
-        load_and_start: Tours::load_and_start,
-        start: Tours::start,
-        update: Tours::update,
-        key: Tours::handle_key,
-        open_for_script: Tours::open_for_script,
-        answer_script: Tours::answer_script,
-    };
-}
-
-thread_local! {
-    static GUIDE: Cell<Option<Guide>> = const { Cell::new(None) };
-}
-
-split_point! {
-    fn load_chunk() -> Guide = Guide::LINKED;
-    chunk "asides" at asides_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
-
-/// Loads the guide.
-pub(super) fn load() -> Loading<()> {
-    Box::pin(async { load_chunk().await.map(|guide| GUIDE.set(Some(guide))) })
-}
-
-/// The guide, if it is loaded.
-pub(super) fn loaded() -> Option<Guide> {
-    GUIDE.get()
-}
 
 impl Tours {
     /// Loads the lab of a tour's text, then starts the tour. `name` is for error messages.
-    fn load_and_start(self, name: &str, text: String) {
+    pub(super) fn load_and_start(self, name: &str, text: String) {
         let name = name.to_owned();
         match Tour::lab_of(catalog::catalog(), &text) {
             Some(lab) => self.app.loader.request(Resource::Lab(lab), move || self.start(&name, &text, false), drop),
@@ -77,7 +21,7 @@ impl Tours {
     }
 
     /// Starts a tour whose lab is loaded. With `plays`, the first scene plays and the card takes the focus.
-    fn start(self, name: &str, text: &str, plays: bool) {
+    pub(super) fn start(self, name: &str, text: &str, plays: bool) {
         match self.open(text, 0, plays) {
             Ok(()) if plays => focus::when_rendered(ids::NEXT),
             Ok(()) => {}
@@ -159,7 +103,7 @@ impl Tours {
     }
 
     /// Updates the step's status from the run, and pauses when the step reaches its goal.
-    fn update(self) {
+    pub(super) fn update(self) {
         let Some(playground) = self.app.current_run() else { return };
         let found = self.player.try_update_value(|player| {
             let player = player.as_mut()?;
@@ -294,7 +238,7 @@ impl Tours {
     }
 
     /// Handles a key press: slide keys in presentation mode, and otherwise the card's keys.
-    fn handle_key(self, key: &str, presenting: bool) -> bool {
+    pub(super) fn handle_key(self, key: &str, presenting: bool) -> bool {
         match key {
             "1" | "2" | "3" | "4" if self.standing.get_untracked() == StepStatus::Asking => {
                 self.choose_answer(usize::from(key.as_bytes()[0] - b'1'));

@@ -1,5 +1,4 @@
-//! The state of the running tour, and the ways to start one. The code that plays a tour is in `guide.rs`, which a published page
-//! loads with the first tour.
+//! The state of the running tour, and the ways to start one. `guide.rs` plays it.
 
 mod guide;
 mod scripting;
@@ -13,7 +12,6 @@ use crate::loader::{LoadFailure, Resource};
 use crate::platform::{dom, keyboard, net};
 use crate::reactive::{Effect, RwSignal, StoredValue};
 
-use guide::Guide;
 pub use guide::StepAction;
 
 /// Element ids through which a tour moves the focus. The tour's components assign them.
@@ -104,9 +102,7 @@ impl Tours {
         Effect::new(move |_| {
             if let Some(playground) = app.playground.get() {
                 playground.revision.track();
-                if let Some(guide) = guide::loaded() {
-                    (guide.update)(this);
-                }
+                this.update();
             }
         });
         Effect::new(move |_| {
@@ -129,7 +125,7 @@ impl Tours {
         }
         let path = name.to_owned();
         net::fetch_text(name, move |text| match text {
-            Ok(text) => self.with_guide(move |guide| (guide.load_and_start)(self, &path, text), drop),
+            Ok(text) => self.load_and_start(&path, text),
             Err(problem) => self.app.notices.report(format!("tour: {path} {problem}")),
         });
     }
@@ -145,12 +141,10 @@ impl Tours {
     }
 
     fn start_from_link(self, fragment: &str) {
-        let fragment = fragment.to_owned();
-        let start = move |guide: Guide| match (guide.decode)(&fragment) {
-            Ok(text) => (guide.load_and_start)(self, "tour", text),
+        match link::decode(fragment) {
+            Ok(text) => self.load_and_start("tour", text),
             Err(error) => self.app.notices.report(error.to_string()),
-        };
-        self.with_guide(start, drop);
+        }
     }
 
     /// Starts a built-in tour that the user has chosen on the page.
@@ -162,30 +156,22 @@ impl Tours {
     fn start_built_in(self, id: &str, plays: bool) {
         match catalog::catalog().find_tour(id) {
             Ok(tour) => {
-                let start = move |guide: Guide| (guide.start)(self, tour.id, tour.text().unwrap_or_default(), plays);
+                let start = move || self.start(tour.id, tour.text().unwrap_or_default(), plays);
                 self.with_built_in(tour, start, drop);
             }
             Err(error) => self.app.notices.report(error.to_string()),
         }
     }
 
-    /// Loads the guide, then calls `act`.
-    fn with_guide(self, act: impl FnOnce(Guide) + 'static, on_failure: impl FnOnce(LoadFailure) + 'static) {
-        self.app.loader.request(Resource::Guide(guide::load), move || guide::loaded().map_or((), act), on_failure);
-    }
-
-    /// Loads the guide, the text of a built-in tour and its lab, then calls `act`.
+    /// Loads the text of a built-in tour and its lab, then calls `act`.
     fn with_built_in(
         self,
         tour: &'static TourEntry,
-        act: impl FnOnce(Guide) + 'static,
+        act: impl FnOnce() + 'static,
         on_failure: impl FnOnce(LoadFailure) + 'static,
     ) {
         match catalog::catalog().find(tour.lab) {
-            Ok(lab) => {
-                let resource = Resource::Tour { tour, lab, guide: guide::load };
-                self.app.loader.request(resource, move || guide::loaded().map_or((), act), on_failure);
-            }
+            Ok(lab) => self.app.loader.request(Resource::Tour { tour, lab }, act, on_failure),
             Err(error) => self.app.notices.report(error.to_string()),
         }
     }
@@ -217,7 +203,6 @@ impl Tours {
 
     /// Handles a key press while a tour is running, and returns whether the key was used.
     pub fn key(self, key: &str, presenting: bool) -> bool {
-        let on = self.step.with_untracked(Option::is_some);
-        guide::loaded().is_some_and(|guide| on && (guide.key)(self, key, presenting))
+        self.step.with_untracked(Option::is_some) && self.handle_key(key, presenting)
     }
 }

@@ -11,34 +11,31 @@ use crate::platform::location;
 use crate::reactive::Effect;
 
 use super::Tours;
-use super::guide::{self, Guide};
 
 impl api::TourApi for Tours {
     fn load(&self, text: String, step: usize, settle: Settle) {
         let (this, on_failure) = (*self, reject_on_failure(&settle));
-        let open = move |guide: Guide, text: String, settle| (guide.open_for_script)(this, text, step, settle);
         let is_name = !text.is_empty() && text.bytes().all(|letter| letter.is_ascii_alphanumeric() || letter == b'-');
         match catalog::catalog().find_tour(&text) {
             Ok(tour) => {
-                let open = move |guide| open(guide, tour.text().unwrap_or_default().to_owned(), settle);
+                let open = move || this.open_for_script(tour.text().unwrap_or_default().to_owned(), step, settle);
                 self.with_built_in(tour, open, on_failure);
             }
             Err(error) if is_name => settle(Err(error)),
-            Err(_) => self.with_guide(move |guide| open(guide, text, settle), on_failure),
+            Err(_) => self.open_for_script(text, step, settle),
         }
     }
 
     fn call(&self, call: TourCall) -> Result<Value, InputError> {
-        let on = self.step.with_untracked(Option::is_some);
-        match (guide::loaded().filter(|_| on), call) {
-            (Some(guide), _) => (guide.answer_script)(*self, call),
-            (None, TourCall::Describe) => Ok(Value::Null),
-            (None, TourCall::End) => {
+        match call {
+            _ if self.step.with_untracked(Option::is_some) => self.answer_script(call),
+            TourCall::Describe => Ok(Value::Null),
+            TourCall::End => {
                 self.end();
                 Ok(Value::Null)
             }
-            (None, TourCall::Next | TourCall::Previous) => Ok(false.into()),
-            (None, TourCall::Link | TourCall::GoTo(_)) => Err(InputError::new("", "no tour is open")),
+            TourCall::Next | TourCall::Previous => Ok(false.into()),
+            TourCall::Link | TourCall::GoTo(_) => Err(InputError::new("", "no tour is open")),
         }
     }
 }
@@ -90,7 +87,7 @@ impl Tours {
     }
 
     /// Loads the lab of a tour in a text or a link, then opens the tour at a step, paused.
-    pub(super) fn open_for_script(self, text: String, step: usize, settle: Settle) {
+    fn open_for_script(self, text: String, step: usize, settle: Settle) {
         let is_link = !text.contains('\n') && text.rsplit('#').next().is_some_and(link::looks_like_tour);
         let text = match if is_link { link::decode(&text) } else { Ok(text) } {
             Ok(text) => text,
@@ -106,7 +103,7 @@ impl Tours {
     }
 
     /// Answers a script's call about the running tour.
-    pub(super) fn answer_script(self, call: TourCall) -> Result<Value, InputError> {
+    fn answer_script(self, call: TourCall) -> Result<Value, InputError> {
         let (index, count) =
             (self.index(), self.step.with_untracked(|step| step.as_ref().map_or(0, |step| step.count)));
         match call {

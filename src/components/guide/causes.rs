@@ -9,7 +9,7 @@ use crate::components::lenses::explanation::{EXPLAIN_ID, EXPLANATION_ID};
 use crate::components::popover::Popover;
 use crate::components::stage::causes::Broken;
 use crate::platform::focus;
-use crate::playground::{load_explainer, read_contrast, use_playground};
+use crate::playground::{read_contrast, use_playground};
 use crate::reactive::Effect;
 
 /// The buttons. It also publishes the causes, which the timeline marks.
@@ -77,13 +77,9 @@ fn ExplainButton() -> impl IntoView {
             router.home.set(false);
         }
     });
-    let explain = move |_| {
-        leptos::task::spawn_local(async move {
-            match load_explainer().await.and_then(|explain| explain(playground)) {
-                Ok(_) => focus::when_rendered(EXPLANATION_ID),
-                Err(error) => playground.report(error.to_string()),
-            }
-        });
+    let explain = move |_| match playground.explain() {
+        Ok(_) => focus::when_rendered(EXPLANATION_ID),
+        Err(error) => playground.report(error.to_string()),
     };
     view! { <button id=EXPLAIN_ID on:click=explain>"Explain"</button> }
 }
@@ -96,18 +92,20 @@ fn CompareButton() -> impl IntoView {
     move || {
         let lab = playground.lab.get();
         let is_faulty = matches!(playground.variant.get().kind, VariantKind::Bug | VariantKind::Cost);
-        (is_faulty && playground.contrast.with(Option::is_none) && !tours.has_card() && !app.in_challenge()).then(|| {
-            let open = move |_| match playground.read(|session| read_contrast(lab.variants[0].id, &session.run())) {
-                Ok(contrast) => {
-                    // The home page has room for one stage only.
-                    router.home.set(false);
-                    playground.contrast.set(Some(contrast));
+        (is_faulty && playground.contrast.with(Option::is_none) && !tours.has_card() && !app.in_challenge()).then(
+            || {
+                let open = move |_| match playground.read(|session| read_contrast(lab.variants[0].id, &session.run())) {
+                    Ok(contrast) => {
+                        // The home page has room for one stage only.
+                        router.home.set(false);
+                        playground.contrast.set(Some(contrast));
+                    }
+                    Err(error) => playground.report(error.to_string()),
+                };
+                view! {
+                    <button class="primary" on:click=open>"Same run, correct variant"</button>
                 }
-                Err(error) => playground.report(error.to_string()),
-            };
-            view! {
-                <button class="primary" on:click=move |_| app.loader.with_codec(open, drop)>"Same run, correct variant"</button>
-            }
-        })
+            },
+        )
     }
 }

@@ -9,7 +9,7 @@ mod violation;
 
 use leptos::prelude::*;
 
-use super::parts::Part;
+use super::stage::side::Side;
 use crate::app::tour::Tours;
 use crate::app::use_app;
 use crate::playground::use_playground;
@@ -26,13 +26,17 @@ pub fn Guide() -> impl IntoView {
     let on_tour = Memo::new(move |_| !playground.is_second() && (tours.has_card() || in_challenge.get()));
     let tour_card = move || {
         on_tour.get().then(|| {
-            let card = if in_challenge.get() { Part::ChallengeCard } else { Part::TourCard };
-            view! { <div class="guide-card" class:step=move || tours.is_running() || in_challenge.get()>{card.show()}</div> }
+            let card = if in_challenge.get() {
+                view! { <challenge::ChallengeCard /> }.into_any()
+            } else {
+                view! { <tour::TourCard /> }.into_any()
+            };
+            view! { <div class="guide-card" class:step=move || tours.is_running() || in_challenge.get()>{card}</div> }
         })
     };
     let run_card = move || {
         let heading = match (paired.get(), on_tour.get()) {
-            (true, _) => Part::Side.show(),
+            (true, _) => view! { <Side /> }.into_any(),
             (false, false) => view! { <Hint /> }.into_any(),
             (false, true) => return None,
         };

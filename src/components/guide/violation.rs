@@ -1,8 +1,8 @@
-//! The guide's notice of a violation. It is in the main file; its buttons load with [`Part::Causes`].
+//! The guide's notice of a violation.
 
 use leptos::prelude::*;
 
-use crate::components::parts::Part;
+use super::causes::Causes;
 use crate::components::stage::causes::Broken;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
@@ -38,7 +38,7 @@ pub fn ViolationNotice() -> impl IntoView {
                         <b>{title}</b>
                         <span>{violation.reason}</span>
                     </button>
-                    {Part::Causes.show()}
+                    <Causes />
                 </section>
             }
         })

@@ -1,14 +1,13 @@
 //! The catalog: all labs by family, or the ranked results of a search.
 
-use leptos::html::{Div, Span};
+use leptos::html::Span;
 use leptos::prelude::*;
 use session::LabListing;
 
+use super::discovery::Discovery;
 use crate::components::icons::{Glyph, Icon};
 use crate::components::list::For;
-use crate::components::parts::Part;
-use crate::platform::events;
-use crate::reactive::{Effect, Memo, RwSignal};
+use crate::reactive::{Memo, RwSignal};
 
 use super::card::Card;
 use super::introduction::article_links;
@@ -16,7 +15,7 @@ use super::{DISCOVERY_ID, shelf};
 
 /// The search box, and the labs below it.
 #[component]
-pub fn Catalog(idle: Memo<bool>) -> impl IntoView {
+pub fn Catalog() -> impl IntoView {
     let query = RwSignal::new(String::new());
     let is_searching = Memo::new(move |_| query.with(|query| !query.trim().is_empty()));
     let hits = Memo::new(move |_| {
@@ -57,7 +56,7 @@ pub fn Catalog(idle: Memo<bool>) -> impl IntoView {
         view! {
             {catalog::families().map(family).collect_view()}
             {article_links().map(|links| shelf("Articles", "Explanations with live figures", links))}
-            {discovery(idle)}
+            <div id=DISCOVERY_ID tabindex="-1"><Discovery /></div>
             {shelf("Search by product", "The ideas behind the tools you use", products)}
         }
         .into_any()
@@ -83,20 +82,6 @@ pub fn Catalog(idle: Memo<bool>) -> impl IntoView {
         </section>
     }
     .into_any()
-}
-
-/// The place of [`Part::Discovery`], which is fetched once the page is idle or the place comes into view.
-fn discovery(idle: Memo<bool>) -> AnyView {
-    let (place, was_seen) = (NodeRef::<Div>::new(), RwSignal::new(false));
-    Effect::new(move |_| {
-        if let Some(place) = place.get() {
-            events::on_visibility_change(&place, move |is_seen| was_seen.update(|was_seen| *was_seen |= is_seen))
-                .keep();
-        }
-    });
-    let is_wanted = Memo::new(move |_| idle.get() || was_seen.get());
-    view! { <div id=DISCOVERY_ID tabindex="-1" node_ref=place>{move || is_wanted.get().then(|| Part::Discovery.show())}</div> }
-        .into_any()
 }
 
 /// The cards of one family's labs.

@@ -13,7 +13,6 @@ use leptos::prelude::*;
 
 use crate::platform::events;
 
-pub use discovery::Discovery;
 pub use hero_bar::HeroBar;
 pub use introduction::Introduction;
 pub use labs::Catalog;

@@ -3,10 +3,9 @@
 use leptos::html::Canvas;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use session::LabListing;
+use session::{LabListing, Run};
 
 use crate::app::{AppState, use_app};
-use crate::loader::codec::{self, codec};
 use crate::platform::canvas::Painter;
 use crate::platform::frame::FrameLoop;
 use crate::platform::{events, hooks, media};
@@ -46,7 +45,7 @@ pub fn Thumbnail(lab: &'static LabListing, active: RwSignal<bool>) -> impl IntoV
         let Some(canvas) = canvas.get() else { return };
         requested.set_value(true);
         spawn_local(async move {
-            let is_loaded = app.loader.load_lab(lab).await.is_ok() && codec::load().await.is_ok();
+            let is_loaded = app.loader.load_lab(lab).await.is_ok();
             // The canvas can only draw the network, so a ring or a space-time diagram keeps its still.
             let is_network = lab.entry().is_ok_and(|entry| entry.info.picture == view::Picture::Network);
             if is_loaded && (is_network || !has_file) && !animation.is_disposed() {
@@ -81,7 +80,7 @@ pub fn Thumbnail(lab: &'static LabListing, active: RwSignal<bool>) -> impl IntoV
 fn paint_showcase(app: AppState, lab: &'static LabListing, mut painter: Painter) -> Option<FrameLoop> {
     let entry = lab.entry().ok()?;
     let showcase = &entry.info.showcase;
-    let mut session = (codec()?.showcase)(entry).ok()?.open().ok()?;
+    let mut session = Run::of_showcase(entry).ok()?.open().ok()?;
     session.seek(showcase.still_us);
     painter.draw_all(session.stage(), showcase.still_us as f64);
     if media::prefers_reduced_motion() {

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use view::lens::LensKind;
 use view::seconds;
 
+use crate::components::challenge_list::LabChallenges;
 use crate::components::list::For;
-use crate::components::parts::Part;
 use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal};
 
@@ -61,7 +61,7 @@ pub fn Checks() -> impl IntoView {
                     <Row property=property />
                 </For>
             </ul>
-            {Part::LabChallenges.show()}
+            <LabChallenges />
             {move || model_limits(playground.lab.get().id)}
         </Frame>
     }

@@ -21,7 +21,7 @@ pub const EXPLAIN_ID: &str = "explain";
 pub const EXPLANATION_ID: &str = "explanation";
 
 /// Compares the run with one in which the message that a step received is dropped.
-fn what_if(playground: Playground, step: u64) {
+pub fn what_if(playground: Playground, step: u64) {
     playground.compare_without(step);
     focus::when_rendered(DIFFERENCES_ID);
 }
@@ -35,7 +35,6 @@ pub fn ExplanationLens() -> impl IntoView {
     diagram.close_log();
     diagram.axis.set(Axis::Steps);
     diagram.picked.set([None; 2]);
-    diagram.what_if.set_value(Some(what_if));
     on_cleanup(move || diagram.axis.set(axis));
     Effect::new(move |_| {
         playground.revision.track();

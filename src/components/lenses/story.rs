@@ -8,8 +8,8 @@ use view::narration::{self, Detail, SentenceKind, Weight};
 use view::seconds;
 use view::timeline::MarkKind;
 
+use super::commands::CommandList;
 use crate::components::list::For;
-use crate::components::parts::Part;
 use crate::components::story_mode::{StoryMode, StoryModeSwitch, use_story_mode};
 use crate::components::words::{NOTHING_YET, told};
 use crate::platform::{focus, timers};
@@ -164,7 +164,7 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
     view! {
         <div class="story" class:unseen=move || !shown.get()>
             <Frame kind=LensKind::Story tools=tools.into_any()>
-                {move || (shown.get() && listed.get()).then(|| Part::CommandList.show())}
+                {move || (shown.get() && listed.get()).then(|| view! { <CommandList /> })}
                 // It may be read at leisure; announcements go through the status line, which is limited in rate.
                 <div
                     class="lines"

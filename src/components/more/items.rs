@@ -5,6 +5,7 @@ use lab::params::DISTANCE;
 use leptos::prelude::*;
 
 use crate::app::{use_app, use_router};
+use crate::components::dialogs::{Dialog, HelpOpen};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::popover::Closer;
 use crate::components::stage::picture::PictureSwitch;
@@ -16,11 +17,9 @@ use crate::platform::{events, theme};
 use crate::playground::use_playground;
 use crate::reactive::RwSignal;
 
-use super::{HelpOpen, MenuForm};
-
 /// The items, in groups. A click on one closes the menu, unless it opens a form or is worth repeating.
 #[component]
-pub fn MoreItems(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
+pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     let (playground, router, closer) = (use_playground(), use_router(), expect_context::<Closer>());
     let lab = playground.lab.get_untracked();
     let at_home = router.home.get_untracked();
@@ -53,10 +52,10 @@ pub fn MoreItems(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
             <div role="group" aria-label=subject>
                 <h2>{subject}</h2>
                 {(in_cluster && !lab.actions.is_empty()).then(|| view! { <CutOffLeader /> })}
-                {in_cluster.then(|| view! { <FormItem form opens=MenuForm::Split icon=Icon::Split /> })}
-                {ask::any_request(playground).then(|| view! { <FormItem form opens=MenuForm::Request icon=Icon::Ask /> })}
-                {has_settings.then(|| view! { <FormItem form opens=MenuForm::Settings icon=Icon::Sliders /> })}
-                <FormItem form opens=MenuForm::Compare icon=Icon::Beside />
+                {in_cluster.then(|| view! { <FormItem form opens=Dialog::Split icon=Icon::Split /> })}
+                {ask::any_request(playground).then(|| view! { <FormItem form opens=Dialog::Request icon=Icon::Ask /> })}
+                {has_settings.then(|| view! { <FormItem form opens=Dialog::Settings icon=Icon::Sliders /> })}
+                <FormItem form opens=Dialog::Compare icon=Icon::Beside />
                 <Reseed />
                 {(has_distance && !untrack(|| distance::is_offered(playground))).then(|| view! { <DistanceSwitch /> })}
             </div>
@@ -69,7 +68,7 @@ pub fn MoreItems(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
 
 /// An item that opens a form in place of the menu.
 #[component]
-fn FormItem(form: RwSignal<Option<MenuForm>>, opens: MenuForm, icon: Icon) -> impl IntoView {
+fn FormItem(form: RwSignal<Option<Dialog>>, opens: Dialog, icon: Icon) -> impl IntoView {
     view! {
         <button class="opens-form" aria-haspopup="dialog" on:click=move |_| form.set(Some(opens))>
             <Glyph icon />
@@ -81,7 +80,7 @@ fn FormItem(form: RwSignal<Option<MenuForm>>, opens: MenuForm, icon: Icon) -> im
 
 /// The header's buttons, for windows in which the header has no room for them.
 #[component]
-fn HeaderItems(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
+fn HeaderItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     let tours = use_router().tours();
     let tour = move |tour: &'static session::TourEntry| {
         view! {
@@ -98,7 +97,7 @@ fn HeaderItems(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
                 <Glyph icon=Icon::Bug />
                 <span>"Find a bug"</span>
             </button>
-            <FormItem form opens=MenuForm::Share icon=Icon::Heal />
+            <FormItem form opens=Dialog::Share icon=Icon::Heal />
         </div>
     }
     .into_any()

@@ -1,58 +1,22 @@
-//! The More menu: everything that the page does not show at first. Its items load on demand.
+//! The More menu: everything that the page does not show at first.
 
-pub mod items;
+mod items;
 
 use leptos::html;
 use leptos::prelude::*;
 
+use super::dialogs::Dialog;
 use crate::platform::focus;
 use crate::reactive::{Effect, RwSignal};
 
 use super::icons::Icon;
-use super::parts::Part;
 use super::popover::Popover;
-
-/// A form that replaces the menu's items.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MenuForm {
-    Split,
-    Request,
-    Settings,
-    Compare,
-    Share,
-}
-
-impl MenuForm {
-    const fn title(self) -> &'static str {
-        match self {
-            Self::Split => "Split",
-            Self::Request => "Request",
-            Self::Settings => "Settings",
-            Self::Compare => "Compare",
-            Self::Share => "Share",
-        }
-    }
-
-    fn part(self) -> Part {
-        match self {
-            Self::Split => Part::SplitForm,
-            Self::Request => Part::AskForm(None),
-            Self::Settings => Part::SettingsForm,
-            Self::Compare => Part::CompareForm,
-            Self::Share => Part::Links,
-        }
-    }
-}
-
-/// Whether the help sheet is open, as context.
-#[derive(Clone, Copy)]
-pub struct HelpOpen(pub RwSignal<bool>);
 
 /// The More button and its menu. It is in the header, or at the foot of the stage when the page has no header.
 #[component]
 pub fn More(in_header: bool) -> impl IntoView {
-    let form = RwSignal::new(None::<MenuForm>);
-    let title = Signal::derive(move || form.get().map_or("More", MenuForm::title).to_owned());
+    let form = RwSignal::new(None::<Dialog>);
+    let title = Signal::derive(move || form.get().map_or("More", Dialog::title).to_owned());
     view! {
         <Popover name="More" title=title icon=Icon::Dots class="more menu-button" below=in_header>
             <Content form />
@@ -63,7 +27,7 @@ pub fn More(in_header: bool) -> impl IntoView {
 
 /// The items, or the form that one of them has opened.
 #[component]
-fn Content(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
+fn Content(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     on_cleanup(move || form.set(None));
     let holder = NodeRef::<html::Div>::new();
     Effect::new(move |_| {
@@ -72,10 +36,9 @@ fn Content(form: RwSignal<Option<MenuForm>>) -> impl IntoView {
         }
     });
     move || match form.get() {
-        None => Part::MoreItems(form).show(),
+        None => view! { <items::MoreItems form /> }.into_any(),
         Some(open) => {
-            view! { <div class="menu-form" node_ref=holder><h2>{open.title()}</h2>{open.part().show()}</div> }
-                .into_any()
+            view! { <div class="menu-form" node_ref=holder><h2>{open.title()}</h2>{open.show()}</div> }.into_any()
         }
     }
 }

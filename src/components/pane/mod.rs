@@ -19,7 +19,7 @@ use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::lenses::Frame;
-use super::parts::Part;
+use super::ring::fields::RingFields;
 use drawing::DrawingView;
 use editor::EditorView;
 use grid::GridView;
@@ -99,7 +99,7 @@ pub fn PaneLens(info: &'static PaneInfo) -> impl IntoView {
     let tools = tools.into_any();
     // A pane with the name of the lab's picture has fields for what the picture shows, above or below its blocks.
     let of_picture = playground.lab.with_untracked(|lab| lab.picture == Picture::Ring && lab.picture.id() == info.id);
-    let controls = move |above: bool| of_picture.then(|| Part::RingFields(above).show());
+    let controls = move |above: bool| of_picture.then(|| view! { <RingFields above /> });
     view! {
         <Frame kind=LensKind::Pane(info) tools=tools>
             {controls(true)}

@@ -15,9 +15,19 @@ use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
 use super::icons::{Glyph, Icon};
+use super::lenses::checks::Checks;
+use super::lenses::code::CodeLens;
+use super::lenses::differences::Differences;
+use super::lenses::explanation::ExplanationLens;
+use super::lenses::inspector::InspectorLens;
+use super::lenses::metrics::Metrics;
+use super::lenses::script::ScriptLens;
 use super::lenses::story::Story;
+use super::lenses::system::SystemLens;
 use super::lenses::wire::Wire;
-use super::parts::Part;
+use super::pane::PaneLens;
+use super::space_time::SpaceTimeLens;
+use super::space_time::comparison::ComparisonLens;
 use super::story_mode::use_story_mode;
 use super::timeline::latest_sentence;
 pub use state::use_panel;
@@ -72,13 +82,12 @@ pub fn Panel() -> impl IntoView {
             // Screen readers always have the story and the list of messages, which stand in for the animation.
             LensKind::Story => view! { <Story shown=shown /> }.into_any(),
             LensKind::Wire => (move || (!panel.one_machine.get()).then(|| view! { <Wire shown=shown /> })).into_any(),
-            kind => (move || shown.get().then(|| lens_part(kind))).into_any(),
+            kind => (move || shown.get().then(|| lens_view(kind))).into_any(),
         }
     };
     let inspecting = Memo::new(move |_| panel.is_open() && panel.tab() == Tab::Inspect);
     let explained = Memo::new(move |_| playground.explanation.with(Option::is_some));
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
-    let when = |wanted: Memo<bool>, part: Part| move || wanted.get().then(|| part.clone().show());
     view! {
         <div class="panel-head" class:expanded=move || expanded.get() class:opened=move || panel.is_opened.get() on:keydown=escape>
             <Tabs violated />
@@ -89,8 +98,8 @@ pub fn Panel() -> impl IntoView {
             {move || (!panel.is_open()).then(|| view! { <p class="latest">{move || latest_sentence(playground)}</p> })}
             // Focusable, so that the keyboard can scroll it.
             <div class="lens-list" tabindex="0">
-                {when(explained, Part::Explanation)}
-                {when(paired, Part::Differences)}
+                {move || explained.get().then(|| view! { <ExplanationLens /> })}
+                {move || paired.get().then(|| view! { <Differences /> })}
                 <For each=kinds key=|kind| *kind let:kind>{lens(kind)}</For>
             </div>
         </div>
@@ -164,18 +173,17 @@ fn LensButtons() -> impl IntoView {
     .into_any()
 }
 
-fn lens_part(kind: LensKind) -> AnyView {
-    let part = match kind {
-        LensKind::Checks => Part::Checks,
-        LensKind::Metrics => Part::Metrics,
-        LensKind::Inspector => Part::Inspector,
-        LensKind::Code => Part::Code,
-        LensKind::Script => Part::Script,
-        LensKind::System => Part::System,
-        LensKind::SpaceTime => Part::SpaceTimeLens,
-        LensKind::Comparison => Part::ComparisonLens,
-        LensKind::Pane(info) => Part::Pane(info),
-        LensKind::Wire | LensKind::Story => return ().into_any(),
-    };
-    part.show()
+fn lens_view(kind: LensKind) -> AnyView {
+    match kind {
+        LensKind::Checks => view! { <Checks /> }.into_any(),
+        LensKind::Metrics => view! { <Metrics /> }.into_any(),
+        LensKind::Inspector => view! { <InspectorLens /> }.into_any(),
+        LensKind::Code => view! { <CodeLens /> }.into_any(),
+        LensKind::Script => view! { <ScriptLens /> }.into_any(),
+        LensKind::System => view! { <SystemLens /> }.into_any(),
+        LensKind::SpaceTime => view! { <SpaceTimeLens /> }.into_any(),
+        LensKind::Comparison => view! { <ComparisonLens /> }.into_any(),
+        LensKind::Pane(info) => view! { <PaneLens info /> }.into_any(),
+        LensKind::Wire | LensKind::Story => ().into_any(),
+    }
 }

@@ -3,14 +3,13 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use render::Figure;
 use render::ring::{BASE_LAYER, Frame, HeldToken, Input, LAYERS, RingArranger, WALK_LAYER};
+use render::{Figure, draw, svg};
 use view::Stage;
 use view::lens::ring::Ask;
 
 use super::{Hand, RingState, use_ring};
 use crate::components::list::For;
-use crate::platform::renderer::renderer;
 use crate::playground::{Selection, use_playground};
 use crate::reactive::{Effect, Memo, StoredValue};
 
@@ -35,7 +34,7 @@ pub fn RingLayer() -> impl IntoView {
     let layers =
         LAYERS.into_iter().map(|layer| if layer == WALK_LAYER { walk(state).into_any() } else { group(layer) });
     let sides = Memo::new(move |_| {
-        playground.with_layout(|stage, it| (renderer().markup)(&(renderer().sides)(stage, it))).unwrap_or_default()
+        playground.with_layout(|stage, it| svg::markup(&draw::sides(stage, it))).unwrap_or_default()
     });
     // The base is an element of its own, so that the browser does not paint it again during a drag.
     view! {
@@ -68,7 +67,7 @@ fn figures(layer: &'static str) -> Memo<Arc<[Figure]>> {
 
 fn group(layer: &'static str) -> AnyView {
     let figures = figures(layer);
-    view! { <g class=layer inner_html=move || figures.with(|figures| (renderer().markup)(figures))></g> }.into_any()
+    view! { <g class=layer inner_html=move || figures.with(|figures| svg::markup(figures))></g> }.into_any()
 }
 
 /// The lookup's walk. Each new key gets new elements, which restarts their animation.
@@ -78,7 +77,7 @@ fn walk(state: RingState) -> impl IntoView {
         Some(Figure::Path { d, .. }) => Some(d.clone()),
         _ => None,
     };
-    let rest = move || figures.with(|figures| (renderer().markup)(figures.get(1..).unwrap_or_default()));
+    let rest = move || figures.with(|figures| svg::markup(figures.get(1..).unwrap_or_default()));
     view! {
         <For each=move || vec![state.asked.get()] key=|key| key.clone() let:_key>
             <g class=WALK_LAYER><path pathLength="1" d=line></path><g inner_html=rest></g></g>

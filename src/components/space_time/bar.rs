@@ -3,10 +3,10 @@
 use leptos::prelude::*;
 use render::space_time::Axis;
 
+use super::log::{LogSource, open_log};
 use crate::app::use_app;
 use crate::reactive::{Memo, RwSignal};
 
-use super::super::parts::Part;
 use super::super::popover::Popover;
 use super::{SpaceTimeState, use_space_time};
 
@@ -59,11 +59,11 @@ pub fn SpaceTimeBar() -> impl IntoView {
             </Popover>
             <Search state=state />
             <Popover name="Logs" below=true>
-                {Part::LogForm.show()}
+                {open_log(LogSource::Form)}
             </Popover>
         </div>
         <OpenLogLine />
-        {move || pending_log.with(Option::is_some).then(|| Part::LogLoader.show())}
+        {move || pending_log.with(Option::is_some).then(|| open_log(LogSource::Address))}
     }
     .into_any()
 }

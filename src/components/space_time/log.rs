@@ -9,6 +9,8 @@ use lab::text::escape_controls;
 use leptos::prelude::*;
 
 use crate::app::use_app;
+use crate::components::lazy::lazy;
+use crate::loader::split_point;
 use crate::platform::{clipboard, files, net};
 use crate::reactive::{Memo, RwSignal};
 
@@ -32,9 +34,26 @@ enum Written {
     Own,
 }
 
+/// The origin of a log to open.
+#[derive(Clone, Copy)]
+pub enum LogSource {
+    Form,
+    Address,
+}
+
+split_point!(tools: fn log_import() -> fn(LogSource) -> AnyView = |source| match source {
+    LogSource::Form => view! { <LogForm /> }.into_any(),
+    LogSource::Address => view! { <LogLoader /> }.into_any(),
+});
+
+/// Loads the log parser, and then shows the form or fetches the address's log.
+pub fn open_log(source: LogSource) -> AnyView {
+    lazy(log_import(), source)
+}
+
 /// Opens a log, from a file or as text, or copies the run's.
 #[component]
-pub fn LogForm() -> impl IntoView {
+fn LogForm() -> impl IntoView {
     let state = use_space_time();
     let closer = expect_context::<Closer>();
     let (name, files) = (RwSignal::new(None::<String>), RwSignal::new(Vec::<LogFile>::new()));
@@ -198,7 +217,7 @@ pub fn LogForm() -> impl IntoView {
 
 /// Fetches the log that the address names, and shows it.
 #[component]
-pub fn LogLoader() -> impl IntoView {
+fn LogLoader() -> impl IntoView {
     let (app, state) = (use_app(), use_space_time());
     let name = app.pending_log.get_untracked().unwrap_or_default();
     net::fetch_text(&name.clone(), move |text| {

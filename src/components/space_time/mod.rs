@@ -22,6 +22,7 @@ use crate::playground::Playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::lenses::Frame;
+use super::lenses::explanation::what_if;
 use diagram::Diagram;
 
 /// Routine events are folded where at least so many follow each other.
@@ -94,9 +95,6 @@ impl Kept {
         (self.index, self.columns, self.folded, self.has_routine) = (index, columns, folded, has_routine);
     }
 }
-
-/// Tries a run without the message that a step received.
-type WhatIf = fn(Playground, u64);
 
 /// The past and the future of an event.
 #[derive(Clone, Debug, PartialEq)]
@@ -196,8 +194,6 @@ pub struct SpaceTimeState {
     pub comparison: Memo<Option<Comparison>>,
     /// A step that every picture should show, and a count so that it may be the same one twice.
     pub shows: RwSignal<(u32, Option<u64>)>,
-    /// What a click on an arrow of an explanation does. It comes with the explanation's chunk.
-    pub what_if: StoredValue<Option<WhatIf>>,
 }
 
 impl SpaceTimeState {
@@ -271,7 +267,6 @@ impl SpaceTimeState {
             cone,
             comparison,
             shows: RwSignal::new((0, None)),
-            what_if: StoredValue::new(None),
         };
         // Another run has another diagram.
         Effect::new(move |before: Option<u32>| {
@@ -510,7 +505,7 @@ impl SpaceTimeState {
 
     /// Tries the run without the message that an event of that cone received; returns whether it is such an event.
     pub fn ask_what_if(self, event: u32) -> bool {
-        let Some((what_if, step)) = self.what_if.get_value().zip(self.step_in_cone(event)) else { return false };
+        let Some(step) = self.step_in_cone(event) else { return false };
         what_if(self.playground, step);
         true
     }

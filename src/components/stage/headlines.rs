@@ -1,9 +1,9 @@
 //! A scene's headline figures, each with its sparkline.
 
 use leptos::prelude::*;
+use render::{draw, svg};
 use view::scene::Headline;
 
-use crate::platform::renderer::renderer;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
@@ -23,7 +23,7 @@ pub fn Headlines() -> impl IntoView {
                 text.unwrap_or_default()
             })
         };
-        let markup = describe(|headline| (renderer().markup)(&(renderer().headline)(headline, WIDTH)));
+        let markup = describe(|headline| svg::markup(&draw::headline(headline, WIDTH)));
         let name = describe(|it| format!("{}: {}{}", it.label, it.value, if it.warning { ", warning" } else { "" }));
         let (label, value) = (describe(|it| it.label.to_string()), describe(|it| it.value.clone()));
         let class = describe(|it| if it.warning { "warning".to_owned() } else { String::new() });

@@ -2,12 +2,12 @@
 
 use lab::command::{LinkRef, NamedCommand};
 use leptos::prelude::*;
+use render::{draw, svg};
 use view::geometry::Spot;
 use view::shapes::route;
 
 use crate::components::list::For;
 use crate::components::ring::use_ring;
-use crate::platform::renderer::renderer;
 use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
@@ -108,7 +108,7 @@ fn LinkView(a: usize, b: usize) -> impl IntoView {
     let markup = Memo::new(move |_| {
         let markup = playground.with_layout(|stage, layout| {
             let link = stage.links.iter().find(|link| (link.a, link.b) == (a, b))?;
-            Some((renderer().markup)(&(renderer().link)(stage, layout, link)))
+            Some(svg::markup(&draw::link(stage, layout, link)))
         });
         markup.flatten()
     });

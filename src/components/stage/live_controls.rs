@@ -7,7 +7,7 @@ use view::Picture;
 use view::scene::Control;
 
 use crate::app::use_app;
-use crate::components::parts::Part;
+use crate::components::ring::fields::VnodeSlider;
 use crate::platform::timers;
 use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal, StoredValue};
@@ -33,7 +33,7 @@ pub fn LiveControls() -> impl IntoView {
         let controls: Vec<(Control, &'static ParamInfo)> = controls.get();
         (!controls.is_empty()).then(|| {
             let controls = controls.into_iter().map(|(control, param)| live_control(control, param)).collect_view();
-            view! { <div class="live-controls" role="group" aria-label="Key settings">{move || has_ring.get().then(|| Part::VnodeSlider.show())}{controls}</div> }
+            view! { <div class="live-controls" role="group" aria-label="Key settings">{move || has_ring.get().then(|| view! { <VnodeSlider /> })}{controls}</div> }
         })
     }
 }

@@ -27,15 +27,22 @@ use view::placement::Placement;
 
 use crate::app::tour::Tours;
 use crate::app::use_app;
+use crate::loader::split_point;
 use crate::platform::canvas::Painter;
 use crate::platform::{events, measure, media};
 use crate::playground::{Hovered, Selection, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
 use super::guide::Guide;
-use super::parts::Part;
+use super::lazy::lazy;
+use super::ring::controls::RingControls;
+use super::ring::layer::RingLayer;
 use super::ring::use_ring;
-use super::space_time;
+use super::space_time::{self, diagram::Diagram};
+
+split_point!(diagram: fn diagram() -> fn(RwSignal<bool>) -> AnyView = |narrow| {
+    view! { <Diagram upright=move || narrow.get() /> }.into_any()
+});
 
 /// The button that names what is picked, first among what can be done to it.
 pub const PICKED_ID: &str = "picked";
@@ -127,7 +134,7 @@ pub fn StageView() -> impl IntoView {
                 <scene::CalloutLine />
             </div>
             {(!second).then(|| view! { <picture::PictureBar /> })}
-            {move || space_time.shown.get().then(|| Part::Diagram(narrow).show())}
+            {move || space_time.shown.get().then(|| lazy(diagram(), narrow))}
             <div class="viewport" class:scrolls=move || framing.scroll_height.get().is_some() node_ref=framing.element on:scroll=move |_| framing.scrolled()>
                 <div
                     class="layers"
@@ -157,7 +164,7 @@ pub fn StageView() -> impl IntoView {
                     }
                     on:pointerleave=move |_| gestures.left()
                 >
-                    {move || ring.shown.get().then(|| Part::RingLayer.show())}
+                    {move || ring.shown.get().then(|| view! { <RingLayer /> })}
                     <svg class="layer" viewBox=view_box role="group" aria-label="Links">
                         <scene::Backdrop />
                         <links::Links />
@@ -173,11 +180,11 @@ pub fn StageView() -> impl IntoView {
                         <nodes::Nodes />
                         <scene::Cards />
                     </svg>
-                    {move || ring.shown.get().then(|| Part::RingControls.show())}
-                    {move || board_lab.get().map(|_| Part::BoardControls.show())}
+                    {move || ring.shown.get().then(|| view! { <RingControls /> })}
+                    {move || board_lab.get().map(|_| view! { <board::BoardControls /> })}
                     <svg class="layer top" viewBox=view_box aria-hidden="true">
                         <scene::Annotations />
-                        {move || haunted.get().then(|| Part::Ghosts.show())}
+                        {move || haunted.get().then(|| view! { <ghost::Ghosts /> })}
                         <Caught />
                         <Hover />
                         <Stroke />

@@ -5,11 +5,13 @@ use view::Picture;
 
 use crate::app::use_app;
 use crate::app::use_router;
+use crate::components::lazy::lazy;
+use crate::components::space_time::{self, bar::SpaceTimeBar};
+use crate::loader::split_point;
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
-use super::super::parts::Part;
-use super::super::space_time;
+split_point!(diagram: fn diagram_bar() -> fn(()) -> AnyView = |()| view! { <SpaceTimeBar /> }.into_any());
 
 /// Switches between ring, diagram and network.
 #[component]
@@ -47,7 +49,7 @@ pub fn PictureBar() -> impl IntoView {
         view! {
             <div class="stage-bar">
                 <PictureSwitch />
-                {move || space_time.shown.get().then(|| Part::SpaceTimeBar.show())}
+                {move || space_time.shown.get().then(|| lazy(diagram_bar(), ()))}
             </div>
         }
         .into_any()

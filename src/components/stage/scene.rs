@@ -1,13 +1,12 @@
 //! The SVG parts of a scene: groups and shelves, cards, gates and the callout. `render` draws them.
 
 use leptos::prelude::*;
-use render::{Figure, Layout};
+use render::{Figure, Layout, details, draw};
 use view::scene::Scene;
 use view::{Picture, Stage};
 
 use crate::components::drawing::drawing;
 use crate::components::list::For;
-use crate::platform::renderer::renderer;
 use crate::playground::{Selection, use_playground};
 use crate::reactive::Memo;
 
@@ -30,7 +29,7 @@ pub fn Backdrop() -> impl IntoView {
         let draw = in_step_with_board(draw);
         Box::new(move |stage, layout| if layout.custom.is_some() { Vec::new() } else { draw(stage, layout) })
     };
-    (figures("sides", unless_custom(renderer().sides)), figures("backdrop", unless_custom(renderer().backdrop)))
+    (figures("sides", unless_custom(draw::sides)), figures("backdrop", unless_custom(draw::backdrop)))
 }
 
 /// Makes a part follow each step that changes the board or the callout's target.
@@ -49,13 +48,13 @@ pub fn Cards() -> impl IntoView {
     let count = Memo::new(move |_| playground.with_layout(|stage, _| stage.nodes.len()).unwrap_or(0));
     let card = |index: usize| {
         let draw = move |stage: &Stage, layout: &Layout| {
-            if index < stage.nodes.len() { (renderer().node)(stage, layout, index) } else { Vec::new() }
+            if index < stage.nodes.len() { draw::node(stage, layout, index) } else { Vec::new() }
         };
         figures("scene-node", Box::new(draw))
     };
     view! {
         <For each=move || 0..count.get() key=|index| *index children=card />
-        {figures("gates", Box::new(renderer().gates))}
+        {figures("gates", Box::new(draw::gates))}
     }
     .into_any()
 }
@@ -72,13 +71,13 @@ pub fn Annotations() -> impl IntoView {
         });
         match gestures.pointed.get().or(selected) {
             Some(index) if index < stage.nodes.len() && !gestures.dragging.get() => {
-                (renderer().plate)(stage, layout, index)
+                details::plate(stage, layout, index)
             }
             _ => Vec::new(),
         }
     };
     view! {
-        {figures("scene-callout", in_step_with_board(renderer().callout))}
+        {figures("scene-callout", in_step_with_board(draw::callout))}
         {figures("node-details", Box::new(plate))}
     }
     .into_any()

@@ -10,7 +10,7 @@ use view::Picture;
 use view::zoom::Zoom;
 
 use crate::app::use_router;
-use crate::platform::{keyboard, measure, runtime};
+use crate::platform::{keyboard, measure};
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
@@ -50,7 +50,7 @@ impl Zooming {
             if let Some(spot) = self.share(event.client_x(), event.client_y()) {
                 // A pinch on a touchpad comes as many small turns.
                 let turns = (event.delta_y() / 100.0).clamp(-1.0, 1.0);
-                self.playground.zoom.set(zoom.nearer(runtime::power(WHEEL, -turns), spot));
+                self.playground.zoom.set(zoom.nearer(WHEEL.powf(-turns), spot));
             }
         } else if let Some(layers) = self.layers.get_untracked().filter(|_| zoom.scale > 1.0) {
             event.prevent_default();

@@ -9,7 +9,8 @@ use view::seconds;
 use view::shapes::HUES;
 use view::timeline::MarkKind;
 
-use crate::components::parts::Part;
+use super::causes::CauseMarks;
+use super::divergence::DivergenceMark;
 use crate::platform::{events, focus};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
@@ -85,8 +86,8 @@ pub fn AxisView(axis: Axis, jumper: Jumper) -> impl IntoView {
             />
             <div class="plot above">
                 <Marks axis sizes jumper />
-                {move || (!uncaused.get()).then(|| Part::CauseMarks(axis).show())}
-                {move || playground.divergence_us.get().map(|_| Part::DivergenceMark(axis).show())}
+                {move || (!uncaused.get()).then(|| view! { <CauseMarks axis /> })}
+                {move || playground.divergence_us.get().map(|_| view! { <DivergenceMark axis /> })}
             </div>
         </div>
     }

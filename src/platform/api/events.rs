@@ -8,6 +8,7 @@ use serde_json::Value;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
+use super::convert::to_js;
 use crate::platform::timers;
 
 /// The most [`Topic::Step`] events within [`STEP_WINDOW_MS`].
@@ -16,8 +17,6 @@ const STEP_WINDOW_MS: f64 = 1_000.0;
 
 /// The most events in one dispatch, including those that listeners cause. More than this means an endless loop.
 const DISPATCH_MAX: usize = 2_000;
-
-type ToJs = fn(&Value) -> JsValue;
 
 struct Listener {
     id: u32,
@@ -34,8 +33,6 @@ thread_local! {
     static STEP_TIMES_MS: RefCell<VecDeque<f64>> = const { RefCell::new(VecDeque::new()) };
     /// Whether a delayed step event is scheduled.
     static STEP_SCHEDULED: Cell<bool> = const { Cell::new(false) };
-    /// The converter for payloads. It is a pointer so that its code stays out of the main file.
-    static TO_JS: Cell<Option<ToJs>> = const { Cell::new(None) };
 }
 
 /// A kind of event.
@@ -69,11 +66,6 @@ impl Topic {
     }
 }
 
-/// Starts emitting events, with this converter for their payloads.
-pub(super) fn enable(to_js: ToJs) {
-    TO_JS.set(Some(to_js));
-}
-
 /// The method `netsplit.on(event, fn)`. It returns a function that unsubscribes.
 pub(super) fn subscribe_method() -> Function {
     Closure::<dyn Fn(JsValue, JsValue) -> Result<JsValue, JsValue>>::new(subscribe).into_js_value().unchecked_into()
@@ -98,9 +90,7 @@ pub fn has_listener(topic: Topic) -> bool {
 /// Emits an event. Listeners may call back into the page, so the caller must not hold a borrow of its state. Events that
 /// listeners cause are queued, which keeps the stack flat.
 pub fn emit(topic: Topic, payload: impl FnOnce() -> Value) {
-    if let Some(to_js) = TO_JS.get()
-        && has_listener(topic)
-    {
+    if has_listener(topic) {
         dispatch(topic, to_js(&payload()));
     }
 }

@@ -2,9 +2,6 @@
 //!
 //! Bad input throws an `Error` whose message names the field, and the run stays as it was. `load`, `loadTour`, `explain` and `export`
 //! return a promise, because code may have to come first, and reject it with such an error.
-//!
-//! A published page installs the methods when a script waits for it, or when it is idle. `ready.rs` and `events.rs` are in the
-//! main file, and no event is emitted before the methods are there.
 
 mod convert;
 mod events;
@@ -12,7 +9,7 @@ mod ready;
 
 use std::rc::Rc;
 
-use js_sys::{Error, Function, Object, Promise, Reflect};
+use js_sys::{Error, Function, Promise, Reflect};
 use lab::InputError;
 use serde_json::Value;
 use wasm_bindgen::closure::Closure;
@@ -23,7 +20,7 @@ use super::timers;
 pub use convert::placed;
 use convert::{from_js, text, to_js, whole};
 pub use events::{Topic, emit, emit_step, has_listener};
-pub use ready::{delay_ready, on_requested, set_ready};
+pub use ready::{delay_ready, set_ready};
 
 /// The methods of `window.netsplit` that the app implements. Those that need a run fail until one is open.
 pub trait Api: Clone + 'static {
@@ -94,9 +91,9 @@ const STEPS_MAX: u64 = 1_000_000;
 
 /// Installs the methods on `window.netsplit`.
 pub fn install(api: impl Api, tours: impl TourApi) {
-    let methods = Object::new();
+    let netsplit = Reflect::get(&js_sys::global(), &"netsplit".into()).unwrap_or_default();
     let method = |name: &str, function: Function| {
-        let _ = Reflect::set(&methods, &name.into(), &function);
+        let _ = Reflect::set(&netsplit, &name.into(), &function);
     };
     // Each closure owns a handle of its own.
     macro_rules! own {
@@ -170,8 +167,6 @@ pub fn install(api: impl Api, tours: impl TourApi) {
     }
     method("labs", answer(|| to_js(&catalog::catalog().describe())));
     method("on", events::subscribe_method());
-    events::enable(to_js);
-    ready::install_methods(&methods);
 }
 
 /// The body of an async method with two arguments. It fails at once or settles later.

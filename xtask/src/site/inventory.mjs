@@ -9,11 +9,10 @@ import { INVENTORY, isHashed, plainName } from "../../../packages/netsplit/conte
 
 /** The add-ons of slide export and of the history checker, which are large and part of no lab. */
 const TOOL_ADDONS = /^(slides|history)[-.]/;
-const TOOL_CHUNK = "histories";
-/** Chunks that the page also loads directly, for boards and for picture export. The graph shows them only as bases of others. */
-const SHARED_BASES = ["board", "stills"];
+/** Every copy needs this chunk and those that it builds on, although some labs build on them too. */
+const SHARED_CHUNK = "tools";
 /** The interpreter and the editor of the lab that runs a visitor's script, and the replay of tests, which builds on its family. */
-const SCRIPTING = { lab: "own-node", files: ["sandbox.wasm", "script.js", "script.css", "recording.js", "recording.css"], chunk: "recording" };
+const SCRIPTING = { lab: "own-node", files: ["sandbox.wasm", "script.js", "script.css", "recording.js", "recording.css"] };
 /** The editor of the lab that runs a visitor's system. */
 const SYSTEM_EDITOR = { lab: "own-system", files: ["system.js", "system.css", "system-text.js"] };
 /** Top-level files that neither the page nor an embed requests. */
@@ -25,15 +24,14 @@ const FULL_SITE_ONLY = [INVENTORY, "builds.txt", "preview.png", "sandbox.wasm", 
  */
 async function readChunks(page) {
   const loader = page.read(page.named("chunks.js")).toString("base64");
-  const { CHUNKS, LABS, panesOf } = await import(`data:text/javascript;base64,${loader}`);
+  const { CHUNKS, LABS } = await import(`data:text/javascript;base64,${loader}`);
   /** @type {(chunk: string) => string[]} */
   const withBases = (chunk) => (CHUNKS[chunk] ? [basename(CHUNKS[chunk][0]), ...withBases(CHUNKS[chunk][2])] : []);
   /** @param {string} id */
-  const ofLab = (id) => [LABS[id], panesOf(LABS[id]), ...(id === SCRIPTING.lab ? [SCRIPTING.chunk] : [])].flatMap(withBases);
-  const ofTools = withBases(TOOL_CHUNK);
-  const claimed = new Set([...Object.keys(LABS).flatMap(ofLab), ...ofTools]);
-  const roots = [...SHARED_BASES, ...Object.keys(CHUNKS).filter((chunk) => !claimed.has(withBases(chunk)[0]))];
-  return { ofLab, ofTools, shared: new Set(roots.flatMap(withBases)) };
+  const ofLab = (id) => withBases(LABS[id]);
+  const claimed = new Set(Object.keys(LABS).flatMap(ofLab));
+  const roots = [SHARED_CHUNK, ...Object.keys(CHUNKS).filter((chunk) => !claimed.has(withBases(chunk)[0]))];
+  return { ofLab, shared: new Set(roots.flatMap(withBases)) };
 }
 
 /**
@@ -66,7 +64,7 @@ export async function writeInventory(page, catalog) {
     const code = chunks.ofLab(id);
     return { id, aliases, files: optional.filter((file) => owners.get(file) === id || code.includes(file)) };
   });
-  const tools = optional.filter((file) => chunks.ofTools.includes(file) || TOOL_ADDONS.test(file));
+  const tools = optional.filter((file) => TOOL_ADDONS.test(file));
   const thumbnails = optional.filter((file) => /-card-\w+\.svg$/.test(plainName(file)));
   const assigned = new Set([...labs.flatMap(({ files }) => files), ...tools, ...thumbnails]);
   /** @type {Inventory} */

@@ -20,7 +20,7 @@ mod workload;
 
 use sim::{Flags, Message, Named, Operation, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use replica::Replica;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]

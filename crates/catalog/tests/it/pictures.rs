@@ -60,19 +60,3 @@ fn each_lab_has_a_picture_of_how_it_opens_and_one_for_its_card() {
         }
     }
 }
-
-#[test]
-fn the_catalog_knows_every_lab_with_a_board() {
-    for lab in catalog::catalog().labs {
-        let entry = lab.entry().unwrap();
-        for run in [Run::of_opening(entry), Run::of_showcase(entry)] {
-            let scene = run.unwrap().open().unwrap().stage().scene;
-            let shows_board = scene.is_some_and(|scene| !scene.board.is_empty());
-            assert!(
-                !shows_board || catalog::has_board(lab),
-                "{}: set `board` in its family's catalog.json",
-                lab.card.id
-            );
-        }
-    }
-}

@@ -88,8 +88,7 @@ fn without_a_labs_code_its_runs_are_not_read_and_say_so() {
             }
         })
     };
-    let panes = Lazy::new(|| Box::pin(async { Err(LoadError("nobody looks at them".into())) }));
-    let code = Box::leak(Box::new(Code::Apart(Lazy::new(load), panes)));
+    let code = Box::leak(Box::new(Code::Apart(Lazy::new(load))));
     let known = crate::systems::entry("raft-election");
     let late = LabListing { card: known.info.card(), family: &Family { id: "consensus", question: "" }, code };
     let labs = Box::leak(Box::new([late]));

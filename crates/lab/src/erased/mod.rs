@@ -18,16 +18,19 @@ mod typed_core;
 use std::any::Any;
 
 use check::Verdict;
+use check::transcript::Transcript;
 use serde_json::Value;
 use sim::disk::DiskManners;
+use sim::timeline::Facts;
 use sim::{BranchId, Command, Flight, MessageId, Net, NodeId, ParamKey, Presence, Stamped};
 use view::MessageShape;
 use view::layout::Point;
+use view::pane::{Pane, PaneAsk};
 use view::scene::{Identity, MessageLabel};
 use view::stage::Stage;
 
 pub(crate) use operations::read_op;
-pub(crate) use typed_core::{detail, export, facts, open, pane, snapshot, transcript, workload};
+pub(crate) use typed_core::{open, workload};
 
 use crate::bands::Spans;
 use crate::clients::ServiceReport;
@@ -168,8 +171,19 @@ pub trait Core {
     fn identity(&self, node: NodeId, names: &Names) -> Identity;
     /// Returns the effect of a gesture on the board.
     fn act(&self, id: u32, value: u64, names: &Names) -> crate::cmd::Reaction;
-    /// Allows downcasting by the lab functions that are kept out of this trait because the page loads them later.
-    fn as_any(&self) -> &dyn Any;
+    /// Builds one of the lab's panes.
+    fn pane(&self, id: &str, ask: &PaneAsk, names: &Names) -> Pane;
+    /// Returns the client history.
+    fn transcript(&self, names: &Names) -> Option<Transcript>;
+    /// Returns the text of the lab's data file.
+    fn export(&self, names: &Names) -> Option<String>;
+    /// Returns a node's state as JSON, or null while it is down.
+    fn detail(&self, node: NodeId, names: &Names) -> Value;
+    /// Returns a node's snapshot, now or right after `step` on this branch. Returns `None` if the step has not been
+    /// simulated or the node does not exist.
+    fn snapshot(&self, step: Option<u64>, node: NodeId, names: &Names) -> Option<NodeSnapshot>;
+    /// Returns the engine's statistics.
+    fn facts(&self) -> Facts;
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>>;
     /// Whether a restarted machine is a new process; see [`Lab::FORGETS`](crate::Lab::FORGETS).
     fn forgets(&self) -> bool;

@@ -66,10 +66,6 @@ pub(crate) fn workload<L: Lab>(run: RunConfig<'_>, seed: u64) -> (FaultModel, u3
 }
 
 impl<L: Lab> TypedCore<L> {
-    fn of(core: &dyn Core) -> &Self {
-        core.as_any().downcast_ref().expect("a lab's panes are asked about its own runs")
-    }
-
     /// Returns the lab's view of the current state.
     fn context<'a>(&'a self, names: &'a Names) -> LabContext<'a, L> {
         self.checks().context(self.timeline.world(), names)
@@ -78,50 +74,6 @@ impl<L: Lab> TypedCore<L> {
     fn checks(&self) -> &Checks<L> {
         &self.timeline.observer().checks
     }
-}
-
-/// Builds one of the lab's panes.
-pub(crate) fn pane<L: Lab>(core: &dyn Core, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
-    L::pane(id, TypedCore::<L>::of(core).context(names), ask)
-}
-
-/// Returns the client history.
-pub(crate) fn transcript<L: Lab>(core: &dyn Core, names: &Names) -> Option<Transcript> {
-    let context = TypedCore::<L>::of(core).context(names);
-    let mut transcript = L::transcript(context)?;
-    transcript.whole &= transcript.calls.iter().all(|call| context.world.incarnation(call.client) == 0);
-    Some(transcript)
-}
-
-/// Returns the text of the lab's data file.
-pub(crate) fn export<L: Lab>(core: &dyn Core, names: &Names) -> Option<String> {
-    L::export(TypedCore::<L>::of(core).context(names))
-}
-
-/// Returns a node's state as JSON, or null while it is down.
-pub(crate) fn detail<L: Lab>(core: &dyn Core, node: NodeId, names: &Names) -> Value {
-    TypedCore::<L>::of(core).timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
-}
-
-/// Returns a node's snapshot, now or right after `step` on this branch. Returns `None` if the step has not been
-/// simulated or the node does not exist.
-pub(crate) fn snapshot<L: Lab>(
-    core: &dyn Core,
-    step: Option<u64>,
-    node: NodeId,
-    names: &Names,
-) -> Option<NodeSnapshot> {
-    let timeline = &TypedCore::<L>::of(core).timeline;
-    let world = match step {
-        Some(step) => &timeline.world_after(step)?,
-        None => timeline.world(),
-    };
-    (node.index() < world.net().machine_count()).then(|| snapshot_of::<L>(world, node, names))
-}
-
-/// Returns the engine's statistics for a run.
-pub(crate) fn facts<L: Lab>(core: &dyn Core) -> Facts {
-    TypedCore::<L>::of(core).timeline.facts()
 }
 
 fn snapshot_of<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> NodeSnapshot {
@@ -332,8 +284,36 @@ impl<L: Lab> Core for TypedCore<L> {
         self.timeline.observer().model.act(id, value, self.context(names))
     }
 
-    fn as_any(&self) -> &dyn Any {
-        self
+    fn pane(&self, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
+        L::pane(id, self.context(names), ask)
+    }
+
+    fn transcript(&self, names: &Names) -> Option<Transcript> {
+        let context = self.context(names);
+        let mut transcript = L::transcript(context)?;
+        transcript.whole &= transcript.calls.iter().all(|call| context.world.incarnation(call.client) == 0);
+        Some(transcript)
+    }
+
+    fn export(&self, names: &Names) -> Option<String> {
+        L::export(self.context(names))
+    }
+
+    fn detail(&self, node: NodeId, names: &Names) -> Value {
+        self.timeline.world().node(node).map_or(Value::Null, |state| L::detail(state, names))
+    }
+
+    fn snapshot(&self, step: Option<u64>, node: NodeId, names: &Names) -> Option<NodeSnapshot> {
+        let timeline = &self.timeline;
+        let world = match step {
+            Some(step) => &timeline.world_after(step)?,
+            None => timeline.world(),
+        };
+        (node.index() < world.net().machine_count()).then(|| snapshot_of::<L>(world, node, names))
+    }
+
+    fn facts(&self) -> Facts {
+        self.timeline.facts()
     }
 
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>> {

@@ -1,7 +1,6 @@
 //! Draws the board, and finds its items and controls.
 //!
-//! Each kind of content has a module with its [`Size`] and a [`Picture`], which adapts to the rectangle that it is given. The
-//! rest of the crate calls this code only through [`BoardRenderer`](crate::BoardRenderer).
+//! Each kind of content has a module with its [`Size`] and a [`Picture`], which adapts to the rectangle that it is given.
 
 mod cell;
 mod controls;

@@ -23,7 +23,6 @@ pub(crate) use callout::line as callout_line;
 use crate::board::Surroundings;
 use crate::figure::{Drawing, Figure};
 use crate::layout::Layout;
-use crate::layout::board_renderer::renderer;
 use crate::layout::detail::Detail;
 
 /// The regions and border of a partition.
@@ -43,7 +42,7 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
         shelf::draw_all(out, stage, scene, layout);
         if !scene.board.is_empty() {
             let cut_links = stage.links.iter().filter(|link| !link.up()).map(|link| (link.a, link.b)).collect();
-            (renderer().draw)(out, scene, &Surroundings { cut_links, ..layout.plan.surroundings() });
+            crate::board::draw(out, scene, &Surroundings { cut_links, ..layout.plan.surroundings() });
         }
     })
 }
@@ -95,7 +94,7 @@ pub fn gates(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 pub fn motion(stage: &Stage, layout: &Layout, time_us: f64, still: bool) -> Vec<Figure> {
     layer(stage, layout, &|out, scene| {
         if !scene.board.is_empty() {
-            (renderer().animate)(out, scene, &layout.plan.surroundings(), time_us, still);
+            crate::board::animate(out, scene, &layout.plan.surroundings(), time_us, still);
         }
         motion::draw(out, stage, scene, layout, time_us, still);
     })

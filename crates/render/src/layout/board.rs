@@ -2,7 +2,6 @@
 
 use view::scene::{BoardPart, Content};
 
-use super::board_renderer::renderer;
 use super::essentials::{DATA_WEIGHT, PENALTY};
 use crate::board::Size;
 use crate::rect::Rect;
@@ -35,7 +34,7 @@ pub struct BoardSpec {
 impl BoardSpec {
     pub fn of(part: &BoardPart) -> Self {
         let grows = !matches!(part.content, Content::Listing(_) | Content::Strips(_));
-        Self { size: (renderer().size)(part), owner: part.owner, starts_row: part.starts_row, grows }
+        Self { size: crate::board::size(part), owner: part.owner, starts_row: part.starts_row, grows }
     }
 }
 

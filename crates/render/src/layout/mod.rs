@@ -5,7 +5,7 @@
 
 mod arranger;
 pub(crate) mod board;
-pub(crate) mod board_renderer;
+pub(crate) mod board_items;
 pub(crate) mod callout;
 pub(crate) mod custom;
 pub(crate) mod detail;

@@ -3,7 +3,6 @@
 use view::scene::Flow;
 
 use super::board::Rows;
-use super::board_renderer::renderer;
 use super::log_table::LogTable;
 use super::plan::Plan;
 use super::spec::Spec;
@@ -88,7 +87,7 @@ fn taller_plan(spec: &Spec, bounds: Rect, lacking: usize) -> Option<Plan> {
 /// Plans with and without a band for callouts.
 fn plan_with_callout(spec: &Spec, bounds: Rect) -> Option<Plan> {
     if spec.is_one_machine() {
-        let plan = (renderer().plan_machine)(spec, bounds, usable(bounds, 0.0))?;
+        let plan = super::machine::plan(spec, bounds, usable(bounds, 0.0))?;
         return Some(Plan { nodes_area: bounds, ..plan });
     }
     // Every owned part adds to a plan's score, so in a cluster with many of them a callout must be worth more too.
@@ -118,8 +117,11 @@ fn plan(spec: &Spec, bounds: Rect, band_height: f64) -> Option<Plan> {
     let mut best: Option<Plan> = None;
     let (band_height, between) = if spec.has_free_parts() { (0.0, band_height + 8.0) } else { (band_height, 0.0) };
     let area = usable(bounds, band_height);
-    let choices =
-        if spec.board.is_empty() { vec![Rows::none(&[], area)] } else { (renderer().rows)(&spec.board, area, false) };
+    let choices = if spec.board.is_empty() {
+        vec![Rows::none(&[], area)]
+    } else {
+        super::board::choices(&spec.board, area, false)
+    };
     for rows in choices {
         if let Some(plan) = plan_nodes(spec, Rect { height: rows.rest.height - between, ..rows.rest })
             && best.as_ref().is_none_or(|best| plan.score + rows.score > best.score)

@@ -405,7 +405,7 @@ impl Session {
     /// Returns the engine's current statistics.
     #[must_use]
     pub fn facts(&self) -> Facts {
-        self.run.entry.loaded_panes().map(|panes| (panes.facts)(&*self.core)).unwrap_or_default()
+        self.core.facts()
     }
 
     /// Returns the live parameters with their current values.

@@ -203,24 +203,23 @@ impl Session {
         inspector::tally((from..=to).filter_map(|step| self.look(step)).map(|record| record.narration.topic))
     }
 
-    /// Builds a pane, or returns `None` if the lab has no such pane or its panes are not loaded.
+    /// Builds a pane, or returns `None` if the lab has no such pane.
     #[must_use]
     pub fn pane(&self, id: &str, ask: &PaneAsk) -> Option<Pane> {
-        let entry = self.run.entry;
-        let known = entry.info.panes().find(|info| info.id == id)?;
-        Some(entry.loaded_panes()?.pane(&*self.core, known.id, ask, &self.names))
+        let known = self.run.entry.info.panes().find(|info| info.id == id)?;
+        Some(self.core.pane(known.id, ask, &self.names))
     }
 
-    /// Returns the client history, or `None` if the lab is not a store or its panes are not loaded.
+    /// Returns the client history, or `None` if the lab is not a store.
     #[must_use]
     pub fn transcript(&self) -> Option<check::transcript::Transcript> {
-        (self.run.entry.loaded_panes()?.transcript)(&*self.core, &self.names)
+        self.core.transcript(&self.names)
     }
 
-    /// Returns the text of the lab's data file at the current time, if it has one and its panes are loaded.
+    /// Returns the text of the lab's data file at the current time, if it has one.
     #[must_use]
     pub fn export(&self) -> Option<String> {
-        (self.run.entry.loaded_panes()?.export)(&*self.core, &self.names)
+        self.core.export(&self.names)
     }
 
     /// Builds a pane to completion, polling while it is pending and playing any runs that it needs.
@@ -239,12 +238,12 @@ impl Session {
     }
 
     pub(super) fn detail(&self, node: NodeId) -> Value {
-        self.run.entry.detail(&*self.core, node, &self.names)
+        self.core.detail(node, &self.names)
     }
 
     /// Returns a node's snapshot, now or right after a step.
     pub(super) fn node_snapshot(&self, step: Option<u64>, node: NodeId) -> Option<NodeSnapshot> {
-        (self.run.entry.loaded_panes()?.snapshot)(&*self.core, step, node, &self.names)
+        self.core.snapshot(step, node, &self.names)
     }
 
     fn answer(&self, question: &dyn Any) -> Option<Box<dyn Any>> {

@@ -19,7 +19,6 @@ use leptos::prelude::*;
 use render::space_time::{Axis, Header, Highlight, Sheet};
 
 use crate::app::use_router;
-use crate::components::parts::Part;
 use crate::platform::frame::FrameLoop;
 use crate::platform::measure::slide_scale;
 use crate::platform::{events, measure};
@@ -264,7 +263,7 @@ pub fn Diagram(
     };
     let story = move || {
         provide_context(picture);
-        state.playground.explanation.with(Option::is_some).then(|| Part::StoryMarks.show())
+        state.playground.explanation.with(Option::is_some).then(|| view! { <story::StoryMarks /> })
     };
     view! {
         <div

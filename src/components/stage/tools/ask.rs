@@ -9,7 +9,6 @@ use crate::playground::{Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
 use super::super::super::icons::Icon;
-use super::super::super::parts::Part;
 use super::super::super::popover::Popover;
 use super::fields::{Choice, Number, Submit, Text, field, on_submit};
 
@@ -25,7 +24,7 @@ pub fn Ask(of: String) -> impl IntoView {
     });
     view! {
         <Popover name="Request" icon=Icon::Ask disabled=nothing>
-            {Part::AskForm(Some(of.get_value())).show()}
+            <AskForm of=Some(of.get_value()) />
         </Popover>
     }
     .into_any()

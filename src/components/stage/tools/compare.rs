@@ -4,7 +4,7 @@ use lab::params::ParamInfo;
 use leptos::prelude::*;
 use serde_json::Value;
 
-use crate::app::{use_app, use_router};
+use crate::app::use_router;
 use crate::playground::{Playground, read_contrast, use_playground};
 
 use super::super::super::popover::Closer;
@@ -15,7 +15,7 @@ use super::fields::{Choice, Number, Text, field};
 #[component]
 pub fn CompareForm() -> impl IntoView {
     let playground = use_playground();
-    let (app, router) = (use_app(), use_router());
+    let router = use_router();
     let closer = expect_context::<Closer>();
     let lab = playground.lab.get_untracked();
     let variant = playground.variant.get_untracked().id;
@@ -77,7 +77,7 @@ pub fn CompareForm() -> impl IntoView {
     view! {
         <form on:submit=move |event| {
             event.prevent_default();
-            app.loader.with_codec(move |_| untrack(beside), drop);
+            untrack(beside);
         }>
             <div class="fields">
                 <Choice name="The same run, but for" value=what options=Signal::stored(options) />

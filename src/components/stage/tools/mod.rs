@@ -24,12 +24,13 @@ use crate::reactive::Memo;
 
 use super::super::icons::{Glyph, Icon};
 use super::super::more::More;
-use super::super::parts::Part;
 use super::super::ring::use_ring;
 use super::framing::Framing;
 use super::picture::DiagramToolsButton;
+use super::way_out::WayOut;
 use super::zoom::FitButton;
 use super::{Fit, PICKED_ID};
+use crate::components::ring::bar::RingBar;
 
 /// The row of tools.
 #[component]
@@ -62,11 +63,11 @@ pub fn Tools() -> impl IntoView {
                 <Before />
                 {move || offers_seed.get().then(|| view! { <Reseed /> })}
                 {move || offers_cut_off.get().then(|| view! { <CutOffLeader /> })}
-                {move || has_ring.get().then(|| Part::RingBar.show())}
+                {move || has_ring.get().then(|| view! { <RingBar /> })}
                 <FitButton />
                 <DiagramToolsButton />
                 {move || (!has_header.get()).then(|| view! { <More in_header=false /> })}
-                {router.embedded.then(|| Part::WayOut.show())}
+                {router.embedded.then(|| view! { <WayOut /> })}
             </div>
         </div>
     }
@@ -90,7 +91,7 @@ fn SelectionBar(selection: Selection) -> impl IntoView {
     let is_at_top = untrack(|| playground.with_layout(would_cover)) == Some(Some(true));
     view! {
         <div class="selection" class:at-top=is_at_top style=("--picture-height", move || format!("{}px", height_px.get().round()))>
-            <div class="tool-row">{Part::Actions(selection).show()}</div>
+            <div class="tool-row"><Actions of=selection /></div>
         </div>
     }
     .into_any()

@@ -13,9 +13,6 @@ use super::{Bugs, Config, DRIFT_PPM_MAX, Msg, Node, Note, Op, Place, Timer, pane
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<ElectionLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<ElectionLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

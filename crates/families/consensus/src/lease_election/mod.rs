@@ -25,7 +25,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Va
 
 use candidate::Candidate;
 use database::Database;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use registry::Registry;
 
 /// The drift that [`Config::margin_us`] covers, with one clock fast and the other slow.

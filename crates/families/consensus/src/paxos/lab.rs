@@ -23,9 +23,6 @@ pub static ENTRY: Entry = Entry {
     ..Entry::of::<PaxosLab>(&INFO)
 };
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<PaxosLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

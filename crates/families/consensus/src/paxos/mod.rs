@@ -35,7 +35,7 @@ use acceptor::Acceptor;
 use proposer::Proposer;
 use replicated_log::{ChosenLog, Leader, LogAcceptor, Snapshot};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 struct Config {

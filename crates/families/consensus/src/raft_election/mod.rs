@@ -7,4 +7,4 @@
 
 mod lab;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;

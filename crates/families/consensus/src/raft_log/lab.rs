@@ -8,9 +8,6 @@ use lab::prelude::*;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<RaftLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<RaftLab>(&INFO);
-
 /// The lab.
 static INFO: LabInfo = LabInfo {
     id: "raft-log",

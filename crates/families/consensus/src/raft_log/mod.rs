@@ -9,4 +9,4 @@
 
 mod lab;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;

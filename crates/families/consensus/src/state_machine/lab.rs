@@ -12,9 +12,6 @@ use super::{Bugs, Config, Machine, Msg, Node, Op, Replica, State, Timer, panes, 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<MachineLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<MachineLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

@@ -21,7 +21,7 @@ mod workload;
 
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Params, Protocol, Variants};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use log::{Log, Snapshot};
 use machine::{Machine, Op, State};
 use replica::Replica;

@@ -13,9 +13,6 @@ use super::{Bugs, Config, Msg, Op, Ret, Seating, Site, Store, Timer, panes, word
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<ShopLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<ShopLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

@@ -38,7 +38,7 @@ use agreement::{Ballot, Vote};
 use books::Books;
 use site::Site;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// RNG stream ids.
 mod draw {

@@ -15,9 +15,6 @@ use super::{Bugs, Config, Msg, Node, Op, PEOPLE, Store, Timer, lacks_question, p
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<TalkLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<TalkLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

@@ -35,7 +35,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 use client::Client;
 use server::{Server, State};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The number of people in the conversation, and of replicas.
 const PEOPLE: u32 = 3;

@@ -13,9 +13,6 @@ use super::{Bugs, Config, Msg, Op, Replica, Timer, Type, panes, words};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<CrdtLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<CrdtLab>(&INFO);
-
 const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Replicas", heading: "Replica values and metadata" };
 
 const POSITION: ArgInfo = ops::number("Position", 0, (0, LETTERS_MAX as i64));

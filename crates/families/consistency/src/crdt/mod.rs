@@ -28,7 +28,7 @@ use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protoco
 use state::State;
 use text::Text;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// A replica refuses new items once its set has this many.
 const ITEMS_MAX: usize = 32;

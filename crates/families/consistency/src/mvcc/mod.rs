@@ -36,7 +36,6 @@ use client::Client;
 use database::Database;
 
 pub use lab::ENTRY;
-pub use panes::PANES;
 
 /// The first node. All others are clients.
 const DATABASE: NodeId = NodeId(0);

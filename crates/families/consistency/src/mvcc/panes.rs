@@ -12,9 +12,6 @@ use super::lab::{INFO, MvccLab};
 use super::oracle::{MvccOracle, TxRecord, row_of};
 use super::{DATABASE, Node, ROWS, Row, Version, row_name};
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<MvccLab>(&INFO);
-
 pub(super) const TRANSACTIONS: PaneInfo =
     PaneInfo { id: "transactions", title: "Transactions", heading: "Reads and writes over time" };
 pub(super) const VERSIONS: PaneInfo =

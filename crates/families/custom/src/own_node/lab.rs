@@ -31,9 +31,6 @@ pub static ENTRY: Entry = Entry {
     ..WITHOUT_CHECK
 };
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<ScriptLab>(&INFO);
-
 /// Declares the variant of a template. Its texts must not give the bug away.
 macro_rules! template {
     ($template:expr, $title:literal, $summary:literal) => {{

@@ -32,7 +32,7 @@ use sim::{Actor, Disk, Fx, Named, NodeId, Operation, Param, Params, Protocol, Va
 
 use crate::common::intern;
 use client::Client;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use server::Server;
 use service::Service;
 

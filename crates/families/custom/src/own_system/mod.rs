@@ -26,7 +26,7 @@ use std::rc::Rc;
 
 use sim::{Disk, Fx, Named, NodeId, Operation, Params, Protocol, RequestId};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use machine::Machine;
 use system::{CallId, Change, RouteId, System};
 

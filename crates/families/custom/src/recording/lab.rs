@@ -79,7 +79,6 @@ pub fn open(text: &str) -> Result<&'static Entry, InputError> {
         open: |run, seed, _| {
             (Entry::of::<RecordingLab>(run.info).open)(run, seed, &loaded(run).config.recording.commands)
         },
-        panes: Some(Panes::of::<RecordingLab>(info)),
         ..Entry::of::<RecordingLab>(info)
     })))
 }

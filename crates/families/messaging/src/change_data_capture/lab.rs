@@ -17,9 +17,6 @@ use crate::client_model::describe_damage;
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<CaptureLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<CaptureLab>(&INFO);
-
 /// Slow enough to read each message.
 const READABLE: Setting = Setting { low: 180, high: 200 };
 

@@ -30,7 +30,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 use connector::Connector;
 use database::Database;
 use journal::{Batch, Checkpoint};
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use sink::Sink;
 use table::Change;
 

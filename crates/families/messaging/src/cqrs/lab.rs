@@ -16,9 +16,6 @@ use crate::client_model::describe_damage;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<CqrsLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<CqrsLab>(&INFO);
-
 const AMOUNT: &[ArgInfo] = &[ops::number("Amount", 100, (1, 1_000_000))];
 
 pub(super) const PACE: Pace = Pace::of(&INFO);

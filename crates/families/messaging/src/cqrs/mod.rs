@@ -28,7 +28,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Va
 
 use crate::events::{Batch, Checkpoint, CommandId, Host, Record, Reply, STORE, Settings, StoreMsg, StoreNote};
 use client::Client;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use read_model::ReadModel;
 use store::PublishingStore;
 

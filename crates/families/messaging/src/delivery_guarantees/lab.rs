@@ -17,9 +17,6 @@ use crate::client_model::describe_damage;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<DeliveryLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<DeliveryLab>(&INFO);
-
 /// Sends an event under a guarantee, and crashes the first attempt at it and at every later event.
 fn crash_under(guarantee: Guarantee, point: CrashPoint) -> Vec<LabCommand> {
     vec![

@@ -28,7 +28,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 
 use broker::Broker;
 use journal::Entry;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use processor::Processor;
 use receiver::Receiver;
 use stores::{ResultStore, Target};

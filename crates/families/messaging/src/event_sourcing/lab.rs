@@ -16,9 +16,6 @@ use crate::events::{ACCOUNT, Reply};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<BankLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<BankLab>(&INFO);
-
 const AMOUNT: &[ArgInfo] = &[ops::number("Amount", 100, (1, 1_000_000))];
 
 static INFO: LabInfo = LabInfo {

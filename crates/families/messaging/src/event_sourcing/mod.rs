@@ -28,7 +28,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Va
 
 use crate::events::{Checkpoint, Host, Record, Reply, STORE, Settings, StoreMsg, StoreNote, WriteBugs};
 use client::Client;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use outbox::StoreWithOutbox;
 use projection::Projection;
 use workload::Broker;

@@ -17,9 +17,6 @@ use crate::client_model::describe_damage;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<PubSubLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<PubSubLab>(&INFO);
-
 pub(super) static INFO: LabInfo = LabInfo {
     id: "pub-sub",
     revision: 2,

@@ -38,7 +38,7 @@ use broker::Broker;
 use consumer::Consumer;
 use controller::Controller;
 use coordinator::Coordinator;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use messages::{Cell, Msg, Note, Op, Timer};
 use producer::Producer;
 use workload::Spare;

@@ -17,9 +17,6 @@ use crate::client_model::describe_damage;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<QueueLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<QueueLab>(&INFO);
-
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {

@@ -30,7 +30,7 @@ use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params
 use algorithms::queue::{Entry, Fate, Receipt};
 use broker::Broker;
 use consumer::Consumer;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use producer::{Outbox, Producer};
 
 const BROKER: NodeId = NodeId(0);

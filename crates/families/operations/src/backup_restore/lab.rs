@@ -17,9 +17,6 @@ use super::{Bugs, Config, Msg, Node, Op, PRIMARY, Snapshot, Source};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<BackupLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<BackupLab>(&INFO);
-
 static INFO: LabInfo = LabInfo {
     id: "backup-restore",
     revision: 2,

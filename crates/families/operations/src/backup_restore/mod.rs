@@ -28,7 +28,7 @@ mod workload;
 
 use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use log::{Fork, Log, Snapshot, Table};
 use primary::{Primary, PrimaryState};
 use replica::Replica;

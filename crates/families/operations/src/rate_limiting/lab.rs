@@ -16,8 +16,6 @@ use super::{Algorithm, Bugs, CLIENT, Config, Msg, Node, Op, Pattern, STORE, word
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<LimitLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<LimitLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

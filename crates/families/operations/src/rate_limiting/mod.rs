@@ -26,7 +26,7 @@ mod workload;
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
 use gateway::Gateway;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use store::Store;
 use workload::Client;
 

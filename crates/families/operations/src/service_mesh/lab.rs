@@ -16,8 +16,6 @@ use super::{Bugs, CALLER, CONTROL_PLANE, Config, INSTANCES, Msg, Node, Op, Reply
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<MeshLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<MeshLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

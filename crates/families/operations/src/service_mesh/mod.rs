@@ -30,7 +30,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Va
 use caller::Caller;
 use control_plane::ControlPlane;
 use instance::Instance;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use sidecar::Snapshot;
 
 const INSTANCES: [NodeId; 3] = [NodeId(0), NodeId(1), NodeId(2)];

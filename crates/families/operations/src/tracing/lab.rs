@@ -16,8 +16,6 @@ use super::{Bugs, CLIENT, COLLECTOR, Config, Msg, Node, Op, Sampling, Status, wo
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<TracingLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<TracingLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

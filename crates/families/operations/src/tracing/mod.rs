@@ -28,7 +28,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 
 use collector::Collector;
 use context::{Span, Status, TraceId, TraceParent};
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use service::Service;
 use workload::{Client, Progress};
 

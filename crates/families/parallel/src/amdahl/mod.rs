@@ -14,7 +14,7 @@ mod scene;
 
 use sim::{Flags, Named, Operation, Param, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The time that the job takes on one worker.
 const JOB_US: u64 = 6_400_000;

@@ -18,9 +18,6 @@ use crate::jobs::{PROCESS, Unused};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<AssemblyLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<AssemblyLab>(&INFO);
-
 /// Starts a job on this many workers, even if that is the current setting.
 fn run_on(workers: u64) -> Vec<LabCommand> {
     vec![cmd::set(Config::WORKERS, workers), cmd::request(PROCESS, Op::Run)]

@@ -19,7 +19,7 @@ use std::rc::Rc;
 
 use sim::{Flags, Named, Operation, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 const GENOME_LETTERS: usize = 1_300;
 const FRAGMENT_LETTERS: usize = 40;

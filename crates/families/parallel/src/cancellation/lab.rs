@@ -16,9 +16,6 @@ use super::{Bugs, Config, MAX_ITEMS, MAX_WORK_MS, Op, PROCESS, Unused, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<CancellationLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<CancellationLab>(&INFO);
-
 const TASKS: PaneInfo = PaneInfo { id: "tasks", title: "Tasks", heading: "The state of each task" };
 
 /// The playback speed: a deadline of 450 ms passes after about four seconds.

@@ -19,7 +19,7 @@ mod words;
 
 use sim::{Flags, Named, NodeId, Operation, Param, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 const PROCESS: NodeId = NodeId(0);
 const MAX_ITEMS: i64 = 50;

@@ -23,9 +23,6 @@ pub static ENTRY: Entry = Entry {
     ..Entry::of::<DinnerLab>(&INFO)
 };
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<DinnerLab>(&INFO);
-
 /// Enough meals for a random schedule to find a deadlock.
 const MANY_MEALS: (&str, Setting) = ("meals", Setting::number(20));
 

@@ -20,7 +20,7 @@ mod words;
 
 use sim::{Flags, Param, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The lock that stands for the arbiter's seats. Fork i is lock i.
 const SEATS: usize = 0;

@@ -17,9 +17,6 @@ use super::{Bugs, Config, Merge, Op, PROCESS, Unused, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<FanLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<FanLab>(&INFO);
-
 const WORKERS: PaneInfo = PaneInfo { id: "workers", title: "Workers", heading: "The state of each worker" };
 
 /// The playback speed: an item of 100 ms takes a second.

@@ -18,7 +18,7 @@ mod words;
 use algorithms::traffic::Service;
 use sim::{Flags, Named, NodeId, Operation, Param, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 const PROCESS: NodeId = NodeId(0);
 

@@ -16,9 +16,6 @@ use super::{Bugs, Config, Msg, Node, Op, Task, panes, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<MapReduceLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<MapReduceLab>(&INFO);
-
 /// The values of `hot-words` and `straggler` that the buttons set.
 pub(super) const HOT_WORDS: &str = "500";
 pub(super) const SLOWDOWN: &str = "10";

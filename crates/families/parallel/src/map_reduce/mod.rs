@@ -30,7 +30,7 @@ use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params
 
 use coordinator::Coordinator;
 use functions::{Counts, Pair, Partitions};
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use worker::Worker;
 
 /// The worker that `straggler` slows down.

@@ -16,9 +16,6 @@ use super::{Bugs, Config, Op, PROCESS, STAGES, Unused, Worker, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<PipelineLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<PipelineLab>(&INFO);
-
 const WORKERS: PaneInfo = PaneInfo { id: "workers", title: "Workers", heading: "The state of each worker" };
 
 /// The playback speed: an item of 20 ms takes half a second.

@@ -21,7 +21,7 @@ mod words;
 use algorithms::traffic::Service;
 use sim::{Flags, Named, NodeId, Operation, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 const PROCESS: NodeId = NodeId(0);
 const STAGES: usize = 3;

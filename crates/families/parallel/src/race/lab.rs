@@ -23,9 +23,6 @@ pub static ENTRY: Entry = Entry {
     ..Entry::of::<RaceLab>(&INFO)
 };
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<RaceLab>(&INFO);
-
 /// Lets the threads take turns, one instruction each.
 const SHOW_ME: Action = action("Show me", || vec![cmd::set_text("scheduler", "round-robin")]);
 

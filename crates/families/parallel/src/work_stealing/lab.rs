@@ -17,9 +17,6 @@ use crate::jobs::{PROCESS, Unused};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<StealingLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<StealingLab>(&INFO);
-
 static INFO: LabInfo = LabInfo {
     id: "work-stealing",
     title: "Work stealing",

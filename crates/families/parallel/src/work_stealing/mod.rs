@@ -16,7 +16,7 @@ mod workload;
 
 use sim::{Flags, Named, Operation, Param, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Param)]
 enum Policy {

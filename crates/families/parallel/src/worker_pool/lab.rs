@@ -16,9 +16,6 @@ use super::{Bugs, Config, Op, PROCESS, Unused, Workload, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<PoolLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<PoolLab>(&INFO);
-
 const WORKERS: PaneInfo = PaneInfo { id: "workers", title: "Workers", heading: "The state of each worker" };
 const CRAWL: &[(&str, Setting)] =
     &[("scenario", Setting::number(Workload::Crawl as u64)), ("workers", Setting::number(4))];

@@ -20,7 +20,7 @@ mod worker;
 
 use sim::{Flags, Named, NodeId, Operation, Param, Params};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 const PROCESS: NodeId = NodeId(0);
 const MAX_WORKERS: usize = 64;

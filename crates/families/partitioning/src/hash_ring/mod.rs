@@ -33,7 +33,7 @@ mod scripts;
 mod server;
 mod workload;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use std::collections::BTreeMap;
 
 use sim::{

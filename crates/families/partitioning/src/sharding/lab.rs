@@ -16,8 +16,6 @@ use algorithms::shard_map::Strategy;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<ShardingLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<ShardingLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

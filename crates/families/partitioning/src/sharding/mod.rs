@@ -33,7 +33,7 @@ use std::rc::Rc;
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
 
 use algorithms::shard_map::{Shard, ShardKey, ShardMap, Strategy};
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use mover::Plan;
 use ownership::Ownership;
 use router::Router;

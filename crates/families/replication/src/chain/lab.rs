@@ -17,9 +17,6 @@ use super::{Bugs, Config, Msg, Node, Op, Timer, View, panes, words};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<ChainLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<ChainLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

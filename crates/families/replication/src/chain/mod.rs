@@ -40,7 +40,7 @@ use history::History;
 use server::Server;
 use service::Service;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// RNG stream ids.
 mod draw {

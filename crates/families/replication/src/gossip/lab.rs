@@ -14,9 +14,6 @@ use super::{Bugs, Config, Kind, Msg, Node, Op, Rumour, Timer, Topology, Version,
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<GossipLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<GossipLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

@@ -29,7 +29,7 @@ use sim::{Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Re
 
 use swim::{Members, Table};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// RNG stream ids.
 const DRAW_PAUSE: u32 = 1;

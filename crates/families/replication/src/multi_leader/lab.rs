@@ -13,9 +13,6 @@ use super::{
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<LeadersLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<LeadersLab>(&INFO);
-
 fn write(node: &str, title: &str) -> cmd::LabCommand {
     cmd::request(node, Op::Write(title.into()))
 }

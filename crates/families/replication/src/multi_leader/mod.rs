@@ -29,7 +29,7 @@ use sim::{Flags, Named, Operation, Param, Params};
 use leader::{Leader, neighbors};
 use versions::Version;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The interval at which a server looks for a neighbor that is behind, such as one that was just added.
 const CHECK_US: u64 = 500_000;

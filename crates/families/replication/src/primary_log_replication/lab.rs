@@ -10,9 +10,6 @@ use crate::single_leader::{Config, panes};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<ReplicationLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<ReplicationLab>(&INFO);
-
 /// The lab's description.
 static INFO: LabInfo = LabInfo {
     id: "primary-log-replication",

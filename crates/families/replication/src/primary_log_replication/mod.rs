@@ -16,4 +16,4 @@
 
 mod lab;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;

@@ -14,9 +14,6 @@ use super::{Bugs, Config, KEYS_MAX, Mix, Msg, Node, Op, Stored, Timer, panes, wo
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<QuorumLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<QuorumLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

@@ -42,7 +42,7 @@ use client::Client;
 use dynamo::{DynamoClient, DynamoReplica, Sibling, SiblingTable};
 use replica::Replica;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// Keys are numbers from 1 to this one.
 const KEYS_MAX: u64 = 16;

@@ -18,9 +18,6 @@ use super::{Bugs, CLIENTS, Config, Feed, Mode, Msg, Node, Note, Reads, Session, 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<ReplicationLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<ReplicationLab>(&INFO);
-
 /// The settings of `primary-log-replication`, which does not offer them as parameters.
 const NOT_OFFERED: [ParamInfo; 3] = [
     param(Config::MODE).by_default(Mode::Majority as u64),

@@ -42,7 +42,7 @@ use log::{Entry, Feed, Log, Position, Posts};
 use monitor::Monitor;
 use server::Server;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 const CLIENTS: u32 = 2;
 

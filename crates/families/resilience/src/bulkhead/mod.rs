@@ -23,7 +23,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 
 use crate::services::Service;
 use caller::Caller;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use workload::Client;
 
 const CALLER: NodeId = NodeId(0);

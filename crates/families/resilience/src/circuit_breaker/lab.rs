@@ -19,8 +19,6 @@ use crate::services::Service;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<BreakerLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<BreakerLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

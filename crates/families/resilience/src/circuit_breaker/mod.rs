@@ -26,7 +26,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 
 use crate::services::Service;
 use caller::{Caller, Circuit};
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use workload::{Client, Flaky, Pattern};
 
 const CALLER: NodeId = NodeId(0);

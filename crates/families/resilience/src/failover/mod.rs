@@ -27,7 +27,7 @@ use algorithms::traffic::Outcome;
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Variants, bug};
 
 use crate::services::Service;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use region::Region;
 use router::Router;
 use workload::Client;

@@ -36,7 +36,7 @@ use sim::{Actor, Aside, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params
 use crate::services::Service;
 use caller::Caller;
 use deadline::Timing;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use server::Server;
 use writer::Writer;
 

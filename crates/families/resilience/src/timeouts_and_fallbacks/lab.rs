@@ -21,8 +21,6 @@ use crate::services::Service;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<PagesLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<PagesLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

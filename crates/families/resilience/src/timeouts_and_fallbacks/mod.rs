@@ -28,7 +28,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Va
 
 use crate::services::Service;
 use backend::Backend;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use server::{Part, Server};
 use workload::Client;
 

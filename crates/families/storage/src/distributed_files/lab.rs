@@ -16,9 +16,6 @@ use super::{Bugs, Config, Msg, Node, Op, PRIMARY, words};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<FilesLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<FilesLab>(&INFO);
-
 static INFO: LabInfo = LabInfo {
     id: "distributed-files",
     revision: 2,

@@ -34,7 +34,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, Re
 
 use client::Client;
 use data_node::DataNode;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use name_node::NameNode;
 use node_set::NodeSet;
 use placement::Placement;

@@ -17,9 +17,6 @@ use super::{Bugs, Config, Key, Msg, Op, Run, STORE, Store, Strategy, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<LsmLab>(&INFO);
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<LsmLab>(&INFO);
-
 const KEY: ArgInfo = key("mango", Key::BYTES_MAX);
 
 const RANGE: &[ArgInfo] = &[ArgInfo { name: "From", ..KEY }, ArgInfo { name: "To", ..key("pear", Key::BYTES_MAX) }];

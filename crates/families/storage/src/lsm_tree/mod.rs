@@ -30,7 +30,7 @@ use sim::{Flags, Named, NodeId, Operation, Param, Params};
 
 use algorithms::lsm;
 use key::Key;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use store::Store;
 
 type Entry = lsm::Entry<Key, u64>;

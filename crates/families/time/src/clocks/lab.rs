@@ -18,9 +18,6 @@ const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<ClocksLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<ClocksLab>(&INFO);
-
 /// The lab.
 pub(super) static INFO: LabInfo = LabInfo {
     id: "clocks",

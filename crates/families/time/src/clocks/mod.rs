@@ -17,7 +17,7 @@ mod lab;
 mod oracle;
 mod workload;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use std::hash::{Hash, Hasher};
 
 use sim::{Disk, Flags, Fx, Named, NodeId, Operation, Params, Protocol, RequestId, bug};

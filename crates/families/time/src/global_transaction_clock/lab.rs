@@ -16,9 +16,6 @@ use super::{Bugs, Config, Msg, Node, Op, Store, Timer, Tx, panes, words};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<SequencerLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<SequencerLab>(&INFO);
-
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {

@@ -25,7 +25,7 @@ mod workload;
 use algorithms::bounded::LastN;
 use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, Variants, cell};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use replica::Replica;
 use sequencer::Sequencer;
 

@@ -21,9 +21,6 @@ pub(super) const TOWARDS: ParamInfo =
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<PhysicalClocksLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<PhysicalClocksLab>(&INFO);
-
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
 /// The lab.

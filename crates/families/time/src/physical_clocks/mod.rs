@@ -31,7 +31,7 @@ mod samples;
 mod scene;
 mod words;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use sim::clock::{Clock, scale};
 use sim::{Disk, Flags, Fx, LinkProfile, Named, NodeId, Operation, Param, ParamKey, Params, Protocol, RequestId, bug};
 

@@ -45,9 +45,6 @@ const LOCAL: OpInfo = op("local", "Local event", "An event at the process, witho
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<VectorClocksLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<VectorClocksLab>(&INFO);
-
 /// The lab.
 static INFO: LabInfo = LabInfo {
     id: "vector-clocks",

@@ -34,7 +34,7 @@ mod scene;
 mod words;
 mod workload;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use std::rc::Rc;
 
 use sim::{Aside, Disk, Flags, Fx, Map, Named, NodeId, Operation, Params, Protocol, RequestId, Shared, bug};

@@ -18,8 +18,6 @@ use crate::serving::CLIENTS;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<CacheLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<CacheLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

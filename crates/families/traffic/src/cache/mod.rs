@@ -37,7 +37,7 @@ use cache_server::Cache;
 use client::Client;
 use database::{Database, Table};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 const CACHE: NodeId = NodeId(0);
 const DATABASE: NodeId = NodeId(1);

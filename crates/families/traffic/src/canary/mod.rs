@@ -28,7 +28,7 @@ use crate::serving::Client;
 use router::Router;
 use workload::Server;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The router is the first node. The servers follow it, and then the clients.
 const ROUTER: NodeId = NodeId(0);

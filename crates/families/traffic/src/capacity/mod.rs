@@ -27,7 +27,7 @@ use sim::{Actor, Disk, Flags, Fx, Message, Named, NodeId, Operation, Params, Pro
 use crate::serving::{ARRIVAL_CHOICES, Client, SERVICE_CHOICES, Visit};
 use server::Server;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The server. All other nodes are clients.
 const SERVER: NodeId = NodeId(0);

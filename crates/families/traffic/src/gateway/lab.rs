@@ -17,8 +17,6 @@ use crate::serving::CLIENTS;
 /// The catalog entry.
 pub static ENTRY: Entry = Entry::of::<GatewayLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<GatewayLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

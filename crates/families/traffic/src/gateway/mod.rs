@@ -23,7 +23,7 @@ use crate::serving::Client;
 use aggregator::Gateway;
 use workload::Service;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The servers. Clients have the ids after them.
 const GATEWAY: NodeId = NodeId(0);

@@ -17,9 +17,6 @@ use crate::serving::{CLIENTS, lab as serving};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<BalanceLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<BalanceLab>(&INFO);
-
 static INFO: LabInfo = LabInfo {
     id: "load-balancing",
     title: "Load balancing",

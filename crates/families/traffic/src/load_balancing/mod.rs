@@ -32,7 +32,7 @@ use sim::{Actor, Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, 
 use crate::serving::{ARRIVAL_CHOICES, Client, SERVICE_CHOICES, Station, Visit};
 use routing::StickTable;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The servers have the ids after the balancer's, and the clients those after the servers'.
 const BALANCER: NodeId = NodeId(0);

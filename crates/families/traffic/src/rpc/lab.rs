@@ -18,8 +18,6 @@ use super::{Bugs, CLIENTS, Config, Node, Numbers, Op, Phase, SERVER, Timer, word
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<RpcLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<RpcLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

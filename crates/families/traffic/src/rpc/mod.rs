@@ -29,7 +29,7 @@ use sim::{
     RequestId, Variants, bug, cell,
 };
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The server. Clients have the ids after it.
 const SERVER: NodeId = NodeId(0);

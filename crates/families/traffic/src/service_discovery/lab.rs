@@ -16,8 +16,6 @@ use crate::serving::lab as serving;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<DiscoveryLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<DiscoveryLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

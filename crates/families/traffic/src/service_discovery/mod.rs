@@ -31,7 +31,7 @@ use client::Client;
 use instance::{Instance, Phase};
 use registry::Registry;
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The registry's id. The instances follow it, and then the clients.
 const REGISTRY: NodeId = NodeId(0);

@@ -19,9 +19,6 @@ pub static ENTRY: Entry = Entry {
     ..Entry::of::<LockLab>(&INFO)
 };
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<LockLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

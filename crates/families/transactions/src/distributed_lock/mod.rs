@@ -32,7 +32,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 
 use client::Client;
 use database::Database;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use store::{Lock, Store};
 
 /// What the lock protects. Two clients come before it, and the stores after it.

@@ -21,9 +21,6 @@ use super::{Bugs, CLIENTS, Config, Msg, Node, Op, SERVER, Timer, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<IdempotencyLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<IdempotencyLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

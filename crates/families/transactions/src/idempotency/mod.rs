@@ -22,7 +22,7 @@ mod workload;
 use sim::{Actor, Disk, Flags, Fx, LinkProfile, Named, NodeId, Operation, ParamKey, Params, Protocol, Variants};
 
 use client::Client;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 use server::{Ledger, Server};
 
 const SERVER: NodeId = NodeId(0);

@@ -12,9 +12,6 @@ use super::{ACCOUNTS, Bugs, Config, DATABASE, Msg, Node, Op, Strategy, Timer, na
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<BankLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<BankLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

@@ -24,7 +24,7 @@ use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Proto
 
 use client::Client;
 use database::{Database, Ledger};
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The database is the first node, and the rest are clients.
 const DATABASE: NodeId = NodeId(0);

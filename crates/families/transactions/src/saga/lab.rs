@@ -16,9 +16,6 @@ use super::{BROKER, Bugs, Config, FailAt, Msg, Node, ORDERS, Op, SERVICES, STEPS
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<SagaLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<SagaLab>(&INFO);
-
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 

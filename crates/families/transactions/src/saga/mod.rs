@@ -25,7 +25,7 @@ mod workload;
 
 use sim::{Disk, Flags, Fx, Map, Named, NodeId, Operation, Param, Params, Protocol, RequestId, Set, bug, cell};
 
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 
 /// The order service. Step k runs on node k, whatever its place in the [`Route`], and the broker comes last.
 const ORDERS: NodeId = NodeId(0);

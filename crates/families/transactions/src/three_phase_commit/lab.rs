@@ -22,9 +22,6 @@ pub static ENTRY: Entry = Entry {
     ..Entry::of::<CommitLab<Node>>(&INFO)
 };
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<CommitLab<Node>>(&INFO);
-
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {

@@ -65,7 +65,7 @@ use crate::commitment::{
     self, Account, COORDINATOR, Cell, Commitment, CoordinatorLog, Msg, Note, Ret, Timer, Transfer,
 };
 pub(crate) use coordinator::Coordinator;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 pub(crate) use oracle::ThreePhaseOracle;
 pub(crate) use participant::Participant;
 

@@ -31,7 +31,7 @@ use crate::commitment::{
     self, Account, COORDINATOR, Cell, Commitment, CoordinatorLog, Msg, Note, Records, Ret, Timer, Transfer,
 };
 pub(crate) use coordinator::Coordinator;
-pub use lab::{ENTRY, PANES};
+pub use lab::ENTRY;
 pub(crate) use oracle::TwoPhaseOracle;
 pub(crate) use participant::Participant;
 

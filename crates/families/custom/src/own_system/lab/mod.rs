@@ -28,9 +28,6 @@ pub static ENTRY: Entry = Entry {
     ..Entry::of::<SystemLab>(&INFO)
 };
 
-/// The lab's panes, which the page loads on demand.
-pub static PANES: Panes = Panes::of::<SystemLab>(&INFO);
-
 /// Payments, in the opening shop.
 const PAYMENTS: &str = "n5";
 

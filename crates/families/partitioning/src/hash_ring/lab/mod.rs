@@ -20,9 +20,6 @@ use lab::scene::SceneModel;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<HashRingLab>(&INFO);
 
-/// The lab's panes.
-pub static PANES: Panes = Panes::of::<HashRingLab>(&INFO);
-
 /// The lab.
 static INFO: LabInfo = LabInfo {
     id: "hash-ring",

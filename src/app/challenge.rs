@@ -1,14 +1,13 @@
 //! Plays a challenge: opens its runs in the playground. [`tours::challenge`] has the rules.
 
-use std::cell::Cell;
-
-use session::{Loading, Run};
+use catalog::address;
+use session::Run;
 use tours::challenge::{Challenge, ChangedSetting};
 
 use crate::app::router::Router;
 use crate::app::state::{AppState, Attempt};
-use crate::loader::{Resource, split_point};
-use crate::platform::{dom, focus, media};
+use crate::loader::Resource;
+use crate::platform::{dom, focus, location, media};
 use crate::playground::Playground;
 
 /// Element ids through which a challenge moves the focus. Its card assigns them.
@@ -21,7 +20,7 @@ pub mod ids {
 
 /// The way in which the player came to a challenge.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Entrance {
+enum Entrance {
     /// A click on the page, so the card takes the focus.
     Chosen,
     Address,
@@ -29,25 +28,20 @@ pub(super) enum Entrance {
     Link,
 }
 
-type Start = fn(Router, &str, Entrance);
+impl Router {
+    /// Navigates to a challenge.
+    pub fn navigate_to_challenge(self, id: &str) {
+        self.app.notices.clear();
+        if !self.embedded {
+            location::push_query(&address::query_for_challenge(id, &location::query()));
+        }
+        start(self, id, Entrance::Chosen);
+    }
 
-thread_local! {
-    static START: Cell<Option<Start>> = const { Cell::new(None) };
-}
-
-split_point! {
-    fn load_chunk() -> Start = start;
-    chunk "asides" at asides_on_shared_on_controls_on_widgets_on_kit_on_engine
-}
-
-/// Loads the code and the text of the challenges.
-pub(super) fn load() -> Loading<()> {
-    Box::pin(async { load_chunk().await.map(|start| START.set(Some(start))) })
-}
-
-/// The function that starts a challenge, if it is loaded.
-pub(super) fn loaded() -> Option<Start> {
-    START.get()
+    /// Starts the challenge that the page's address names. With `is_linked`, the open run is somebody's attempt at it.
+    pub(super) fn open_challenge(self, id: &str, is_linked: bool) {
+        start(self, id, if is_linked { Entrance::Link } else { Entrance::Address });
+    }
 }
 
 fn start(router: Router, id: &str, entrance: Entrance) {
