@@ -1,4 +1,4 @@
-//! The error banner, which shows one problem at a time.
+//! The error banner, which shows one problem at a time, and the announcements for screen readers.
 
 use serde_json::json;
 
@@ -10,12 +10,14 @@ use crate::reactive::RwSignal;
 pub struct Notices {
     /// The message in the banner, if there is one.
     pub problem: RwSignal<Option<String>>,
+    /// The text of the page's live region.
+    pub announcement: RwSignal<String>,
 }
 
 impl Notices {
     /// Starts with an empty banner.
     pub fn new() -> Self {
-        Self { problem: RwSignal::new(None) }
+        Self { problem: RwSignal::new(None), announcement: RwSignal::new(String::new()) }
     }
 
     /// Shows a problem and emits it to scripts as an `error` event.

@@ -185,6 +185,11 @@ impl<T: Send + Sync + 'static> RwSignal<T> {
         });
     }
 
+    /// Replaces the value with a shared one, without notifying the readers.
+    pub fn share_untracked(self, value: Arc<T>) {
+        edit(self.0, &mut |held| held.value = value.clone());
+    }
+
     /// Tells its readers that it has changed.
     pub fn notify(self) {
         self.0.notify();

@@ -8,7 +8,7 @@ use crate::app::router::Router;
 use crate::app::state::{AppState, Attempt};
 use crate::loader::Resource;
 use crate::platform::{dom, focus, location, media};
-use crate::playground::Playground;
+use crate::playground::{Event, Playground};
 
 /// Element ids through which a challenge moves the focus. Its card assigns them.
 pub mod ids {
@@ -62,7 +62,7 @@ fn start(router: Router, id: &str, entrance: Entrance) {
         if entrance == Entrance::Link && playground.lab.get_untracked().id == entry.lab {
             return app.attempt.set(Some(Attempt { challenge, is_replay: true }));
         }
-        app.begin_attempt(challenge, &[]).open_default_lenses();
+        app.begin_attempt(challenge, &[]).send(Event::OpenDefaultLenses);
         if entrance == Entrance::Chosen {
             dom::scroll_to_top();
             focus::when_rendered(ids::TEXT);
@@ -79,14 +79,14 @@ impl AppState {
 
     /// Plays a challenge's outage against these settings.
     pub fn play_outage(self, challenge: &'static Challenge, settings: &[ChangedSetting]) {
-        self.show_attempt(Attempt { challenge, is_replay: false }, &challenge.outage_run(settings)).play();
+        self.show_attempt(Attempt { challenge, is_replay: false }, &challenge.outage_run(settings)).send(Event::Play);
     }
 
     /// Plays the author's solution.
     pub fn play_solution(self, challenge: &'static Challenge) {
         let playground = self.show_attempt(Attempt { challenge, is_replay: true }, &challenge.solution_run());
         if !media::prefers_reduced_motion() {
-            playground.play();
+            playground.send(Event::Play);
         }
     }
 
@@ -94,8 +94,9 @@ impl AppState {
         let challenge = attempt.challenge;
         let playground = self.switch_to(run, Some(challenge.start_us));
         dom::mark_preset_settings(true);
-        playground.set_speed(challenge.speed);
-        playground.stop_at(challenge.outage.as_ref().filter(|_| !run.commands.is_empty()).map(|it| it.until_us));
+        playground.send(Event::SetSpeed(challenge.speed));
+        playground
+            .send(Event::StopAt(challenge.outage.as_ref().filter(|_| !run.commands.is_empty()).map(|it| it.until_us)));
         self.attempt.set(Some(attempt));
         playground
     }

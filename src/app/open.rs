@@ -14,7 +14,7 @@ use view::pane::RunAt;
 use super::state::AppState;
 use crate::loader::{LoadFailure, Resource};
 use crate::platform::{dom, media, net};
-use crate::playground::{Playground, read_contrast};
+use crate::playground::Event;
 
 /// How long a bug's recording plays before it reaches the violation, in real seconds.
 const LEAD_IN_S: f64 = 4.0;
@@ -49,26 +49,23 @@ impl AppState {
                 show_problems(&opening);
             }
             let playground = self.show(&run, opening.time_us);
-            playground.set_speed(opening.speed);
-            playground.picture.set(opening.picture.unwrap_or(run.entry.info.picture));
+            playground.send(Event::SetSpeed(opening.speed));
+            playground.send(Event::ShowPicture(opening.picture.unwrap_or(run.entry.info.picture)));
             if opening.log.is_some() {
-                playground.picture.set(Picture::SpaceTime);
+                playground.send(Event::ShowPicture(Picture::SpaceTime));
                 self.pending_log.set(opening.log.clone());
             }
             if let Some(lenses) = &opening.lenses {
-                playground.open_lenses(lenses);
+                playground.send(Event::RequestNamedLenses(lenses.clone()));
             }
             if let Some(compare) = opening.compare.as_ref().filter(|_| !opening.home) {
-                match read_contrast(compare, &run) {
-                    Ok(contrast) => playground.contrast.set(Some(contrast)),
-                    Err(error) => self.notices.report(error.to_string()),
-                }
+                playground.send(Event::CompareWith(compare.clone()));
             }
             self.from_link.set(opening.linked && opening.chrome == Chrome::Full);
             let reduced_motion = media::prefers_reduced_motion();
             let waits = opening.paused || opening.linked || opening.time_us.is_some() || opening.challenge.is_some();
             if !(waits || reduced_motion) {
-                playground.play();
+                playground.send(Event::Play);
             }
             then(&opening);
         };
@@ -85,9 +82,9 @@ impl AppState {
             Ok(run) => {
                 let was_playing = self.current_run().is_some_and(|playground| playground.playing.get_untracked());
                 let playground = self.switch_to(&run, None);
-                playground.set_speed(None);
+                playground.send(Event::SetSpeed(None));
                 if was_playing {
-                    playground.play();
+                    playground.send(Event::Play);
                 }
             }
             Err(error) => self.notices.report(error.to_string()),
@@ -110,9 +107,9 @@ impl AppState {
         let open = move |run: &Run| {
             let (playground, history) =
                 (self.switch_to(run, Some(moment.at_us)), LensKind::Pane(&lab::history::HISTORY));
-            playground.set_speed(None);
+            playground.send(Event::SetSpeed(None));
             if run.entry.info.lenses.contains(&history) {
-                playground.request_lenses(vec![history, LensKind::Checks]);
+                playground.send(Event::RequestLenses(vec![history, LensKind::Checks]));
             }
         };
         self.read(moment.run.into(), move |run| self.open_or_report(run, open), drop);
@@ -154,9 +151,9 @@ impl AppState {
             let lead_us = (LEAD_IN_S * speed * 1e6) as u64;
             let playground = self.switch_to(run, Some(end_us.saturating_sub(lead_us)));
             dom::mark_preset_settings(true);
-            playground.set_speed((speed != run.entry.info.speed).then_some(speed));
-            playground.stop_at(Some(end_us));
-            playground.play();
+            playground.send(Event::SetSpeed((speed != run.entry.info.speed).then_some(speed)));
+            playground.send(Event::StopAt(Some(end_us)));
+            playground.send(Event::Play);
             shown();
         };
         self.read(text.into(), move |run| self.open_or_report(run, open), drop);
@@ -166,7 +163,10 @@ impl AppState {
     pub(super) fn open_for_script(self, run: Value, opened: impl Fn(Result<(), InputError>) + Clone + 'static) {
         let done = opened.clone();
         let open = move |run: Result<Run, InputError>| {
-            done(run.map(|run| self.switch_to(&run, None).loads.update(|loads| *loads += 1)));
+            done(run.map(|run| {
+                self.switch_to(&run, None);
+                self.script_loads.update(|count| *count += 1);
+            }));
         };
         let lab = Run::lab_of(catalog::catalog(), &run).map_or("", |lab| lab.card.id);
         let on_failure = move |failure| {
@@ -206,15 +206,5 @@ impl AppState {
             Ok(run) => open(&run),
             Err(error) => self.notices.report(error.to_string()),
         }
-    }
-
-    /// Shows a run that the user asked for. Clears the error banner, and keeps the previous run if the user changed it.
-    pub(super) fn switch_to(self, run: &Run, time_us: Option<u64>) -> Playground {
-        self.notices.clear();
-        if let Some(playground) = self.current_run() {
-            playground.archive_if_changed();
-        }
-        self.from_link.set(false);
-        self.show(run, time_us)
     }
 }

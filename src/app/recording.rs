@@ -2,11 +2,12 @@
 
 use catalog::address::StartupOptions;
 use leptos::task::spawn_local;
-use session::{Run, Session};
+use session::Run;
 
 use super::state::AppState;
 use crate::loader::split_point;
 use crate::platform::{api, hooks, media, net};
+use crate::playground::Event;
 
 type Then = Box<dyn FnOnce(&StartupOptions)>;
 
@@ -40,28 +41,19 @@ impl AppState {
         });
     }
 
-    /// Plays the recording to its end unseen, so that the timeline has all of it. Then goes to the violation, or plays from the start.
     fn show_recording(self, run: &Run, opening: StartupOptions, then: Then) {
-        let (info, delay) = (run.entry.info, api::delay_ready());
+        let info = run.entry.info;
         let playground = self.show(run, Some(0));
-        playground.set_speed(opening.speed);
-        playground.picture.set(opening.picture.unwrap_or(info.picture));
+        playground.send(Event::SetSpeed(opening.speed));
+        playground.send(Event::ShowPicture(opening.picture.unwrap_or(info.picture)));
         match &opening.lenses {
-            Some(lenses) => playground.open_lenses(lenses),
+            Some(lenses) => playground.send(Event::RequestNamedLenses(lenses.clone())),
             // On a phone, the panel would cover the stage.
             None if media::is_narrow() => {}
-            None => playground.request_lenses(info.opening_lenses.to_vec()),
+            None => playground.send(Event::RequestLenses(info.opening_lenses.to_vec())),
         }
         then(&opening);
-        playground.catch_up(info.showcase.until_us, move || {
-            let violation_us = playground.read(Session::violation).map(|violation| violation.time_us);
-            let start_us = opening.time_us.or(violation_us);
-            playground.seek(start_us.unwrap_or(0));
-            playground.stop_at(Some(info.showcase.until_us));
-            if start_us.is_none() && !opening.paused && !media::prefers_reduced_motion() {
-                playground.play();
-            }
-            drop(delay);
-        });
+        let plays = !opening.paused && !media::prefers_reduced_motion();
+        playground.send(Event::ReviewRecording { time_us: opening.time_us, plays });
     }
 }

@@ -2,11 +2,13 @@
 
 use lab::InputError;
 use leptos::prelude::untrack;
+use player::Player;
 use session::Run;
 
 use super::state::AppState;
 use crate::loader::{LoadFailure, Resource};
 use crate::platform::location;
+use crate::playground::Event;
 
 /// The largest state that a tab saves.
 const SAVED_BYTES_MAX: usize = 1 << 20;
@@ -18,7 +20,7 @@ impl AppState {
         if let Some(saved) = self.restoring.get_value() {
             return Some(saved);
         }
-        let saved = self.current_run().filter(|it| !untrack(|| it.is_recording()))?.save().to_string();
+        let saved = self.current_run().filter(|it| !untrack(|| it.is_recording()))?.query(Player::save).to_string();
         Some(if saved.len() <= SAVED_BYTES_MAX { saved } else { String::new() })
     }
 
@@ -43,7 +45,7 @@ impl AppState {
         let lab = Run::lab_of(catalog::catalog(), &json["open"]["run"]);
         let open = move || {
             self.from_link.set(false);
-            finish(self.current_run().map_or(Ok(()), |playground| playground.restore(&json)));
+            finish(self.current_run().map_or(Ok(()), |playground| playground.try_send(Event::Restore(json))));
         };
         match lab {
             Some(lab) => self.loader.request(Resource::Lab(lab), open, on_failure),

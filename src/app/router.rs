@@ -53,7 +53,7 @@ impl Router {
         );
         // A run that a script loads leaves the home page.
         Effect::new(move |before: Option<u32>| {
-            let loads = app.playground.get().map_or(0, |playground| playground.loads.get());
+            let loads = app.script_loads.get();
             if before.is_some_and(|before| before != loads) && this.home.get_untracked() {
                 this.home.set(false);
             }

@@ -4,17 +4,23 @@ use catalog::address;
 use formats::export::Subject;
 use lab::InputError;
 use serde_json::{Value, json};
+use session::Session;
+use session::explanation::Explanation;
 use view::lens::LensKind;
 
 use super::export::{self, ExportRequest};
 use super::state::AppState;
 use crate::platform::api::{Api, Settle, placed};
 use crate::platform::theme;
-use crate::playground::Playground;
+use crate::playground::{Event, Playground};
 
 impl AppState {
     fn require_run(self) -> Result<Playground, InputError> {
         self.current_run().ok_or_else(|| InputError::new("", "no run is open"))
+    }
+
+    fn send(self, event: Event) -> Result<(), InputError> {
+        self.require_run()?.try_send(event)
     }
 }
 
@@ -55,44 +61,44 @@ impl Api for AppState {
     }
 
     fn play(&self) -> Result<(), InputError> {
-        self.require_run().map(Playground::play)
+        self.send(Event::Play)
     }
 
     fn pause(&self) -> Result<(), InputError> {
-        self.require_run().map(Playground::pause)
+        self.send(Event::Pause)
     }
 
     fn step(&self, count: u64) -> Result<(), InputError> {
-        self.require_run().map(|playground| playground.step(count))
+        self.send(Event::Step(count))
     }
 
     fn seek(&self, time_us: u64) -> Result<(), InputError> {
-        self.require_run().map(|playground| playground.seek(time_us))
+        self.send(Event::Seek(time_us))
     }
 
     fn set_speed(&self, speed: Option<f64>) -> Result<(), InputError> {
-        self.require_run()?.set_speed(speed.map(address::check_speed).transpose()?);
-        Ok(())
+        self.require_run()?.try_send(Event::SetSpeed(speed.map(address::check_speed).transpose()?))
     }
 
     fn apply(&self, command: &Value) -> Result<(), InputError> {
-        self.require_run()?.apply(command).map_err(|error| placed(error, "command"))
+        self.require_run()?.try_send(Event::ExecuteJson(command.clone())).map_err(|error| placed(error, "command"))
     }
 
     fn undo(&self) -> Result<bool, InputError> {
-        self.require_run().map(Playground::undo)
+        let can_undo = self.require_run()?.read(Session::can_undo);
+        self.send(Event::Undo).map(|()| can_undo)
     }
 
     fn set_branch(&self, id: &str) -> Result<(), InputError> {
-        self.require_run()?.show_branch(id)
+        self.send(Event::ShowBranch(id.to_owned()))
     }
 
     fn set_system(&self, text: &str) -> Result<(), InputError> {
-        self.require_run()?.set_system(text)
+        self.send(Event::SetSystem(text.to_owned()))
     }
 
     fn compare_system(&self, before: &str) -> Result<(), InputError> {
-        self.require_run()?.compare_system(before)
+        self.send(Event::CompareSystem(before.to_owned()))
     }
 
     fn share_url(&self) -> Result<String, InputError> {
@@ -110,7 +116,8 @@ impl Api for AppState {
     }
 
     fn explain(&self, settle: Settle) -> Result<(), InputError> {
-        settle(self.require_run()?.explain());
+        self.send(Event::Explain)?;
+        settle(Ok(self.require_run()?.query(|player| player.explanation().map_or(Value::Null, describe_explanation))));
         Ok(())
     }
 
@@ -130,4 +137,15 @@ impl Api for AppState {
         self.theme_changed();
         Ok(())
     }
+}
+
+fn describe_explanation(Explanation { violation, story, .. }: &Explanation) -> Value {
+    let story = story.iter().map(|it| json!({"step": it.step, "time_us": it.time_us, "text": it.text}));
+    json!({
+        "name": violation.property.name,
+        "reason": violation.reason,
+        "step": violation.step,
+        "time_us": violation.time_us,
+        "story": story.collect::<Value>(),
+    })
 }

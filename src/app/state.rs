@@ -6,8 +6,9 @@ use tours::challenge::Challenge;
 
 use crate::loader::Loader;
 use crate::notices::Notices;
+use crate::platform::canvas::Painter;
 use crate::platform::dom;
-use crate::playground::Playground;
+use crate::playground::{Event, Playground};
 use crate::reactive::{RwSignal, StoredValue};
 
 /// An attempt at a challenge.
@@ -33,6 +34,8 @@ pub struct AppState {
     pub attempt: RwSignal<Option<Attempt>>,
     /// The path of a log that the address names, until the diagram has fetched it.
     pub pending_log: RwSignal<Option<String>>,
+    /// Counts the runs that scripts have loaded.
+    pub script_loads: RwSignal<u32>,
     /// Incremented whenever the theme changes.
     pub theme_version: RwSignal<u32>,
     /// The tab's saved state, while it is being restored.
@@ -51,6 +54,7 @@ impl AppState {
             from_link: RwSignal::new(false),
             attempt: RwSignal::new(None),
             pending_log: RwSignal::new(None),
+            script_loads: RwSignal::new(0),
             theme_version: RwSignal::new(0),
             restoring: StoredValue::new(None),
             owner: StoredValue::new(Owner::current()),
@@ -69,20 +73,30 @@ impl AppState {
 
     /// Shows a run whose lab is loaded, at `time_us` or else at the run's own starting point. This ends a challenge.
     pub(super) fn show(self, run: &Run, time_us: Option<u64>) -> Playground {
+        self.open_run(run, time_us, false)
+    }
+
+    /// Shows a run that the user asked for. Clears the error banner, and keeps the previous run if the user changed it.
+    pub(super) fn switch_to(self, run: &Run, time_us: Option<u64>) -> Playground {
+        self.notices.clear();
+        self.from_link.set(false);
+        self.open_run(run, time_us, true)
+    }
+
+    fn open_run(self, run: &Run, time_us: Option<u64>, archives: bool) -> Playground {
         dom::mark_preset_settings(false);
         self.attempt.set(None);
         if let Some(playground) = self.current_run() {
-            playground.contrast.set(None);
-            playground.replace(run, time_us);
+            playground.send(Event::Open { run: Box::new(run.clone()), time_us, archives });
             return playground;
         }
         let owner = self.owner.get_value().unwrap_or_default();
         let playground = owner.with(|| {
-            let playground = Playground::open(run, self.notices);
+            let playground = Playground::new(run, self.notices);
             provide_context(playground);
             playground
         });
-        playground.go_to_start(time_us);
+        playground.send(Event::GoToStart(time_us));
         self.playground.set(Some(playground));
         playground
     }
@@ -90,8 +104,8 @@ impl AppState {
     /// Redraws whatever caches the theme's colors.
     pub fn theme_changed(self) {
         self.theme_version.update(|version| *version += 1);
-        if let Some(playground) = self.current_run() {
-            playground.read_theme();
+        for side in self.current_run().into_iter().flat_map(Playground::sides) {
+            side.repaint(Painter::read_theme);
         }
     }
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::app::{AppState, Router, use_app};
 use crate::platform::{api, dom, keyboard, location, theme};
-use crate::playground::Playground;
+use crate::playground::{Event, Playground};
 use crate::reactive::{Memo, RwSignal};
 
 use super::debug::Debug;
@@ -50,7 +50,7 @@ pub fn App() -> impl IntoView {
     keyboard::on_shortcut(move |pressed| key(router, app, help, black, pressed)).keep();
     // What needs a run is there once there is one.
     let open = Memo::new(move |_| app.playground.with(Option::is_some));
-    let announcement = move || app.playground.get().map(|playground| playground.announcement.get());
+    let announcement = move || app.notices.announcement.get();
     view! {
         {move || (open.get() && router.chrome == Chrome::Full).then(|| view! { <Header /> })}
         <div class="notices">
@@ -93,12 +93,10 @@ fn key(router: Router, app: AppState, help: RwSignal<bool>, black: RwSignal<bool
 /// Keys for the run that is open.
 fn key_of_run(playground: Playground, key: &str) -> bool {
     match key {
-        " " => playground.toggle(),
-        "ArrowRight" => playground.step(1),
-        "ArrowLeft" => playground.step_back(),
-        "u" | "U" => {
-            playground.undo();
-        }
+        " " => playground.send(Event::TogglePlay),
+        "ArrowRight" => playground.send(Event::Step(1)),
+        "ArrowLeft" => playground.send(Event::StepBack),
+        "u" | "U" => playground.send(Event::Undo),
         _ => return false,
     }
     true

@@ -13,11 +13,11 @@ use super::guide::Hint;
 pub fn ComparisonBar() -> impl IntoView {
     let first = use_playground();
     let difference = Memo::new(move |_| {
-        let (second, contrast) = (first.beside.get()?, first.contrast.get()?);
+        let second = first.second()?;
         let contender = |run: Playground| {
             run.revision.track();
             let headlines = run.with_scene(|scene| scene.headlines.clone()).unwrap_or_default();
-            let title = run.title_in_pair(&contrast);
+            let title = run.side_title().unwrap_or_default();
             run.read(|session| Contender::new(title, session, headlines))
         };
         Some(describe_difference(&contender(first), &contender(second)))

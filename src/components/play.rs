@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use view::seconds;
 
 use super::icons::{Glyph, Icon};
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 
 /// The buttons, and the time.
 #[component]
@@ -19,7 +19,7 @@ pub fn PlayButtons(
     let reset = move || {
         shows("reset").then(|| {
             view! {
-                <button class="square" aria-label="Reset" title="Reset: the same run from the start" on:click=move |_| playground.reset()>
+                <button class="square" aria-label="Reset" title="Reset: the same run from the start" on:click=move |_| playground.send(Event::Reset)>
                     <Glyph icon=Icon::Reset />
                 </button>
             }
@@ -28,7 +28,7 @@ pub fn PlayButtons(
     let step_back = move || {
         shows("step-back").then(|| {
             view! {
-                <button class="square" aria-label="Step back" title="Step back (←)" on:click=move |_| playground.step_back()>
+                <button class="square" aria-label="Step back" title="Step back (←)" on:click=move |_| playground.send(Event::StepBack)>
                     <Glyph icon=Icon::StepBack />
                 </button>
             }
@@ -41,11 +41,11 @@ pub fn PlayButtons(
             class="primary round"
             aria-label=move || if playing.get() { "Pause" } else { "Play" }
             title="Play or pause (space)"
-            on:click=move |_| playground.toggle()
+            on:click=move |_| playground.send(Event::TogglePlay)
         >
             {move || if playing.get() { view! { <Glyph icon=Icon::Pause /> } } else { view! { <Glyph icon=Icon::Play /> } }}
         </button>
-        <button class="square" aria-label="Step" title="Step (→)" on:click=move |_| playground.step(1)>
+        <button class="square" aria-label="Step" title="Step (→)" on:click=move |_| playground.send(Event::Step(1))>
             <Glyph icon=Icon::Step />
         </button>
         <output class="time">{move || seconds(playground.time_us.get())}</output>

@@ -13,20 +13,14 @@ use super::stage::StageView;
 #[component]
 pub fn SecondStage() -> impl IntoView {
     let first = use_playground();
-    let contrast = Memo::new(move |_| first.contrast.get());
+    let is_paired = Memo::new(move |_| first.contrast.with(Option::is_some));
     move || {
-        let second = first.open_beside(contrast.get()?);
-        match second {
-            Ok(second) => {
-                provide_context(second);
-                provide_context(RingState::new(second));
-                provide_context(space_time::Place::new(second));
-                Some(view! { <StageView /> })
-            }
-            Err(error) => {
-                first.report(error.within("compare").to_string());
-                None
-            }
-        }
+        is_paired.get().then(|| {
+            let [_, second] = first.sides();
+            provide_context(second);
+            provide_context(RingState::new(second));
+            provide_context(space_time::Place::new(second));
+            view! { <StageView /> }
+        })
     }
 }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::app::use_app;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Effect;
 
 use super::icons::{Glyph, Icon};
@@ -32,8 +32,8 @@ pub fn Sent() -> impl IntoView {
     });
     let watch = move |_| {
         let lead_us = (LEAD_S * playground.speed.get_untracked() * 1e6) as u64;
-        playground.seek(done.as_ref().map_or(0, |(at_us, _)| at_us.saturating_sub(lead_us)));
-        playground.play();
+        playground.send(Event::Seek(done.as_ref().map_or(0, |(at_us, _)| at_us.saturating_sub(lead_us))));
+        playground.send(Event::Play);
     };
     view! {
         <div class="sent">

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::app::use_app;
 use crate::platform::{clipboard, events, files};
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, RwSignal};
 
 use super::dialogs::Dialog;
@@ -31,7 +31,7 @@ const FILE_BYTES_MAX: f64 = 1_048_576.0;
 pub fn Links() -> impl IntoView {
     let playground = use_playground();
     let closer = expect_context::<Closer>();
-    playground.pause();
+    playground.send(Event::Pause);
     let url = match playground.share_url() {
         Ok(url) => url,
         Err(problem) => return view! { <p>{problem.to_string()}</p> }.into_any(),

@@ -66,7 +66,7 @@ pub fn Tones() -> impl IntoView {
     play(&TURNING, false);
     Effect::new(move |before: Option<Option<(u32, u64, bool)>>| {
         let playground = app.playground.get()?;
-        let loads = playground.loads.get();
+        let loads = app.script_loads.get();
         let step = playground.caption.with(|told| told.as_ref().map_or(0, |told| told.step));
         let broken = playground.verdicts.with(|all| all.iter().any(|verdict| verdict.status == "violated"));
         // Another run begins in silence, and so does an earlier moment.

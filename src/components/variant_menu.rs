@@ -8,7 +8,7 @@ use session::Session;
 use tours::StepStatus;
 
 use crate::app::tour::Tours;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 use super::icons::{Glyph, Icon};
@@ -80,7 +80,7 @@ pub fn VariantMenu() -> impl IntoView {
         <label class="choice variant" data-kind=move || look().0>
             <span>"Variant"</span>
             {move || view! { <Glyph icon=look().1 /> }}
-            <select on:change=move |event| playground.choose_variant(&event_target_value(&event))>{options}</select>
+            <select on:change=move |event| playground.send(Event::ChooseVariant(event_target_value(&event)))>{options}</select>
         </label>
     }
     .into_any()

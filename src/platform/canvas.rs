@@ -16,10 +16,6 @@ pub struct Painter {
     canvas: HtmlCanvasElement,
     context: CanvasRenderingContext2d,
     colors: Map<&'static str, String>,
-    /// Which part of the stage is seen.
-    zoom: Zoom,
-    /// Whether what is lost leaves a mark that does not move.
-    still: bool,
     /// Lays out the scenes of thumbnails.
     arranger: RefCell<Arranger>,
 }
@@ -31,14 +27,7 @@ impl Painter {
     /// A painter for a canvas; `None` where canvases do not work.
     pub fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??.dyn_into::<CanvasRenderingContext2d>().ok()?;
-        let mut painter = Self {
-            canvas,
-            context,
-            colors: Map::new(),
-            zoom: Zoom::default(),
-            still: media::prefers_reduced_motion(),
-            arranger: RefCell::default(),
-        };
+        let mut painter = Self { canvas, context, colors: Map::new(), arranger: RefCell::default() };
         painter.read_theme();
         painter.resize();
         Some(painter)
@@ -63,20 +52,14 @@ impl Painter {
         self.canvas.set_height((f64::from(self.canvas.client_height()) * ratio).round() as u32);
     }
 
-    /// Draws this part of the stage from now on, as the style sheet does with the layers of SVG.
-    pub fn look_at(&mut self, zoom: Zoom) {
-        self.zoom = zoom;
-    }
-
-    /// Whether messages rest at the middle of their links, for reduced motion.
-    pub const fn is_still(&self) -> bool {
-        self.still
-    }
-
     /// Draws timers and messages as they are at `time_us`.
-    pub fn draw(&self, stage: &Stage, layout: &Layout, time_us: f64) {
-        self.clear(stage);
-        figures::paint(&self.context, &self.colors, &draw::motion(stage, layout, time_us, self.still));
+    pub fn draw(&self, stage: &Stage, layout: &Layout, time_us: f64, zoom: Zoom) {
+        self.clear(stage, zoom);
+        figures::paint(
+            &self.context,
+            &self.colors,
+            &draw::motion(stage, layout, time_us, media::prefers_reduced_motion()),
+        );
     }
 
     /// Draws a thumbnail of a session's stage at `time_us`.
@@ -84,13 +67,13 @@ impl Painter {
         let (width, height) = (f64::from(self.canvas.width().max(1)), f64::from(self.canvas.height().max(1)));
         let viewport = Viewport::new(THUMBNAIL_WIDTH, THUMBNAIL_WIDTH * height / width);
         let Some(layout) = self.arranger.borrow_mut().arrange(&mut stage, viewport) else { return };
-        self.clear(&stage);
+        self.clear(&stage, Zoom::default());
         figures::paint(&self.context, &self.colors, &draw::all(&stage, &layout, time_us));
     }
 
     /// Clears the canvas, and sets its transform to the units of `stage`.
-    fn clear(&self, stage: &Stage) {
-        let (context, zoom) = (&self.context, self.zoom);
+    fn clear(&self, stage: &Stage, zoom: Zoom) {
+        let context = &self.context;
         let (width, height) = (f64::from(self.canvas.width()), f64::from(self.canvas.height()));
         let (stage_width, stage_height) = stage.size();
         let fit = (width / stage_width).min(height / stage_height);

@@ -12,7 +12,11 @@ pub(super) fn matches(query: &str) -> bool {
 
 /// Whether the user prefers reduced motion.
 pub fn prefers_reduced_motion() -> bool {
-    matches("(prefers-reduced-motion: reduce)")
+    thread_local! {
+        // Every frame asks, so the query is parsed once.
+        static QUERY: Option<web_sys::MediaQueryList> = window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
+    }
+    QUERY.with(|query| query.as_ref().is_some_and(web_sys::MediaQueryList::matches))
 }
 
 /// Whether the window has the phone layout.

@@ -8,6 +8,7 @@ use super::{Ending, StepContent, Tours, ids};
 use crate::app::progress;
 use crate::loader::Resource;
 use crate::platform::{dom, focus, location, media};
+use crate::playground::Event;
 
 impl Tours {
     /// Loads the lab of a tour's text, then starts the tour. `name` is for error messages.
@@ -78,15 +79,15 @@ impl Tours {
         let Some((scene, content, highlight, lenses)) = found.flatten() else { return };
         let playground = self.app.show(&scene.run, Some(scene.time_us));
         dom::mark_preset_settings(true);
-        playground.stop_at(scene.until_us);
-        playground.set_speed(scene.speed);
-        playground.highlight.set(highlight);
+        playground.send(Event::StopAt(scene.until_us));
+        playground.send(Event::SetSpeed(scene.speed));
+        playground.send(Event::Highlight(highlight));
         // The stage is always there.
         let lenses: Vec<String> = lenses.into_iter().filter(|lens| lens != "stage").collect();
         if lenses.is_empty() {
-            playground.open_default_lenses();
+            playground.send(Event::OpenDefaultLenses);
         } else {
-            playground.open_lenses(&lenses);
+            playground.send(Event::RequestNamedLenses(lenses));
         }
         if self.home.get_untracked() {
             self.home.set(false);
@@ -98,7 +99,7 @@ impl Tours {
         self.standing.set(StepStatus::Reading);
         self.update();
         if scene.plays && plays && !media::prefers_reduced_motion() {
-            playground.play();
+            playground.send(Event::Play);
         }
     }
 
@@ -125,14 +126,14 @@ impl Tours {
         self.standing.set(standing);
         // The reader has acted on the stage in place of pressing the step's button.
         if was_invited && standing == StepStatus::Waiting && !media::prefers_reduced_motion() {
-            playground.play();
+            playground.send(Event::Play);
         }
         if standing == StepStatus::Reached && !goes_on {
             if playground.playing.get_untracked() {
-                playground.pause();
+                playground.send(Event::Pause);
             }
             // The step's text describes this moment, so the stage must not describe an earlier one.
-            playground.release_callout();
+            playground.send(Event::ReleaseCallout);
         }
     }
 
@@ -148,7 +149,7 @@ impl Tours {
             && let Some(playground) = self.app.current_run()
             && !media::prefers_reduced_motion()
         {
-            playground.play();
+            playground.send(Event::Play);
         }
     }
 
@@ -218,8 +219,8 @@ impl Tours {
             Some(Ending { saw, next: catalog::catalog().tour_after(&tour.id, tour.run().entry.info.id) })
         });
         if let Some(playground) = self.app.current_run() {
-            playground.pause();
-            playground.stop_at(None);
+            playground.send(Event::Pause);
+            playground.send(Event::StopAt(None));
         }
         self.end();
         self.ending.set(ending);
@@ -233,7 +234,7 @@ impl Tours {
         if let Some(playground) = self.app.current_run()
             && !media::prefers_reduced_motion()
         {
-            playground.play();
+            playground.send(Event::Play);
         }
     }
 
@@ -287,7 +288,7 @@ impl Tours {
             StepAction::Attempt => self.show(|player| player.attempt().into(), true),
             StepAction::Watch => {
                 if let Some(playground) = self.app.current_run() {
-                    playground.play();
+                    playground.send(Event::Play);
                 }
             }
             StepAction::Again | StepAction::Return => self.enter(self.index()),

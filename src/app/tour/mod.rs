@@ -10,6 +10,7 @@ use tours::{Player, Prediction, Progress, StepStatus, link};
 use super::state::AppState;
 use crate::loader::{LoadFailure, Resource};
 use crate::platform::{dom, keyboard, net};
+use crate::playground::Event;
 use crate::reactive::{Effect, RwSignal, StoredValue};
 
 pub use guide::StepAction;
@@ -197,7 +198,7 @@ impl Tours {
         self.player.set_value(None);
         self.step.set(None);
         if let Some(playground) = self.app.current_run() {
-            playground.highlight.set(Vec::new());
+            playground.send(Event::Highlight(Vec::new()));
         }
     }
 

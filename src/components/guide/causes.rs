@@ -1,6 +1,6 @@
 //! The buttons beside a violation: its numbered causes, *Explain*, and the same run under the correct variant.
 
-use lab::{VariantKind, Violation};
+use lab::VariantKind;
 use leptos::prelude::*;
 use view::{Sentence, seconds};
 
@@ -9,19 +9,13 @@ use crate::components::lenses::explanation::{EXPLAIN_ID, EXPLANATION_ID};
 use crate::components::popover::Popover;
 use crate::components::stage::causes::Broken;
 use crate::platform::focus;
-use crate::playground::{read_contrast, use_playground};
+use crate::playground::{Event, use_playground};
 use crate::reactive::Effect;
 
-/// The buttons. It also publishes the causes, which the timeline marks.
+/// The buttons.
 #[component]
 pub fn Causes() -> impl IntoView {
     let playground = use_playground();
-    let Broken(broken) = expect_context();
-    Effect::new(move |_| {
-        let causes_of = |violation: Violation| playground.read(|session| session.causes(&violation));
-        playground.causes.set(broken.get().map(causes_of).unwrap_or_default());
-    });
-    on_cleanup(move || playground.causes.set(Vec::new()));
     view! {
         <div class="acts">
             <Popover name="Causes" below=true>
@@ -50,7 +44,7 @@ fn CauseList() -> impl IntoView {
         };
         view! {
             <li>
-                <button aria-current=current title=cause.text on:click=move |_| playground.seek_step(step)>
+                <button aria-current=current title=cause.text on:click=move |_| playground.send(Event::SeekStep(step))>
                     <i>{index + 1}</i>
                     <span><time>{seconds(cause.time_us)}</time>" "{headline}</span>
                 </button>
@@ -60,7 +54,7 @@ fn CauseList() -> impl IntoView {
     view! {
         {flaw}
         <ol class="causes" aria-label="How it came about">
-            {move || playground.causes.get().into_iter().enumerate().map(item).collect_view()}
+            {move || Broken(broken).causes(playground).into_iter().enumerate().map(item).collect_view()}
         </ol>
         <p class="outcome"><b>"Result: "</b>{move || broken.get().map(|violation| violation.reason)}</p>
     }
@@ -77,8 +71,8 @@ fn ExplainButton() -> impl IntoView {
             router.home.set(false);
         }
     });
-    let explain = move |_| match playground.explain() {
-        Ok(_) => focus::when_rendered(EXPLANATION_ID),
+    let explain = move |_| match playground.try_send(Event::Explain) {
+        Ok(()) => focus::when_rendered(EXPLANATION_ID),
         Err(error) => playground.report(error.to_string()),
     };
     view! { <button id=EXPLAIN_ID on:click=explain>"Explain"</button> }
@@ -94,13 +88,10 @@ fn CompareButton() -> impl IntoView {
         let is_faulty = matches!(playground.variant.get().kind, VariantKind::Bug | VariantKind::Cost);
         (is_faulty && playground.contrast.with(Option::is_none) && !tours.has_card() && !app.in_challenge()).then(
             || {
-                let open = move |_| match playground.read(|session| read_contrast(lab.variants[0].id, &session.run())) {
-                    Ok(contrast) => {
-                        // The home page has room for one stage only.
-                        router.home.set(false);
-                        playground.contrast.set(Some(contrast));
-                    }
-                    Err(error) => playground.report(error.to_string()),
+                let open = move |_| {
+                    // The home page has room for one stage only.
+                    router.home.set(false);
+                    playground.send(Event::CompareWith(lab.variants[0].id.to_owned()));
                 };
                 view! {
                     <button class="primary" on:click=open>"Same run, correct variant"</button>

@@ -10,7 +10,7 @@ use crate::app::challenge::ids;
 use crate::app::{progress, use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::{clipboard, dom, focus, location};
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 /// The card of the open challenge.
@@ -68,9 +68,9 @@ impl CardState {
                 return;
             }
             if playground.playing.get_untracked() {
-                playground.pause();
+                playground.send(Event::Pause);
             }
-            playground.release_callout();
+            playground.send(Event::ReleaseCallout);
             dom::scroll_within(ids::TEXT, false);
             if !self.is_replay.get_untracked() {
                 progress::add(progress::CHALLENGES, &self.challenge.id);
@@ -88,7 +88,7 @@ impl CardState {
                 let was_playing = playground.playing.get_untracked();
                 app.begin_attempt(self.challenge, &score.settings);
                 if was_playing {
-                    playground.play();
+                    playground.send(Event::Play);
                 }
             }
             score
@@ -252,11 +252,11 @@ fn buttons(state: CardState) -> AnyView {
     let act = move |_| {
         let settings = state.score.with_untracked(|score| score.settings.clone());
         match action.get_untracked() {
-            Action::Play => playground.play(),
-            Action::Pause => playground.pause(),
+            Action::Play => playground.send(Event::Play),
+            Action::Pause => playground.send(Event::Pause),
             Action::StartOutage => app.play_outage(challenge, &settings),
-            Action::Retry => app.begin_attempt(challenge, &settings).pause(),
-            Action::StartOver | Action::TryIt => app.begin_attempt(challenge, &[]).pause(),
+            Action::Retry => app.begin_attempt(challenge, &settings).send(Event::Pause),
+            Action::StartOver | Action::TryIt => app.begin_attempt(challenge, &[]).send(Event::Pause),
             Action::Next => next().map_or((), |next| router.navigate_to_challenge(&next.id)),
         }
     };
@@ -266,7 +266,7 @@ fn buttons(state: CardState) -> AnyView {
     };
     let leave = move |_| {
         app.attempt.set(None);
-        playground.stop_at(None);
+        playground.send(Event::StopAt(None));
         if !router.embedded {
             router.enter_lab(challenge.start.entry.info.id);
             focus::by_id(crate::app::tour::ids::MENU);

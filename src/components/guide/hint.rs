@@ -11,7 +11,7 @@ use crate::app::{use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::ring::use_ring;
 use crate::platform::focus;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 /// The id of the hint's title and text, which take the focus after *Try again*.
@@ -112,7 +112,7 @@ fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
         if playground.read(Session::applied) == 0 {
             app.open_lab(playground.lab.get_untracked().id);
         } else {
-            playground.reset();
+            playground.send(Event::Reset);
         }
     };
     move || missed.get().then(|| view! { <button class="try-again" on:click=restart>"Try again"</button> })
@@ -124,7 +124,7 @@ fn BackToGuide() -> impl IntoView {
     let playground = use_playground();
     let go_back = move |_| {
         focus::by_id(HINT_ID);
-        playground.return_to_guide();
+        playground.send(Event::ReturnToGuide);
     };
     view! { <button class="secondary" title="Rewinds to where you left it" on:click=go_back>"Back to the guide"</button> }.into_any()
 }
@@ -138,7 +138,7 @@ fn ActButton(label: &'static str, commands: Vec<NamedCommand>, goal: Memo<Goal>)
         <button
             class:secondary=move || goal.with(|goal| !goal.pressed.is_empty())
             disabled=move || !tried.iter().any(|command| playground.has_effect(command))
-            on:click=move |_| playground.execute_all(&commands)
+            on:click=move |_| playground.send(Event::ExecuteAll(commands.clone()))
         >
             {move || playground.renamed(label)}
         </button>

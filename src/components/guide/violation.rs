@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::causes::Causes;
 use crate::components::stage::causes::Broken;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 /// The failed check and the reason. Empty while every check holds.
@@ -26,10 +26,10 @@ pub fn ViolationNotice() -> impl IntoView {
             };
             let title = move || if is_ahead.get() { coming.clone() } else { title.clone() };
             let go = move |_| {
-                playground.seek_step(step);
+                playground.send(Event::SeekStep(step));
                 // A deadline passes between steps.
                 if playground.read(session::Session::time_us) < time_us {
-                    playground.seek(time_us);
+                    playground.send(Event::Seek(time_us));
                 }
             };
             view! {

@@ -7,7 +7,7 @@ use view::seconds;
 use crate::app::use_router;
 use crate::components::play::PlayButtons;
 use crate::platform::events;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Effect;
 
 /// The most sentences, and the most messages in flight, that screen readers get.
@@ -30,7 +30,7 @@ pub fn HeroBar() -> impl IntoView {
     });
     let seek = move |event| {
         if let Ok(time_us) = event_target_value(&event).parse::<u64>() {
-            playground.seek(time_us);
+            playground.send(Event::Seek(time_us));
         }
     };
     let newest = move || playground.caption.get().map(|told| told.text);

@@ -7,7 +7,7 @@ use view::seconds;
 
 use crate::components::challenge_list::LabChallenges;
 use crate::components::list::For;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::icons::{Glyph, Icon};
@@ -131,7 +131,7 @@ fn Row(property: &'static str) -> impl IntoView {
     let quiet = move || matches!(status.get(), "holds" | "met" | "unseen");
     let jump = move || {
         shown.get().map(|(step, time_us)| {
-            view! { <button class="quiet" on:click=move |_| playground.seek_step(step)>{format!("Go to {}", seconds(time_us))}</button> }
+            view! { <button class="quiet" on:click=move |_| playground.send(Event::SeekStep(step))>{format!("Go to {}", seconds(time_us))}</button> }
         })
     };
     view! {

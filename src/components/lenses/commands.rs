@@ -6,7 +6,7 @@ use session::{Edit, ListedCommand};
 
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::events;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 /// The commands of the branch that is shown, by time.
@@ -22,7 +22,7 @@ pub fn CommandList() -> impl IntoView {
         let written = (at_us as f64 / 1e6).to_string();
         let before = written.clone();
         let retime = move |event| match json::number(&event_target_value(&event)).filter(|seconds| *seconds >= 0.0) {
-            Some(seconds) => playground.edit(Edit::Move(place, (seconds * 1e6).round() as u64)),
+            Some(seconds) => playground.send(Event::Edit(Edit::Move(place, (seconds * 1e6).round() as u64))),
             // What is no time leaves it where it is.
             None => events::set_input_value(&event, &before),
         };
@@ -33,7 +33,7 @@ pub fn CommandList() -> impl IntoView {
                     aria-label=format!("Apply: {text}")
                     title=if muted { "It is muted: it changes nothing" } else { "It applies; clear to mute it" }
                     prop:checked=!muted
-                    on:change=move |_| playground.edit(Edit::Mute(place))
+                    on:change=move |_| playground.send(Event::Edit(Edit::Mute(place)))
                 />
                 <label class="when">
                     <input
@@ -46,12 +46,12 @@ pub fn CommandList() -> impl IntoView {
                     />
                     " s"
                 </label>
-                <button class="plain action" title="Go there" on:click=move |_| playground.seek(at_us)>{text.clone()}</button>
+                <button class="plain action" title="Go there" on:click=move |_| playground.send(Event::Seek(at_us))>{text.clone()}</button>
                 <button
                     class="square plain"
                     aria-label=format!("Remove: {text}")
                     title="Remove"
-                    on:click=move |_| playground.edit(Edit::Remove(place))
+                    on:click=move |_| playground.send(Event::Edit(Edit::Remove(place)))
                 >
                     <Glyph icon=Icon::Trash />
                 </button>

@@ -1,6 +1,7 @@
 //! How two runs side by side differ: where they first diverge, and which checks, nodes and fields differ right now.
 
 use leptos::prelude::*;
+use player::Side;
 use serde_json::Value;
 use session::Session;
 use session::compare::{Alignment, DivergenceSearch, FieldDiff, FirstDivergence, NodeDiff};
@@ -8,7 +9,7 @@ use view::{Sentence, seconds};
 
 use super::checks::status_word;
 use crate::platform::timers;
-use crate::playground::{Playground, Selection, use_playground};
+use crate::playground::{Event, Playground, Selection, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 /// The heading, where the focus goes when a comparison opens from an explanation.
@@ -83,17 +84,14 @@ pub fn Differences() -> impl IntoView {
     let due_ms = StoredValue::new(0.0);
     Effect::new(move |_| {
         playground.revision.track();
-        let (Some(second), Some(contrast)) = (playground.beside.get(), playground.contrast.get()) else { return };
-        // Undo has led back to the branch that it was compared with.
-        if contrast.branch() == Some(&playground.read(Session::branch)) {
-            return playground.contrast.set(None);
-        }
+        let Some(second) = playground.second() else { return };
         let began_ms = timers::now_ms();
         if playground.playing.get() && began_ms < due_ms.get_value() {
             return;
         }
-        let differing = playground.read(|first| second.read(|second| first.differing_nodes(second)));
-        playground.differing.set(differing.iter().map(|diff| diff.node.clone()).collect());
+        let differing =
+            playground.query(|it| it.run(Side::First).session().differing_nodes(it.run(Side::Second).session()));
+        playground.send(Event::MarkDiffering(differing.iter().map(|diff| diff.node.clone()).collect()));
         nodes.set(differing);
         let verdicts = playground.verdicts.get_untracked().into_iter().zip(second.verdicts.get_untracked());
         let verdicts =
@@ -108,20 +106,12 @@ pub fn Differences() -> impl IntoView {
         aligner.follow(second);
     });
     Effect::new(move |_| {
-        playground.divergence_us.set(match result.get() {
+        playground.send(Event::MarkDivergence(match result.get() {
             Some(Alignment::Diverged(first)) => Some(first.time_us),
             _ => None,
-        });
+        }));
     });
-    on_cleanup(move || {
-        playground.differing.set(Vec::new());
-        playground.divergence_us.set(None);
-    });
-    let titles = Memo::new(move |_| {
-        playground.retellings.track();
-        let pair = playground.contrast.get().zip(playground.beside.get());
-        pair.map(|(contrast, second)| [playground, second].map(|run| run.title_in_pair(&contrast))).unwrap_or_default()
-    });
+    let titles = Memo::new(move |_| playground.sides().map(|side| side.side_title().unwrap_or_default()));
     let divergence = move || match result.get() {
         None => note("Looking for the first divergence…".into()),
         Some(Alignment::Same) => note("No divergence found so far.".into()),
@@ -175,7 +165,7 @@ fn first_divergence(playground: Playground, first: FirstDivergence, titles: [Str
     let side =
         |(title, step): (String, Option<Sentence>)| step.map(|step| view! { <p><b>{title}": "</b>{step.text}</p> });
     view! {
-        <button class="divergence" on:click=move |_| playground.seek(time_us)>
+        <button class="divergence" on:click=move |_| playground.send(Event::Seek(time_us))>
             <b>{format!("First divergence at {}", seconds(time_us))}</b>
             <span>{text}</span>
         </button>

@@ -10,7 +10,7 @@ use crate::components::icons::{Glyph, Icon};
 use crate::components::space_time::use_space_time;
 use crate::components::words::told;
 use crate::platform::focus;
-use crate::playground::{Playground, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::Effect;
 
 use super::differences::DIFFERENCES_ID;
@@ -22,7 +22,7 @@ pub const EXPLANATION_ID: &str = "explanation";
 
 /// Compares the run with one in which the message that a step received is dropped.
 pub fn what_if(playground: Playground, step: u64) {
-    playground.compare_without(step);
+    playground.send(Event::CompareWithout(step));
     focus::when_rendered(DIFFERENCES_ID);
 }
 
@@ -37,19 +37,12 @@ pub fn ExplanationLens() -> impl IntoView {
     diagram.picked.set([None; 2]);
     on_cleanup(move || diagram.axis.set(axis));
     Effect::new(move |_| {
-        playground.revision.track();
-        let violation = playground.read(session::Session::violation);
-        let is_stale = |shown: &Explanation| Some(&shown.violation) != violation.as_ref();
-        if playground.contrast.with(Option::is_some) {
-            playground.close_explanation();
-        } else if diagram.log.with(Option::is_some)
-            || playground.explanation.with_untracked(|shown| shown.as_ref().is_some_and(is_stale))
-        {
-            playground.explanation.set(None);
+        if diagram.log.with(Option::is_some) {
+            playground.send(Event::DropExplanation);
         }
     });
     let close = move |_| {
-        playground.close_explanation();
+        playground.send(Event::CloseExplanation);
         focus::when_rendered(EXPLAIN_ID);
     };
     let line = move |(place, Sentence { step, time_us, statement, .. }): (usize, Sentence)| {
@@ -65,7 +58,7 @@ pub fn ExplanationLens() -> impl IntoView {
         let ask = |question| view! { <button class="what-if" on:click=move |_| what_if(playground, step)>{question}</button> };
         view! {
             <li on:pointerenter=move |_| diagram.hovered.set(Some(step)) on:pointerleave=move |_| diagram.hovered.set(None)>
-                <button aria-current=current on:click=move |_| playground.seek_step(step)>
+                <button aria-current=current on:click=move |_| playground.send(Event::SeekStep(step))>
                     <i>{place + 1}</i>
                     <span><time>{seconds(time_us)}</time>" "{told(&statement)}</span>
                 </button>
@@ -80,7 +73,7 @@ pub fn ExplanationLens() -> impl IntoView {
         Some(view! {
             {story.into_iter().enumerate().map(line).collect_view()}
             <li>
-                <button on:click=move |_| playground.seek(time_us)>
+                <button on:click=move |_| playground.send(Event::Seek(time_us))>
                     <i aria-hidden="true">"!"</i>
                     <span><time>{seconds(time_us)}</time>" "{verdict}</span>
                 </button>

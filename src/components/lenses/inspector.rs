@@ -6,7 +6,7 @@ use view::lens::LensKind;
 use view::lens::inspector::{Field, Inspector};
 
 use crate::components::list::For;
-use crate::playground::{Selection, use_playground};
+use crate::playground::{Event, Selection, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::Frame;
@@ -46,7 +46,7 @@ pub fn InspectorLens() -> impl IntoView {
     };
     let choose = move |event| {
         let name = event_target_value(&event);
-        playground.selected.set(Some(Selection::Node(name.clone())));
+        playground.send(Event::Select(Some(Selection::Node(name.clone()))));
         chosen.set(name);
     };
     let tools = view! {

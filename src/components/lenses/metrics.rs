@@ -18,14 +18,10 @@ pub fn Metrics() -> impl IntoView {
         playground.read(session::Session::figures)
     };
     let figures = Memo::new(move |_| {
-        let others = playground.beside.get().map(now);
+        let others = playground.second().map(now);
         (now(playground), others)
     });
-    let heads = Memo::new(move |_| {
-        let (contrast, second) = (playground.contrast.get()?, playground.beside.get()?);
-        playground.variant.track();
-        Some([playground.label_in_pair(&contrast), second.label_in_pair(&contrast)])
-    });
+    let heads = Memo::new(move |_| Some([playground.side_label()?, playground.second()?.side_label()?]));
     let head = move || {
         heads.get().map(|[first, second]| {
             view! {

@@ -13,7 +13,7 @@ use crate::components::list::For;
 use crate::components::story_mode::{StoryMode, StoryModeSwitch, use_story_mode};
 use crate::components::words::{NOTHING_YET, told};
 use crate::platform::{focus, timers};
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Memo, RwSignal};
 
 use super::Frame;
@@ -59,9 +59,9 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
     let playground = use_playground();
     let step = Memo::new(move |before: Option<&u64>| {
         playground.revision.track();
-        playground.log.track();
+        let is_scrubbing = playground.scrubbing.get();
         match before {
-            Some(&step) if playground.is_scrubbing() => step,
+            Some(&step) if is_scrubbing => step,
             _ => playground.read(|session| session.step_count()),
         }
     });
@@ -71,7 +71,7 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
         StoryMode::Sentences(detail) => detail,
         StoryMode::Commands => Detail::TurningPoints,
     });
-    let is_fast = Memo::new(move |_| playground.is_fast_forward());
+    let is_fast = playground.fast_forward;
     // In fast forward the log grows faster than anybody can read, so the list shows only its end, and less often.
     let known = Memo::new(move |before: Option<&f64>| {
         playground.log.track();
@@ -179,7 +179,7 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
                         <ol>
                             <For
                                 each=move || lines.get()
-                                key=move |line| (playground.retellings.get_untracked(), line.key())
+                                key=move |line| (playground.story_version.get_untracked(), line.key())
                                 children=line
                             />
                         </ol>
@@ -208,7 +208,7 @@ fn told_line(
         if folds.get_untracked() {
             open.update(|open| *open = !*open);
         } else {
-            playground.seek_step(at);
+            playground.send(Event::SeekStep(at));
         }
     };
     // Made anew when more of the kind happens: whoever reads them has them open for a moment.
@@ -262,7 +262,7 @@ fn Fold(from: u64, to: u64, tab: Signal<&'static str>, focused: impl Fn() + 'sta
                 let step = sentence.step;
                 view! {
                     <li>
-                        <button class="moment" data-rove="" tabindex="-1" on:click=move |_| playground.seek_step(step)>
+                        <button class="moment" data-rove="" tabindex="-1" on:click=move |_| playground.send(Event::SeekStep(step))>
                             <span class="when">{seconds(sentence.time_us)}</span>
                             <span>{sentence.text}</span>
                         </button>

@@ -7,7 +7,7 @@ use view::lens::LensKind;
 
 use crate::components::list::For;
 use crate::platform::{events, focus};
-use crate::playground::{Selection, use_playground};
+use crate::playground::{Event, Selection, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
 use super::super::stage::PICKED_ID;
@@ -84,8 +84,8 @@ pub fn Wire(shown: Memo<bool>) -> impl IntoView {
                     aria-pressed=move || picked().to_string()
                     on:focus=move |_| active.set(id.get_value())
                     on:click=move |event| {
-                        playground.pause();
-                        playground.select(Some(Selection::Message(id.get_value())));
+                        playground.send(Event::Pause);
+                        playground.send(Event::Select(Some(Selection::Message(id.get_value()))));
                         if events::is_keyboard_click(&event) {
                             focus::when_rendered(PICKED_ID);
                         }

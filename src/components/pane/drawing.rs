@@ -8,7 +8,7 @@ use render::pane::{Draw, Drawing, Part, Shape, TimeAxis};
 use view::pane::{Act, Block, Item, time};
 
 use crate::platform::{events, focus, measure};
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
 use super::each;
@@ -52,7 +52,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
     let times = Memo::new(move |_| drawing.with(|drawing| drawing.times));
     let lead = move |time_us: u64| {
         let before = shown.get_untracked();
-        playground.seek(time_us);
+        playground.send(Event::Seek(time_us));
         led.set(before.map(|block| (block.at(time_us), playground.revision.get_untracked())));
     };
     let pull = move |event: &PointerEvent| {

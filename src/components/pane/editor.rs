@@ -8,7 +8,7 @@ use render::pane::Paint;
 use view::pane::{Block, Edit, Editor, PaneAsk};
 
 use crate::platform::timers;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, Memo, StoredValue};
 
 /// So long keystrokes are gathered, in ms.
@@ -57,7 +57,7 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
             let ask = |op| NamedCommand::Request { node: node.clone(), op };
             let delete = (deleted > 0).then(|| ask(NamedOp::new("delete").number(at as i64).number(deleted as i64)));
             let insert = (!inserted.is_empty()).then(|| ask(NamedOp::new("insert").number(at as i64).text(&inserted)));
-            playground.execute_all(&delete.into_iter().chain(insert).collect::<Vec<_>>());
+            playground.send(Event::ExecuteAll(delete.into_iter().chain(insert).collect::<Vec<_>>()));
         }
         show(&newest(&node).unwrap_or_default());
     };

@@ -6,7 +6,7 @@ use render::pane::{Paint, mark_shapes};
 use view::pane::{Act, Does, Id, Item, Mark};
 
 use crate::app::use_app;
-use crate::playground::{Playground, Selection, use_playground};
+use crate::playground::{Event, Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::shape::shape_view;
@@ -32,22 +32,23 @@ pub fn perform(playground: Playground, pane: &'static str, does: &Does) {
     match does {
         // Panes are public data, so their commands are JSON.
         Does::Run(command) => {
-            if let Err(error) = lab::json::parse(command.as_bytes(), "command").and_then(|json| playground.apply(&json))
+            if let Err(error) = lab::json::parse(command.as_bytes(), "command")
+                .and_then(|json| playground.try_send(Event::ExecuteJson(json)))
             {
                 playground.report(error.to_string());
             }
         }
         Does::Open(moment) => use_app().open_at(*moment),
-        Does::Seek(time_us) => playground.seek(*time_us),
-        Does::Select(Id::Step(step)) => playground.seek_step(*step),
+        Does::Seek(time_us) => playground.send(Event::Seek(*time_us)),
+        Does::Select(Id::Step(step)) => playground.send(Event::SeekStep(*step)),
         Does::Select(id) => match selection(id) {
-            Some(picked) => playground.select(Some(picked)),
+            Some(picked) => playground.send(Event::Select(Some(picked))),
             // What the stage does not know is lit up in the panes.
-            None => playground.pointed.set(Some(id.clone())),
+            None => playground.send(Event::PointAt(Some(id.clone()))),
         },
-        Does::Ask(name, value) => playground.asks.update(|asks| {
-            asks.entry(pane).or_default().args.insert(name.clone(), value.clone());
-        }),
+        Does::Ask(name, value) => {
+            playground.send(Event::AskPane { pane, name: name.clone(), value: Some(value.clone()) })
+        }
     }
 }
 
@@ -67,7 +68,7 @@ pub fn standing(item: Memo<Option<Item>>) -> (Memo<bool>, Memo<bool>) {
 pub fn point(playground: Playground, item: Memo<Option<Item>>, here: bool) {
     let id = item.with_untracked(|item| item.as_ref().and_then(|item| item.id.clone()));
     if id.is_some() {
-        playground.pointed.set(id.filter(|_| here));
+        playground.send(Event::PointAt(id.filter(|_| here)));
     }
 }
 

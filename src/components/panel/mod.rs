@@ -40,7 +40,6 @@ const CONTENT_ID: &str = "tab-content";
 #[component]
 pub fn Panel() -> impl IntoView {
     let playground = use_playground();
-    playground.include_early_milestones();
     let violated = Memo::new(move |_| {
         playground.verdicts.with(|verdicts| verdicts.iter().any(|verdict| verdict.status == "violated"))
     });

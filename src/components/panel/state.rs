@@ -7,7 +7,7 @@ use view::lens::LensKind;
 use crate::app::tour::Tours;
 use crate::components::space_time::Place;
 use crate::platform::media;
-use crate::playground::Playground;
+use crate::playground::{Event, Playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
 /// The built-in lenses of the Inspect tab. The lab's own panes come before them.
@@ -187,7 +187,7 @@ impl PanelState {
             if let Some(&first) = offered.first()
                 && !untrack(|| offered.iter().any(|&kind| self.is_chosen(kind)))
             {
-                self.choose(first);
+                self.playground.send(Event::OpenLens(first));
             }
         }
     }
@@ -196,12 +196,12 @@ impl PanelState {
     pub fn toggle(self, kind: LensKind) {
         if self.narrow.get_untracked() {
             self.extra.set(Vec::new());
-            self.playground.lenses.set(vec![kind]);
+            self.playground.send(Event::OpenOnlyLens(kind));
         } else if untrack(|| self.is_chosen(kind)) {
             self.extra.update(|extra| extra.retain(|other| *other != kind));
-            self.playground.lenses.update(|open| open.retain(|other| *other != kind));
+            self.playground.send(Event::CloseLens(kind));
         } else {
-            self.choose(kind);
+            self.playground.send(Event::OpenLens(kind));
         }
     }
 
@@ -218,12 +218,6 @@ impl PanelState {
 
     fn is_chosen(self, kind: LensKind) -> bool {
         self.playground.lenses.with(|open| open.contains(&kind))
-    }
-
-    fn choose(self, kind: LensKind) {
-        if !untrack(|| self.is_chosen(kind)) {
-            self.playground.lenses.update(|open| open.push(kind));
-        }
     }
 
     /// Shows lenses together, in the tab of the first. Without any, the panel returns to the editor or the story.
@@ -256,7 +250,7 @@ impl PanelState {
     /// Brings up a lens because of an event in the run. It replaces the story, leaves the editor its room, and joins anything
     /// else that the user has chosen.
     fn add(self, kind: LensKind) {
-        self.choose(kind);
+        self.playground.send(Event::OpenLens(kind));
         match self.tab.get_untracked() {
             Tab::Script | Tab::System => {}
             Tab::Story => self.tab.set(Tab::of(kind)),

@@ -13,10 +13,7 @@ use crate::reactive::{Memo, RwSignal};
 #[component]
 pub fn RingControls() -> impl IntoView {
     let (state, playground) = (use_ring(), use_playground());
-    let frame = Memo::new(move |_| {
-        playground.stage.track();
-        state.frame.get_value()
-    });
+    let frame = state.frame;
     let description = Memo::new(move |_| {
         playground.with_layout(|_, layout| Some(layout.custom.as_ref()?.description.clone())).flatten()
     });

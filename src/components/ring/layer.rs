@@ -3,32 +3,23 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use render::ring::{BASE_LAYER, Frame, HeldToken, Input, LAYERS, RingArranger, WALK_LAYER};
+use render::ring::{BASE_LAYER, HeldToken, Input, LAYERS, WALK_LAYER};
 use render::{Figure, draw, svg};
 use view::Stage;
-use view::lens::ring::Ask;
 
 use super::{Hand, RingState, use_ring};
 use crate::components::list::For;
-use crate::playground::{Selection, use_playground};
-use crate::reactive::{Effect, Memo, StoredValue};
+use crate::playground::{Event, Selection, use_playground};
+use crate::reactive::{Effect, Memo};
 
 /// The ring's layers, below the links. The stage is laid out as a ring for the lifetime of this component.
 #[component]
 pub fn RingLayer() -> impl IntoView {
     let (state, playground) = (use_ring(), use_playground());
     state.preview_in_pane();
-    let (input, arranger) = (Memo::new(move |_| input(state)), StoredValue::new(RingArranger::default()));
-    Effect::new(move |_| {
-        let input = input.get();
-        playground.arrange_with(Some(Box::new(move |session, stage, viewport| {
-            let known = arranger.try_with_value(RingArranger::ring)?;
-            let ring = session.ask(&Ask { known, key: Some(input.key.clone()) })?;
-            state.frame.set_value(Frame::new(viewport));
-            arranger.try_update_value(|arranger| arranger.arrange(stage, ring, &input, viewport))
-        })));
-    });
-    on_cleanup(move || playground.arrange_with(None));
+    let input = Memo::new(move |_| input(state));
+    Effect::new(move |_| playground.send(Event::ShowRing(Some(input.get()))));
+    on_cleanup(move || playground.send(Event::ShowRing(None)));
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
     let layers =

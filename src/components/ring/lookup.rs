@@ -6,7 +6,7 @@ use view::lens::Ring;
 use view::lens::ring::{Key, Scheme};
 
 use super::use_ring;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 /// A field for a key, and what becomes of it.
@@ -30,7 +30,8 @@ pub fn Lookup() -> impl IntoView {
     let read = move |_| {
         if let Some(client) = reader.get_untracked() {
             let key = state.asked.get_untracked();
-            playground.execute(&NamedCommand::Request { node: client, op: NamedOp::new("get").text(key.trim()) });
+            playground
+                .send(Event::Execute(NamedCommand::Request { node: client, op: NamedOp::new("get").text(key.trim()) }));
         }
     };
     view! {

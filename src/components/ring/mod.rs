@@ -17,8 +17,8 @@ use view::geometry::Spot;
 use view::lens::Ring;
 use view::lens::ring::{Ask, Token};
 
-use crate::playground::Playground;
-use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
+use crate::playground::{Event, Playground};
+use crate::reactive::{Effect, Memo, RwSignal};
 
 /// How near a pointer has to come to a virtual node, in units of the stage.
 const TOKEN_REACH: f64 = 13.0;
@@ -69,7 +69,7 @@ pub struct RingState {
     /// A number of virtual nodes that somebody tries.
     pub trial: RwSignal<Option<u32>>,
     /// The geometry of the latest layout.
-    frame: StoredValue<Frame>,
+    frame: Memo<Frame>,
 }
 
 impl RingState {
@@ -96,7 +96,15 @@ impl RingState {
                 hand.set(None);
             }
         });
-        Self { playground, asked, ring, shown, hand, trial, frame: StoredValue::new(Frame::default()) }
+        Self {
+            playground,
+            asked,
+            ring,
+            shown,
+            hand,
+            trial,
+            frame: Memo::new(move |_| Frame::new(playground.viewport())),
+        }
     }
 
     fn with<T>(self, look: impl FnOnce(&Ring) -> Option<T>) -> Option<T> {
@@ -118,7 +126,7 @@ impl RingState {
 
     /// Takes hold of the virtual node near a spot; false where there is none.
     pub fn hold_token(self, spot: Spot) -> bool {
-        let frame = self.frame.get_value();
+        let frame = self.frame.get_untracked();
         let (position, offset) = frame.locate(spot);
         if offset.abs() > frame.band / 2.0 + 4.0 {
             return false;
@@ -140,7 +148,7 @@ impl RingState {
     fn hold(self, token: Token, spot: Spot) -> bool {
         let server = self.with(|ring| Some(ring.planned().name(token.member).to_owned()));
         let Some(server) = server else { return false };
-        let (from, grip) = (token.position, self.frame.get_value().locate(spot).0);
+        let (from, grip) = (token.position, self.frame.get_untracked().locate(spot).0);
         self.hand.set(Some(Hand { server, index: token.index, from, position: from, grip, gripped: false }));
         true
     }
@@ -156,7 +164,7 @@ impl RingState {
 
     /// The pointer moves what is held.
     pub fn drag(self, spot: Spot) {
-        let at = self.frame.get_value().locate(spot).0;
+        let at = self.frame.get_untracked().locate(spot).0;
         self.hand.update(|hand| {
             if let Some(hand) = hand {
                 hand.position = hand.from.wrapping_add(at.wrapping_sub(hand.grip));
@@ -194,7 +202,7 @@ impl RingState {
     /// Takes hold of a virtual node by its place among the others.
     pub fn pick(self, place: usize) {
         if let Some(token) = self.with(|ring| ring.planned().tokens.get(place).copied()) {
-            self.hold(token, self.frame.get_value().point(token.position, 0.0));
+            self.hold(token, self.frame.get_untracked().point(token.position, 0.0));
         }
     }
 
@@ -241,7 +249,7 @@ impl RingState {
 
     /// Asks the administrator for a change.
     pub fn ask(self, op: NamedOp) {
-        self.playground.execute(&self.request(op));
+        self.playground.send(Event::Execute(self.request(op)));
     }
 
     /// The command that asks the administrator for a change.
@@ -266,7 +274,7 @@ impl RingState {
             Some((Some(name), _)) => self.ask(NamedOp::new("add-server").text(&name)),
             Some((None, name)) => {
                 let join = self.request(NamedOp::new("add-server").text(&name));
-                self.playground.execute_all(&[NamedCommand::AddNode(name), join]);
+                self.playground.send(Event::ExecuteAll(vec![NamedCommand::AddNode(name), join]));
             }
             None => {}
         }

@@ -4,6 +4,7 @@ use view::Picture;
 
 use super::{Hand, RingState};
 use crate::platform::timers;
+use crate::playground::Event;
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 /// Beside a ring of more servers than this the pane follows what is tried at intervals, and otherwise at once.
@@ -31,11 +32,10 @@ impl RingState {
             if before == tried || tried.is_some() && waits.get_value() {
                 return before;
             }
-            playground.asks.update(|asks| {
-                let args = &mut asks.entry(Picture::Ring.id()).or_default().args;
-                args.retain(|name, _| name != "token" && name != "virtual-nodes");
-                args.extend(tried.clone().map(|(name, value)| (name.to_owned(), value)));
-            });
+            for name in ["token", "virtual-nodes"] {
+                let value = tried.clone().filter(|(tried, _)| *tried == name).map(|(_, value)| value);
+                playground.send(Event::AskPane { pane: Picture::Ring.id(), name: name.to_owned(), value });
+            }
             if is_long() {
                 waits.set_value(true);
                 timers::after_ms(PANE_FOLLOWS_MS, move || {

@@ -9,6 +9,7 @@ use view::lens::space_time::Relation;
 use view::lens::{Comparison, LensKind};
 use view::seconds;
 
+use crate::playground::Event;
 use crate::reactive::Memo;
 
 use super::super::lenses::Frame;
@@ -49,7 +50,7 @@ fn nothing(state: SpaceTimeState) -> AnyView {
     let there = Memo::new(move |_| reversed.with(Option::is_some));
     let show = move |_| {
         if let Some(pair) = reversed.get_untracked() {
-            state.playground.picture.set(Picture::SpaceTime);
+            state.playground.send(Event::ShowPicture(Picture::SpaceTime));
             state.picked.set(pair);
             state.show(pair[1]);
         }
@@ -81,7 +82,7 @@ fn heading(state: SpaceTimeState, which: u8, step: Option<u64>) -> AnyView {
     let logged = state.log.with(Option::is_some);
     let when = (!logged).then(|| {
         view! {
-            <button class="link" title="Go to this moment" on:click=move |_| state.playground.seek_step(step)>
+            <button class="link" title="Go to this moment" on:click=move |_| state.playground.send(Event::SeekStep(step))>
                 {seconds(time_us)}
             </button>
         }

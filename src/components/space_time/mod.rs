@@ -18,7 +18,8 @@ use view::lens::comparison::Clock;
 use view::lens::space_time::{Folded, Index, Relation, SpaceTime};
 use view::lens::{Comparison, LensKind};
 
-use crate::playground::Playground;
+use crate::app::use_app;
+use crate::playground::{Event, Playground};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::lenses::Frame;
@@ -268,9 +269,10 @@ impl SpaceTimeState {
             comparison,
             shows: RwSignal::new((0, None)),
         };
-        // Another run has another diagram.
+        // A run that a script loads replaces the log.
+        let script_loads = use_app().script_loads;
         Effect::new(move |before: Option<u32>| {
-            let loads = playground.loads.get();
+            let loads = script_loads.get();
             if before.is_some_and(|before| before != loads) {
                 this.close_log();
             }
@@ -290,7 +292,7 @@ impl SpaceTimeState {
         });
         Effect::new(move |_| {
             playground.revision.track();
-            playground.retellings.track();
+            playground.story_version.track();
             if wanted.get() {
                 this.follow();
             }
@@ -331,7 +333,7 @@ impl SpaceTimeState {
         if self.log.with_untracked(Option::is_some) {
             return;
         }
-        let retelling = self.playground.retellings.get_untracked();
+        let retelling = self.playground.story_version.get_untracked();
         let (fold, axis) = (self.fold.get_untracked(), self.axis.get_untracked());
         let ahead =
             self.playground.explanation.with_untracked(|shown| shown.as_ref().map_or(0, |shown| shown.violation.step));
@@ -364,12 +366,12 @@ impl SpaceTimeState {
 
     /// Shows a log in place of the run: its first execution with anything in it.
     pub fn open_log(self, name: String, recorded: Vec<Recorded>) {
-        self.playground.pause();
+        self.playground.send(Event::Pause);
         let first = recorded.iter().position(|one| !one.diagram.events.is_empty()).unwrap_or(0);
         let executions = Arc::new(recorded.iter().map(|one| one.label.clone()).collect());
         self.log.set(Some(OpenLog { name, executions, shown: first, events: 0, malformed: Arc::default() }));
         self.kept.update_value(|kept| kept.recorded = recorded);
-        self.playground.picture.set(Picture::SpaceTime);
+        self.playground.send(Event::ShowPicture(Picture::SpaceTime));
         self.show_execution(first);
     }
 
@@ -569,7 +571,7 @@ pub fn SpaceTimeLens() -> impl IntoView {
         <button
             class="quiet"
             aria-pressed=move || state.shown.get().to_string()
-            on:click=move |_| state.playground.picture.set(Picture::SpaceTime)
+            on:click=move |_| state.playground.send(Event::ShowPicture(Picture::SpaceTime))
         >
             "On the stage"
         </button>

@@ -1,6 +1,7 @@
 //! The violation that a stage shows, and the nodes that caused it.
 
 use lab::Violation;
+use view::Sentence;
 
 use crate::playground::Playground;
 use crate::reactive::Memo;
@@ -19,6 +20,11 @@ impl Broken {
             let explained = playground.explanation.with(Option::is_some);
             known.filter(|known| explained || known.time_us <= now_us || before.and_then(Option::as_ref) == Some(known))
         }))
+    }
+
+    /// The events that led to it, in order.
+    pub fn causes(self, playground: Playground) -> Vec<Sentence> {
+        self.0.get().map(|violation| playground.read(|session| session.causes(&violation))).unwrap_or_default()
     }
 
     /// Whether a node is at fault for it.

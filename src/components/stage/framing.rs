@@ -9,7 +9,7 @@ use view::zoom::Zoom;
 use crate::app::tour::Tours;
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::{events, measure};
-use crate::playground::Playground;
+use crate::playground::{Event, Playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
 /// The space around the nodes that a step zooms to, in stage units.
@@ -34,7 +34,7 @@ impl Framing {
                 let measured = element.clone();
                 let measure = move || {
                     if let Some(viewport) = measure::viewport(&measured) {
-                        playground.set_viewport(viewport);
+                        playground.send(Event::SetViewport(viewport));
                         height.set(viewport.height);
                     }
                 };
@@ -82,8 +82,8 @@ impl Framing {
                 tours.step.with(|step| step.as_ref().map(|step| step.zoom.clone())).filter(|it| !it.is_empty())?;
             playground.with_layout(|stage, layout| zoom_to(&nodes, stage, layout)).flatten()
         });
-        Effect::new(move |_| playground.zoom.set(zoom.get().unwrap_or_default()));
-        on_cleanup(move || playground.zoom.set(Zoom::default()));
+        Effect::new(move |_| playground.send(Event::SetZoom(zoom.get().unwrap_or_default())));
+        on_cleanup(move || playground.send(Event::SetZoom(Zoom::default())));
         let target_px = Memo::new(move |_| {
             if self.scroll_height.get().is_none() || !tours.is_running() || playground.playing.get() {
                 return None;

@@ -1,11 +1,12 @@
 //! A preview of another branch at the same moment, beside the nodes that differ there.
 
 use leptos::prelude::*;
+use player::node_difference;
 use view::placement::Outline;
 use view::shapes;
 use view::{Node, Stage};
 
-use crate::playground::{difference, use_playground};
+use crate::playground::use_playground;
 
 use super::Fit;
 
@@ -15,12 +16,12 @@ pub fn Ghosts() -> impl IntoView {
     let playground = use_playground();
     let fit = expect_context::<Fit>();
     let one = move |ghost: &Stage, index: usize, stage: &Stage| {
-        let (node, words) = (&ghost.nodes[index], difference(ghost, index, stage)?);
+        let (node, words) = (&ghost.nodes[index], node_difference(ghost, index, stage)?);
         let here = stage.nodes.iter().find(|here| here.id == node.id);
         Some(tag(here?, words, stage.size(), fit.grown()))
     };
     let ghosts = move || {
-        playground.ghost.with(|ghost| {
+        playground.branch_preview.with(|ghost| {
             let ghost = ghost.as_ref()?;
             Some(
                 playground

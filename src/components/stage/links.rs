@@ -8,7 +8,7 @@ use view::shapes::route;
 
 use crate::components::list::For;
 use crate::components::ring::use_ring;
-use crate::playground::{Playground, Selection, use_playground};
+use crate::playground::{Event, Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::gesture::{Gestures, LINK_REACH};
@@ -78,8 +78,8 @@ fn toggle(playground: Playground, (a, b): (usize, usize)) {
     if let Some(look) = untrack(|| look(playground, a, b)) {
         let command = if look.forward && look.backward { NamedCommand::Cut } else { NamedCommand::Heal };
         let [from, to] = look.names;
-        playground.execute(&command(LinkRef::between(&from, &to)));
-        playground.select(Some(Selection::Link(from, to)));
+        playground.send(Event::Execute(command(LinkRef::between(&from, &to))));
+        playground.send(Event::Select(Some(Selection::Link(from, to))));
     }
 }
 

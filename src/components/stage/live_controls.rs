@@ -9,7 +9,7 @@ use view::scene::Control;
 use crate::app::use_app;
 use crate::components::ring::fields::VnodeSlider;
 use crate::platform::timers;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
 /// A slider's value is applied when it is released, or after it has rested for this long, in ms.
@@ -41,7 +41,7 @@ pub fn LiveControls() -> impl IntoView {
 fn live_control(control: Control, param: &'static ParamInfo) -> AnyView {
     let playground = use_playground();
     let setting = Memo::new(move |_| playground.setting(param));
-    let choose = move |index: u64| playground.change_setting(param, Setting::number(index));
+    let choose = move |index: u64| playground.send(Event::ChangeSetting { param, setting: Setting::number(index) });
     let input = match param.shape {
         Shape::Number | Shape::Range => slider(control, param, setting),
         Shape::Switch => view! {
@@ -76,7 +76,7 @@ fn slider(control: Control, param: &'static ParamInfo, setting: Memo<Setting>) -
         let Some(value) = draft.get_untracked() else { return };
         draft.set(None);
         if value != setting.get_untracked() {
-            playground.change_setting(param, value);
+            playground.send(Event::ChangeSetting { param, setting: value });
         }
     };
     let on_input = move |event| {

@@ -18,6 +18,7 @@ pub mod way_out;
 pub mod zoom;
 
 use leptos::html::{Canvas, Div, Section};
+use player::HoveredMessage;
 use std::fmt::Write as _;
 
 use leptos::prelude::*;
@@ -30,7 +31,7 @@ use crate::app::use_app;
 use crate::loader::split_point;
 use crate::platform::canvas::Painter;
 use crate::platform::{events, measure, media};
-use crate::playground::{Hovered, Selection, use_playground};
+use crate::playground::{Event, Selection, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
 use super::guide::Guide;
@@ -76,7 +77,7 @@ pub fn StageView() -> impl IntoView {
     provide_context(causes::Broken::new(playground));
     let gestures = gesture::Gestures::new(playground, ring, layers);
     provide_context(gestures);
-    let haunted = Memo::new(move |_| !second && playground.ghost.with(Option::is_some));
+    let has_preview = Memo::new(move |_| !second && playground.branch_preview.with(Option::is_some));
     let reaching = Memo::new(move |_| playground.hovered.with(Option::is_some));
     let fit = RwSignal::new(1.0);
     provide_context(Fit(fit));
@@ -106,24 +107,24 @@ pub fn StageView() -> impl IntoView {
         let zoom = playground.zoom.get();
         if let Some(layers) = layers.get() {
             fit.set(measure::fit_stage(&layers, size.get(), zoom));
-            playground.look_at(zoom);
+            playground.repaint(|_| {});
         }
     });
     Effect::new(move |_| {
         if let Some(canvas) = canvas.get() {
-            events::on_resize(&canvas, move || playground.resize()).keep();
-            playground.paint_on(Painter::new(canvas));
+            events::on_resize(&canvas, move || playground.repaint(Painter::resize)).keep();
+            playground.set_painter(Painter::new(canvas));
         }
     });
     Effect::new(move |_| {
         if let Some(section) = section.get() {
-            events::on_visibility_change(&section, move |seen| playground.set_seen(seen)).keep();
+            events::on_visibility_change(&section, move |seen| playground.send(Event::SetVisible(seen))).keep();
         }
     });
     on_cleanup(move || {
-        playground.paint_on(None);
+        playground.set_painter(None);
         // Whatever is shown next says itself whether it can be seen.
-        playground.set_seen(true);
+        playground.send(Event::SetVisible(true));
     });
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
     view! {
@@ -148,7 +149,7 @@ pub fn StageView() -> impl IntoView {
                     node_ref=layers
                     on:wheel=move |event| zooming.wheel(&event)
                     on:focusin=move |event| zooming.follow(&event)
-                    on:pointerdown=move |event| if zooming.down(&event) { gestures.give_way() } else { gestures.down(&event) }
+                    on:pointerdown=move |event| if zooming.down(&event) { gestures.cancel() } else { gestures.down(&event) }
                     on:pointermove=move |event| {
                         if !zooming.moved(&event) {
                             gestures.moved(&event);
@@ -160,9 +161,9 @@ pub fn StageView() -> impl IntoView {
                     }
                     on:pointercancel=move |event| {
                         zooming.up(&event);
-                        gestures.cancelled();
+                        gestures.cancel();
                     }
-                    on:pointerleave=move |_| gestures.left()
+                    on:pointerleave=move |_| playground.send(Event::Hover(None))
                 >
                     {move || ring.shown.get().then(|| view! { <RingLayer /> })}
                     <svg class="layer" viewBox=view_box role="group" aria-label="Links">
@@ -184,7 +185,7 @@ pub fn StageView() -> impl IntoView {
                     {move || board_lab.get().map(|_| view! { <board::BoardControls /> })}
                     <svg class="layer top" viewBox=view_box aria-hidden="true">
                         <scene::Annotations />
-                        {move || haunted.get().then(|| view! { <ghost::Ghosts /> })}
+                        {move || has_preview.get().then(|| view! { <ghost::Ghosts /> })}
                         <Caught />
                         <Hover />
                         <Stroke />
@@ -240,11 +241,7 @@ fn Stroke() -> impl IntoView {
 fn Caught() -> impl IntoView {
     let playground = use_playground();
     let bounds = Memo::new(move |_| match playground.selected.get() {
-        Some(Selection::Message(id)) => {
-            playground.time_us.track();
-            playground.stage.track();
-            playground.message_bounds(&id)
-        }
+        Some(Selection::Message(id)) => playground.message_bounds(&id),
         _ => None,
     });
     move || bounds.get().map(ring_around)
@@ -262,7 +259,7 @@ fn Hover() -> impl IntoView {
     let playground = use_playground();
     let fit = expect_context::<Fit>();
     let hovered = move || {
-        playground.hovered.get().map(|Hovered { hand: (x, y), bounds, words }| {
+        playground.hovered.get().map(|HoveredMessage { pointer: (x, y), bounds, text: words }| {
             let grown = fit.grown();
             // The plate is above the pointer, and stays on the stage.
             let half = (3.8 * words.chars().count() as f64 + 10.0) * grown;

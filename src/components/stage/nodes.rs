@@ -10,7 +10,7 @@ use view::{Condition, Node, Work};
 use crate::components::double_click::DoubleClick;
 use crate::components::list::For;
 use crate::platform::focus;
-use crate::playground::{Selection, use_playground};
+use crate::playground::{Event, Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::super::ring::use_ring;
@@ -115,13 +115,13 @@ fn NodeView(index: usize) -> impl IntoView {
     });
     let pick = move || {
         if let Some(node) = node.get_untracked() {
-            playground.select(Some(Selection::Node(node.id)));
+            playground.send(Event::Select(Some(Selection::Node(node.id))));
         }
     };
     let point = move |here: bool| {
         gestures.pointed.set(here.then_some(index));
         // Panes light it up as well.
-        playground.pointed.set(node.get_untracked().filter(|_| here).map(|node| Id::Node(node.id)));
+        playground.send(Event::PointAt(node.get_untracked().filter(|_| here).map(|node| Id::Node(node.id))));
     };
     let double_click = DoubleClick::new();
     let is_fixed = Memo::new(move |_| playground.is_one_machine());
@@ -140,12 +140,12 @@ fn NodeView(index: usize) -> impl IntoView {
             _ => None,
         };
         match (arrow, event.key().as_str()) {
-            (Some((dx, dy)), _) => playground.nudge(&node.id, dx, dy),
+            (Some((dx, dy)), _) => playground.send(Event::NudgeNode { node: node.id, dx, dy }),
             (None, "Enter" | " ") => {
                 pick();
                 focus::when_rendered(PICKED_ID);
             }
-            (None, "x" | "X" | "Delete") => playground.execute(&toggle(&node)),
+            (None, "x" | "X" | "Delete") => playground.send(Event::Execute(toggle(&node))),
             _ => return,
         }
         event.prevent_default();
@@ -179,8 +179,8 @@ fn NodeView(index: usize) -> impl IntoView {
                 if double_click.began_here(&event)
                     && let Some(node) = node.get_untracked()
                 {
-                    playground.select(None);
-                    playground.execute(&toggle(&node));
+                    playground.send(Event::Select(None));
+                    playground.send(Event::Execute(toggle(&node)));
                 }
             }
             on:keydown=key

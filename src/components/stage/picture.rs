@@ -8,7 +8,7 @@ use crate::app::use_router;
 use crate::components::lazy::lazy;
 use crate::components::space_time::{self, bar::SpaceTimeBar};
 use crate::loader::split_point;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 split_point!(diagram: fn diagram_bar() -> fn(()) -> AnyView = |()| view! { <SpaceTimeBar /> }.into_any());
@@ -21,7 +21,7 @@ pub fn PictureSwitch() -> impl IntoView {
         view! {
             <button
                 aria-pressed=move || (playground.picture.get() == picture).to_string()
-                on:click=move |_| playground.picture.set(picture)
+                on:click=move |_| playground.send(Event::ShowPicture(picture))
             >
                 {picture.title()}
             </button>

@@ -5,24 +5,20 @@ use leptos::prelude::*;
 use crate::app::use_router;
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::focus;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 /// The run's name and the most severe line of its summary. The second run also has the button that closes it.
 #[component]
 pub fn Side() -> impl IntoView {
     let (playground, tours) = (use_playground(), use_router().tours());
-    let contrast = Memo::new(move |_| playground.contrast.get());
-    let name = move || {
-        playground.variant.track();
-        contrast.get().map(|contrast| playground.label_in_pair(&contrast))
-    };
+    let name = move || playground.side_label();
     let summary = Memo::new(move |_| {
         playground.revision.track();
         playground.read(|session| session::contrast::worst_line(&session.checks_summary())).map(|line| line.text)
     });
     let close = move |_| {
-        playground.contrast.set(None);
+        playground.send(Event::Compare(None));
         focus::when_rendered(crate::components::guide::HINT_ID);
     };
     let close_button = move || {

@@ -11,8 +11,8 @@ use view::zoom::Zoom;
 
 use crate::app::use_router;
 use crate::platform::{keyboard, measure};
-use crate::playground::{Playground, use_playground};
-use crate::reactive::{Memo, RwSignal, StoredValue};
+use crate::playground::{Event, Playground, use_playground};
+use crate::reactive::{Memo, StoredValue};
 
 /// How much nearer or further one press of a button or key goes.
 const STEP: f64 = 1.5;
@@ -50,12 +50,12 @@ impl Zooming {
             if let Some(spot) = self.share(event.client_x(), event.client_y()) {
                 // A pinch on a touchpad comes as many small turns.
                 let turns = (event.delta_y() / 100.0).clamp(-1.0, 1.0);
-                self.playground.zoom.set(zoom.nearer(WHEEL.powf(-turns), spot));
+                self.playground.send(Event::SetZoom(zoom.nearer(WHEEL.powf(-turns), spot)));
             }
         } else if let Some(layers) = self.layers.get_untracked().filter(|_| zoom.scale > 1.0) {
             event.prevent_default();
             let (width, height) = (f64::from(layers.client_width()), f64::from(layers.client_height()));
-            self.playground.zoom.set(zoom.moved(-event.delta_x() / width, -event.delta_y() / height));
+            self.playground.send(Event::SetZoom(zoom.moved(-event.delta_x() / width, -event.delta_y() / height)));
         }
     }
 
@@ -85,7 +85,7 @@ impl Zooming {
         let apart = |[(_, a), (_, b)]: [(i32, (f64, f64)); 2]| (a.0 - b.0).hypot(a.1 - b.1).max(0.02);
         let (from, to) = (middle(before), middle(now));
         let zoom = self.playground.zoom.get_untracked().nearer(apart(now) / apart(before), from);
-        self.playground.zoom.set(zoom.moved(to.0 - from.0, to.1 - from.1));
+        self.playground.send(Event::SetZoom(zoom.moved(to.0 - from.0, to.1 - from.1)));
         self.fingers.set_value(now.to_vec());
         true
     }
@@ -102,14 +102,14 @@ impl Zooming {
             measure::target_center(event).and_then(|(x, y)| self.share(x, y)).filter(|_| zoom.scale > 1.0)
         {
             let by = |at: f64| if (0.05..=0.95).contains(&at) { 0.0 } else { 0.5 - at };
-            self.playground.zoom.set(zoom.moved(by(x), by(y)));
+            self.playground.send(Event::SetZoom(zoom.moved(by(x), by(y))));
         }
     }
 }
 
 /// Zooms around the middle of the stage.
-fn zoom_by(zoom: RwSignal<Zoom>, factor: f64) {
-    zoom.set(zoom.get_untracked().nearer(factor, (0.5, 0.5)));
+fn zoom_by(playground: Playground, factor: f64) {
+    playground.send(Event::SetZoom(playground.zoom.get_untracked().nearer(factor, (0.5, 0.5))));
 }
 
 /// The buttons that zoom out and in. A space-time diagram has its own.
@@ -122,8 +122,8 @@ pub fn ZoomButtons() -> impl IntoView {
         (playground.picture.get() != Picture::SpaceTime).then(|| {
             view! {
                 <div class="zoom" role="group" aria-label="Zoom of the stage">
-                    <button aria-label="Zoom out" title="Zoom out (−)" disabled=is_whole on:click=move |_| zoom_by(zoom, 1.0 / STEP)>"−"</button>
-                    <button aria-label="Zoom in" title="Zoom in (+)" on:click=move |_| zoom_by(zoom, STEP)>"+"</button>
+                    <button aria-label="Zoom out" title="Zoom out (−)" disabled=is_whole on:click=move |_| zoom_by(playground, 1.0 / STEP)>"−"</button>
+                    <button aria-label="Zoom in" title="Zoom in (+)" on:click=move |_| zoom_by(playground, STEP)>"+"</button>
                 </div>
             }
         })
@@ -139,9 +139,9 @@ pub fn FitButton() -> impl IntoView {
     keyboard::on_shortcut(move |key| {
         match key {
             _ if !can_zoom.get_untracked() || router.home.get_untracked() => return false,
-            "+" | "=" => zoom_by(zoom, STEP),
-            "-" => zoom_by(zoom, 1.0 / STEP),
-            "0" => zoom.set(Zoom::default()),
+            "+" | "=" => zoom_by(playground, STEP),
+            "-" => zoom_by(playground, 1.0 / STEP),
+            "0" => playground.send(Event::SetZoom(Zoom::default())),
             _ => return false,
         }
         true
@@ -151,6 +151,6 @@ pub fn FitButton() -> impl IntoView {
     move || {
         zoomed
             .get()
-            .then(|| view! { <button title="Show all (0)" on:click=move |_| zoom.set(Zoom::default())>"Fit"</button> })
+            .then(|| view! { <button title="Show all (0)" on:click=move |_| playground.send(Event::SetZoom(Zoom::default()))>"Fit"</button> })
     }
 }

@@ -12,7 +12,7 @@ use view::timeline::MarkKind;
 use super::causes::CauseMarks;
 use super::divergence::DivergenceMark;
 use crate::platform::{events, focus};
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 use super::jumps::Jumper;
@@ -39,10 +39,9 @@ pub fn AxisView(axis: Axis, jumper: Jumper) -> impl IntoView {
         }
     });
     let sizes = Memo::new(move |_| axis.sizes());
-    let uncaused = Memo::new(move |_| playground.causes.with(Vec::is_empty));
     let input = move |event| {
         if let Ok(time_us) = event_target_value(&event).parse::<u64>() {
-            playground.seek_in_slices(time_us);
+            playground.send(Event::SeekInSlices(time_us));
         }
     };
     let hover = move |event: ev::PointerEvent| {
@@ -86,7 +85,7 @@ pub fn AxisView(axis: Axis, jumper: Jumper) -> impl IntoView {
             />
             <div class="plot above">
                 <Marks axis sizes jumper />
-                {move || (!uncaused.get()).then(|| view! { <CauseMarks axis /> })}
+                <CauseMarks axis />
                 {move || playground.divergence_us.get().map(|_| view! { <DivergenceMark axis /> })}
             </div>
         </div>
@@ -232,7 +231,7 @@ fn Marks(axis: Axis, sizes: Memo<Sizes>, jumper: Jumper) -> impl IntoView {
             return;
         }
         if now.by == 0.0 {
-            playground.pause();
+            playground.send(Event::Pause);
             axis.held.set(true);
             swallow.set_value(true);
         }
@@ -246,7 +245,7 @@ fn Marks(axis: Axis, sizes: Memo<Sizes>, jumper: Jumper) -> impl IntoView {
         axis.held.set(false);
         axis.hint.set(None);
         if let Some(flag) = flag_at(index).filter(|_| keeps && by != 0.0) {
-            playground.edit(Edit::MoveAll(flag.target.at_us, time_at(&flag, by)));
+            playground.send(Event::Edit(Edit::MoveAll(flag.target.at_us, time_at(&flag, by))));
         }
     };
     let row = move |(index, flag): (usize, Flag)| {

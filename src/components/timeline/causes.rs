@@ -5,7 +5,9 @@ use leptos::prelude::*;
 use render::time_axis::spread;
 use view::Sentence;
 
-use crate::playground::use_playground;
+use crate::app::{use_app, use_router};
+use crate::components::stage::causes::Broken;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 use super::{Axis, TRACK_Y};
@@ -15,9 +17,15 @@ use super::{Axis, TRACK_Y};
 pub fn CauseMarks(axis: Axis) -> impl IntoView {
     let playground = use_playground();
     let sizes = Memo::new(move |_| axis.sizes());
+    let (app, tours, broken) = (use_app(), use_router().tours(), Broken::new(playground));
+    // The numbers refer to the violation's notice, which the card of a tour or a challenge replaces.
+    let causes = Memo::new(move |_| {
+        let is_replaced = (tours.has_card() || app.in_challenge()) && playground.contrast.with(Option::is_none);
+        if is_replaced { Vec::new() } else { broken.causes(playground) }
+    });
     let marks = move || {
         let (window, sizes) = (axis.window.get(), sizes.get());
-        let causes = playground.causes.get();
+        let causes = causes.get();
         let at = |cause: &Sentence| window.place(cause.time_us, sizes.width);
         let wanted: Vec<f64> = causes.iter().map(at).collect();
         let inside = wanted.iter().any(|x| (0.0..=sizes.width).contains(x));
@@ -30,7 +38,7 @@ pub fn CauseMarks(axis: Axis) -> impl IntoView {
                 view! {
                     <g
                         transform=format!("translate({x} {y})")
-                        on:click=move |_| playground.seek_step(cause.step)
+                        on:click=move |_| playground.send(Event::SeekStep(cause.step))
                         on:pointerenter=move |_| axis.hint.set(Some(text.clone()))
                         on:pointerleave=move |_| axis.hint.set(None)
                     >

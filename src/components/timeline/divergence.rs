@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use view::seconds;
 
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 
 use super::{Axis, TRACK_Y};
 
@@ -19,7 +19,7 @@ pub fn DivergenceMark(axis: Axis) -> impl IntoView {
             view! {
                 <g
                     transform=format!("translate({x} {TRACK_Y})")
-                    on:click=move |_| playground.seek(time_us)
+                    on:click=move |_| playground.send(Event::Seek(time_us))
                     on:pointerenter=move |_| axis.hint.set(Some(format!("First divergence at {}", seconds(time_us))))
                     on:pointerleave=move |_| axis.hint.set(None)
                 >

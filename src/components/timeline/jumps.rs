@@ -1,6 +1,7 @@
 //! Jumps from one turning point to the next, also to those that nobody has simulated yet.
 
 use lab::Roles;
+use lab::command::TIME_US_MAX;
 use leptos::prelude::*;
 use view::seconds;
 use view::timeline::{Strip, Target, Turning};
@@ -8,7 +9,7 @@ use view::timeline::{Strip, Target, Turning};
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::events::Guard;
 use crate::platform::frame::FrameLoop;
-use crate::playground::{Playground, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::{Memo, StoredValue};
 
 use super::Axis;
@@ -16,8 +17,6 @@ use super::speed::change_speed;
 
 /// How far ahead is looked for something that has not been simulated yet, in µs.
 const AHEAD_US: u64 = 30_000_000;
-/// Steps that are simulated within one frame while looking ahead.
-const STEPS_PER_FRAME: u32 = 2_000;
 
 /// Looking ahead for a turning point.
 #[derive(Clone, Copy)]
@@ -64,8 +63,8 @@ impl Jumper {
     pub fn go(self, target: Target) {
         self.stop();
         match target.step {
-            Some(step) => self.playground.seek_step(step),
-            None => self.playground.seek(target.at_us),
+            Some(step) => self.playground.send(Event::SeekStep(step)),
+            None => self.playground.send(Event::Seek(target.at_us)),
         }
     }
 
@@ -89,7 +88,7 @@ impl Jumper {
 
     /// Goes to the last turning point before the present.
     fn back(self, turning: Turning) {
-        self.playground.pause();
+        self.playground.send(Event::Pause);
         match untrack(|| self.before(turning)) {
             Some(target) => self.go(target),
             None => self.say(format!("No {} before this", noun(turning, self.playground.lab.get_untracked().roles))),
@@ -98,14 +97,15 @@ impl Jumper {
 
     /// Goes to the next turning point, and looks ahead for it if none is known.
     fn on(self, turning: Turning) {
-        self.playground.pause();
+        self.playground.send(Event::Pause);
         match untrack(|| self.after(turning)) {
             Some(target) => self.go(target),
             // Faults are given by people; the run itself brings none.
             None if turning == Turning::Fault => self.say("No fault after this".to_owned()),
             None => {
                 let from = self.here();
-                let until_us = self.playground.read(|session| session.explored_us()).max(from.0) + AHEAD_US;
+                let known_us = self.playground.read(|session| session.explored_us()).max(from.0);
+                let until_us = (known_us + AHEAD_US).min(TIME_US_MAX);
                 self.search.set_value(Some(Search { turning, from, until_us, at: from }));
                 self.frames.with_value(|frames| frames.iter().for_each(FrameLoop::start));
             }
@@ -124,13 +124,13 @@ impl Jumper {
             self.axis.notice.set(None);
             return self.stop();
         }
-        let arrived = self.playground.look_ahead(search.until_us, STEPS_PER_FRAME);
+        self.playground.send(Event::LookAhead(search.until_us));
         let found = self.playground.read(|session| session.strip().after(search.turning, search.from));
         if let Some(target) = found {
             return self.go(target);
         }
         let (at_us, step) = self.here();
-        if !arrived {
+        if at_us < search.until_us {
             self.search.set_value(Some(Search { at: (at_us, step), ..search }));
             let what = noun(search.turning, self.playground.lab.get_untracked().roles);
             self.axis
@@ -140,9 +140,9 @@ impl Jumper {
         }
         // Back to where it began, which may lie between two steps.
         self.stop();
-        self.playground.seek_step(search.from.1);
+        self.playground.send(Event::SeekStep(search.from.1));
         if self.here().0 < search.from.0 {
-            self.playground.seek(search.from.0);
+            self.playground.send(Event::Seek(search.from.0));
         }
         self.say(format!(
             "No {} up to {}",
@@ -152,7 +152,7 @@ impl Jumper {
     }
 
     fn say(self, text: String) {
-        self.playground.announcement.set(text.clone());
+        self.playground.notices.announcement.set(text.clone());
         self.axis.notice.set(Some((self.here().0, text)));
     }
 }
@@ -252,9 +252,7 @@ fn BranchChoice(axis: Axis) -> impl IntoView {
         branches().into_iter().map(option).collect_view()
     };
     let choose = move |event| {
-        if let Err(error) = playground.show_branch(&event_target_value(&event)) {
-            playground.report(error.to_string());
-        }
+        playground.send(Event::ShowBranch(event_target_value(&event)));
     };
     let several = Memo::new(move |_| axis.strip.with(|strip| strip.branches.len() > 1));
     let select = move || {

@@ -2,6 +2,7 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use player::Player;
 use render::time_axis::tenth;
 use session::Contrast;
 use view::seconds;
@@ -10,7 +11,7 @@ use view::timeline::Branch;
 use crate::components::icons::Icon;
 use crate::components::list::For;
 use crate::components::popover::Popover;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, Memo};
 
 use super::Axis;
@@ -78,26 +79,24 @@ fn Lane(axis: Axis, branches: Memo<Vec<Branch>>, id: String) -> impl IntoView {
     let choose = {
         let id = id.clone();
         move |_| {
-            if let Err(error) = playground.show_branch(&id) {
-                playground.report(error.to_string());
-            }
+            playground.send(Event::ShowBranch(id.clone()));
         }
     };
     // The future that somebody looks at is a ghost on the stage; looking away ends it.
     let look = {
         let id = id.clone();
         move || {
-            playground.glimpse((!untrack(shown)).then_some(&*id));
-            let alike = playground.looks_alike().filter(|alike| *alike);
+            playground.send(Event::PreviewBranch((!untrack(shown)).then(|| id.clone())));
+            let alike = playground.query(Player::preview_looks_alike);
             let alike =
-                alike.map(|_| format!("; it looks the same at {}", seconds(playground.time_us.get_untracked())));
+                alike.then(|| format!("; it looks the same at {}", seconds(playground.time_us.get_untracked())));
             axis.hint.set(Some(words.get_untracked() + &alike.unwrap_or_default()));
         }
     };
     let look_too = look.clone();
     let away = move || {
         axis.hint.set(None);
-        playground.glimpse(None);
+        playground.send(Event::PreviewBranch(None));
     };
     on_cleanup(away);
     let path = move |class: &'static str, look: fn(&Drawn) -> &str| {
@@ -150,8 +149,8 @@ fn Compare(id: String) -> impl IntoView {
         move |_| playground.contrast.with(|now| now.as_ref().is_some_and(|now| now.branch() == Some(&id)))
     });
     let click = move |_| {
-        playground.glimpse(None);
-        playground.contrast.set((!on.get_untracked()).then(|| Contrast::of_branch(&id)));
+        playground.send(Event::PreviewBranch(None));
+        playground.send(Event::Compare((!on.get_untracked()).then(|| Contrast::of_branch(&id))));
     };
     view! {
         <button class="compare" title=label.clone() aria-label=label aria-pressed=move || on.get().to_string() on:click=click>

@@ -8,7 +8,7 @@ use view::hand::SLOWEST;
 use crate::components::icons::{Glyph, Icon};
 use crate::components::popover::{Closer, Popover};
 use crate::components::words::speed;
-use crate::playground::{Playground, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::Memo;
 
 use super::Axis;
@@ -46,11 +46,11 @@ pub fn SpeedMenu(axis: Axis, jumper: Jumper) -> impl IntoView {
         <Popover name label title class="speed-menu menu-button">
             <Speeds />
             <div class="row even">
-                <button title="The same run from the start" on:click=move |_| playground.reset()>
+                <button title="The same run from the start" on:click=move |_| playground.send(Event::Reset)>
                     <Glyph icon=Icon::Reset />
                     "Reset"
                 </button>
-                <button title="Step back (←)" on:click=move |_| playground.step_back()>
+                <button title="Step back (←)" on:click=move |_| playground.send(Event::StepBack)>
                     <Glyph icon=Icon::StepBack />
                     "Step back"
                 </button>
@@ -66,7 +66,7 @@ pub fn SpeedMenu(axis: Axis, jumper: Jumper) -> impl IntoView {
 fn Speeds() -> impl IntoView {
     let (playground, closer) = (use_playground(), expect_context::<Closer>());
     let choose_auto = move |_| {
-        playground.set_speed(None);
+        playground.send(Event::SetSpeed(None));
         closer.close();
     };
     let auto = move || {
@@ -85,14 +85,14 @@ fn Speeds() -> impl IntoView {
     let preset = move |preset: f64| {
         let is_set = move || !is_auto(playground) && place_of(playground.speed.get()) == place_of(preset);
         let choose = move |_| {
-            playground.set_speed(Some(preset));
+            playground.send(Event::SetSpeed(Some(preset)));
             closer.close();
         };
         view! { <button aria-pressed=move || is_set().to_string() on:click=choose>{speed(preset)}</button> }
     };
     let slide = move |event| {
         if let Some(place) = json::number(&event_target_value(&event)) {
-            playground.set_speed(Some(speed_at(place as u32)));
+            playground.send(Event::SetSpeed(Some(speed_at(place as u32))));
         }
     };
     view! {
@@ -124,5 +124,5 @@ fn is_auto(playground: Playground) -> bool {
 pub fn change_speed(playground: Playground, faster: bool) {
     let now = playground.speed.get_untracked();
     let next = if faster { now * 2.0 } else { now / 2.0 };
-    playground.set_speed(Some(next.clamp(SPEED_RANGE.0, SPEED_RANGE.1)));
+    playground.send(Event::SetSpeed(Some(next.clamp(SPEED_RANGE.0, SPEED_RANGE.1))));
 }

@@ -20,7 +20,7 @@ use super::timers;
 pub use convert::placed;
 use convert::{from_js, text, to_js, whole};
 pub use events::{Topic, emit, emit_step, has_listener};
-pub use ready::{delay_ready, set_ready};
+pub use ready::{delay_ready, is_starting, set_ready};
 
 /// The methods of `window.netsplit` that the app implements. Those that need a run fail until one is open.
 pub trait Api: Clone + 'static {

@@ -6,7 +6,6 @@ use js_sys::{Function, Promise};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::platform::events::Guard;
 use crate::platform::timers;
 
 thread_local! {
@@ -45,10 +44,12 @@ pub fn set_ready() {
     timers::after_ms(0.0, || if IS_DELAYED.get() { set_ready() } else { OPENED.with(OneShot::resolve) });
 }
 
-/// Keeps [`opened`] from resolving until the guard is dropped. Returns `None` if the first run is already open.
-pub fn delay_ready() -> Option<Guard> {
-    (!IS_READY.get()).then(|| {
-        IS_DELAYED.set(true);
-        Guard::new(|| IS_DELAYED.set(false))
-    })
+/// Whether the run or tour of the page's address is still being opened.
+pub fn is_starting() -> bool {
+    !IS_READY.get()
+}
+
+/// Keeps [`opened`] from resolving, or lets it again.
+pub fn delay_ready(is_delayed: bool) {
+    IS_DELAYED.set(is_delayed);
 }

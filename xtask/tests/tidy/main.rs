@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Each package of the workspace with those it may depend on. Order matters: tests may use whatever stands further up.
-const ARROWS: [(&str, &[&str]); 33] = [
+const ARROWS: [(&str, &[&str]); 34] = [
     ("derive", &[]),
     ("sim", &["derive"]),
     ("view", &[]),
@@ -65,13 +65,15 @@ const ARROWS: [(&str, &[&str]); 33] = [
         ],
     ),
     ("cli", &["histories", "sandbox", "view", "lab", "session", "search", "tours", "formats", "maelstrom", "catalog"]),
-    ("app", &["sandbox", "view", "render", "lab", "session", "search", "tours", "formats", "catalog"]),
+    ("player", &["view", "render", "lab", "session"]),
+    ("app", &["sandbox", "view", "render", "lab", "session", "player", "search", "tours", "formats", "catalog"]),
     ("example", &["sim", "check"]),
     ("xtask", &[]),
 ];
 
 /// Crates whose modules, each a file or a folder of `src/`, build on each other in one direction.
-const ONE_WAY: [&str; 9] = ["sim", "check", "view", "render", "lab", "session", "search", "tours", "formats"];
+const ONE_WAY: [&str; 10] =
+    ["sim", "check", "view", "render", "lab", "session", "player", "search", "tours", "formats"];
 
 /// Modules that are about each other all the same: crate, both modules, and why.
 const ABOUT_EACH_OTHER: [(&str, &str, &str, &str); 1] =

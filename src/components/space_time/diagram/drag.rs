@@ -6,6 +6,7 @@ use view::geometry::Spot;
 use view::seconds;
 
 use super::DiagramView;
+use crate::playground::Event;
 
 /// The distance from a line within which a drag starts on it, in pixels.
 const LINE_REACH: f64 = 16.0;
@@ -60,9 +61,11 @@ impl DiagramView {
         self.state.log.with_untracked(Option::is_none) && self.state.axis.get_untracked() == Axis::Time
     }
 
-    /// Whether a step is a receipt or a command, which could have happened at another time.
+    /// Whether a step is a receipt or a command, which could have happened at another time. A comparison's second run
+    /// is derived from the first, and cannot be edited.
     pub(super) fn is_movable(self, step: u64) -> bool {
         self.is_timed()
+            && !self.state.playground.is_second()
             && self
                 .state
                 .playground
@@ -150,11 +153,18 @@ impl DiagramView {
         let playground = self.state.playground;
         match drag.intent {
             Intent::Click(_) | Intent::Pan => return None,
-            Intent::Retime(step) => playground.retime(step, self.moved_time_us(step, self.pixels_along(drag))?),
-            Intent::Send(sender) => {
-                playground.send_between(sender, self.receiver(sender, drag.to)?, self.past_us(drag.from.0))
+            Intent::Retime(step) => {
+                playground.send(Event::Retime { step, at_us: self.moved_time_us(step, self.pixels_along(drag))? })
             }
-            Intent::Cut => playground.execute_at(&[self.partition(drag)?], self.past_us(drag.from.0.min(drag.to.0))),
+            Intent::Send(sender) => playground.send(Event::SendMessage {
+                sender,
+                receiver: self.receiver(sender, drag.to)?,
+                at_us: self.past_us(drag.from.0),
+            }),
+            Intent::Cut => playground.send(Event::ExecuteAt {
+                command: self.partition(drag)?,
+                at_us: self.past_us(drag.from.0.min(drag.to.0)),
+            }),
         }
         Some(())
     }

@@ -2,7 +2,7 @@
 
 use render::space_time::{SPAN_MIN, Viewport};
 
-use crate::playground::Selection;
+use crate::playground::{Event, Selection};
 
 use super::DiagramView;
 use super::drag::{Drag, Intent};
@@ -149,10 +149,10 @@ impl DiagramView {
             })
         });
         match under_way {
-            Some(id) => self.state.playground.select(Some(Selection::Message(id))),
+            Some(id) => self.state.playground.send(Event::Select(Some(Selection::Message(id)))),
             None => {
                 self.state.picked.set([None; 2]);
-                self.state.playground.select(None);
+                self.state.playground.send(Event::Select(None));
             }
         }
     }

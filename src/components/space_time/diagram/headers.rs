@@ -13,7 +13,7 @@ use super::DiagramView;
 use crate::components::double_click::DoubleClick;
 use crate::components::list::For;
 use crate::platform::{events, focus, timers};
-use crate::playground::Selection;
+use crate::playground::{Event, Selection};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
 /// The step of a clock, and the distance in pixels that a drag needs for it.
@@ -88,16 +88,16 @@ fn node_button(state: SpaceTimeState, header: Memo<Header>, area: Memo<Rect>) ->
         })
     });
     let is_selected = move || header.get().id.is_some_and(|id| playground.selected.get() == Some(Selection::Node(id)));
-    let select = move || playground.select(header.get_untracked().id.map(Selection::Node));
+    let select = move || playground.send(Event::Select(header.get_untracked().id.map(Selection::Node)));
     let double_click = DoubleClick::new();
     let toggle_power = move || {
         let Header { id: Some(id), condition, .. } = header.get_untracked() else { return };
-        playground.select(None);
-        playground.execute(&if condition == Condition::Crashed {
+        playground.send(Event::Select(None));
+        playground.send(Event::Execute(if condition == Condition::Crashed {
             NamedCommand::Restart(id)
         } else {
             NamedCommand::Crash(id)
-        });
+        }));
     };
     let key = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
@@ -178,7 +178,7 @@ impl ClockHandle {
         let shift = self.shift();
         self.cancel();
         if let Some((node, by_us)) = shift {
-            self.state.playground.shift_clock(&node, by_us);
+            self.state.playground.send(Event::ShiftClock { node, by_us });
         }
     }
 

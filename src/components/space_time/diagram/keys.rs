@@ -1,6 +1,7 @@
 //! Keys on a picture of the diagram: from event to event, along messages, nearer and further.
 
 use super::{DiagramView, ZOOM};
+use crate::playground::Event;
 
 /// The distance by which a key moves an event, in pixels.
 const NUDGE: f64 = 40.0;
@@ -11,7 +12,7 @@ impl DiagramView {
         let step = self.state.step(event).filter(|&step| self.is_movable(step))?;
         let at_us = self.moved_time_us(step, pixels)?;
         let process = self.state.with(|diagram| diagram.events[event as usize].process);
-        self.state.playground.retime(step, at_us);
+        self.state.playground.send(Event::Retime { step, at_us });
         self.state.follow();
         let moved = self
             .state

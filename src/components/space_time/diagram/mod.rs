@@ -18,7 +18,7 @@ use leptos::prelude::*;
 
 use render::space_time::{Axis, Header, Highlight, Sheet};
 
-use crate::app::use_router;
+use crate::app::{use_app, use_router};
 use crate::platform::frame::FrameLoop;
 use crate::platform::measure::slide_scale;
 use crate::platform::{events, measure};
@@ -70,7 +70,7 @@ pub fn Diagram(
 ) -> impl IntoView {
     let state = use_space_time();
     state.attend();
-    let router = use_router();
+    let (app, router) = (use_app(), use_router());
     // Speech bubbles need the stage's width, even on a phone.
     let upright = Memo::new(move |_| upright.get() && (within || !state.is_conversation.get()));
     let scale = RwSignal::new(1.0);
@@ -176,7 +176,7 @@ pub fn Diagram(
     });
     // The axis means something else: the window has to be found anew. A run that is opened begins elsewhere.
     Effect::new(move |before: Option<(Axis, u32)>| {
-        let now = (state.axis.get(), state.playground.loads.get());
+        let now = (state.axis.get(), app.script_loads.get());
         if before.is_some_and(|before| before != now) {
             picture.open();
         }
@@ -203,10 +203,13 @@ pub fn Diagram(
         })
     });
     if !within {
-        state.playground.draw_stage_with(Some(Box::new(move |theme| {
+        state.playground.set_exporter(Some(std::rc::Rc::new(move |theme| {
             let viewport = picture.viewport_now();
             let title = state.log.with_untracked(|log| log.as_ref().map(|log| log.name.clone()));
-            let title = title.unwrap_or_else(|| state.playground.title());
+            let title = title.unwrap_or_else(|| {
+                let now_us = state.playground.shown_us();
+                state.playground.read(|it| session::picture::title(it, now_us))
+            });
             let picked = state.picked.get_untracked().map(|step| step.and_then(|step| state.number(step)));
             let comparison = state.comparison.get_untracked();
             let chain = comparison.as_ref().map_or(&[][..], |comparison| &comparison.chain);
@@ -219,7 +222,7 @@ pub fn Diagram(
                 Sheet::new(plot, &viewport, &lit, &headers, panel.zip(content.as_ref())).svg(theme, &title)
             })
         })));
-        on_cleanup(move || state.playground.draw_stage_with(None));
+        on_cleanup(move || state.playground.set_exporter(None));
     }
     let spot_of = move |event: &leptos::ev::PointerEvent| {
         let area = area.get_untracked();

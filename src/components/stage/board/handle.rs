@@ -2,15 +2,16 @@
 
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::prelude::*;
+use player::gesture::CLICK_SLACK;
 use render::Rect;
 use render::board::{Hotspot, HotspotKind, Track};
 use view::Stage;
 use view::scene::{Content, Scene};
 
-use super::super::gesture::{CLICK_SLACK, Gestures};
+use super::super::gesture::Gestures;
 use super::{inset_of, label_of};
 use crate::platform::{events, timers};
-use crate::playground::{Playground, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
 /// A position that was chosen with keys is applied after it has rested for this long, in ms.
@@ -92,7 +93,7 @@ impl Handle {
         if let (Some(value), Some(track)) = (draft, track)
             && value != track.value
         {
-            self.playground.act_on_board(self.id, value);
+            self.playground.send(Event::ActOnBoard { id: self.id, value });
         }
     }
 

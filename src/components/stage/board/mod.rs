@@ -10,7 +10,7 @@ use view::Stage;
 use view::scene::Scene;
 
 use crate::components::list::For;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 /// The height of a plain button, in stage units. Larger targets, such as tiles, lie below those that may be inside them.
@@ -77,7 +77,7 @@ fn button(id: u32, hotspot: Memo<Option<Hotspot>>) -> AnyView {
     });
     let press = move |_| {
         if enabled.get_untracked() {
-            playground.act_on_board(id, 0);
+            playground.send(Event::ActOnBoard { id, value: 0 });
         }
     };
     view! {

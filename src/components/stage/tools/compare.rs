@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use serde_json::Value;
 
 use crate::app::use_router;
-use crate::playground::{Playground, read_contrast, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 
 use super::super::super::popover::Closer;
 use super::super::super::variant_menu::variant_label;
@@ -49,11 +49,10 @@ pub fn CompareForm() -> impl IntoView {
             Some(_) => format!("{}:{}", what.get_untracked(), value.get_untracked().trim()),
             None => what.get_untracked(),
         };
-        match playground.read(|session| read_contrast(&text, &session.run())) {
-            Ok(contrast) => {
+        match playground.try_send(Event::CompareWith(text)) {
+            Ok(()) => {
                 // At home there is room for one stage.
                 router.home.set(false);
-                playground.contrast.set(Some(contrast));
                 closer.close();
             }
             Err(error) => playground.report(error.to_string()),
@@ -65,7 +64,7 @@ pub fn CompareForm() -> impl IntoView {
                 <button
                     type="button"
                     on:click=move |_| {
-                        playground.contrast.set(None);
+                        playground.send(Event::Compare(None));
                         closer.close();
                     }
                 >

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use view::Picture;
 
 use crate::components::icons::{Glyph, Icon};
-use crate::playground::{Playground, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::Memo;
 
 /// Whether the switch is offered below the stage, which it is once a node has been dragged. Tracks the stage.
@@ -29,7 +29,7 @@ pub fn DistanceSwitch() -> impl IntoView {
             title="Distance is latency: longer links are slower"
             data-control="distance"
             aria-pressed=move || on.get().to_string()
-            on:click=move |_| playground.count_distance(!on.get_untracked())
+            on:click=move |_| playground.send(Event::CountDistance(!on.get_untracked()))
         >
             <Glyph icon=Icon::Ruler />
             <span>"Distance is latency"</span>

@@ -8,7 +8,7 @@ use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
 use crate::components::popover::Closer;
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::{Memo, RwSignal};
 
 /// A number that somebody types.
@@ -125,7 +125,7 @@ pub fn on_submit(command: FormCommand) -> impl Fn(SubmitEvent) {
     move |event| {
         event.prevent_default();
         if let Some(command) = command.get_untracked() {
-            playground.execute(&command);
+            playground.send(Event::Execute(command));
             closer.close();
         }
     }

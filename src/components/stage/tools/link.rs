@@ -3,7 +3,7 @@
 use lab::command::{LinkChange, LinkRef, NamedCommand};
 use leptos::prelude::*;
 
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 use super::super::super::icons::Icon;
@@ -108,7 +108,7 @@ fn Quality(a: String, b: String) -> impl IntoView {
                     type="button"
                     disabled=move || !playground.has_effect(&reset.get())
                     on:click=move |_| {
-                        playground.execute(&reset.get_untracked());
+                        playground.send(Event::Execute(reset.get_untracked()));
                         closer.close();
                     }
                 >

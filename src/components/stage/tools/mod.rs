@@ -14,12 +14,13 @@ pub mod split;
 use catalog::address::Chrome;
 use lab::command::NamedCommand;
 use leptos::prelude::*;
+use player::Player;
 use view::Picture;
 use view::cut::connected_leader;
 
 use crate::app::use_router;
-use crate::platform::focus;
-use crate::playground::{Playground, Selection, use_playground};
+use crate::platform::{focus, runtime};
+use crate::playground::{Event, Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::super::icons::{Glyph, Icon};
@@ -127,7 +128,7 @@ fn HealAll() -> impl IntoView {
     move || {
         shown.get().then(|| {
             view! {
-                <button data-control="heal-all" disabled=move || healthy.get() on:click=move |_| playground.execute(&NamedCommand::HealAll)>
+                <button data-control="heal-all" disabled=move || healthy.get() on:click=move |_| playground.send(Event::Execute(NamedCommand::HealAll))>
                     <Glyph icon=Icon::Heal />
                     <span>"Heal all"</span>
                 </button>
@@ -145,9 +146,7 @@ fn Undo() -> impl IntoView {
         playground.read(session::Session::can_undo)
     });
     let shown = Memo::new(move |_| can_undo.get() || playground.is_highlighted("undo"));
-    let undo = move |_| {
-        playground.undo();
-    };
+    let undo = move |_| playground.send(Event::Undo);
     move || {
         shown.get().then(|| {
             view! {
@@ -166,12 +165,12 @@ fn Before() -> impl IntoView {
     let playground = use_playground();
     let before = Memo::new(move |_| {
         playground.revision.track();
-        playground.previous_label()
+        playground.query(Player::previous_label)
     });
     let back = move |before: String| {
         let name = format!("Back to the run before: {before}");
         view! {
-            <button data-control="before" aria-label=name.clone() title=name on:click=move |_| playground.go_back()>
+            <button data-control="before" aria-label=name.clone() title=name on:click=move |_| playground.send(Event::GoBack)>
                 <Glyph icon=Icon::Before />
             </button>
         }
@@ -192,7 +191,7 @@ pub fn Actions(of: Selection) -> impl IntoView {
 /// Deselects what is picked, and puts the keyboard back where it came from.
 fn deselect(playground: Playground) {
     if let Some(picked) = playground.selected.get_untracked() {
-        playground.select(None);
+        playground.send(Event::Select(None));
         match picked {
             Selection::Node(id) => focus::by_label_prefix(&format!("{id},")),
             Selection::Link(a, b) => focus::by_label_prefix(&format!("Link {a}–{b}")),
@@ -230,7 +229,7 @@ fn Act(
     let playground = use_playground();
     let tried = command.clone();
     view! {
-        <button disabled=move || !playground.has_effect(&tried) on:click=move |_| playground.execute(&command)>
+        <button disabled=move || !playground.has_effect(&tried) on:click=move |_| playground.send(Event::Execute(command.clone()))>
             <Glyph icon=icon />
             <span>{playground.renamed(&name)}</span>
         </button>
@@ -245,7 +244,7 @@ pub fn CutOffLeader() -> impl IntoView {
     let leader = Memo::new(move |_| playground.stage.with(|stage| connected_leader(stage).map(|node| node.id.clone())));
     let cut_off = move |_| {
         if let Some(leader) = leader.get_untracked() {
-            playground.execute(&cut_off_command(playground, &leader));
+            playground.send(Event::Execute(cut_off_command(playground, &leader)));
         }
     };
     move || {
@@ -271,7 +270,7 @@ pub fn CutOffLeader() -> impl IntoView {
 pub fn Reseed() -> impl IntoView {
     let playground = use_playground();
     view! {
-        <button data-control="seed" title="Same cluster, new random seed" on:click=move |_| playground.reseed()>
+        <button data-control="seed" title="Same cluster, new random seed" on:click=move |_| playground.send(Event::Reseed(runtime::fresh_seed()))>
             <Glyph icon=Icon::Dice />
             <span>"New seed"</span>
             <small>{move || format!("now {}", playground.seed.get())}</small>

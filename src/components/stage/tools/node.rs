@@ -4,7 +4,7 @@ use lab::command::{DiskMode, LinkRef, NamedCommand};
 use leptos::prelude::*;
 use view::{Condition, Picture};
 
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
 use super::super::super::icons::{Glyph, Icon};
@@ -57,7 +57,7 @@ pub fn NodeTools(id: String) -> impl IntoView {
             let heal = |other: &view::Node| NamedCommand::Heal(LinkRef::between(&id, &other.id));
             let mut heals: Vec<_> = playground.stage.with_untracked(|stage| stage.nodes.iter().map(heal).collect());
             heals.retain(|heal| playground.has_effect(heal));
-            playground.execute_all(&heals);
+            playground.send(Event::ExecuteAll(heals.clone()));
         }
     };
     let whole = {
@@ -91,7 +91,7 @@ pub fn NodeTools(id: String) -> impl IntoView {
         <button
             title="It resumes by itself. Drag the mark on the timeline to change when."
             disabled=move || matches!(condition.get(), Some(Condition::Paused | Condition::Crashed))
-            on:click=move |_| playground.pause_for(&paused, pause_s * 1_000_000)
+            on:click=move |_| playground.send(Event::PauseNode { node: paused.clone(), length_us: pause_s * 1_000_000 })
         >
             <span>"Pause "</span>
             {format!("{pause_s}\u{a0}s")}
@@ -120,7 +120,7 @@ fn ChangeSide(id: String) -> impl IntoView {
     });
     move || {
         let id = id.clone();
-        is_split.get().then(|| view! { <button on:click=move |_| playground.change_side(&id)>"Change side"</button> })
+        is_split.get().then(|| view! { <button on:click=move |_| playground.send(Event::ChangeSide(id.clone()))>"Change side"</button> })
     }
 }
 
@@ -192,7 +192,7 @@ fn DiskForm(id: String) -> impl IntoView {
 #[component]
 fn Place(id: String) -> impl IntoView {
     let playground = use_playground();
-    let nudge = move |dx: i32, dy: i32| playground.nudge(&id, dx, dy);
+    let nudge = move |dx: i32, dy: i32| playground.send(Event::NudgeNode { node: id.clone(), dx, dy });
     let buttons = [("Left", "←", -NUDGE, 0), ("Up", "↑", 0, -NUDGE), ("Down", "↓", 0, NUDGE), ("Right", "→", NUDGE, 0)];
     let buttons = buttons.map(|(name, arrow, dx, dy)| {
         let nudge = nudge.clone();

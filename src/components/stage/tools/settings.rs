@@ -6,7 +6,7 @@ use lab::params::{DISTANCE, IN_ORDER, ParamInfo, Setting};
 use leptos::prelude::*;
 use serde_json::Value;
 
-use crate::playground::{Playground, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::{RwSignal, StoredValue};
 
 use super::super::super::popover::Closer;
@@ -71,7 +71,7 @@ pub fn SettingsForm() -> impl IntoView {
     view! {
         <form on:submit=move |event| {
             event.prevent_default();
-            playground.execute_all(&untrack(commands));
+            playground.send(Event::ExecuteAll(untrack(commands)));
             closer.close();
         }>
             <div class="fields level">{fields}</div>

@@ -1,0 +1,261 @@
+//! The inputs and outputs of a [`Player`](crate::Player).
+
+use lab::InputError;
+use lab::command::NamedCommand;
+use lab::params::{ParamInfo, Setting};
+use lab::state::NoteState;
+use render::{Viewport, ring};
+use serde_json::Value;
+use session::{Contrast, Edit, Run};
+use view::Picture;
+use view::geometry::Spot;
+use view::lens::LensKind;
+use view::pane::Id;
+use view::zoom::Zoom;
+
+use crate::catch_up::CatchUp;
+use crate::comparison::Side;
+use crate::display::Selection;
+use crate::run_view::Changes;
+
+/// The state of the host at the time of an event.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Host {
+    /// Real time, from any fixed origin.
+    pub now_ms: f64,
+    pub prefers_reduced_motion: bool,
+    /// Whether the page has yet to tell scripts that it is ready. Until then, a long run may open in slices.
+    pub is_starting: bool,
+    /// Whether to produce [`Output::Note`].
+    pub wants_notes: bool,
+    /// Whether to compare verdicts in every frame, and not only when labels refresh.
+    pub wants_verdicts: bool,
+}
+
+/// An input to the player. Times are simulated µs, and spots are in stage units. In a comparison, both runs share one clock, and
+/// commands from either stage go to the first run.
+#[derive(Clone, Debug)]
+pub enum Event {
+    // Playback. Stepping and seeking pause.
+    Play,
+    Pause,
+    TogglePlay,
+    /// An animation frame. The host sends these while [`Player::wants_frames`](crate::Player::wants_frames).
+    Frame,
+    /// A timer from [`Output::SetTimer`] has expired.
+    Timer(Timer),
+    /// Sets simulated seconds per real second. `None` restores the lab's speed and automatic pacing.
+    SetSpeed(Option<f64>),
+    /// Makes playback pause when it reaches a time.
+    StopAt(Option<u64>),
+    Step(u64),
+    StepBack,
+    Seek(u64),
+    /// Like `Seek`, but the part that has not been simulated yet may finish later.
+    SeekInSlices(u64),
+    /// Goes to the moment right after a step of the sender's run.
+    SeekStep(u64),
+    /// Simulates one frame's worth of steps toward a time without showing them. A seek must follow.
+    LookAhead(u64),
+    /// Removes a callout that is only lingering, which would never expire during a pause.
+    ReleaseCallout,
+
+    // Changes to the run. Each is one step for `Undo`.
+    Execute(NamedCommand),
+    /// Executes several commands now. One that fails does not stop the others.
+    ExecuteAll(Vec<NamedCommand>),
+    /// Executes a command at an earlier time, or else now.
+    ExecuteAt {
+        command: NamedCommand,
+        at_us: Option<u64>,
+    },
+    /// Executes a command in JSON, as scripts and panes supply it.
+    ExecuteJson(Value),
+    PauseNode {
+        node: String,
+        length_us: u64,
+    },
+    /// Sets whether distance on the stage counts as latency.
+    CountDistance(bool),
+    /// Changes a live setting with a command. Any other setting restarts the run.
+    ChangeSetting {
+        param: &'static ParamInfo,
+        setting: Setting,
+    },
+    /// A press or a drag on the board. `value` is a drag's new position.
+    ActOnBoard {
+        id: u32,
+        value: u64,
+    },
+    /// Sends a message in a conversation, at an earlier time or else now.
+    SendMessage {
+        sender: u32,
+        receiver: u32,
+        at_us: Option<u64>,
+    },
+    /// Moves the event of a step to another time, in a branch.
+    Retime {
+        step: u64,
+        at_us: u64,
+    },
+    /// Shifts a node's wall clock, and with it the timestamps since it was last set.
+    ShiftClock {
+        node: String,
+        by_us: i64,
+    },
+    /// Mutes, moves or removes a command, in a branch.
+    Edit(Edit),
+    Undo,
+    /// Rewinds to where the reader left the guide.
+    ReturnToGuide,
+    ShowBranch(String),
+
+    // Opening a run.
+    /// Goes to a time, or else to the run's recorded end or the lab's opening. A new player needs this first.
+    GoToStart(Option<u64>),
+    /// Replaces the run, ends a comparison, and continues as `GoToStart`. With `archives`, a changed run goes into the history.
+    Open {
+        run: Box<Run>,
+        time_us: Option<u64>,
+        archives: bool,
+    },
+    /// Simulates a test's recording to its end, so that the timeline has all of it. Then goes to the time or to the violation,
+    /// or else starts from the beginning.
+    ReviewRecording {
+        time_us: Option<u64>,
+        plays: bool,
+    },
+    /// Restarts the run without its commands.
+    Reset,
+    /// Restarts with this seed, or else the next one.
+    Reseed(Option<u64>),
+    ChooseVariant(String),
+    /// Replaces the run's system, and replays the user's faults up to the present.
+    SetSystem(String),
+    /// Returns to the previous run as it was left.
+    GoBack,
+    /// Restores the result of [`Player::save`](crate::Player::save).
+    Restore(Value),
+
+    // Comparing and explaining.
+    /// Opens or closes a second run beside the first.
+    Compare(Option<Contrast>),
+    /// Opens the second run that a `compare` parameter describes.
+    CompareWith(String),
+    /// Replays the run beside the same run under this earlier system.
+    CompareSystem(String),
+    /// Drops the message that a step received, in a new branch, and compares the branches at the time of the violation.
+    CompareWithout(u64),
+    /// Marks the nodes whose state differs between the two runs.
+    MarkDiffering(Vec<String>),
+    /// Marks the time at which the two runs first diverge.
+    MarkDivergence(Option<u64>),
+    /// Starts or ends the preview of another branch.
+    PreviewBranch(Option<String>),
+    /// Pauses one step before the first violation and shows what led to it.
+    Explain,
+    /// Ends the explanation and returns to the lab's own picture.
+    CloseExplanation,
+    /// Ends the explanation and keeps the picture.
+    DropExplanation,
+
+    // The sender's stage.
+    SetViewport(Viewport),
+    /// Nothing is simulated while no stage is visible.
+    SetVisible(bool),
+    /// Lays the stage out as a ring, or as a scene again.
+    ShowRing(Option<ring::Input>),
+    /// Shows a node at a spot. The run does not change until `DropNode`.
+    DragNode {
+        node: String,
+        spot: Spot,
+    },
+    /// Drops the dragged node at the nearest free place. If it has crossed a partition's border, it changes sides.
+    DropNode,
+    /// Moves a node as a short drag would.
+    NudgeNode {
+        node: String,
+        dx: i32,
+        dy: i32,
+    },
+    /// Moves a node to the next side of the partition.
+    ChangeSide(String),
+    /// Sets the position of a pointer that is not dragging. Playback slows while it is near a message.
+    Hover(Option<Spot>),
+    /// Looks for the message that a press is aimed at.
+    AimAtMessage {
+        spot: Spot,
+        reach: f64,
+    },
+    /// Pauses and selects that message. If it has arrived since, the run rewinds to when it was in flight.
+    CatchMessage,
+
+    // Display options.
+    Select(Option<Selection>),
+    PointAt(Option<Id>),
+    Highlight(Vec<String>),
+    ShowPicture(Picture),
+    SetZoom(Zoom),
+    /// Sets or removes one argument of a pane.
+    AskPane {
+        pane: &'static str,
+        name: String,
+        value: Option<String>,
+    },
+    OpenLens(LensKind),
+    CloseLens(LensKind),
+    OpenOnlyLens(LensKind),
+    /// Opens these lenses in place of the others, and brings them into view.
+    RequestLenses(Vec<LensKind>),
+    /// The same by name. Unknown names are an error, and the others still open.
+    RequestNamedLenses(Vec<String>),
+    OpenDefaultLenses,
+}
+
+/// The result of one event.
+#[derive(Debug)]
+pub struct Update {
+    /// The reason, if the event was refused in whole or in part.
+    pub result: Result<(), InputError>,
+    pub first: Changes,
+    pub second: Changes,
+    /// Whether lenses were requested, even the same ones again.
+    pub has_lens_request: bool,
+    pub outputs: Vec<Output>,
+}
+
+/// A side effect for the host.
+#[derive(Clone, Debug)]
+pub enum Output {
+    SetTimer {
+        after_ms: f64,
+        timer: Timer,
+    },
+    /// An error that did not stop the event.
+    Error(String),
+    /// A remark for the notice banner.
+    Notice(String),
+    ClearNotice,
+    /// A milestone for screen readers.
+    Announce(String),
+    /// A node wrote a note while the run played or was stepped.
+    Note(NoteState),
+    /// The run has other commands or is another run, so its link has changed.
+    RunChanged,
+    /// A run came back from the history or from a reload.
+    RunRestored,
+}
+
+/// Deferred work, which the host passes back in [`Event::Timer`].
+#[derive(Clone, Debug)]
+pub struct Timer(pub(crate) Task);
+
+#[derive(Clone, Debug)]
+pub(crate) enum Task {
+    CatchUp(CatchUp),
+    /// Updates a story, unless there has been another jump since this one.
+    EndScrub {
+        side: Side,
+        jumped_ms: f64,
+    },
+}

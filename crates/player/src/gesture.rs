@@ -1,0 +1,183 @@
+//! Recognizes the gestures of one pointer on a stage: a click, a drag of a node, a stroke that cuts links, and a loop that
+//! partitions the network.
+
+use lab::command::{LinkRef, NamedCommand};
+use view::Stage;
+use view::cut::CutPreview;
+use view::geometry::Spot;
+
+use crate::display::Selection;
+use crate::event::Event;
+
+/// A pointer that moves less than this has clicked, in stage units.
+pub const CLICK_SLACK: f64 = 6.0;
+/// The distance within which a press hits a message.
+pub const MESSAGE_REACH: f64 = crate::pointer::REACH;
+/// The most points of a stroke. A longer one ends there.
+const STROKE_POINTS_MAX: usize = 512;
+
+/// The thing under a press.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Target {
+    Node {
+        id: String,
+        center: Spot,
+    },
+    /// A node that can be selected but not dragged, such as a lab's only machine.
+    FixedNode(String),
+    /// A virtual node of the ring, pressed directly or by its server.
+    Token {
+        server: Option<String>,
+    },
+    /// The message of the latest [`Event::AimAtMessage`]. A drag from there is a stroke.
+    Message,
+    Background,
+    /// The background of a stage that has no links to cut.
+    InertBackground,
+}
+
+/// An effect of a gesture.
+#[derive(Debug)]
+pub enum Action {
+    Send(Event),
+    DragToken(Spot),
+    /// Moves the virtual node to where it is held.
+    DropToken,
+    /// Leaves the virtual node selected, for buttons and keys.
+    SelectToken,
+    DeselectToken,
+}
+
+#[derive(Clone)]
+struct Press {
+    target: Target,
+    start: Spot,
+    has_moved: bool,
+}
+
+/// The gesture in progress on one stage.
+#[derive(Clone, Default)]
+pub struct Gesture {
+    press: Option<Press>,
+    stroke: Vec<Spot>,
+    takes_click: bool,
+}
+
+impl Gesture {
+    pub fn stroke(&self) -> &[Spot] {
+        &self.stroke
+    }
+
+    pub const fn is_pressed(&self) -> bool {
+        self.press.is_some()
+    }
+
+    /// Whether something is being dragged or a stroke drawn.
+    pub fn is_dragging(&self) -> bool {
+        self.press.as_ref().is_some_and(|press| press.has_moved && !matches!(press.target, Target::FixedNode(_)))
+    }
+
+    /// Whether the pointer rests where it would start a stroke.
+    pub fn is_resting(&self) -> bool {
+        self.stroke.len() == 1
+    }
+
+    /// Whether the browser's next click is the end of this gesture, and should be ignored.
+    pub const fn takes_click(&self) -> bool {
+        self.takes_click
+    }
+
+    /// Notes a press that starts no gesture, such as one on a board's control.
+    pub const fn press_elsewhere(&mut self) {
+        self.takes_click = false;
+    }
+
+    pub fn press(&mut self, target: Target, spot: Spot) {
+        let stroke = if matches!(target, Target::Message | Target::Background) { vec![spot] } else { Vec::new() };
+        *self = Self { press: Some(Press { target, start: spot, has_moved: false }), stroke, takes_click: false };
+    }
+
+    pub fn move_to(&mut self, spot: Spot) -> Vec<Action> {
+        let mut actions = Vec::new();
+        let is_far = |from: Spot| (spot.0 - from.0).hypot(spot.1 - from.1) >= CLICK_SLACK;
+        let Some(press) = &mut self.press else { return actions };
+        if !press.has_moved {
+            if !is_far(press.start) || press.target == Target::InertBackground {
+                return actions;
+            }
+            (press.has_moved, self.takes_click) = (true, true);
+            actions.push(Action::Send(Event::Hover(None)));
+        }
+        match &press.target {
+            Target::Node { id, center } => {
+                let spot = (center.0 + spot.0 - press.start.0, center.1 + spot.1 - press.start.1);
+                actions.push(Action::Send(Event::DragNode { node: id.clone(), spot }));
+            }
+            Target::Token { .. } => actions.push(Action::DragToken(spot)),
+            _ if self.stroke.len() < STROKE_POINTS_MAX && self.stroke.last().copied().is_some_and(is_far) => {
+                self.stroke.push(spot);
+            }
+            _ => {}
+        }
+        actions
+    }
+
+    /// Ends the gesture. `cut` is what the stroke would cut, and `is_on_control` says that a link or a node handles the click.
+    pub fn release(&mut self, stage: &Stage, cut: &CutPreview, is_on_control: bool) -> Vec<Action> {
+        let actions = match self.press.take() {
+            Some(Press { target, has_moved: false, .. }) => self.click(target, is_on_control),
+            Some(Press { target: Target::Node { .. }, .. }) => vec![Action::Send(Event::DropNode)],
+            Some(Press { target: Target::Token { .. }, .. }) => vec![Action::DropToken],
+            Some(Press { target: Target::Message | Target::Background, .. }) => {
+                vec![Action::Send(Event::ExecuteAll(cut_commands(stage, cut)))]
+            }
+            _ => Vec::new(),
+        };
+        self.finish(actions)
+    }
+
+    /// Abandons the gesture, as when a second finger comes down. A stroke cuts nothing, and a node stays where it was dragged.
+    pub fn cancel(&mut self) -> Vec<Action> {
+        self.takes_click = true;
+        let actions = match self.press.take() {
+            Some(Press { target: Target::Node { .. }, has_moved: true, .. }) => vec![Action::Send(Event::DropNode)],
+            Some(Press { target: Target::Token { .. }, .. }) => vec![Action::DeselectToken],
+            _ => Vec::new(),
+        };
+        self.finish(actions)
+    }
+
+    fn click(&mut self, target: Target, is_on_control: bool) -> Vec<Action> {
+        // Selecting cannot wait for the browser's click, which may not come after an earlier drag by finger.
+        let select = |id| Action::Send(Event::Select(Some(Selection::Node(id))));
+        self.takes_click = matches!(target, Target::Message | Target::Token { server: None });
+        match target {
+            Target::Node { id, .. } | Target::FixedNode(id) => vec![select(id)],
+            Target::Token { server: Some(id) } => vec![Action::DeselectToken, select(id)],
+            Target::Token { server: None } => vec![Action::SelectToken],
+            Target::Message => vec![Action::Send(Event::CatchMessage)],
+            Target::Background | Target::InertBackground if is_on_control => Vec::new(),
+            Target::Background | Target::InertBackground => {
+                vec![Action::DeselectToken, Action::Send(Event::Select(None))]
+            }
+        }
+    }
+
+    fn finish(&mut self, mut actions: Vec<Action>) -> Vec<Action> {
+        self.stroke.clear();
+        // The result plays at full speed until the pointer moves again.
+        actions.push(Action::Send(Event::Hover(None)));
+        actions
+    }
+}
+
+/// The partition of a loop, or the cuts of an open stroke.
+fn cut_commands(stage: &Stage, cut: &CutPreview) -> Vec<NamedCommand> {
+    let id = |index: usize| stage.nodes[index].id.clone();
+    if cut.nodes.is_empty() {
+        return cut.links.iter().map(|&(a, b)| NamedCommand::Cut(LinkRef::between(&id(a), &id(b)))).collect();
+    }
+    let inside = cut.nodes.iter().copied().map(id).collect();
+    let outside = (0..stage.nodes.len()).filter(|index| !cut.nodes.contains(index)).map(id).collect();
+    vec![NamedCommand::Partition(vec![inside, outside])]
+}

@@ -1,0 +1,28 @@
+//! The page's state machines, without a browser.
+//!
+//! A [`Player`] holds the open run. [`Player::handle`] takes an [`Event`] and returns an [`Update`], which lists the views that
+//! changed and the [`Output`]s for the host to carry out. Events and outputs are plain data, so no code of the host runs during an
+//! update. [`gesture::Gesture`] turns pointer input on a stage into events.
+
+mod branch_preview;
+mod catch_up;
+mod comparison;
+mod display;
+mod event;
+pub mod gesture;
+mod history;
+mod playback;
+mod player;
+mod pointer;
+mod run_view;
+mod stage;
+mod story;
+
+pub use branch_preview::node_difference;
+pub use comparison::{Comparison, Side};
+pub use display::{Display, Selection};
+pub use event::{Event, Host, Output, Timer, Update};
+pub use playback::Playback;
+pub use player::Player;
+pub use pointer::HoveredMessage;
+pub use run_view::{Changes, RunView, StageChange};

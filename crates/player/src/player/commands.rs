@@ -1,0 +1,117 @@
+//! Changes the run: commands, edits of the past, undo and branches.
+
+use lab::InputError;
+use lab::command::NamedCommand;
+use lab::params::{ParamInfo, Setting, distance_on_us};
+use serde_json::Value;
+use session::{BoardEffect, Contrast, Edit, Session};
+
+use super::Player;
+use crate::event::Output;
+
+impl Player {
+    /// Changes the session at the present moment. Playback continues.
+    pub(super) fn change(
+        &mut self,
+        apply: impl FnOnce(&mut Session) -> Result<(), InputError>,
+    ) -> Result<(), InputError> {
+        let from_step = self.first.session.step_count();
+        apply(&mut self.first.session)?;
+        self.report_notes(from_step);
+        self.on_run_changed();
+        Ok(())
+    }
+
+    /// Changes the session's past. Playback continues unless it was brief.
+    pub(super) fn edit_past(
+        &mut self,
+        edit: impl FnOnce(&mut Session) -> Result<(), InputError>,
+    ) -> Result<(), InputError> {
+        let was_playing = self.playback.is_playing_freely();
+        self.halt();
+        let result = edit(&mut self.first.session);
+        self.on_run_changed();
+        self.play_if(was_playing);
+        result
+    }
+
+    pub(super) fn on_run_changed(&mut self) {
+        self.refresh();
+        self.outputs.push(Output::RunChanged);
+    }
+
+    pub(super) fn execute(&mut self, command: &NamedCommand) -> Result<(), InputError> {
+        self.change(|session| session.execute(command))
+    }
+
+    pub(super) fn execute_all(&mut self, commands: &[NamedCommand]) -> Result<(), InputError> {
+        let from_step = self.first.session.step_count();
+        let result = self.first.session.execute_all(commands);
+        self.report_notes(from_step);
+        self.on_run_changed();
+        result
+    }
+
+    pub(super) fn count_distance(&mut self, counts: bool) -> Result<(), InputError> {
+        let distance_us = if counts { distance_on_us(self.lab().params) } else { 0 };
+        self.change(|session| session.set_distance(distance_us))
+    }
+
+    pub(super) fn change_setting(&mut self, param: &'static ParamInfo, setting: Setting) -> Result<(), InputError> {
+        if !param.live {
+            return self.restart(&self.first.session.restarted_with(param, setting), self.is_changed());
+        }
+        let value = match param.to_json(setting) {
+            Value::String(text) => text,
+            number => number.to_string(),
+        };
+        self.execute(&NamedCommand::Set { key: param.key, value })
+    }
+
+    /// Applies a gesture on the board, at an earlier time or else now. It stops at the first command that is refused.
+    pub(super) fn act_on_board(&mut self, id: u32, value: u64, at_us: Option<u64>) -> Result<(), InputError> {
+        match (self.first.session.board_effect(id, value)?, at_us) {
+            (BoardEffect::Commands(commands), _) if commands.is_empty() => return Ok(()),
+            (BoardEffect::Commands(commands), Some(at_us)) => return self.edit_past(|it| it.insert(&commands, at_us)),
+            (BoardEffect::Commands(commands), None) => commands.iter().try_for_each(|command| self.execute(command))?,
+            (BoardEffect::Restart(run), _) => self.restart(&run, true)?,
+        }
+        // The effect of a command usually takes a few steps to show.
+        if !self.playback.is_playing_freely() {
+            self.playback.play_briefly();
+        }
+        Ok(())
+    }
+
+    pub(super) fn edit_command(&mut self, edit: Edit) -> Result<(), InputError> {
+        self.halt();
+        self.edit_past(|session| session.edit(edit))
+    }
+
+    pub(super) fn undo(&mut self) {
+        if self.first.session.undo() {
+            self.first.story.invalidate();
+            self.on_run_changed();
+        }
+    }
+
+    pub(super) fn return_to_guide(&mut self) -> Result<(), InputError> {
+        self.first.story.invalidate();
+        self.edit_past(|session| {
+            session.return_to_guide();
+            Ok(())
+        })
+    }
+
+    pub(super) fn show_branch(&mut self, id: &str) -> Result<(), InputError> {
+        let previous = self.first.session.branch();
+        self.first.session.set_branch(id)?;
+        self.preview = None;
+        // Showing the branch of the second run swaps the two.
+        if self.comparison.as_ref().is_some_and(|comparison| comparison.contrast.branch() == Some(id)) {
+            self.compare(Contrast::of_branch(&previous))?;
+        }
+        self.on_run_changed();
+        Ok(())
+    }
+}

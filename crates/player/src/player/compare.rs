@@ -1,0 +1,78 @@
+//! Opens and closes comparisons and explanations, which exclude each other, and previews branches.
+
+use lab::InputError;
+use session::Contrast;
+use view::Picture;
+
+use super::Player;
+use crate::branch_preview::BranchPreview;
+use crate::comparison::{Comparison, Side, endless_run};
+use crate::event::Output;
+use crate::run_view::open_session;
+
+impl Player {
+    pub(super) fn compare(&mut self, contrast: Contrast) -> Result<(), InputError> {
+        if self.comparison.as_ref().is_none_or(|open| open.contrast != contrast) {
+            self.comparison = Some(Comparison::open(self.catalog, contrast, &self.first.session)?);
+            self.close_explanation();
+            self.refresh_comparison();
+        }
+        Ok(())
+    }
+
+    /// Makes the second run follow the first. The comparison closes if it cannot, or if undo has led back to the second's branch.
+    pub(super) fn refresh_comparison(&mut self) {
+        let first = &self.first.session;
+        self.comparison.take_if(|comparison| comparison.contrast.branch() == Some(&first.branch()));
+        if let Some(comparison) = &mut self.comparison
+            && let Err(error) = comparison.follow(self.catalog, first)
+        {
+            self.comparison = None;
+            self.outputs.push(Output::Error(error.to_string()));
+        }
+        self.refresh_side(Side::Second);
+    }
+
+    pub(super) fn compare_system(&mut self, earlier: &str) -> Result<(), InputError> {
+        let run = endless_run(&self.first.session);
+        let contrast = Contrast::of_system(&run.with_system(earlier)?);
+        self.open(&run, Some(0), false)?;
+        self.playback.play();
+        self.compare(contrast)
+    }
+
+    pub(super) fn compare_without(&mut self, step: u64) -> Result<(), InputError> {
+        let session = &mut self.first.session;
+        let (original, Some(violation)) = (session.branch(), session.violation()) else { return Ok(()) };
+        let result = session.drop_received(step).map(|()| session.seek(violation.time_us));
+        let result = result.and_then(|()| self.compare(Contrast::of_branch(&original)));
+        self.halt();
+        self.on_run_changed();
+        result
+    }
+
+    pub(super) fn preview_of(&self, branch: &str) -> Option<BranchPreview> {
+        let session = open_session(&self.first.session.run_of_branch(branch)?).ok()?;
+        Some(BranchPreview::new(session, self.first.session.time_us()))
+    }
+
+    pub(super) fn explain(&mut self) -> Result<(), InputError> {
+        let session = &self.first.session;
+        let explanation = session.explain().ok_or_else(|| InputError::new("", "this run has no violation so far"))?;
+        // The cards of a user's nodes show what the story is about, and their diagram is too dense to follow.
+        let has_user_nodes = session.run_as_opened().is_recording() || self.lab().takes_script();
+        if !has_user_nodes && !self.is_one_machine() {
+            self.display.picture = Picture::SpaceTime;
+        }
+        (self.comparison, self.display.selected) = (None, None);
+        self.seek_step(Side::First, explanation.violation.step.saturating_sub(1));
+        self.explanation = Some(explanation);
+        Ok(())
+    }
+
+    pub(super) fn close_explanation(&mut self) {
+        if self.explanation.take().is_some() {
+            self.display.picture = self.lab().picture;
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! The [`Player`]: it routes each event to the state that it concerns. The other files hold the events that span several.
+
+mod clock;
+mod commands;
+mod compare;
+mod open;
+mod stage;
+mod views;
+
+use lab::{InputError, LabInfo};
+use session::explanation::Explanation;
+use session::retime::retime;
+use session::{Catalog, Contrast, Run};
+
+use crate::branch_preview::BranchPreview;
+use crate::comparison::{Comparison, Side};
+use crate::display::Display;
+use crate::event::{Event, Host, Output, Update};
+use crate::history::History;
+use crate::playback::{Playback, STEPS_PER_FRAME};
+use crate::pointer::{AimedMessage, Pointer};
+use crate::run_view::{RunView, open_session};
+use crate::stage::Surface;
+
+/// The open run, and everything about how it is played and shown.
+pub struct Player {
+    catalog: &'static Catalog,
+    first: RunView,
+    comparison: Option<Comparison>,
+    /// One for each [`Side`].
+    surfaces: [Surface; 2],
+    playback: Playback,
+    display: Display,
+    history: History,
+    pointer: Pointer,
+    aimed: Option<AimedMessage>,
+    preview: Option<BranchPreview>,
+    explanation: Option<Explanation>,
+    delays_ready: bool,
+    /// The host's state at the latest event.
+    host: Host,
+    outputs: Vec<Output>,
+}
+
+impl Player {
+    /// Opens a run at time 0. It has no views until [`Event::GoToStart`].
+    pub fn new(catalog: &'static Catalog, run: &Run) -> Result<Self, InputError> {
+        Ok(Self {
+            catalog,
+            first: RunView::new(open_session(run)?),
+            comparison: None,
+            surfaces: Default::default(),
+            playback: Playback::new(run.entry.info.speed),
+            display: Display::new(run.entry.info),
+            history: History::default(),
+            pointer: Pointer::default(),
+            aimed: None,
+            preview: None,
+            explanation: None,
+            delays_ready: false,
+            host: Host::default(),
+            outputs: Vec::new(),
+        })
+    }
+
+    /// Handles an event from one side's components. This is the only way to change a player.
+    pub fn handle(&mut self, side: Side, event: Event, host: Host) -> Update {
+        self.host = host;
+        let result = self.dispatch(side, event);
+        self.outputs.extend(self.first.story.take_announcement().map(Output::Announce));
+        Update {
+            result,
+            first: self.first.take_changes(),
+            second: self.comparison.as_mut().map(|it| it.second.take_changes()).unwrap_or_default(),
+            has_lens_request: self.display.take_lens_request(),
+            outputs: std::mem::take(&mut self.outputs),
+        }
+    }
+
+    fn dispatch(&mut self, side: Side, event: Event) -> Result<(), InputError> {
+        let lab = self.lab();
+        match event {
+            Event::TogglePlay if self.playback.is_playing() => self.pause(),
+            Event::Play | Event::TogglePlay => self.playback.play(),
+            Event::Pause => self.pause(),
+            Event::Frame => self.frame(),
+            Event::Timer(timer) => self.on_timer(timer),
+            Event::SetSpeed(speed) => self.playback.set_speed(speed, lab.speed),
+            Event::StopAt(time_us) => self.playback.stop_at(time_us),
+            Event::Step(count) => self.step(count),
+            Event::StepBack => self.seek_step(Side::First, self.first.session.step_count().saturating_sub(1)),
+            Event::Seek(time_us) => self.seek(time_us),
+            Event::SeekInSlices(time_us) => self.seek_in_slices(time_us),
+            Event::SeekStep(step) => self.seek_step(side, step),
+            Event::LookAhead(until_us) => _ = self.first.session.advance(until_us, STEPS_PER_FRAME),
+            Event::ReleaseCallout => self.release_callout(),
+
+            Event::Execute(command) | Event::ExecuteAt { command, at_us: None } => self.execute(&command)?,
+            Event::ExecuteAll(commands) => self.execute_all(&commands)?,
+            Event::ExecuteAt { command, at_us: Some(at_us) } => self.edit_past(|it| it.insert(&[command], at_us))?,
+            Event::ExecuteJson(command) => self.change(|session| session.apply(&command))?,
+            Event::PauseNode { node, length_us } => self.change(|session| session.pause_for(&node, length_us))?,
+            Event::CountDistance(counts) => self.count_distance(counts)?,
+            Event::ChangeSetting { param, setting } => self.change_setting(param, setting)?,
+            Event::ActOnBoard { id, value } => self.act_on_board(id, value, None)?,
+            Event::SendMessage { sender, receiver, at_us } => self.act_on_board(sender, receiver.into(), at_us)?,
+            Event::Retime { step, at_us } => self.edit_past(|it| it.as_one_edit(|it| retime(it, step, at_us)))?,
+            Event::ShiftClock { node, by_us } => self.edit_past(|session| session.shift_clock(&node, by_us))?,
+            Event::Edit(edit) => self.edit_command(edit)?,
+            Event::Undo => self.undo(),
+            Event::ReturnToGuide => self.return_to_guide()?,
+            Event::ShowBranch(id) => self.show_branch(&id)?,
+
+            Event::GoToStart(time_us) => self.go_to_start(time_us),
+            Event::Open { run, time_us, archives } => self.open(&run, time_us, archives)?,
+            Event::ReviewRecording { time_us, plays } => self.review_recording(time_us, plays),
+            Event::Reset => self.restart(&self.fresh_run(), self.is_changed())?,
+            Event::Reseed(seed) => self.reseed(seed)?,
+            Event::ChooseVariant(id) => self.choose_variant(&id)?,
+            Event::SetSystem(text) => self.set_system(&text)?,
+            Event::GoBack => self.go_back()?,
+            Event::Restore(saved) => self.restore(&saved)?,
+
+            Event::Compare(Some(contrast)) => self.compare(contrast)?,
+            Event::Compare(None) => self.comparison = None,
+            Event::CompareWith(text) => self.compare(Contrast::parse(&text, lab)?)?,
+            Event::CompareSystem(text) => self.compare_system(&text)?,
+            Event::CompareWithout(step) => self.compare_without(step)?,
+            Event::MarkDiffering(nodes) if let Some(it) = &mut self.comparison => it.differing = nodes,
+            Event::MarkDivergence(time_us) if let Some(it) = &mut self.comparison => it.divergence_us = time_us,
+            Event::MarkDiffering(_) | Event::MarkDivergence(_) => {}
+            Event::PreviewBranch(id) => self.preview = id.and_then(|id| self.preview_of(&id)),
+            Event::Explain => self.explain()?,
+            Event::CloseExplanation => self.close_explanation(),
+            Event::DropExplanation => self.explanation = None,
+
+            Event::SetViewport(viewport) => self.set_viewport(side, viewport),
+            Event::SetVisible(is_visible) => self.set_visible(side, is_visible),
+            Event::ShowRing(input) => self.show_ring(side, input),
+            Event::DragNode { node, spot } => self.drag_node(side, node, spot),
+            Event::DropNode => self.drop_node(side)?,
+            Event::NudgeNode { node, dx, dy } => self.nudge_node(side, node, dx, dy)?,
+            Event::ChangeSide(node) => self.change_side(&node)?,
+            // Commands go to the first run, so only its messages can be caught.
+            Event::Hover(_) | Event::AimAtMessage { .. } if side == Side::Second => self.aimed = None,
+            Event::Hover(spot) => self.pointer.move_to(spot, self.host.now_ms),
+            Event::AimAtMessage { spot, reach } => self.aimed = self.find_message(spot, reach),
+            Event::CatchMessage => self.catch_message(),
+
+            Event::Select(selection) => self.display.selected = selection,
+            Event::PointAt(id) => self.display.pointed = id,
+            Event::Highlight(names) => self.display.highlight = names,
+            Event::ShowPicture(picture) => self.display.picture = picture,
+            Event::SetZoom(zoom) => self.display.zoom = zoom,
+            Event::AskPane { pane, name, value } => self.display.ask_pane(pane, name, value),
+            Event::OpenLens(lens) => self.display.open_lens(lens),
+            Event::CloseLens(lens) => self.display.lenses.retain(|open| *open != lens),
+            Event::OpenOnlyLens(lens) => self.display.lenses = vec![lens],
+            Event::RequestLenses(lenses) => self.display.request_lenses(lenses),
+            Event::RequestNamedLenses(names) => self.display.request_named_lenses(&names, lab)?,
+            Event::OpenDefaultLenses => self.display.open_default_lenses(lab),
+        }
+        Ok(())
+    }
+
+    fn lab(&self) -> &'static LabInfo {
+        self.first.session.run_as_opened().entry.info
+    }
+
+    /// The open runs, each with its surface.
+    fn sides_mut(&mut self) -> impl Iterator<Item = (&mut RunView, &mut Surface)> {
+        let second = self.comparison.as_mut().map(|comparison| &mut comparison.second);
+        std::iter::once(&mut self.first).chain(second).zip(&mut self.surfaces)
+    }
+
+    fn side_mut(&mut self, side: Side) -> Option<(&mut RunView, &mut Surface)> {
+        self.sides_mut().nth(side as usize)
+    }
+}

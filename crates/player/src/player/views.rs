@@ -1,0 +1,147 @@
+//! Read-only access to the player.
+
+use lab::InputError;
+use render::{Rect, Viewport};
+use serde_json::{Value, json};
+use session::explanation::Explanation;
+use session::link;
+use view::{Stage, Theme};
+
+use super::Player;
+use crate::branch_preview::node_difference;
+use crate::comparison::{Comparison, Side};
+use crate::display::Display;
+use crate::playback::Playback;
+use crate::pointer::HoveredMessage;
+use crate::run_view::RunView;
+
+impl Player {
+    /// One side's run. Without a comparison both sides are the first, so a second stage that is about to close still has one.
+    pub fn run(&self, side: Side) -> &RunView {
+        match (&self.comparison, side) {
+            (Some(comparison), Side::Second) => &comparison.second,
+            _ => &self.first,
+        }
+    }
+
+    pub const fn playback(&self) -> &Playback {
+        &self.playback
+    }
+
+    pub const fn display(&self) -> &Display {
+        &self.display
+    }
+
+    pub const fn comparison(&self) -> Option<&Comparison> {
+        self.comparison.as_ref()
+    }
+
+    pub const fn explanation(&self) -> Option<&Explanation> {
+        self.explanation.as_ref()
+    }
+
+    /// The stage of the previewed branch.
+    pub fn preview(&self) -> Option<&Stage> {
+        self.preview.as_ref()?.stage()
+    }
+
+    /// Whether a branch is previewed and none of its nodes looks different.
+    pub fn preview_looks_alike(&self) -> bool {
+        self.preview().is_some_and(|preview| {
+            (0..preview.nodes.len()).all(|index| node_difference(preview, index, self.first.stage()).is_none())
+        })
+    }
+
+    pub const fn viewport(&self, side: Side) -> Viewport {
+        self.surfaces[side as usize].viewport
+    }
+
+    /// Whether the run plays on a visible stage.
+    pub fn wants_frames(&self) -> bool {
+        let [first, second] = &self.surfaces;
+        self.playback.is_playing() && (first.is_visible || self.comparison.is_some() && second.is_visible)
+    }
+
+    /// Whether the run is still being replayed to its start, so that scripts should wait.
+    pub const fn delays_ready(&self) -> bool {
+        self.delays_ready
+    }
+
+    /// Whether the run plays so fast that only the canvas is drawn in every frame.
+    pub fn is_fast_forward(&self) -> bool {
+        self.playback.is_fast_forward(self.lab().speed)
+    }
+
+    /// Whether playback is slowed because the pointer is near a message.
+    pub fn is_slowed(&self) -> bool {
+        self.pointer.is_slowing(self.playback.speed())
+    }
+
+    /// Whether the lab runs on one machine, so that it has no use for the network's tools.
+    pub fn is_one_machine(&self) -> bool {
+        let stage = self.first.stage();
+        stage.nodes.len() == 1 && stage.scene.as_ref().is_some_and(|scene| !scene.board.is_empty())
+    }
+
+    pub fn hovered_message(&self) -> Option<HoveredMessage> {
+        let messages = self.first.messages(self.host.prefers_reduced_motion);
+        self.pointer.hovered(&messages, self.playback.shown_us(), !self.playback.is_playing())
+    }
+
+    /// Whether the latest [`Event::AimAtMessage`](crate::Event::AimAtMessage) found one.
+    pub const fn has_aimed_message(&self) -> bool {
+        self.aimed.is_some()
+    }
+
+    /// The box of a message as it is drawn.
+    pub fn message_bounds(&self, side: Side, id: &str) -> Option<Rect> {
+        self.run(side).messages(self.host.prefers_reduced_motion).bounds(id, self.playback.shown_us())
+    }
+
+    /// A short name for one side of a comparison: its variant, its settings or `Branch b`.
+    pub fn side_title(&self, side: Side) -> Option<String> {
+        Some(self.comparison()?.title(side, &self.first.session))
+    }
+
+    /// The side's title, and for a branch what was done in it.
+    pub fn side_label(&self, side: Side) -> Option<String> {
+        Some(self.comparison()?.label(side, &self.first.session))
+    }
+
+    /// The name of the run that [`Event::GoBack`](crate::Event::GoBack) would open.
+    pub fn previous_label(&self) -> Option<String> {
+        self.history.label(self.first.session.run_as_opened())
+    }
+
+    /// The first stage as a standalone SVG.
+    pub fn to_svg(&self, theme: Theme) -> String {
+        self.first.to_svg(self.viewport(Side::First), self.playback.shown_us(), theme)
+    }
+
+    /// The open run with its branches, and the history, as JSON.
+    pub fn save(&self) -> Value {
+        json!({"open": self.first.session.to_kept(), "before": self.history.to_json()})
+    }
+
+    /// The query and the fragment of a link to the run. Fails for a recording, and for a run that is too large.
+    pub fn link(&self) -> Result<String, InputError> {
+        let mut run = self.first.session.run();
+        if run.is_recording() {
+            return Err(InputError::new("", "a recording has no link; share the folder of the test"));
+        }
+        // An explanation pauses before its violation, but the link should show it.
+        if let Some(Explanation { violation, .. }) = &self.explanation {
+            let mut session = run.open()?;
+            session.seek_step(violation.step);
+            if session.time_us() < violation.time_us {
+                session.seek(violation.time_us);
+            }
+            run = session.run();
+        }
+        let fragment = link::encode(&run)?;
+        Ok(match self.comparison().map(|comparison| &comparison.contrast.text) {
+            Some(text) if !text.is_empty() => format!("?compare={text}{fragment}"),
+            _ => fragment,
+        })
+    }
+}

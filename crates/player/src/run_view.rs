@@ -1,0 +1,215 @@
+//! One session and the views derived from it: the stage, the story and the verdicts.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use lab::InputError;
+use lab::state::VerdictState;
+use render::emphasis::Emphasis;
+use render::hit::Messages;
+use render::{Layout, Viewport, svg};
+use session::{Run, Session, picture};
+use view::scene::{BoardPart, Target};
+use view::stage::Change;
+use view::{Sentence, Stage, Theme};
+
+use crate::stage::Surface;
+use crate::story::Story;
+
+/// During playback, labels and lenses refresh at most this often.
+const LABEL_MS: f64 = 100.0;
+
+/// The part of a stage that has to be drawn again. Each level includes those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum StageChange {
+    #[default]
+    Nothing,
+    /// The canvas, with messages and timers.
+    Motion,
+    /// The board and the callout, which must keep up with the canvas.
+    Board,
+    Everything,
+}
+
+/// The changes that one event made to a [`RunView`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Changes {
+    pub stage: StageChange,
+    /// The session is a new one.
+    pub run: bool,
+    /// Labels and lenses should read the session again.
+    pub labels: bool,
+    /// The story was rebuilt, so a step number may now mean another event.
+    pub story_rebuilt: bool,
+    pub verdicts: bool,
+    pub branch: bool,
+}
+
+/// A run as it is shown.
+pub struct RunView {
+    pub(crate) session: Session,
+    pub(crate) story: Story,
+    pub(crate) emphasis: Emphasis,
+    stage: Arc<Stage>,
+    layout: Option<Rc<Layout>>,
+    verdicts: Vec<VerdictState>,
+    branch: String,
+    shown_step: u64,
+    labeled_ms: f64,
+    changes: Changes,
+}
+
+pub(crate) fn open_session(run: &Run) -> Result<Session, InputError> {
+    Ok(run.open()?.with_display_names())
+}
+
+impl RunView {
+    pub(crate) fn new(session: Session) -> Self {
+        Self {
+            session,
+            story: Story::default(),
+            emphasis: Emphasis::default(),
+            stage: Arc::default(),
+            layout: None,
+            verdicts: Vec::new(),
+            branch: String::new(),
+            shown_step: 0,
+            labeled_ms: f64::NEG_INFINITY,
+            changes: Changes { run: true, verdicts: true, ..Changes::default() },
+        }
+    }
+
+    pub const fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// The stage, laid out for its viewport.
+    pub const fn stage(&self) -> &Arc<Stage> {
+        &self.stage
+    }
+
+    pub const fn layout(&self) -> Option<&Rc<Layout>> {
+        self.layout.as_ref()
+    }
+
+    pub fn verdicts(&self) -> &[VerdictState] {
+        &self.verdicts
+    }
+
+    /// The story so far, oldest first.
+    pub const fn log(&self) -> &Arc<Vec<Sentence>> {
+        self.story.log()
+    }
+
+    /// The latest turning point.
+    pub const fn caption(&self) -> Option<&Sentence> {
+        self.story.caption()
+    }
+
+    /// Whether the story is waiting for a scrub to end.
+    pub const fn is_scrubbing(&self) -> bool {
+        self.story.is_scrubbing()
+    }
+
+    /// The messages as they are drawn. With `still`, they rest at the middle of their links.
+    pub(crate) fn messages(&self, still: bool) -> Messages<'_> {
+        Messages { stage: &self.stage, layout: self.layout.as_deref(), still }
+    }
+
+    pub(crate) fn to_svg(&self, viewport: Viewport, time_us: f64, theme: Theme) -> String {
+        let title = picture::title(&self.session, time_us);
+        if let Some(layout) = self.layout.as_ref().filter(|layout| layout.custom.is_some()) {
+            return svg::laid_out(&self.stage, layout, time_us, theme, &title);
+        }
+        let mut stage = self.session.stage();
+        if let Some(scene) = &mut stage.scene {
+            self.emphasis.apply(scene);
+        }
+        svg::picture(stage, viewport, time_us, theme, &title)
+    }
+
+    pub(crate) fn take_changes(&mut self) -> Changes {
+        std::mem::take(&mut self.changes)
+    }
+
+    /// Swaps in another session, and returns the previous one.
+    pub(crate) fn replace_session(&mut self, session: Session) -> Session {
+        self.story.invalidate();
+        self.changes.run = true;
+        std::mem::replace(&mut self.session, session)
+    }
+
+    /// Brings all views up to date, except the story during a scrub.
+    pub(crate) fn refresh(&mut self, surface: &mut Surface, now_ms: f64) {
+        let branch = self.session.branch();
+        if branch != self.branch {
+            (self.branch, self.changes.branch) = (branch, true);
+            self.story.invalidate();
+        }
+        self.story.on_seek(self.session.step_count(), now_ms);
+        if !self.story.is_scrubbing() {
+            self.update_story(now_ms);
+        }
+        self.update_labels(surface, now_ms);
+    }
+
+    /// Updates the views that are due in a frame of playback. In fast-forward, only the canvas follows every step.
+    pub(crate) fn refresh_frame(&mut self, surface: &mut Surface, now_ms: f64, is_fast_forward: bool) {
+        let has_labels = now_ms - self.labeled_ms >= LABEL_MS;
+        if self.story.is_due(now_ms, has_labels) {
+            self.update_story(now_ms);
+        }
+        if has_labels {
+            return self.update_labels(surface, now_ms);
+        }
+        if self.shown_step == self.session.step_count() {
+            self.changes.stage = StageChange::Motion;
+            return;
+        }
+        let before = Arc::clone(&self.stage);
+        self.rebuild_stage(surface);
+        self.changes.stage = if is_fast_forward { StageChange::Motion } else { stage_change(&before, &self.stage) };
+    }
+
+    pub(crate) fn rebuild_stage(&mut self, surface: &mut Surface) {
+        let (stage, layout) = surface.build(&self.session, Some(&mut self.emphasis));
+        (self.stage, self.layout, self.shown_step) = (Arc::new(stage), layout, self.session.step_count());
+        self.changes.stage = StageChange::Everything;
+    }
+
+    pub(crate) fn update_story(&mut self, now_ms: f64) {
+        if !self.story.covers(self.session.step_count()) {
+            (self.emphasis, self.changes.story_rebuilt) = (Emphasis::default(), true);
+        }
+        self.story.update(&self.session, now_ms);
+    }
+
+    pub(crate) fn update_verdicts(&mut self) {
+        let verdicts = self.session.verdicts();
+        if verdicts != self.verdicts {
+            (self.verdicts, self.changes.verdicts) = (verdicts, true);
+        }
+    }
+
+    fn update_labels(&mut self, surface: &mut Surface, now_ms: f64) {
+        // A scene has countdowns, which change without a step.
+        self.rebuild_stage(surface);
+        self.update_verdicts();
+        (self.labeled_ms, self.changes.labels) = (now_ms, true);
+    }
+}
+
+fn stage_change(before: &Stage, after: &Stage) -> StageChange {
+    if before.change(after) == Change::Looks {
+        StageChange::Everything
+    } else if board_and_target(before) != board_and_target(after) {
+        StageChange::Board
+    } else {
+        StageChange::Motion
+    }
+}
+
+fn board_and_target(stage: &Stage) -> Option<(&[BoardPart], Option<Target>)> {
+    let scene = stage.scene.as_ref()?;
+    Some((&scene.board, scene.callout.as_ref().map(|callout| callout.target)))
+}

@@ -1,0 +1,74 @@
+//! Prepares a session's stage for display: the dragged node, emphasis and the layout.
+
+use std::rc::Rc;
+
+use render::emphasis::Emphasis;
+use render::ring::{self, RingArranger};
+use render::{Arranger, Layout, Viewport};
+use session::Session;
+use view::Stage;
+use view::layout::{HEIGHT, Point, WIDTH};
+use view::lens::ring::Ask;
+
+/// A node that is being dragged.
+pub(crate) struct DraggedNode {
+    pub id: String,
+    /// The position in the run's units.
+    pub position: Point,
+}
+
+/// The place on screen where one side is drawn. It outlives the runs that it shows.
+pub(crate) struct Surface {
+    pub viewport: Viewport,
+    pub is_visible: bool,
+    pub dragged: Option<DraggedNode>,
+    /// Set while the stage is shown as a ring.
+    pub ring: Option<ring::Input>,
+    arranger: Arranger,
+    ring_arranger: RingArranger,
+}
+
+impl Default for Surface {
+    fn default() -> Self {
+        Self {
+            // The stage measures itself before it is first painted.
+            viewport: Viewport::new(WIDTH.into(), HEIGHT.into()),
+            is_visible: true,
+            dragged: None,
+            ring: None,
+            arranger: Arranger::default(),
+            ring_arranger: RingArranger::default(),
+        }
+    }
+}
+
+impl Surface {
+    /// Builds and lays out a session's stage. A moment that is only inspected, and not shown, has no `emphasis`.
+    pub fn build(&mut self, session: &Session, emphasis: Option<&mut Emphasis>) -> (Stage, Option<Rc<Layout>>) {
+        let mut stage = session.stage();
+        self.arranger.held = self.place_dragged(&mut stage);
+        if let Some(emphasis) = emphasis {
+            emphasis.observe(&stage);
+            if let Some(scene) = &mut stage.scene {
+                emphasis.apply(scene);
+            }
+        }
+        let layout =
+            self.arrange_ring(session, &mut stage).or_else(|| self.arranger.arrange(&mut stage, self.viewport));
+        (stage, layout)
+    }
+
+    /// Moves the dragged node to the pointer, and returns its index.
+    fn place_dragged(&self, stage: &mut Stage) -> Option<usize> {
+        let dragged = self.dragged.as_ref()?;
+        let (index, node) = stage.nodes.iter_mut().enumerate().find(|(_, node)| node.id == dragged.id)?;
+        (node.position, node.moved) = (dragged.position, true);
+        Some(index)
+    }
+
+    fn arrange_ring(&mut self, session: &Session, stage: &mut Stage) -> Option<Rc<Layout>> {
+        let input = self.ring.as_ref()?;
+        let ring = session.ask(&Ask { known: self.ring_arranger.ring(), key: Some(input.key.clone()) })?;
+        Some(self.ring_arranger.arrange(stage, ring, input, self.viewport))
+    }
+}

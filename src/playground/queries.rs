@@ -1,0 +1,117 @@
+//! Common questions about the run. Each tracks the views that its answer depends on, unless it says otherwise.
+
+use lab::InputError;
+use lab::command::NamedCommand;
+use lab::params::{ParamInfo, Setting};
+use player::{Player, Side};
+use render::{Layout, Rect, Viewport};
+use view::Stage;
+use view::scene::Scene;
+
+use super::Playground;
+use crate::platform::location;
+
+impl Playground {
+    pub fn is_second(self) -> bool {
+        self.side == Side::Second
+    }
+
+    /// The second side, during a comparison.
+    pub fn second(self) -> Option<Self> {
+        self.contrast.with(Option::is_some).then(|| self.sides()[1])
+    }
+
+    /// [`Player::side_title`].
+    pub fn side_title(self) -> Option<String> {
+        self.side_name(Player::side_title)
+    }
+
+    /// [`Player::side_label`].
+    pub fn side_label(self) -> Option<String> {
+        self.side_name(Player::side_label)
+    }
+
+    fn side_name(self, name: fn(&Player, Side) -> Option<String>) -> Option<String> {
+        self.contrast.track();
+        self.story_version.track();
+        self.query(|player| name(player, self.side))
+    }
+
+    /// Reads the stage with its layout.
+    pub fn with_layout<T>(self, read: impl FnOnce(&Stage, &Layout) -> T) -> Option<T> {
+        self.stage.track();
+        let (stage, layout) = self.query(|player| {
+            let run = player.run(self.side);
+            Some((run.stage().clone(), run.layout()?.clone()))
+        })?;
+        Some(read(&stage, &layout))
+    }
+
+    pub fn with_scene<T>(self, read: impl FnOnce(&Scene) -> T) -> Option<T> {
+        self.stage.with(|stage| stage.scene.as_ref().map(read))
+    }
+
+    pub fn viewport(self) -> Viewport {
+        self.stage.track();
+        self.query(|player| player.viewport(self.side))
+    }
+
+    pub fn has_board(self) -> bool {
+        self.with_scene(|scene| !scene.board.is_empty()).unwrap_or(false)
+    }
+
+    /// [`Player::is_one_machine`].
+    pub fn is_one_machine(self) -> bool {
+        self.stage.track();
+        self.query(Player::is_one_machine)
+    }
+
+    /// Whether the run is the recording of a test.
+    pub fn is_recording(self) -> bool {
+        self.lab.track();
+        self.read(|session| session.run_as_opened().is_recording())
+    }
+
+    /// Whether a tour highlights the control with this id.
+    pub fn is_highlighted(self, control: &str) -> bool {
+        self.highlight.with(|names| names.iter().any(|name| name == control))
+    }
+
+    /// Whether a command is valid and would change anything now.
+    pub fn has_effect(self, command: &NamedCommand) -> bool {
+        self.revision.track();
+        self.read(|session| session.has_effect(command))
+    }
+
+    /// The present value of a setting.
+    pub fn setting(self, param: &ParamInfo) -> Setting {
+        self.revision.track();
+        self.read(|session| {
+            let run = session.run_as_opened();
+            let live = session.live_settings().into_iter().find(|(live, _)| live.key == param.key);
+            live.map_or_else(|| run.settings.get(run.variant.overrides, param), |(_, setting)| setting)
+        })
+    }
+
+    /// Puts the run's custom names into a label.
+    pub fn renamed(self, text: &str) -> String {
+        self.lab.track();
+        self.read(|session| session.renames().text(text))
+    }
+
+    /// The box of a message as it is drawn.
+    pub fn message_bounds(self, id: &str) -> Option<Rect> {
+        self.stage.track();
+        self.query(|player| player.message_bounds(self.side, id))
+    }
+
+    /// The time that is drawn. Untracked, because it changes in every frame.
+    pub fn shown_us(self) -> f64 {
+        self.query(|player| player.playback().shown_us())
+    }
+
+    /// The link to the run as it is now. Untracked.
+    pub fn share_url(self) -> Result<String, InputError> {
+        Ok(location::base_url() + &self.query(Player::link)?)
+    }
+}
