@@ -54,9 +54,9 @@ pub struct OpenLog {
     pub malformed: Arc<Vec<(u32, String)>>,
 }
 
-/// What is drawn, and what was worked out for it.
+/// The diagram, and the data derived from it.
 #[derive(Default)]
-struct Kept {
+struct DiagramCache {
     builder: DiagramBuilder,
     /// The executions of a log, and the one that is shown in place of the run.
     recorded: Vec<Recorded>,
@@ -64,8 +64,8 @@ struct Kept {
     index: Index,
     columns: Vec<u32>,
     folded: Option<Folded>,
-    /// What the builder was made of: it is made anew when the story is.
-    retelling: u32,
+    /// The story's version when the builder was started.
+    story_version: u32,
     has_routine: bool,
     /// The diagram that a dragged clock would lead to. It is shown until the drag ends.
     preview: Option<SpaceTime>,
@@ -74,7 +74,7 @@ struct Kept {
     scale: TimeScale,
 }
 
-impl Kept {
+impl DiagramCache {
     fn diagram(&self) -> &SpaceTime {
         match self.recorded.get(self.shown) {
             Some(recorded) => &recorded.diagram,
@@ -82,7 +82,7 @@ impl Kept {
         }
     }
 
-    fn work_out(&mut self, fold: bool, axis: Axis) {
+    fn recompute(&mut self, fold: bool, axis: Axis) {
         let diagram = self.diagram();
         let index = diagram.index();
         let columns = if axis == Axis::Steps || !self.recorded.is_empty() { index.columns() } else { Vec::new() };
@@ -158,7 +158,7 @@ impl Place {
 #[derive(Clone, Copy)]
 pub struct SpaceTimeState {
     pub playground: Playground,
-    kept: StoredValue<Kept>,
+    cache: StoredValue<DiagramCache>,
     /// Grows when the diagram is another one, or has more in it.
     pub version: RwSignal<u32>,
     /// Grows when the diagram begins anew: the run is another one, or its past is.
@@ -193,28 +193,29 @@ pub struct SpaceTimeState {
     pub cone: Memo<Option<Cone>>,
     /// The two events that are compared.
     pub comparison: Memo<Option<Comparison>>,
-    /// A step that every picture should show, and a count so that it may be the same one twice.
-    pub shows: RwSignal<(u32, Option<u64>)>,
+    /// A request to every view: to show a step, or else everything.
+    pub shows: RwSignal<Option<u64>>,
 }
 
 impl SpaceTimeState {
     /// The diagram of a playground.
     fn new(place: Place) -> Self {
         let Place { playground, shown, log, .. } = place;
-        let kept = StoredValue::new(Kept { builder: DiagramBuilder::for_display(), ..Kept::default() });
+        let cache =
+            StoredValue::new(DiagramCache { builder: DiagramBuilder::for_display(), ..DiagramCache::default() });
         let pause_us =
             Memo::new(move |_| playground.with_scene(|scene| Some(scene.conversation.as_ref()?.pause_us)).flatten());
         let version = RwSignal::new(0);
         let (picked, hovered) = (RwSignal::new([None; 2]), RwSignal::new(None));
         let wanted = RwSignal::new(String::new());
         let number = move |step: u64| {
-            kept.with_value(|kept| {
-                kept.diagram().events.binary_search_by_key(&step, |event| event.step).ok().map(|place| place as u32)
+            cache.with_value(|cache| {
+                cache.diagram().events.binary_search_by_key(&step, |event| event.step).ok().map(|place| place as u32)
             })
         };
         let found = Memo::new(move |_| {
             version.track();
-            wanted.with(|wanted| kept.with_value(|kept| kept.diagram().search(wanted)))
+            wanted.with(|wanted| cache.with_value(|cache| cache.diagram().search(wanted)))
         });
         // The cone of a violation stays lit while the pointer is on its way to an arrow.
         let focus = Memo::new(move |_| {
@@ -225,17 +226,17 @@ impl SpaceTimeState {
             let Some(focus) = focus.get() else {
                 return playground.explanation.with(|explanation| {
                     let steps = &explanation.as_ref()?.cone;
-                    let mut past = vec![false; kept.with_value(|kept| kept.diagram().events.len())];
+                    let mut past = vec![false; cache.with_value(|cache| cache.diagram().events.len())];
                     let future = Arc::new(past.clone());
                     steps.iter().filter_map(|&step| number(step)).for_each(|event| past[event as usize] = true);
                     Some(Cone { event: number(*steps.last()?)?, past: Arc::new(past), future })
                 });
             };
             let event = number(focus)?;
-            Some(kept.with_value(|kept| Cone {
+            Some(cache.with_value(|cache| Cone {
                 event,
-                past: Arc::new(kept.index.past(event)),
-                future: Arc::new(kept.index.future(event)),
+                past: Arc::new(cache.index.past(event)),
+                future: Arc::new(cache.index.future(event)),
             }))
         });
         let comparison = Memo::new(move |before: Option<&Option<Comparison>>| {
@@ -245,11 +246,11 @@ impl SpaceTimeState {
             // What happened stays as it was: a diagram that has only grown says the same.
             let known = before.and_then(Option::as_ref);
             let same = known.filter(|known| (known.first.event, known.second.event) == (first, second));
-            same.cloned().or_else(|| kept.with_value(|kept| compare(kept.diagram(), first, second)))
+            same.cloned().or_else(|| cache.with_value(|cache| compare(cache.diagram(), first, second)))
         });
         let this = Self {
             playground,
-            kept,
+            cache,
             version,
             beginnings: RwSignal::new(0),
             now_us: RwSignal::new(0.0),
@@ -267,7 +268,7 @@ impl SpaceTimeState {
             found,
             cone,
             comparison,
-            shows: RwSignal::new((0, None)),
+            shows: RwSignal::new(None),
         };
         // A run that a script loads replaces the log.
         let script_loads = use_app().script_loads;
@@ -280,7 +281,7 @@ impl SpaceTimeState {
         });
         Effect::new(move |_| {
             let pause_us = pause_us.get();
-            this.work_out(|kept| kept.pause_us = pause_us);
+            this.recompute(|cache| cache.pause_us = pause_us);
         });
         let is_lamport = Memo::new(move |_| playground.is_highlighted("lamport-clock"));
         Effect::new(move |_| this.clock.set(if is_lamport.get() { Clock::Lamport } else { Clock::Vector }));
@@ -300,18 +301,18 @@ impl SpaceTimeState {
         Effect::new(move |before: Option<(bool, Axis)>| {
             let now = (this.fold.get(), this.axis.get());
             if before.is_some_and(|before| before != now) {
-                this.change(|kept| kept.work_out(now.0, now.1));
+                this.change(|cache| cache.recompute(now.0, now.1));
             }
             now
         });
         this
     }
 
-    /// Says that a picture of the diagram is there, for as long as what is around the call lives.
-    pub fn attend(self) {
+    /// Keeps the diagram up to date for the lifetime of the calling component.
+    pub fn subscribe(self) {
         self.readers.update(|count| *count += 1);
         // A picture may have been removed in the middle of a drag.
-        if self.kept.with_value(|kept| kept.preview.is_some()) {
+        if self.cache.with_value(|cache| cache.preview.is_some()) {
             self.preview_clock(None);
         }
         on_cleanup(move || {
@@ -319,8 +320,8 @@ impl SpaceTimeState {
         });
     }
 
-    fn change(self, act: impl FnOnce(&mut Kept)) {
-        self.kept.update_value(act);
+    fn change(self, act: impl FnOnce(&mut DiagramCache)) {
+        self.cache.update_value(act);
         self.version.update(|version| *version += 1);
     }
 
@@ -333,21 +334,21 @@ impl SpaceTimeState {
         if self.log.with_untracked(Option::is_some) {
             return;
         }
-        let retelling = self.playground.story_version.get_untracked();
+        let story_version = self.playground.story_version.get_untracked();
         let (fold, axis) = (self.fold.get_untracked(), self.axis.get_untracked());
         let ahead =
             self.playground.explanation.with_untracked(|shown| shown.as_ref().map_or(0, |shown| shown.violation.step));
         let (anew, more) = self
-            .kept
-            .try_update_value(|kept| {
-                let anew = kept.retelling != retelling;
+            .cache
+            .try_update_value(|cache| {
+                let anew = cache.story_version != story_version;
                 if anew {
-                    (kept.builder, kept.retelling) = (DiagramBuilder::for_display(), retelling);
-                    kept.preview = None;
+                    (cache.builder, cache.story_version) = (DiagramBuilder::for_display(), story_version);
+                    cache.preview = None;
                 }
-                let more = self.playground.read(|session| kept.builder.follow_to(session, ahead));
+                let more = self.playground.read(|session| cache.builder.follow_to(session, ahead));
                 if anew || more {
-                    kept.work_out(fold, axis);
+                    cache.recompute(fold, axis);
                 }
                 (anew, more)
             })
@@ -370,7 +371,7 @@ impl SpaceTimeState {
         let first = recorded.iter().position(|one| !one.diagram.events.is_empty()).unwrap_or(0);
         let executions = Arc::new(recorded.iter().map(|one| one.label.clone()).collect());
         self.log.set(Some(OpenLog { name, executions, shown: first, events: 0, malformed: Arc::default() }));
-        self.kept.update_value(|kept| kept.recorded = recorded);
+        self.cache.update_value(|cache| cache.recorded = recorded);
         self.playground.send(Event::ShowPicture(Picture::SpaceTime));
         self.show_execution(first);
     }
@@ -381,13 +382,13 @@ impl SpaceTimeState {
         self.log.update(|log| {
             if let Some(log) = log {
                 log.shown = which;
-                (log.events, log.malformed) = self.kept.with_value(|kept| {
-                    let shown = &kept.recorded[which];
+                (log.events, log.malformed) = self.cache.with_value(|cache| {
+                    let shown = &cache.recorded[which];
                     (shown.diagram.events.len(), Arc::new(shown.malformed.clone()))
                 });
             }
         });
-        self.work_out(|kept| kept.shown = which);
+        self.recompute(|cache| cache.shown = which);
         self.show(None);
     }
 
@@ -399,7 +400,7 @@ impl SpaceTimeState {
         self.log.set(None);
         self.forget_picks();
         self.wanted.set(String::new());
-        self.work_out(|kept| kept.recorded = Vec::new());
+        self.recompute(|cache| cache.recorded = Vec::new());
         self.follow();
         self.show(None);
     }
@@ -410,21 +411,21 @@ impl SpaceTimeState {
             shift.and_then(|(node, by_us)| self.playground.read(|session| session.with_shifted_clock(node, by_us)));
         self.picked.set([None; 2]);
         self.hovered.set(None);
-        self.work_out(|kept| kept.preview = shifted.map(|session| session.displayed_space_time()));
+        self.recompute(|cache| cache.preview = shifted.map(|session| session.displayed_space_time()));
     }
 
     /// Whether a dragged clock is being previewed. Tracked.
     pub fn is_previewing(self) -> bool {
         self.version.track();
-        self.kept.with_value(|kept| kept.preview.is_some())
+        self.cache.with_value(|cache| cache.preview.is_some())
     }
 
-    /// Changes what the diagram is made of.
-    fn work_out(self, act: impl FnOnce(&mut Kept)) {
+    /// Changes the diagram's source, and derives the rest again.
+    fn recompute(self, act: impl FnOnce(&mut DiagramCache)) {
         let (fold, axis) = (self.fold.get_untracked(), self.axis.get_untracked());
-        self.change(|kept| {
-            act(kept);
-            kept.work_out(fold, axis);
+        self.change(|cache| {
+            act(cache);
+            cache.recompute(fold, axis);
         });
     }
 
@@ -436,12 +437,12 @@ impl SpaceTimeState {
 
     /// Asks every picture to show a step, or everything.
     pub fn show(self, step: Option<u64>) {
-        self.shows.update(|shows| *shows = (shows.0 + 1, step));
+        self.shows.set(step);
     }
 
     /// Looks at the diagram.
     pub fn with<T>(self, look: impl FnOnce(&SpaceTime) -> T) -> T {
-        self.kept.with_value(|kept| look(kept.diagram()))
+        self.cache.with_value(|cache| look(cache.diagram()))
     }
 
     /// Looks at the diagram as it is drawn in a box.
@@ -452,23 +453,23 @@ impl SpaceTimeState {
         let lanes = viewport.lanes(&aside);
         let now_us = self.now_us.get_untracked();
         let is_conversation = self.is_conversation.get_untracked();
-        self.kept.with_value(|kept| {
-            let last = kept.columns.iter().max().map_or(0.0, |&column| f64::from(column));
+        self.cache.with_value(|cache| {
+            let last = cache.columns.iter().max().map_or(0.0, |&column| f64::from(column));
             let steps =
-                kept.preview.as_ref().and_then(|preview| preview.events.last()).map_or(steps, |event| event.step);
-            let now = match (logged, kept.columns.is_empty()) {
+                cache.preview.as_ref().and_then(|preview| preview.events.last()).map_or(steps, |event| event.step);
+            let now = match (logged, cache.columns.is_empty()) {
                 (true, _) => (last, u64::MAX),
-                (false, true) => (kept.scale.moment(now_us), steps),
+                (false, true) => (cache.scale.moment(now_us), steps),
                 (false, false) => (last, steps),
             };
             look(&Plot {
-                diagram: kept.diagram(),
-                index: &kept.index,
-                columns: &kept.columns,
-                scale: &kept.scale,
+                diagram: cache.diagram(),
+                index: &cache.index,
+                columns: &cache.columns,
+                scale: &cache.scale,
                 is_conversation,
                 clock: if is_conversation { self.clock.get_untracked() } else { Clock::Vector },
-                folded: kept.folded.as_ref(),
+                folded: cache.folded.as_ref(),
                 lanes: &lanes,
                 aside: &aside,
                 now,
@@ -484,7 +485,7 @@ impl SpaceTimeState {
 
     /// Whether there is anything to fold.
     pub fn has_routine(self) -> bool {
-        self.kept.with_value(|kept| kept.has_routine)
+        self.cache.with_value(|cache| cache.has_routine)
     }
 
     /// The number of the event of a step.
@@ -528,12 +529,12 @@ impl SpaceTimeState {
     /// An event in words: where, what, and how it stands to the one that is picked.
     pub fn spoken(self, step: u64) -> Option<String> {
         let first = self.picked.get()[0].filter(|&first| first != step);
-        self.kept.with_value(|kept| {
-            let diagram = kept.diagram();
+        self.cache.with_value(|cache| {
+            let diagram = cache.diagram();
             let find = |step: u64| diagram.events.binary_search_by_key(&step, |event| event.step).ok();
             let place = find(step)?;
             let event = &diagram.events[place];
-            let folded = kept.folded.as_ref().and_then(|folded| {
+            let folded = cache.folded.as_ref().and_then(|folded| {
                 let mark = &folded.marks[*folded.mark_of.get(place)? as usize];
                 (mark.events.len() > 1).then(|| diagram.label(mark))
             });
@@ -578,7 +579,7 @@ pub fn SpaceTimeLens() -> impl IntoView {
     };
     view! {
         <Frame kind=LensKind::SpaceTime tools=large.into_any()>
-            <Diagram upright=true within=true />
+            <Diagram upright=true in_panel=true />
         </Frame>
     }
     .into_any()

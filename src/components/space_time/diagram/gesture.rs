@@ -1,11 +1,14 @@
-//! What pointers do on a picture of the diagram: point, click, drag the ground or an event, pinch.
+//! Pointer input on the diagram: hover, click, drag, pinch and the wheel.
 
+use leptos::ev::{MouseEvent, PointerEvent, WheelEvent};
+use leptos::prelude::GetUntracked;
 use render::space_time::{SPAN_MIN, Viewport};
 
+use crate::platform::{events, measure};
 use crate::playground::{Event, Selection};
 
-use super::DiagramView;
 use super::drag::{Drag, Intent};
+use super::{DiagramView, ZOOM};
 
 /// How near a pointer has to come to an event, in pixels: of a mouse, and of a finger.
 const REACH: [f64; 2] = [13.0, 22.0];
@@ -13,6 +16,10 @@ const REACH: [f64; 2] = [13.0, 22.0];
 const ARROW_REACH: f64 = 6.0;
 /// A pointer that has moved less has not dragged, in pixels.
 const SLIP: f64 = 9.0;
+
+fn is_finger(event: &PointerEvent) -> bool {
+    event.pointer_type() == "touch"
+}
 
 impl DiagramView {
     fn event_at(self, spot: (f64, f64), finger: bool) -> Option<u64> {
@@ -22,16 +29,58 @@ impl DiagramView {
         self.state.step(event)
     }
 
-    pub(super) fn down(self, id: i32, spot: (f64, f64), finger: bool) {
-        self.fingers.update(|fingers| fingers.push((id, spot)));
-        if self.fingers.with_untracked(Vec::len) > 1 {
-            self.hand.set(None);
-            return;
-        }
-        self.hand.set(Some(Drag { from: spot, to: spot, intent: Intent::Click(self.event_at(spot, finger)) }));
+    /// The position of an event, in the diagram's units.
+    fn spot(self, event: &MouseEvent) -> (f64, f64) {
+        let Some(area) = self.area.get_untracked() else { return (0.0, 0.0) };
+        let (x, y) = measure::element_spot(&area, event.client_x().into(), event.client_y().into());
+        let scale = self.scale.get_untracked();
+        (x / scale, y / scale)
     }
 
-    pub(super) fn moved(self, id: i32, spot: (f64, f64), finger: bool) {
+    /// Zooms with Ctrl, and otherwise pans. In the panel, a vertical turn is left to scroll the lenses.
+    pub(super) fn wheel(self, event: &WheelEvent) {
+        let (viewport, dx, dy) = (self.viewport_now(), event.delta_x(), event.delta_y());
+        if event.ctrl_key() || event.meta_key() {
+            self.zoom(if dy > 0.0 { ZOOM } else { 1.0 / ZOOM }, Some(viewport.along_across(self.spot(event)).0));
+        } else if dx.abs() > dy.abs() {
+            self.set(viewport.moved(dx));
+        } else if self.in_panel {
+            return;
+        } else {
+            self.set(viewport.moved(dy));
+        }
+        event.prevent_default();
+    }
+
+    pub(super) fn leave(self) {
+        if self.drag.get_untracked().is_none() {
+            self.state.hovered.set(None);
+            self.message.set(None);
+        }
+    }
+
+    /// Forgets a pointer and its drag.
+    pub(super) fn lift(self, event: &PointerEvent) {
+        self.drag.set(None);
+        self.fingers.update(|fingers| fingers.retain(|(id, _)| *id != event.pointer_id()));
+    }
+
+    pub(super) fn down(self, event: &PointerEvent) {
+        if event.button() != 0 || events::target_matches(event, ".st-header") {
+            return;
+        }
+        events::capture_pointer(event);
+        let (id, spot, finger) = (event.pointer_id(), self.spot(event), is_finger(event));
+        self.fingers.update(|fingers| fingers.push((id, spot)));
+        if self.fingers.with_untracked(Vec::len) > 1 {
+            self.drag.set(None);
+            return;
+        }
+        self.drag.set(Some(Drag { from: spot, to: spot, intent: Intent::Click(self.event_at(spot, finger)) }));
+    }
+
+    pub(super) fn moved(self, event: &PointerEvent) {
+        let (id, spot, finger) = (event.pointer_id(), self.spot(event), is_finger(event));
         let before = self.fingers.with_untracked(|fingers| fingers.clone());
         self.fingers.update(|fingers| {
             if let Some(known) = fingers.iter_mut().find(|(known, _)| *known == id) {
@@ -46,7 +95,7 @@ impl DiagramView {
             self.set(viewport);
             return;
         }
-        match self.hand.get_untracked() {
+        match self.drag.get_untracked() {
             Some(Drag { from, to, mut intent }) => {
                 if matches!(intent, Intent::Click(_)) {
                     if (spot.0 - from.0).hypot(spot.1 - from.1) <= SLIP {
@@ -58,7 +107,7 @@ impl DiagramView {
                     let viewport = self.viewport_now();
                     self.set(viewport.moved(viewport.along_across(to).0 - viewport.along_across(spot).0));
                 }
-                self.hand.set(Some(Drag { from, to: spot, intent }));
+                self.drag.set(Some(Drag { from, to: spot, intent }));
             }
             None => {
                 let event = self.event_at(spot, finger);
@@ -90,11 +139,11 @@ impl DiagramView {
         })
     }
 
-    pub(super) fn up(self, id: i32, spot: (f64, f64), finger: bool) {
-        self.fingers.update(|fingers| fingers.retain(|(known, _)| *known != id));
-        let Some(hand) = self.hand.get_untracked() else { return };
-        self.hand.set(None);
-        match hand.intent {
+    pub(super) fn up(self, event: &PointerEvent) {
+        let (drag, spot, finger) = (self.drag.get_untracked(), self.spot(event), is_finger(event));
+        self.lift(event);
+        let Some(drag) = drag else { return };
+        match drag.intent {
             Intent::Click(Some(step)) => self.click(step),
             Intent::Click(None) => {
                 let viewport = self.viewport_now();
@@ -102,7 +151,7 @@ impl DiagramView {
                 let message = self.state.with_plot(&viewport, |plot| plot.message_at(&viewport, spot, reach));
                 self.click_message(message);
             }
-            _ => drop(self.release(hand)),
+            _ => drop(self.release(drag)),
         }
         if finger {
             self.state.hovered.set(None);

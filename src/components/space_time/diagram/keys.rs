@@ -52,8 +52,8 @@ impl DiagramView {
             })
         };
         let goal = match (key.as_str(), here) {
-            ("Escape", _) if self.hand.get_untracked().is_some() => {
-                self.hand.set(None);
+            ("Escape", _) if self.drag.get_untracked().is_some() => {
+                self.drag.set(None);
                 None
             }
             (key, Some(here)) if event.shift_key() && forth_keys[..2].contains(&key) => {

@@ -2,13 +2,84 @@
 
 use leptos::prelude::*;
 use render::Figure;
-use render::space_time::{Class, Layers};
+use render::space_time::panel::Panel;
+use render::space_time::{Class, Highlight, Layers, Sheet};
+use view::Theme;
 
+use super::DiagramView;
+use super::headers::headers;
+use super::story::StoryMarks;
+use super::window::Present;
 use crate::components::drawing::drawing;
 use crate::reactive::Memo;
 
+impl DiagramView {
+    /// Calls `draw` with the events to emphasize: the causal cone, the compared pair and the search results in `found`.
+    fn with_highlight<T>(self, found: &[u32], draw: impl FnOnce(&Highlight<'_>) -> T) -> T {
+        let (cone, comparison) = (self.state.cone.get(), self.state.comparison.get());
+        draw(&Highlight {
+            focus: cone.as_ref().map(|cone| (cone.event, &cone.past[..], &cone.future[..])),
+            picked: self.state.picked.get().map(|step| self.state.number(step?)),
+            chain: comparison.as_ref().map_or(&[], |comparison| &comparison.chain),
+            found,
+        })
+    }
+
+    /// The view as a standalone SVG.
+    pub(super) fn to_svg(self, panel: Option<Panel>, theme: Theme) -> String {
+        let (state, viewport, headers) = (self.state, self.viewport(), self.headers.get());
+        let now_us = state.playground.shown_us();
+        let title = match state.log.get() {
+            Some(log) => log.name,
+            None => state.playground.read(|session| session::picture::title(session, now_us)),
+        };
+        let content = panel.map(|panel| super::panel::content(self, panel));
+        self.with_highlight(&[], |highlight| {
+            state.with_plot(&viewport, |plot| {
+                Sheet::new(plot, &viewport, highlight, &headers, panel.zip(content.as_ref())).svg(theme, &title)
+            })
+        })
+    }
+}
+
+/// The SVG element: the layers, an explanation's marks, the headers and the preview of a drag.
+pub(super) fn art(picture: DiagramView, now: Present) -> AnyView {
+    let state = picture.state;
+    let drawn = Memo::new(move |_| {
+        state.version.track();
+        now.track();
+        state.clock.track();
+        state.aside.track();
+        let viewport = picture.viewport();
+        let draw = |highlight: &Highlight<'_>| state.with_plot(&viewport, |plot| plot.draw(&viewport, highlight));
+        state.found.with(|found| picture.with_highlight(found, draw))
+    });
+    let size = move || {
+        let viewport = picture.viewport();
+        if viewport.upright { (viewport.across, viewport.along) } else { (viewport.along, viewport.across) }
+    };
+    let drag_preview = move || {
+        let figures = picture.preview(picture.drag.get()?)?.draw(&picture.viewport());
+        Some(view! { <g class="st-ghost" aria-hidden="true" inner_html=render::svg::markup(&figures)></g> })
+    };
+    view! {
+        <svg
+            class="st-art"
+            width=move || size().0 * picture.scale.get()
+            height=move || size().1 * picture.scale.get()
+            viewBox=move || format!("0 0 {} {}", size().0, size().1)
+        >
+            {layers(drawn)}
+            {move || state.playground.explanation.with(Option::is_some).then(|| view! { <StoryMarks picture /> })}
+            {headers(picture)}
+            {drag_preview}
+        </svg>
+    }
+    .into_any()
+}
+
 /// The layers, from the bottom up.
-pub(super) fn layers(drawn: Memo<Layers>) -> AnyView {
+fn layers(drawn: Memo<Layers>) -> AnyView {
     let group = |class: &'static str, layer: fn(&Layers) -> &[Figure]| {
         drawing(class, Box::new(move || drawn.with(|drawn| layer(drawn).to_vec())))
     };

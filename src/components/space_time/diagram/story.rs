@@ -12,8 +12,7 @@ const QUESTION_HALF: f64 = 135.0;
 
 /// Brings the story into view and marks its events.
 #[component]
-pub fn StoryMarks() -> impl IntoView {
-    let picture = expect_context::<DiagramView>();
+pub(super) fn StoryMarks(picture: DiagramView) -> impl IntoView {
     let state = picture.state;
     // The steps of the story, then the violation's.
     let steps = Memo::new(move |_| {

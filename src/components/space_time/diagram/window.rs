@@ -1,15 +1,83 @@
-//! Which piece of the diagram a picture shows: the window moves on with the run, or stays where somebody wants it.
+//! The visible range of the diagram. It scrolls with the run until the user pans or zooms.
 
-use render::space_time::{SPAN_MIN, Viewport};
+use render::space_time::{Axis, SPAN_MIN, Viewport};
 
 use super::DiagramView;
+use crate::app::use_app;
+use crate::platform::events::Guard;
+use crate::platform::frame::FrameLoop;
+use crate::reactive::{Effect, Memo};
 
 /// A diagram opens with about this many events in it.
 const EVENTS_AT_FIRST: usize = 60;
 /// Of the window that follows the run, this much is behind the present moment.
 const BEHIND: f64 = 0.86;
 
+/// The present moment on the axis, and its step.
+pub(super) type Present = Memo<(f64, u64)>;
+
 impl DiagramView {
+    /// Follows playback in every frame. The present stands still in a shortened pause, and then nothing is drawn again.
+    pub(super) fn track_present(self) -> Present {
+        let state = self.state;
+        let frames = FrameLoop::new(move |_| state.follow());
+        Effect::new({
+            let frames = frames.clone();
+            move |_| if state.playground.playing.get() { frames.start() } else { frames.stop() }
+        });
+        Guard::new(move || frames.end()).keep();
+        Memo::new(move |_| {
+            state.version.track();
+            state.now_us.track();
+            state.playground.revision.track();
+            state.with_plot(&self.viewport_now(), |plot| plot.now)
+        })
+    }
+
+    /// Scrolls during playback, and to the target of a seek.
+    pub(super) fn follow_present(self, now: Present) {
+        let state = self.state;
+        Effect::new(move |_| {
+            state.version.track();
+            now.track();
+            // The diagram does not scroll away under a drag.
+            if self.drag.with(Option::is_none) {
+                self.catch_up();
+            }
+        });
+        Effect::new(move |_| {
+            state.playground.time_us.track();
+            state.version.track();
+            if !state.playground.playing.get_untracked() {
+                self.see_now();
+            }
+        });
+    }
+
+    /// Chooses the window again on request, and when the old one has lost its meaning.
+    pub(super) fn reopen_on_changes(self) {
+        let (state, script_loads) = (self.state, use_app().script_loads);
+        Effect::new(move |before: Option<()>| match state.shows.get() {
+            _ if before.is_none() => {}
+            Some(step) => self.reveal(step),
+            None => self.open(),
+        });
+        // A window that the user has chosen survives a change of the run's past.
+        Effect::new(move |_| {
+            state.beginnings.track();
+            if self.whole.get_untracked() && self.size.get_untracked() != (0.0, 0.0) {
+                self.open();
+            }
+        });
+        Effect::new(move |before: Option<(Axis, bool, u32)>| {
+            let now = (state.axis.get(), self.upright.get(), script_loads.get());
+            if before.is_some_and(|before| before != now) {
+                self.open();
+            }
+            now
+        });
+    }
+
     pub(super) fn viewport(self) -> Viewport {
         self.upright.track();
         let (width, height) = self.size.get();
