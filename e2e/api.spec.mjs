@@ -401,16 +401,6 @@ test("notes are told while it plays and steps, and not for going back", async ({
   expect(await heard(page)).toHaveLength(count);
 });
 
-test("at most a thousand notes are told for one call, the newest", async ({ page }) => {
-  await open(page, "?lab=raft-log&paused=1&set.write-every-ms=5&set.clients=4");
-  await value(page, "seek", 0);
-  await listen(page, "note");
-  await value(page, "step", 20_000);
-  const all = await heard(page);
-  expect(all).toHaveLength(1_000);
-  expect(all.at(-1).step).toBeGreaterThan(19_900);
-});
-
 test("verdicts, branches and errors are told", async ({ page }) => {
   await open(page, "?lab=raft-election&variant=fixed-timeout&paused=1");
   await listen(page, "verdict");

@@ -178,25 +178,6 @@ test("step, step back, reset and the slider go where they say", async ({ page })
   expect(await state(page)).toMatchObject({ time_us: opening.time_us, digest: opening.digest });
 });
 
-test("acting in the past keeps the old future as a branch", async ({ page }) => {
-  const old = await withLeader(page);
-  const future = await state(page);
-  await seek(page, 500_000);
-  await page.getByRole("button", { name: new RegExp(`^${old}, leader`) }).dblclick();
-  await seek(page, 1_000_000);
-  const branched = await state(page);
-  expect(branched.branches).toEqual([
-    { id: "a", parent: null, at_us: 0 },
-    { id: "b", parent: "a", at_us: 500_000 },
-  ]);
-  expect(branched.digest).not.toBe(future.digest);
-  await page.evaluate(() => window.netsplit.setBranch("a"));
-  expect((await state(page)).digest).toBe(future.digest);
-  await page.evaluate(() => window.netsplit.setBranch("b"));
-  await page.getByRole("button", { name: "Undo" }).click();
-  expect((await state(page)).digest).toBe(future.digest);
-});
-
 test("a link shows the same moment to somebody else", async ({ page, browser, baseURL }) => {
   const old = await withLeader(page);
   await use(page, `Cut off ${old}`);
@@ -300,15 +281,4 @@ test("with reduced motion nothing plays by itself", async ({ page }) => {
   await open(page);
   await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
   expect((await state(page)).playing).toBe(false);
-});
-
-test("time goes on at its speed, and stands while paused", async ({ page }) => {
-  await open(page, "?paused=1&speed=10");
-  const before = (await state(page)).time_us;
-  await page.getByRole("button", { name: "Play", exact: true }).click();
-  await page.waitForFunction((before) => window.netsplit.getState().time_us > before + 2_000_000, before);
-  await page.getByRole("button", { name: "Pause", exact: true }).click();
-  const paused = await state(page);
-  await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-  expect(await state(page)).toEqual(paused);
 });

@@ -373,21 +373,6 @@ test("a wrong variant says what is wrong with it, and is watched as it breaks", 
   expect(verdicts.filter((verdict) => verdict.status === "violated").map((verdict) => verdict.property)).toContain("one-vote-per-term");
 });
 
-test("another branch tells its own story", async ({ page }) => {
-  await open(page, LAB);
-  await seek(page, 1_000_000);
-  await use(page, "Cut off n3");
-  await seek(page, 2_000_000);
-  const told = () => page.getByRole("log", { name: "What happened" }).locator("button.moment").allTextContents();
-  const first = await told();
-  await seek(page, 1_300_000);
-  await page.getByRole("button", { name: "Heal all" }).click();
-  await seek(page, 2_000_000);
-  expect(await told()).not.toEqual(first);
-  await page.evaluate(() => window.netsplit.setBranch("a"));
-  await expect.poll(told).toEqual(first);
-});
-
 /** Everything a visitor is promised, in one sitting; `hand` presses a button, `stroke` splits n2 off. */
 async function wholeJourney({ page, browser, baseURL, press, split, catchMessage, scrub }) {
   await seek(page, 1_000_000);

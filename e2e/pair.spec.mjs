@@ -120,16 +120,10 @@ test("on a phone they stand below each other", async ({ page }) => {
   await expectAccessible(page);
 });
 
-test("what cannot be compared is said", async ({ page }) => {
-  for (const [compare, said] of [
-    ["nothing", /^compare\.variant: raft-election has no variant "nothing"/],
-    ["set.nodes:99", /^compare\.set\.nodes: 99 is out of range/],
-    ["set.nodes", /^compare: is a variant or set\.KEY:VALUE/],
-  ]) {
-    await open(page, `?lab=raft-election&compare=${compare}&paused=1`);
-    await expect(page.getByRole("alert")).toContainText(said);
-    await expect(page.getByRole("region", { name: "Second stage" })).toHaveCount(0);
-  }
+test("a bad comparison in the address is reported", async ({ page }) => {
+  await open(page, "?lab=raft-election&compare=nothing&paused=1");
+  await expect(page.getByRole("alert")).toContainText(/^compare\.variant: raft-election has no variant "nothing"/);
+  await expect(page.getByRole("region", { name: "Second stage" })).toHaveCount(0);
 });
 
 test("a second run is chosen by hand, and the numbers of both stand beside each other", async ({ page }) => {

@@ -79,7 +79,7 @@ impl Player {
 
     /// Shows a session where it was left, and returns the one that it replaces.
     fn resume(&mut self, session: Session) -> Session {
-        let previous = self.swap_session(session);
+        let previous = self.swap_session(session.with_display_names());
         self.comparison = None;
         self.outputs.extend([Output::ClearNotice, Output::RunRestored]);
         self.on_run_changed();

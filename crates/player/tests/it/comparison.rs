@@ -1,0 +1,110 @@
+//! Two runs side by side, and the preview of a branch.
+
+use netsplit_player::{Event, Output, Side};
+use serde_json::json;
+use session::Contrast;
+use view::Picture;
+
+use crate::page::{Page, buggy_run, crash, run};
+
+const SLOW: &str = "set.latency-ms:40..60";
+
+/// Checks the second run against the same commands played alone with slow links.
+#[track_caller]
+fn assert_second_follows(page: &Page) {
+    let seed = page.session().run().seed;
+    let json =
+        json!({"lab": "raft-election", "seed": seed, "set": {"latency-ms": "40..60"}, "commands": page.commands()});
+    let mut alone = run(&json).open().unwrap();
+    alone.seek(page.time_us());
+    let second = page.player.run(Side::Second).session();
+    assert_eq!((second.time_us(), second.digest()), (page.time_us(), alone.digest()));
+    assert_ne!(second.digest(), page.session().digest());
+}
+
+/// Branch b, in which the leader has crashed, at 1 s.
+fn branched() -> Page {
+    let mut page = Page::raft();
+    page.send(Event::Seek(500_000)).send(crash("n3")).send(Event::Seek(1_000_000));
+    page
+}
+
+#[test]
+fn the_second_run_follows_the_clock_and_the_commands_of_either_side() {
+    let mut page = Page::raft();
+    assert_second_follows(page.send(Event::CompareWith(SLOW.into())));
+    assert_second_follows(page.play().wait(300));
+    page.handle(Side::Second, crash("n2")).result.unwrap();
+    assert_eq!(page.commands().len(), 1);
+    assert_second_follows(page.wait(300));
+    assert_second_follows(page.send(Event::Undo));
+    assert_second_follows(page.send(Event::Reseed(Some(9))).send(Event::Seek(700_000)));
+    assert!(page.player.link().unwrap().starts_with(&format!("?compare={SLOW}#v1.")));
+}
+
+#[test]
+fn a_step_of_the_second_run_moves_both_to_its_time() {
+    let mut page = Page::raft();
+    page.send(Event::CompareWith(SLOW.into()));
+    let time_us = page.player.run(Side::Second).session().sentence(20).unwrap().time_us;
+    page.handle(Side::Second, Event::SeekStep(20));
+    assert_eq!(page.time_us(), time_us);
+    assert_second_follows(&page);
+}
+
+#[test]
+fn one_visible_stage_keeps_both_playing() {
+    let mut page = Page::raft();
+    assert!(page.send(Event::CompareWith(SLOW.into())).play().send(Event::SetVisible(false)).player.wants_frames());
+    assert!(!page.send(Event::Compare(None)).player.wants_frames());
+}
+
+#[test]
+fn a_bad_comparison_is_refused_with_its_place() {
+    for (text, expected) in [
+        ("nothing", "compare.variant: raft-election has no variant \"nothing\""),
+        ("set.nodes:99", "compare.set.nodes: 99 is out of range"),
+        ("set.nodes", "compare: is a variant or set.KEY:VALUE"),
+    ] {
+        let mut page = Page::raft();
+        let error = page.error_of(Event::CompareWith(text.into()));
+        assert!(error.starts_with(expected), "{error}");
+        assert!(page.player.comparison().is_none());
+    }
+}
+
+#[test]
+fn a_command_that_the_second_run_cannot_take_ends_the_comparison() {
+    let mut page = Page::raft();
+    page.send(Event::CompareWith("set.nodes:3".into())).send(crash("n5"));
+    assert!(page.player.comparison().is_none());
+    assert!(page.outputs.iter().any(|output| matches!(output, Output::Error(text) if text.contains("n5"))));
+}
+
+#[test]
+fn showing_the_compared_branch_swaps_the_sides() {
+    let titles = |page: &Page| [Side::First, Side::Second].map(|side| page.player.side_title(side).unwrap());
+    let mut page = branched();
+    assert_eq!(titles(page.send(Event::Compare(Some(Contrast::of_branch("a"))))), ["Branch b", "Branch a"]);
+    let digest_of_b = page.session().digest();
+    assert_eq!(titles(page.send(Event::ShowBranch("a".into()))), ["Branch a", "Branch b"]);
+    assert_eq!(page.player.run(Side::Second).session().digest(), digest_of_b);
+}
+
+#[test]
+fn a_comparison_and_an_explanation_replace_each_other() {
+    let mut page = Page::open(&buggy_run());
+    assert!(page.send(Event::CompareWith("correct".into())).send(Event::Explain).player.comparison().is_none());
+    page.send(Event::CompareWith("correct".into()));
+    assert_eq!((page.player.explanation(), page.player.display().picture), (None, Picture::Network));
+}
+
+#[test]
+fn a_preview_follows_the_clock_and_leaves_the_run_alone() {
+    let mut page = branched();
+    let before = page.player.save();
+    assert!(!page.send(Event::PreviewBranch(Some("a".into()))).player.preview_looks_alike());
+    assert_eq!(page.player.save(), before);
+    assert!(page.send(Event::Seek(400_000)).player.preview_looks_alike());
+    assert!(page.send(Event::PreviewBranch(None)).player.preview().is_none());
+}
