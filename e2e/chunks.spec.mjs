@@ -161,19 +161,21 @@ test("a chunk that never comes is given up on", async ({ page }) => {
   expect(await state(page)).toEqual(before);
 });
 
-test("the inspector waits for its lab's panes, also through Try again", async ({ page, complaints }) => {
+test("the player works without the workbench, which comes after Try again", async ({ page, complaints }) => {
   complaints.allow(/Failed to load resource/);
-  // Nothing is fetched ahead, and no script asks.
-  await page.addInitScript(() => (window.requestIdleCallback = () => {}));
-  const panes = new RegExp(chunk("raft-panes"));
-  await page.route(panes, (route) => route.fulfill({ status: 503, body: "later" }));
-  await page.goto(`./${QUERY}&t=1s&lens=inspector`);
+  const workbench = new RegExp(chunk("workbench"));
+  await page.route(workbench, (route) => route.fulfill({ status: 503, body: "later" }));
+  await open(page, `${QUERY}&t=1s`);
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
-  await expect(page.getByRole("button", { name: /^n\d, leader/ })).toBeVisible();
-  await letThrough(page, panes);
+  expect((await state(page)).nodes[0].detail).toHaveProperty("term");
+  await page.getByRole("button", { name: /^n1,/ }).press("Enter");
+  await expect(page.getByRole("button", { name: "Deselect n1" })).toBeFocused();
+  await page.evaluate((tour) => window.netsplit.loadTour(tour), TOUR);
+  await expect(page.getByRole("region", { name: "Tour" })).toContainText("Step 1 of");
+  await letThrough(page, workbench);
   await alert.getByRole("button", { name: "Try again" }).click();
-  await expect(page.getByRole("region", { name: "Inspector" })).toContainText(/voted for/i);
+  await expect(page.getByRole("tab", { name: "Checks" })).toBeVisible();
   await expect(alert).toHaveCount(0);
 });
 
@@ -195,7 +197,7 @@ test("reloading keeps the run", async ({ page, complaints }) => {
 
 test("a part of the page that does not come is said", async ({ page, complaints }) => {
   complaints.allow(/Failed to load resource/);
-  await page.route(new RegExp(chunk("space-time")), (route) => route.fulfill({ status: 503, body: "later" }));
+  await page.route(new RegExp(chunk("diagram")), (route) => route.fulfill({ status: 503, body: "later" }));
   await open(page, QUERY);
   const before = await state(page);
   const stage = page.getByRole("region", { name: "Stage" });
@@ -204,106 +206,17 @@ test("a part of the page that does not come is said", async ({ page, complaints 
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
   expect((await state(page)).digest).toBe(before.digest);
-  await letThrough(page, new RegExp(chunk("space-time")));
+  await letThrough(page, new RegExp(chunk("diagram")));
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(alert).toHaveCount(0);
   await expect(stage.getByRole("group", { name: "Axis" })).toBeVisible();
   await expect(stage.locator(".st-area")).toBeVisible();
 });
 
-test("what leads through a tour comes with the first one, or that is said", async ({ page, complaints }) => {
-  complaints.allow(/Failed to load resource/);
-  await page.route(new RegExp(chunk("asides")), (route) => route.fulfill({ status: 503, body: "later" }));
-  await open(page, "?lab=raft-log&seed=5&paused=1");
-  const before = await state(page);
-  await chooseTour(page);
-  const alert = page.getByRole("alert");
-  await expect(alert).toContainText(/^When is an entry committed\?.* could not be loaded: the server answers 503/);
-  expect(await state(page)).toEqual(before);
-  await letThrough(page, new RegExp(chunk("asides")));
-  await alert.getByRole("button", { name: "Try again" }).click();
-  await expect(page.getByRole("region", { name: "Tour" })).toContainText("Step 1 of");
-  await expect(alert).toHaveCount(0);
-});
-
-test("what can be done to a node comes ahead, and takes the focus also when it comes late", async ({ page, complaints }) => {
-  complaints.allow(/Failed to load resource/);
-  const actions = new RegExp(chunk("actions"));
-  // Ahead of anybody's wish it may fail, and nobody hears of it.
-  await page.route(actions, (route) => route.fulfill({ status: 503, body: "later" }));
-  const failed = page.waitForResponse(actions);
-  // Scripts are answered by the same file, so none asks.
-  await page.goto(`./${QUERY}`);
-  await failed;
-  const alert = page.getByRole("alert");
-  await expect(alert).toHaveCount(0);
-  const node = page.getByRole("button", { name: /^n1,/ });
-  await node.focus();
-  await node.press("Enter");
-  await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
-  await letThrough(page, actions);
-  await alert.getByRole("button", { name: "Try again" }).click();
-  await expect(alert).toHaveCount(0);
-  const tools = page.getByRole("toolbar", { name: "Actions" });
-  await expect(tools.getByRole("button", { name: "Crash" })).toBeVisible();
-  await page.evaluate(() => window.netsplit.ready.then(() => undefined));
-  const { digest } = await state(page);
-  // Where it is there already, the focus goes to it at once.
-  await page.keyboard.press("Escape");
-  await node.focus();
-  await node.press("Enter");
-  await expect(tools.getByRole("button", { name: "Deselect n1" })).toBeFocused();
-  // The run was not touched.
-  await open(page, QUERY);
-  expect((await state(page)).digest).toBe(digest);
-});
-
-test("who asks whether the page is ready waits for what answers, also through Try again", async ({ page, complaints }) => {
-  complaints.allow(/Failed to load resource/);
-  const actions = new RegExp(chunk("actions"));
-  await page.route(actions, (route) => route.fulfill({ status: 503, body: "later" }));
-  await page.goto(`./${QUERY}`);
-  await page.evaluate(() => void (window.asked = window.netsplit.ready.then((netsplit) => netsplit.getState().lab)));
-  const alert = page.getByRole("alert");
-  await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
-  const early = () => page.evaluate(() => Promise.resolve().then(() => window.netsplit.getState()).catch((error) => error.message));
-  // The lab may come after the failure; until then no run is open.
-  await expect.poll(early).toBe("not ready: await netsplit.ready");
-  // Wait for the page's prefetch to fail, or the retry could share its request. This `prepare` starts later, so it ends later.
-  const prefetched = await page.evaluate(async () => {
-    await new Promise((idle) => requestIdleCallback(idle));
-    const loader = await import(document.querySelector("script[data-chunks]").dataset.chunks);
-    return loader.prepare();
-  });
-  expect(prefetched).toBe(false);
-  await letThrough(page, actions);
-  await alert.getByRole("button", { name: "Try again" }).click();
-  expect(await page.evaluate(() => window.asked)).toBe("raft-election");
-});
-
-test("what answers scripts comes by itself once the page is idle", async ({ page }) => {
-  await page.goto(`./${QUERY}`);
-  await expect.poll(() => page.evaluate(() => Promise.resolve().then(() => window.netsplit.getState().lab).catch(() => ""))).toBe("raft-election");
-});
-
-test("nothing is fetched ahead while the stage is on its way", async ({ page }) => {
-  const asked = [];
-  page.on("request", (request) => asked.push(request.url().split("/").at(-1)));
-  const stage = new Promise((held) => page.route(new RegExp(chunk("space-time")), held));
-  await page.goto("./?lab=vector-clocks&paused=1");
-  const route = await stage;
-  // The page's own idle callback comes before this one.
-  await page.evaluate(() => new Promise((idle) => requestIdleCallback(idle)));
-  await settled(page, 1);
-  expect(asked).not.toContain(chunk("actions"));
-  await route.continue();
-  await expect.poll(() => asked).toContain(chunk("actions"));
-});
-
 test("forms that come late take the focus", async ({ page }) => {
   let release;
   const held = new Promise((resolve) => (release = resolve));
-  await page.route(new RegExp(chunk("actions")), async (route) => {
+  await page.route(new RegExp(chunk("workbench")), async (route) => {
     await held;
     await route.continue();
   });
@@ -320,14 +233,12 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
   const asked = [];
   page.on("request", (request) => {
     const file = new URL(request.url()).pathname.split("/").at(-1);
-    // These are fetched ahead, sooner or later.
-    if (file.endsWith(".wasm") && !["actions", "panes"].map(chunk).includes(file)) asked.push(file);
+    if (file.endsWith(".wasm")) asked.push(file);
   });
   await open(page, QUERY);
   const ofLabs = ["raft", ...systems.map((system) => system.id)].filter((name) => asked.includes(chunk(name)));
   expect(ofLabs).toEqual(["raft", "raft-election"]);
-  // The last chunk that is fetched ahead.
-  await expect.poll(() => asked).toContain(chunk("lenses"));
+  expect(asked).not.toContain(chunk("tools"));
   // Another lab of the same family needs what is its own.
   asked.length = 0;
   await choose(page, "raft-log");
@@ -339,31 +250,20 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
   await expect.poll(async () => (await state(page)).lab).toBe("hash-ring");
   await expect(page.locator(".ring-base")).toBeVisible();
   await settled(page);
-  expect(asked.sort()).toEqual([chunk("hash-ring"), chunk("hash-ring-panes"), chunk("partitioning"), chunk("ring")].sort());
+  expect(asked.sort()).toEqual([chunk("hash-ring"), chunk("partitioning")].sort());
 });
 
-test("without the engine's chunk the home page says so, can be searched, and plays after Try again", async ({ page, complaints }) => {
+test("without its lab's chunk the home page says so, can be searched, and plays after Try again", async ({ page, complaints }) => {
   complaints.allow(/Failed to load resource/);
-  const engine = new RegExp(chunk("engine"));
-  await page.route(engine, (route) => route.fulfill({ status: 503, body: "later" }));
+  const raft = new RegExp(chunk("raft"));
+  await page.route(raft, (route) => route.fulfill({ status: 503, body: "later" }));
   await page.goto("./");
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("could not be loaded: the server answers 503");
   await page.getByRole("searchbox", { name: "Search labs" }).fill("no such thing");
   await expect(page.getByText("No matching labs.")).toBeVisible();
-  await letThrough(page, engine);
+  await letThrough(page, raft);
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(page.getByRole("button", { name: /^n1,/ })).toBeVisible();
   await expect(alert).toHaveCount(0);
-});
-
-test("a lab that was left before anybody looked into it has its nodes' state when one goes back", async ({ page }) => {
-  await page.addInitScript(() => (window.requestIdleCallback = () => {}));
-  await page.goto("./?lab=raft-election&embed=1&chrome=full&lens=story&t=1s");
-  await use(page, /^Cut off n/);
-  await choose(page, "gossip");
-  await expect(page).toHaveTitle(/Gossip/);
-  await page.evaluate(() => window.netsplit.ready.then(() => undefined));
-  await page.getByRole("button", { name: /^Back to the run before/ }).click();
-  expect((await state(page)).nodes[0].detail).toHaveProperty("term");
 });

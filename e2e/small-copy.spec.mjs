@@ -43,7 +43,7 @@ test("it has the files of its labs, and none of others", () => {
   const folder = test.info().outputPath("copy");
   expect(copy(folder, "--labs", "leader-election, synod,", "--labs=paxos")).toContain("MB, with raft-election, paxos\n");
   const names = filesIn(folder).map(plainName);
-  const ofLabs = ["board.wasm", "raft.wasm", "raft-panes.wasm", "paxos-panes.wasm", "source-paxos.json", "tour-dueling-proposers.toml", "bugs/paxos/reuses-ballot.json"];
+  const ofLabs = ["workbench.wasm", "tools.wasm", "raft.wasm", "paxos.wasm", "source-paxos.json", "tour-dueling-proposers.toml", "bugs/paxos/reuses-ballot.json"];
   const forFigures = ["embed.js", "fence.js", "figure.js", "bridge.js", "posters/paxos-dark.svg"];
   expect(names).toEqual(expect.arrayContaining([...ofLabs, ...forFigures, "LICENSE-MIT", "THIRD-PARTY-NOTICES.txt"]));
   expect(names.filter((name) => /raft-log|hash-ring|one-server-leaves|^(labs\/|articles\/|slides|sandbox)/.test(name))).toEqual([]);

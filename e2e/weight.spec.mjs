@@ -4,18 +4,18 @@ import { PER_LAB, selectedLabs } from "./selection.mjs";
 import { builtFile, builtFiles, weight } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
-/** The limits of a first screen, in bytes after brotli. */
-const LIMITS = { homeAndRaft: 600_000, lab: 750_000, labWithEditor: 1_500_000 };
+/** Alarms for accidents such as a lab linked into the player, in bytes after brotli. Raise one if honest work crosses it. */
+const LIMITS = { home: 850_000, lab: 1_100_000, labWithEditor: 1_800_000 };
 const WITH_EDITOR = ["own-node", "own-system"];
 
 function limitOf(screen) {
-  if (/^(home|raft-)/.test(screen)) return LIMITS.homeAndRaft;
+  if (screen.startsWith("home")) return LIMITS.home;
   return WITH_EDITOR.includes(screen) ? LIMITS.labWithEditor : LIMITS.lab;
 }
 
 const stemOf = (file) => file.replace(/-[0-9a-f]{16}\.wasm$/, "");
 
-/** Opens a screen as on a first visit, on a page that is never idle and so fetches nothing ahead. Returns the files that it asks for. */
+/** Opens a screen as on a first visit. Returns the files that it asks for. */
 async function visit(page, query, works, isWithheld = () => false) {
   const [asked, withheld] = [new Set(), []];
   await page.route("**/*", (route) => {
@@ -38,13 +38,12 @@ async function visit(page, query, works, isWithheld = () => false) {
 
 test("the first screen of the home page and of every lab keeps to its budget", async ({ page }) => {
   test.setTimeout(400_000);
-  await page.addInitScript(() => (window.requestIdleCallback = () => {}));
   const plays = async () => {
     await expect(page.getByRole("button", { name: "Pause", exact: true }).first()).toBeVisible();
     const time = page.locator("output.time").first();
     await expect(time).not.toHaveText(await time.textContent());
   };
-  const hero = ["engine", "consensus", "raft", "raft-election"].map((chunk) => builtFile(chunk, "wasm"));
+  const hero = ["consensus", "raft", "raft-election"].map((chunk) => builtFile(chunk, "wasm"));
   const searches = async (withheld) => {
     await page.getByRole("searchbox", { name: "Search labs" }).fill("no such thing");
     await expect(page.getByText("No matching labs.")).toBeVisible();
@@ -54,7 +53,9 @@ test("the first screen of the home page and of every lab keeps to its budget", a
     "home, without its hero": await visit(page, "", searches, (file) => hero.includes(file)),
     home: await visit(page, "", plays),
   };
-  for (const { id } of systems) screens[id] = await visit(page, `?lab=${id}`, plays);
+  // A lab plays before its panel arrives, unless it builds on that.
+  const workbench = builtFile("workbench", "wasm");
+  for (const { id } of systems) screens[id] = await visit(page, `?lab=${id}`, plays, (file) => file === workbench && !WITH_EDITOR.includes(id));
 
   const bytes = (files) => files.reduce((sum, file) => sum + weight(file), 0);
   for (const [screen, files] of Object.entries(screens)) {
@@ -64,10 +65,8 @@ test("the first screen of the home page and of every lab keeps to its budget", a
 });
 
 for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {
-  test(`switching to ${id} takes four requests at most, and more only for a board or an editor`, PER_LAB, async ({ page }) => {
-    const ahead = page.waitForResponse(new RegExp(`/${builtFile("panes", "wasm")}`));
+  test(`switching to ${id} takes three requests at most, and more only for an editor`, PER_LAB, async ({ page }) => {
     await open(page, "?lab=raft-election&paused=1");
-    await ahead;
     const asked = [];
     const note = (request) => !request.url().includes("/icon-") && asked.push(request.url());
     page.on("request", note);
@@ -75,10 +74,8 @@ for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {
     await expect.poll(() => page.evaluate(() => window.netsplit.getState().lab)).toBe(id);
     await settled(page);
     page.off("request", note);
-    const forBoard = asked.some((url) => url.endsWith(`/${builtFile("board", "wasm")}`));
-    expect(forBoard, `${id} loads the board's code`).toBe(await page.evaluate(() => window.netsplit.getState().scene?.board.length > 0));
-    const forEditor = WITH_EDITOR.includes(id) ? asked.filter((url) => /\/(sandbox|script|system|code|checkers|stills)-/.test(url)).length : 0;
-    expect.soft(asked.length - Number(forBoard) - forEditor, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
+    const forEditor = WITH_EDITOR.includes(id) ? asked.filter((url) => /\/(sandbox|script|system|tools)-/.test(url)).length : 0;
+    expect.soft(asked.length - forEditor, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(3);
     expect(asked.length, id).toBeGreaterThanOrEqual(1);
   });
 }

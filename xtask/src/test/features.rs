@@ -49,6 +49,7 @@ pub const FEATURES: &[Feature] = &[
         sources: &[
             "src/components/stage/",
             "src/playground/",
+            "crates/player/",
             "src/platform/canvas",
             "crates/render/",
             "crates/view/",
@@ -123,9 +124,9 @@ pub const FEATURES: &[Feature] = &[
             "src/components/timeline/",
             "src/components/second_stage",
             "src/components/story_mode",
-            "src/playground/pair",
-            "src/playground/ghost",
-            "src/playground/explain",
+            "crates/player/src/comparison",
+            "crates/player/src/branch_preview",
+            "crates/player/src/player/compare",
             "src/components/comparison_bar",
             "style/explain",
             "style/pair",
@@ -153,7 +154,7 @@ pub const FEATURES: &[Feature] = &[
         name: "challenges",
         suite: Suite::Specs(&["challenges"]),
         sources: &[
-            "src/app/challenge/",
+            "src/app/challenge",
             "src/app/progress",
             "src/components/challenge_list",
             "src/components/guide/challenge",
@@ -257,7 +258,7 @@ pub const FEATURES: &[Feature] = &[
         suite: Suite::Specs(&["chunks", "first", "loading"]),
         sources: &[
             "src/loader/",
-            "src/components/chunks/",
+            "src/components/lazy",
             "src/platform/chunks",
             "assets/boot",
             "assets/chunks",

@@ -8,7 +8,7 @@ use view::pane::{
     Block, Column, Graph, Id, Item, Lane, Lanes, Mark, Node as Vertex, Pattern, Point, Row as Line, Span, Table,
 };
 
-use super::lab::{INFO, MvccLab};
+use super::lab::MvccLab;
 use super::oracle::{MvccOracle, TxRecord, row_of};
 use super::{DATABASE, Node, ROWS, Row, Version, row_name};
 
