@@ -1,5 +1,5 @@
-// Holds the page to the released commits: `window.netsplit`, address parameters, both npm packages, the embed protocol, talks,
-// recordings and browser storage. Additions pass. Removals and changed types fail.
+// Holds the page to the released commits: `window.netsplit`, address parameters, both npm packages, the embed protocol, fences, talks,
+// progress files, recordings and browser storage. Additions pass. Removals and changed types fail.
 //
 // fixtures/released/page-*.json are recorded from a released page, never from a later one. Recording adds to them, and keeps
 // what they have. To add a release, run these commands in a checkout of it:
@@ -10,9 +10,10 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, open } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
 import { ADDRESSES, visit } from "./released/address.mjs";
-import { sampleCalls } from "./released/calls.mjs";
+import { sampleCalls, sampleSystemCalls } from "./released/calls.mjs";
 import { observeAttributes, sampleElement, sampleExports } from "./released/embed.mjs";
-import { observeRecording, observeTalk } from "./released/files.mjs";
+import { observeButtons, observeFences } from "./released/fence.mjs";
+import { exportProgress, observeRecording, observeReplay, observeTalk } from "./released/files.mjs";
 import { observePackage } from "./released/package.mjs";
 import { breaks, merge, shapeOf } from "./released/shapes.mjs";
 import { SCENARIOS, dumpStorage, restoreStorage } from "./released/storage.mjs";
@@ -64,6 +65,11 @@ test("window.netsplit keeps its members, results and events", async ({ page }) =
   await expectShapeKept("api", "window.netsplit", { netsplit: [members], "export(times)": [captions], ...(await sampleCalls(netsplit)) });
 });
 
+test("window.netsplit keeps systems, display names and sides", async ({ page }) => {
+  await open(page, "?lab=own-system&paused=1");
+  await expectShapeKept("api", "systems, names and sides", await sampleSystemCalls(page));
+});
+
 test("getState() keeps the shape of panes, scenes and work", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
   const states = await page.evaluate(async () => {
@@ -100,6 +106,16 @@ test("the embed element keeps its methods, events and messages", async ({ page, 
   await expectShapeKept("embed", "element", await sampleElement(page, host, baseURL));
 });
 
+test("a fence keeps its fields and markup", async ({ page, host }) => {
+  const observed = await observeFences(page, host);
+  expect(observed).toMatchObject(await released("embed", "fences", () => observed));
+});
+
+test("a figure keeps its buttons in the prose", async ({ page, host, baseURL }) => {
+  const observed = await observeButtons(page, host, baseURL);
+  expect(observed).toMatchObject(await released("embed", "buttons", () => observed));
+});
+
 test("the package netsplit keeps its commands and script types", async ({ request }, { outputDir }) => {
   const observed = await observePackage(request, outputDir);
   expect(observed).toMatchObject(await released("package", "netsplit", () => observed));
@@ -113,6 +129,16 @@ test("a talk of format 1 opens each of its parts", async ({ page }) => {
 test("netsplit open reads a recording of netsplit test", async ({ request }) => {
   const observed = await observeRecording(request);
   expect(observed).toMatchObject(await released("files", "recordings/echo-1", () => observed));
+});
+
+test("the page replays a recording of netsplit test", async ({ page, complaints }) => {
+  const observed = await observeReplay(page, complaints);
+  expect(observed).toMatchObject(await released("files", "recordings/echo-1, replayed", () => observed));
+});
+
+test("a progress file of format 1 is imported whole", async ({ page }) => {
+  const observed = await exportProgress(page, "fixtures/released/progress-format-1.json");
+  expect(observed).toMatchObject(await released("files", "progress-format-1.json", () => observed));
 });
 
 for (const [name, { write, read }] of Object.entries(SCENARIOS)) {

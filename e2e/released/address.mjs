@@ -26,19 +26,29 @@ export const ADDRESSES = {
   "?history=write-skew&paused=1": ["dialog", "example"],
   "?lab=vector-clocks&stage=space-time&paused=1&log=logs/hosted.log": ["log", "problem"],
   "?lab=maelstrom&set.workload=echo&paused=1": ["lab", "set", "problem"],
+  "?lab=own-node&paused=1": ["lab", "variant", "problem"],
+  "?lab=raft-election&name.n2=Frankfurt&t=1s": ["names", "problem"],
+  "?challenge=work-queue/lose-a-job&lab=paxos&seed=99": ["challenge", "lab", "variant", "seed", "set", "time_us", "playing"],
+  "?challenge=cache/cold-start&embed=1": ["challenge", "lab", "playing", "header", "problem"],
+  "?tour=cut-the-leader-off&step=3": ["tour", "tourStep", "playing", "problem"],
+  "?lab=raft-election&embed=1&guide=0&caption=Pinned+caption&loop=1s..2s&paused=1": ["caption", "guide", "timeline", "time_us", "playing", "problem"],
+  '?lab=raft-election&at=900ms&until=1.2s&speed=1&do=[{"at":"1s","do":"crash","node":"n1"}]&try={"heal":{"do":[{"do":"heal-all"}]}}': [
+    "commands", "time_us", "playing", "problem",
+  ],
 };
 
 /** Effects that come from an add-on or a file, later than `netsplit.ready`, and what shows that they have come. */
-const LATE = { tour: ".tour", editor: ".editor", dialog: "dialog[open]", log: ".st-search" };
+const LATE = { tour: ".tour", editor: ".editor", dialog: "dialog[open]", log: ".st-search", challenge: '[aria-label="Challenge"]', caption: ".figure-row" };
 
 /** Runs in the page. Returns all effects that an address can have. */
 function effects() {
   const { lab, variant, seed, set, time_us, playing, speed } = window.netsplit.getState();
+  const { names, commands } = window.netsplit.run();
   const root = document.documentElement;
   const shows = (selector) => document.querySelector(selector)?.checkVisibility() ?? false;
   const lenses = [...document.querySelectorAll('.lens[class*="lens-"]:not(.unseen *)')].map((lens) => /\blens-(\S+)/.exec(lens.className)[1]);
   return {
-    lab, variant, seed, set, time_us, playing, speed,
+    lab, variant, seed, set, time_us, playing, speed, names, commands,
     home: root.hasAttribute("data-home"),
     present: root.hasAttribute("data-present"),
     dark: getComputedStyle(root).colorScheme === "dark",
@@ -54,6 +64,10 @@ function effects() {
     example: Boolean(document.querySelector("dialog[open] textarea")?.value),
     log: shows(".st-search") && document.body.innerText.includes("hosted.log"),
     tour: window.netsplit.getTour()?.id,
+    tourStep: window.netsplit.getTour()?.index,
+    challenge: shows('[aria-label="Challenge"]'),
+    caption: document.body.innerText.includes("Pinned caption"),
+    guide: shows(".guide-card"),
     talk: history.state?.talk?.name,
   };
 }
@@ -67,6 +81,8 @@ export async function visit(page, address) {
   const names = ADDRESSES[address];
   for (const name of names.filter((name) => name in LATE)) await expect(page.locator(LATE[name])).toBeVisible();
   if (names.includes("talk")) await expect.poll(() => page.evaluate(() => history.state?.talk)).toBeDefined();
+  await expect(page.locator(".figure-opening")).toHaveCount(0);
+  if (address.includes("&until=")) await expect.poll(() => page.evaluate(effects).then(({ time_us, playing }) => time_us > 1_000_000 && !playing)).toBe(true);
   return async () => {
     const all = await page.evaluate(effects);
     return Object.fromEntries(names.map((name) => [name, all[name]]));

@@ -54,6 +54,7 @@ async function callAll(api, { tour, bug }) {
   await call("setTheme", "dark");
   for (const format of ["svg", "caption", "jsonl", "shiviz", "mermaid"]) await call("export", { format });
   await call("export", { lens: "space-time", theme: "light", at_us: 100_000 });
+  await call("export", { format: "svg", width: 640, height: 480 });
   await call("load", await call("shareUrl"));
 
   await call("load", bug);
@@ -74,12 +75,30 @@ async function callAll(api, { tour, bug }) {
   for (const method of ["getTour", "previousStep", "nextStep", "tourUrl"]) await call(method);
   await call("goToStep", 0);
   await call("endTour");
+  if (isElement) {
+    await call("act", "replay");
+    await call("pause");
+  }
 
   // A run that does not end as it says is reported as an error.
   await call("load", { ...(await api[getRun]()), end: { step: 999_999, time_us: 1_000, digest: "0".repeat(16) } });
   await Promise.all(heard);
   return samples;
 }
+
+export const systemText = (title, takes = "5ms") =>
+  `format = 1\ntitle = "${title}" # Über ✓\n[client.Users]\nrate = 10\ncalls = [{ to = "App", timeout = "1s" }]\n[service.App]\ntakes = "${takes}"\n`;
+
+/** Runs in the page. Returns samples of what needs a system, display names or a partition. */
+async function callWithSystem([before, after]) {
+  await netsplit.load({ lab: "own-system", system: before });
+  const samples = { "setSystem()": [netsplit.setSystem(after)], "run()": [netsplit.run()], "compareSystem()": [netsplit.compareSystem(before)] };
+  await netsplit.load({ lab: "raft-election", set: { nodes: 3 }, names: { n1: "Dublin" } });
+  netsplit.apply({ do: "partition", groups: [["n1"], ["n2", "n3"]] });
+  return { ...samples, "run().names": [netsplit.run().names], "getState().sides": [netsplit.getState().sides] };
+}
+
+export const sampleSystemCalls = (page) => page.evaluate(callWithSystem, [systemText("Before"), systemText("After", "9ms")]);
 
 /** Calls every method of `api`, a handle or locator, and returns samples for `shapeOf`. */
 export const sampleCalls = (api) => api.evaluate(callAll, { tour: TOUR, bug: runOf("raft-election", "bugs/forgets-vote.json") });

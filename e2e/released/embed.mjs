@@ -29,6 +29,9 @@ const ELEMENTS = {
   tour: 'tour="cut-the-leader-off" loading="eager"',
   tourLink: 'tour="https://example.org/#tour1.abc" loading="eager"',
   slide: 'lab="paxos" present loading="eager"',
+  challenge: 'challenge="race/end-at-two" loading="eager"',
+  step: 'tour="cut-the-leader-off" step="3" loading="eager"',
+  figure: 'lab="paxos" names="n1=Frankfurt n2=São Paulo" caption="A caption" loop="1s..5s" guide="false" query="at=2s" loading="eager"',
   ownPoster: 'lab="paxos" poster="own.svg" loading="click"',
   labPoster: 'lab="paxos" theme="dark" loading="click"',
 };
@@ -51,9 +54,12 @@ export async function observeAttributes(page, host) {
     const elements = Object.fromEntries([...document.querySelectorAll("netsplit-lab")].map(observe));
     const { createLab } = await import("/package.js");
     const created = createLab("main", { appUrl: "app/", lab: "paxos", seed: 7, set: { nodes: 3 }, paused: false, autoHeight: true, loading: "click" });
+    const figure = createLab("main", { appUrl: "app/", lab: "paxos", names: { n1: "São Paulo" }, step: 2, guide: false, loading: "click" });
+    const attributesOf = (element) => Object.fromEntries([...element.attributes].map(({ name, value }) => [name, value]));
     return {
       ...elements,
-      created: Object.fromEntries([...created.attributes].map(({ name, value }) => [name, value])),
+      created: attributesOf(created),
+      createdFigure: attributesOf(figure),
       observedAttributes: Object.fromEntries(created.constructor.observedAttributes.map((name) => [name, true])),
     };
   });

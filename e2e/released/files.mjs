@@ -1,9 +1,11 @@
-// Opens files that a user of a release has kept: a talk, and a recording of `netsplit test`.
+// Opens files that a user of a release has kept: a talk, a progress file, and a recording of `netsplit test`.
+import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, open } from "../fixtures.mjs";
 import { withServer } from "./server.mjs";
 
 const inRepository = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const OPEN_RECORDING = ["open", inRepository("fixtures/released/recordings/echo-1"), "--page", inRepository("dist"), "--port", "0", "--no-browser"];
 const TALK_PARTS = 5;
 
 /** Runs in the page. */
@@ -29,10 +31,35 @@ export async function observeTalk(page) {
   return parts;
 }
 
+/** Returns the progress that the home page exports, after it has imported `file` if there is one. */
+export async function exportProgress(page, file) {
+  await open(page, "?paused=1");
+  await page.getByRole("button", { name: /^Challenges and your progress/ }).click();
+  if (file) {
+    await page.getByLabel("Import progress").setInputFiles(inRepository(file));
+    await expect(page.getByRole("link", { name: /solved$/ }).first()).toBeAttached();
+  }
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Export progress" }).click()]);
+  return JSON.parse(readFileSync(await download.path(), "utf8"));
+}
+
+/** Opens the address that `netsplit open` prints, which has the parameter `recording`, and returns the replay's nodes and violations. */
+export function observeReplay(page, complaints) {
+  return withServer(process.env.NETSPLIT_CLI, OPEN_RECORDING, async (address) => {
+    complaints.allow(new RegExp(`another origin: ${address.origin}/`));
+    await page.goto(address.href);
+    const state = () => page.evaluate(async () => (await window.netsplit.ready).getState());
+    const violated = async () => (await state()).verdicts.filter(({ status }) => status === "violated").map(({ property }) => property);
+    await expect.poll(violated).not.toEqual([]);
+    const observed = { recording: address.searchParams.has("recording"), nodes: (await state()).nodes.map(({ id }) => id), violated: await violated() };
+    await page.close();
+    return observed;
+  });
+}
+
 /** Returns the vector clocks of the log that `netsplit open` makes of the recording, and how often it quotes the recorded data. */
 export function observeRecording(request) {
-  const args = ["open", inRepository("fixtures/released/recordings/echo-1"), "--page", inRepository("dist"), "--port", "0", "--no-browser"];
-  return withServer(process.env.NETSPLIT_CLI, args, async (address) => {
+  return withServer(process.env.NETSPLIT_CLI, OPEN_RECORDING, async (address) => {
     const response = await request.get(new URL(address.searchParams.get("log"), address).href);
     const log = await response.text();
     const quotes = ["started", "Please echo", "Never echo", "wrong-echo"].map((text) => [text, log.split(text).length - 1]);

@@ -3,7 +3,7 @@
 const typeOf = (value) => (value === null ? "null" : Array.isArray(value) ? "array" : (value?.$type ?? typeof value));
 
 /** Objects whose keys belong to a lab, and are pinned with it. The shape of a scene is pinned once, over all labs. */
-const LAB_OWNED = /\.(detail|set|layout|scene|board\[\]\.content)$/;
+const LAB_OWNED = /\.(detail|set|opens_with|layout|scene|board\[\]\.content)$/;
 
 /**
  * The types found at each path of some samples, such as `{ "state.nodes[].id": "string" }`. `samples` maps a name to a list of

@@ -1,14 +1,18 @@
 // Scenarios that make the page write to the browser's storage, each with a way to observe what it reads back.
-import { use } from "../controls.mjs";
+import { openTab, use } from "../controls.mjs";
 import { expect, open, settled } from "../fixtures.mjs";
+import { replaceTourText, tourFieldText } from "../tour-editor.mjs";
+import { systemText } from "./calls.mjs";
+import { exportProgress } from "./files.mjs";
 
 const LAB = "?lab=raft-election&paused=1";
 const tourText = (title) => `format = 2\nid = "draft"\ntitle = "${title}"\nsummary = "Über ✓"\nlab = "raft-election"\n\n[[step]]\nwords = "First."\n`;
 const TALK = `format = 1\ntitle = "A talk"\n[[part]]\nlab = "paxos"\n[[part]]\ntour = '''\n${tourText("Second part")}[[step]]\nwords = "Second."\n'''\n`;
 
 const button = (page, name) => page.getByRole("button", { name });
-const editorField = (page) => page.getByRole("textbox", { name: "Tour text" });
 const scriptField = (page) => page.getByRole("textbox", { name: /^Script/ });
+const systemField = (page) => page.getByRole("textbox", { name: /^System/ });
+const systemMenu = (page) => page.getByRole("combobox", { name: "New, open, save" });
 const soundSwitch = (page) => page.getByRole("switch", { name: /^Sound/ });
 const stored = (page, key) => page.evaluate((key) => localStorage.getItem(key), key);
 
@@ -98,19 +102,19 @@ export const SCENARIOS = {
   "drafts of tours": {
     async write(page) {
       await open(page, `${LAB}&edit=1`);
-      await editorField(page).fill(tourText("Older draft"));
+      await replaceTourText(page, tourText("Older draft"));
       await button(page, "Open…").click();
       await button(page, "New tour of this run").click();
-      await editorField(page).fill(tourText("Newer draft"));
+      await replaceTourText(page, tourText("Newer draft"));
     },
     async read(page, address) {
       await open(page, address);
-      await expect(editorField(page)).not.toBeEmpty();
-      const current = await editorField(page).inputValue();
+      await expect.poll(() => tourFieldText(page)).not.toBe("");
+      const current = await tourFieldText(page);
       await button(page, "Open…").click();
       await button(page, /^Older draft/).click();
-      await expect(editorField(page)).not.toHaveValue(current);
-      return { current, other: await editorField(page).inputValue() };
+      await expect.poll(() => tourFieldText(page)).not.toBe(current);
+      return { current, other: await tourFieldText(page) };
     },
   },
 
@@ -136,6 +140,60 @@ export const SCENARIOS = {
       }
       return drafts;
     },
+  },
+
+  "a draft of a tour with a system": {
+    async write(page) {
+      await open(page, "?lab=own-system&paused=1&edit=1");
+      const head = `format = 5\nid = "draft"\ntitle = "Draft"\nsummary = "Über ✓"\nlab = "own-system"\n`;
+      await replaceTourText(page, `${head}system = """\n${systemText("In a tour")}"""\n[[step]]\nwords = "First."\n`);
+    },
+    async read(page, address) {
+      await open(page, address);
+      await expect.poll(() => page.evaluate(() => window.netsplit.getTour()?.id)).toBe("draft");
+      return { text: await tourFieldText(page), system: await page.evaluate(() => window.netsplit.run().system) };
+    },
+  },
+
+  "drafts of systems": {
+    async write(page) {
+      for (const text of [systemText("Valid draft"), `${systemText("Broken draft")}wrong = 1\n`]) {
+        await page.goto("about:blank");
+        await open(page, "?lab=own-system&paused=1");
+        await openTab(page, "Edit");
+        await systemMenu(page).selectOption({ label: "Edit as text" });
+        await systemField(page).press("ControlOrMeta+a");
+        await page.keyboard.insertText(text);
+        await page.keyboard.press("ControlOrMeta+Enter");
+        await expect.poll(() => stored(page, "netsplit-system-drafts")).toContain(JSON.stringify(text));
+      }
+    },
+    async read(page, address) {
+      await open(page, address);
+      await openTab(page, "Edit");
+      await expect(systemField(page)).toContainText("Broken draft");
+      const broken = await systemField(page).locator(".cm-line").allTextContents();
+      await button(page, "Undo the edit").click();
+      if (await button(page, "As forms").isVisible()) await button(page, "As forms").click();
+      await systemMenu(page).selectOption({ label: await page.getByRole("option", { name: /^Valid draft/ }).textContent() });
+      await expect.poll(() => page.evaluate(() => window.netsplit.run().system)).toContain("Valid draft");
+      return { broken, valid: await page.evaluate(() => window.netsplit.run().system) };
+    },
+  },
+
+  "a solved challenge and a finished tour": {
+    async write(page) {
+      await open(page, "?challenge=work-queue/lose-a-job");
+      await page.evaluate(() => {
+        for (const node of ["c1", "c3"]) window.netsplit.apply({ do: "crash", node });
+        window.netsplit.play();
+      });
+      await expect.poll(() => stored(page, "netsplit.challenges")).toBeTruthy();
+      await open(page, "?tour=three-of-five");
+      await page.evaluate(() => window.netsplit.goToStep(window.netsplit.getTour().steps.length - 1));
+      await button(page, "Finish").click();
+    },
+    read: (page) => exportProgress(page),
   },
 
   "the place in a talk": {
