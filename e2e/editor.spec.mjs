@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { use } from "./controls.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { tourField as field, replaceTourText, tourFieldText } from "./tour-editor.mjs";
 
 test.use({ permissions: ["clipboard-read", "clipboard-write"], contextOptions: { reducedMotion: "reduce" } });
 
@@ -27,7 +28,6 @@ words = "Second words."`;
 
 const fragment = (text) => `#tour1.${deflateRawSync(text).toString("base64url")}`;
 const editor = (page) => page.getByRole("region", { name: "Tour editor" });
-const field = (page) => page.getByRole("textbox", { name: "Tour text" });
 const card = (page) => page.getByRole("region", { name: "Tour", exact: true });
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 const clipboard = (page) => page.evaluate(() => navigator.clipboard.readText());
@@ -52,7 +52,7 @@ const act = (page, ...actions) =>
 
 /** The command line accepts the editor's text, and its last step ends exactly there. */
 async function expectReplay(page, end) {
-  const [text, file] = [await field(page).inputValue(), test.info().outputPath("recorded.toml")];
+  const [text, file] = [await tourFieldText(page), test.info().outputPath("recorded.toml")];
   writeFileSync(file, text);
   execFileSync(process.env.NETSPLIT_CLI, ["tour", file, "--check"]);
   await page.evaluate((text) => window.netsplit.loadTour(text, 39), text);
@@ -69,13 +69,14 @@ test("the preview follows the caret and the typing, and an error leads to its li
   await expect(field(page)).toBeFocused();
   await page.keyboard.press("Control+End");
   await expect(card(page)).toContainText("Second words.");
+  await expect(editor(page).locator(".cm-shaded")).toHaveText(TOUR.split("\n").slice(13));
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.type(" pb?");
   await expect(card(page)).toContainText("Second words. pb?");
   for (let line = 17; line > 10; line -= 1) await page.keyboard.press("ArrowUp");
   await expect(card(page)).toContainText("First words.");
 
-  await field(page).fill(TOUR.replace("n1", "n9"));
+  await replaceTourText(page, TOUR.replace("n1", "n9"));
   const error = editor(page).getByRole("button", { name: 'Line 16, step 2: try.do[0].node: there is no node "n9"' });
   await expect(error).toBeVisible();
   await expect(card(page)).toContainText("First words.");
@@ -83,7 +84,10 @@ test("the preview follows the caret and the typing, and an error leads to its li
   await expect(error).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(field(page)).toBeFocused();
-  expect(await field(page).evaluate((area) => area.selectionStart)).toBe(TOUR.indexOf("try ="));
+  await expect(editor(page).locator(".cm-lintRange-error")).toContainText(["try ="]);
+  await expect(field(page)).toHaveAttribute("aria-invalid", "true");
+  await page.keyboard.type(" # Here");
+  expect((await tourFieldText(page)).split("\n")[15]).toMatch(/^try = .* # Here$/);
   await expectAccessible(page);
   await button(editor(page), "Copy link").press("Enter");
   await expect(editor(page)).toContainText("Fix the error first");
@@ -93,25 +97,25 @@ test("the preview follows the caret and the typing, and an error leads to its li
 
 test("a draft survives a reload, a second tab and another tour", async ({ page, context }) => {
   await edit(page, "?tour=cut-the-leader-off&edit=1");
-  await expect(field(page)).toHaveValue(/id = "cut-the-leader-off"/);
+  await expect.poll(() => tourFieldText(page)).toMatch(/id = "cut-the-leader-off"/);
   const broken = `${TOUR}\nhalf a line`;
-  await field(page).fill(broken);
+  await replaceTourText(page, broken);
   await page.reload();
-  await expect(field(page)).toHaveValue(broken);
+  await expect.poll(() => tourFieldText(page)).toBe(broken);
   await expect(editor(page)).toContainText("Line 18");
 
   const other = await context.newPage();
   await open(other, "?edit=1&paused=1");
-  await expect(field(other)).toHaveValue(broken);
+  await expect.poll(() => tourFieldText(other)).toBe(broken);
   const theirs = TOUR.replace("Mine", "Theirs");
-  await field(other).fill(theirs);
+  await replaceTourText(other, theirs);
   await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).toContain("Theirs");
   await other.close();
-  await field(page).fill(TOUR);
+  await replaceTourText(page, TOUR);
   for (const [name, text] of [[/^Theirs/, theirs], [/^Mine/, TOUR]]) {
     await button(editor(page), "Open…").click();
     await page.getByRole("dialog").getByRole("button", { name }).click();
-    await expect(field(page)).toHaveValue(text);
+    await expect.poll(() => tourFieldText(page)).toBe(text);
   }
 
   await page.evaluate(() => {
@@ -119,8 +123,38 @@ test("a draft survives a reload, a second tab and another tour", async ({ page, 
       throw new Error("full");
     };
   });
-  await field(page).fill(broken);
+  await replaceTourText(page, broken);
   await expect(editor(page).getByRole("alert")).toContainText("cannot store your draft");
+});
+
+test("a step can be typed key by key, with brackets and a multi-line string", async ({ page }) => {
+  await edit(page);
+  const step = `\n[[step]]\nwords = """\nIt's the "third".\n"""\ndo = [{ do = "heal-all" }]`;
+  await page.keyboard.press("Control+End");
+  await page.keyboard.type(step);
+  expect(await tourFieldText(page)).toBe(TOUR + step);
+  await expect(card(page)).toContainText("third");
+});
+
+test("all drafts of earlier releases stay until they are deleted, however many there are", async ({ page }) => {
+  const texts = Array.from({ length: 44 }, (_, index) => TOUR.replace("Mine", `Draft ${index}.`));
+  await open(page, "?lab=raft-election&paused=1");
+  await page.evaluate((texts) => {
+    const drafts = texts.map((source, index) => ({ id: `netsplit.draft.${index}`, source, base: "", savedMs: index }));
+    localStorage.setItem("netsplit-tour-drafts", JSON.stringify(drafts.slice(0, 22)));
+    for (const { id, source, savedMs } of drafts.slice(22)) localStorage.setItem(id, JSON.stringify({ text: source, time: savedMs }));
+    localStorage.setItem("netsplit.draft.damaged", "{");
+  }, texts);
+  await edit(page, "?edit=1&paused=1");
+  await page.keyboard.type("# Edited\n");
+  await button(editor(page), "Open…").click();
+  page.on("dialog", (question) => question.accept());
+  for (const index of [0, 42]) await button(page, `Delete Draft ${index}.`).click();
+
+  await page.reload();
+  await expect.poll(() => tourFieldText(page)).toBe(`# Edited\n${texts[43]}`);
+  await button(editor(page), "Open…").click();
+  await expect(page.getByRole("dialog").getByRole("listitem")).toHaveText(Array.from({ length: 41 }, (_, index) => new RegExp(`^Draft ${41 - index}\\.`)));
 });
 
 test("Record writes steps that replay the run: continued, branched, crowded, and with another seed", async ({ page }) => {
@@ -130,7 +164,7 @@ test("Record writes steps that replay the run: continued, branched, crowded, and
   const split = { do: "partition", groups: [["n1", "n2"], ["n3", "n4", "n5"]] };
   let end = await act(page, 400_000, crash("n1"), 500_123, split, crash("n2"), 700_000, { do: "heal-all" }, 900_000);
   await record(page, "starting at step 3.");
-  await expect(field(page)).not.toHaveValue(/variant/);
+  await expect.poll(() => tourFieldText(page)).not.toMatch(/variant/);
   await expectReplay(page, end);
 
   const requests = Array.from({ length: 45 }, (_, index) => [450_001 + index * 1001, { do: "request", node: "n4", op: "time-out" }]);
@@ -147,17 +181,17 @@ test("Record writes steps that replay the run: continued, branched, crowded, and
 
 test("Record says when it is not exact, can be undone, and keeps a run that it cannot record", async ({ page }) => {
   await edit(page, "?lab=quorum&variant=correct&edit=1");
-  const before = await field(page).inputValue();
+  const before = await tourFieldText(page);
   await page.evaluate(() => window.netsplit.step(20));
   await act(page, { do: "crash", node: "n2" });
   await record(page, "1 µs later");
   await page.keyboard.press("Control+z");
-  await expect(field(page)).toHaveValue(before);
+  await expect.poll(() => tourFieldText(page)).toBe(before);
   await expect(editor(page)).toContainText("No errors · 1 step");
 
   const end = await act(page, 300_000, ...Array(401).fill({ do: "heal-all" }), 310_000);
   await record(page, "Could not record");
-  await expect(field(page)).toHaveValue(before);
+  await expect.poll(() => tourFieldText(page)).toBe(before);
   await expect.poll(() => act(page)).toEqual(end);
 });
 
@@ -173,7 +207,7 @@ test("the editor is fetched on demand, and starts from what was done on the stag
     await button(page, "Share").click();
     await button(page, "Write a tour…").click();
     await expect(editor(page)).toContainText("No errors");
-    await expect(field(page)).toHaveValue(/Crash n2\./);
+    await expect.poll(() => tourFieldText(page)).toMatch(/Crash n2\./);
   };
   await write();
   await expectReplay(page, end);
@@ -211,10 +245,10 @@ test("tours come from files, text and links, leave as files and links, and are n
   }
   await expectAccessible(page, "dialog.addon");
   await paste(`https://example.org/${fragment(`# ä\n${TOUR}`)}`);
-  await expect(field(page)).toHaveValue(`# ä\n${TOUR}`);
+  await expect.poll(() => tourFieldText(page)).toBe(`# ä\n${TOUR}`);
   await ask();
   await paste(TOUR);
-  await expect(field(page)).toHaveValue(TOUR);
+  await expect.poll(() => tourFieldText(page)).toBe(TOUR);
 
   expect(await downloaded(page, () => field(page).press("Control+s"))).toEqual(["mine.toml", TOUR]);
   await button(editor(page), "Copy link").click();
@@ -230,9 +264,9 @@ test.describe("on a phone", () => {
   test("text and preview take turns", async ({ page }) => {
     await page.route("**/lessons/mine.toml", (route) => route.fulfill({ body: TOUR }));
     await open(page, "?tour=lessons/mine.toml&edit=1");
-    await expect(field(page)).toHaveValue(TOUR);
+    await expect.poll(() => tourFieldText(page)).toBe(TOUR);
     await page.waitForLoadState("networkidle");
-    await field(page).fill(TOUR.replace("Second", "Other"));
+    await replaceTourText(page, TOUR.replace("Second", "Other"));
     await expect(card(page)).toBeHidden();
     await expectAccessible(page, ".editor");
     await button(page, "Preview").tap();

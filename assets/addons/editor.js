@@ -1,10 +1,11 @@
 // The tour editor: a text docked beside the page, which previews the step under the caret. See docs/TOURS.md.
-import { drafts, keep } from "./editor/drafts.js";
-import { textField } from "./editor/field.js";
 import { fromLink, openDialog } from "./editor/open.js";
+import { peek, stepLines } from "./editor/outline.js";
 import { capture, continuation, newTour } from "./editor/record.js";
-import { peek } from "./editor/toml.js";
+import { drafts } from "./editor/tour-drafts.js";
+import { Editor } from "./kit/code-editor.js";
 import { dialog, make, save } from "./kit/dom.js";
+import { tomlMode } from "./kit/toml-mode.js";
 
 /** The pause in typing after which the preview follows. */
 const PAUSE_MS = 250;
@@ -17,8 +18,18 @@ let previewed;
 let timer;
 let queue = Promise.resolve();
 
-const field = textField({ onEdit: edited, onCaret: previewSoon });
 const verdict = make("div", { id: "editor-verdict", role: "status" });
+const field = new Editor({
+  name: "Tour text",
+  language: tomlMode,
+  tabIndents: false,
+  description: verdict,
+  onEdit: edited,
+  onCaret: previewSoon,
+  onRun: () => inTurn(preview),
+  onSave: download,
+});
+field.element.className = "editor-text";
 const message = make("p", { role: "status" });
 const warning = make("p", { role: "alert" });
 const flip = make("button", { class: "editor-flip", onclick: () => show(root.dataset.editor === "text" ? "preview" : "text") });
@@ -55,18 +66,18 @@ async function begin() {
   let problem;
   const text = await firstText().catch((error) => void (problem = error.message));
   open(text ?? fresh(), netsplit.getTour()?.index);
-  say(problem ?? (drafts().length > 1 ? "Your other drafts are under Open." : ""));
+  say(problem ?? (drafts.load().length > 1 ? "Your other drafts are under Open." : ""));
   netsplit.on("tour", markStep);
   addEventListener("beforeunload", (event) => draft.unsaved && event.preventDefault());
 }
 
 /** The draft from before a reload, the tour of the page or its address, or on the home page the latest draft. */
 async function firstText() {
-  const known = drafts();
-  const found = known.find(({ key }) => key === history.state?.draft) ?? netsplit.getTour();
-  if (found) return found.text;
+  const known = drafts.load();
+  const found = known.find(({ id }) => id === history.state?.draft)?.source ?? netsplit.getTour()?.text;
+  if (found !== undefined) return found;
   if (new URLSearchParams(location.search).get("edit") !== "1") return undefined;
-  return (await fromLink(netsplit, location.href)) ?? (root.hasAttribute("data-home") ? known[0]?.text : undefined);
+  return (await fromLink(netsplit, location.href)) ?? (root.hasAttribute("data-home") ? known[0]?.source : undefined);
 }
 
 /** Runs the jobs that load tours one after the other. */
@@ -99,17 +110,18 @@ function close() {
 
 /** Makes a reload come back to this draft, rather than to the tour that it started from. */
 function remember() {
-  if (!draft.key) return;
+  if (!draft.id) return;
   const address = new URL(location.href);
   address.hash = "";
   address.searchParams.delete("tour");
   if (panel.isConnected) address.searchParams.set("edit", "1");
   else address.searchParams.delete("edit");
-  if (address.href !== location.href || history.state?.draft !== draft.key) history.replaceState({ draft: draft.key }, "", address);
+  if (address.href !== location.href || history.state?.draft !== draft.id) history.replaceState({ draft: draft.id }, "", address);
 }
 
 function store(before) {
-  draft = keep(field.text(), before);
+  const next = { id: drafts.idFor(before?.id, before?.source), source: field.text, base: "", savedMs: Date.now() };
+  draft = drafts.save(next) ? next : { ...before, unsaved: true };
   const text = draft.unsaved ? "This browser cannot store your draft. Save it as a file before you leave." : "";
   if (warning.textContent !== text) warning.textContent = text;
   say("");
@@ -120,15 +132,16 @@ function store(before) {
 function open(text, step = 0) {
   if (draft?.unsaved && !confirm("Your draft is not stored. Replace it anyway?")) return false;
   show("text");
-  field.set(text);
-  if (step > 0) field.goToStep(step);
-  store();
+  field.open(text);
+  field.showLine((step > 0 && stepLines(field.text)[step]) || 1);
+  store(drafts.load().find(({ source }) => source === field.text));
   inTurn(preview);
   return true;
 }
 
 function edited() {
   store(draft);
+  markStep();
   previewSoon();
 }
 
@@ -140,7 +153,8 @@ function previewSoon() {
 /** Shows the step under the caret, or else what is wrong. Returns whether the text is a valid tour. */
 async function preview() {
   clearTimeout(timer);
-  const [text, step, shown] = [field.text(), field.step(), netsplit.getTour()];
+  const [text, shown] = [field.text, netsplit.getTour()];
+  const step = Math.max(0, stepLines(text).findLastIndex((line) => line <= field.caretLine));
   try {
     // Without a line break, a single word would be taken for the name of a built-in tour.
     if (shown?.text !== text || shown.index !== step) await netsplit.loadTour(text.includes("\n") ? text : `${text}\n`, step);
@@ -148,7 +162,7 @@ async function preview() {
     const count = netsplit.getTour().steps.length;
     const summary = `No errors · ${count} ${count === 1 ? "step" : "steps"}`;
     if (verdict.textContent !== summary) verdict.textContent = summary;
-    field.mark({ wrong: undefined });
+    field.markError();
     markStep();
     return true;
   } catch (error) {
@@ -161,16 +175,16 @@ async function preview() {
 
 function markStep() {
   const tour = netsplit.getTour();
-  field.mark({ step: tour && tour.text === previewed ? tour.index : undefined });
+  const [first, end] = tour && tour.text === previewed ? stepLines(field.text).slice(tour.index) : [];
+  field.shadeLines(first, end);
 }
 
 function complain(problem) {
   const [, place, line, rest] = /^(Line (\d+)[^:]*:)(.*)/s.exec(problem) ?? [];
-  field.mark({ wrong: line && Number(line) });
+  field.markError(problem, Number(line), { scroll: false });
   if (verdict.textContent === problem) return;
   const onclick = () => {
     show("text");
-    field.focus();
     field.goToLine(Number(line));
   };
   verdict.replaceChildren(line ? make("button", { onclick }, make("b", {}, place), rest) : problem);
@@ -180,7 +194,7 @@ async function record() {
   clearTimeout(timer);
   netsplit.pause();
   show("text");
-  const [text, run, take] = [field.text(), netsplit.run(), capture(netsplit)];
+  const [text, run, take] = [field.text, netsplit.run(), capture(netsplit)];
   let added;
   try {
     added = await continuation(netsplit, text, take);
@@ -197,7 +211,8 @@ async function record() {
   }
   if (added.text) {
     field.append(added.text);
-    field.goToStep(added.index);
+    field.showLine(stepLines(field.text)[added.index]);
+    field.focus();
   }
   await preview();
   if (!added.text) return say("Nothing to record yet. Do something on the stage first, such as crashing a node.");
@@ -206,8 +221,8 @@ async function record() {
 }
 
 function download() {
-  const id = peek(field.text(), "id") ?? "";
-  save(`${/^[a-z0-9-]+$/.test(id) ? id : "tour"}.toml`, new Blob([field.text()], { type: "application/toml" }));
+  const id = peek(field.text, "id") ?? "";
+  save(`${/^[a-z0-9-]+$/.test(id) ? id : "tour"}.toml`, new Blob([field.text], { type: "application/toml" }));
 }
 
 async function copyLink() {

@@ -1,8 +1,8 @@
 // Where a tour's text comes from (a file, a link, pasted text, an earlier draft), and the dialog that offers these.
 import { dialog, make } from "../kit/dom.js";
 import { decodeBlob } from "../kit/text.js";
-import { discard, drafts } from "./drafts.js";
-import { peek } from "./toml.js";
+import { peek } from "./outline.js";
+import { drafts } from "./tour-drafts.js";
 
 const BYTES_MAX = 256 * 1024;
 
@@ -67,18 +67,18 @@ export function openDialog(netsplit, { current, fresh, open }) {
     }
   };
   const row = (draft) => {
-    const title = peek(draft.text, "title") ?? "Untitled";
-    const when = new Date(draft.time).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" });
+    const title = peek(draft.source, "title") ?? "Untitled";
+    const when = new Date(draft.savedMs).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" });
     const remove = () => {
       if (!confirm(`Delete the draft “${title}”? This cannot be undone.`)) return;
-      discard(draft);
+      drafts.remove(draft.id);
       item.remove();
       choose.focus();
     };
     const item = make(
       "li",
       {},
-      make("button", { onclick: from(() => draft.text) }, title, make("small", {}, `${peek(draft.text, "lab") ?? "No lab"} · ${when}`)),
+      make("button", { onclick: from(() => draft.source) }, title, make("small", {}, `${peek(draft.source, "lab") ?? "No lab"} · ${when}`)),
       make("button", { "aria-label": `Delete ${title}`, onclick: remove }, "Delete"),
     );
     return item;
@@ -86,7 +86,7 @@ export function openDialog(netsplit, { current, fresh, open }) {
   const file = make("input", { type: "file", hidden: true, onchange: from(() => read(file.files[0].stream())) });
   const choose = make("button", { onclick: () => file.click() }, "Choose a file…");
   const pasted = make("textarea", { rows: 4, spellcheck: "false", autofocus: true });
-  const others = drafts().filter(({ key }) => key !== current.key);
+  const others = drafts.load().filter(({ id }) => id !== current.id);
   const element = dialog(
     "Open a tour",
     make("label", {}, "Paste a tour or a link to one", pasted),

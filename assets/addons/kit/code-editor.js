@@ -1,10 +1,10 @@
 // CodeMirror in the page's colors. It lives in a shadow root, where it needs no inline style sheet.
 import { closeBrackets, closeBracketsKeymap, insertBracket } from "@codemirror/autocomplete";
-import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
+import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from "@codemirror/commands";
 import { HighlightStyle, bracketMatching, indentOnInput, syntaxHighlighting } from "@codemirror/language";
 import { lintGutter, setDiagnostics } from "@codemirror/lint";
-import { EditorState } from "@codemirror/state";
-import { EditorView, keymap, lineNumbers } from "@codemirror/view";
+import { EditorState, StateEffect, StateField } from "@codemirror/state";
+import { Decoration, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
 const HIGHLIGHTS = HighlightStyle.define([
@@ -15,17 +15,27 @@ const HIGHLIGHTS = HighlightStyle.define([
 ]);
 
 const THEME = EditorView.theme({
-  "&": { height: "100%", color: "var(--ink)", background: "var(--ground)", fontSize: "12.5px" },
+  "&": { height: "100%", color: "var(--ink)", background: "var(--ground)", fontSize: "var(--code-size, 12.5px)" },
   "&.cm-focused": { outline: "2px solid var(--accent)", outlineOffset: "-2px" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.5" },
   ".cm-content": { caretColor: "var(--ink)" },
-  ".cm-gutters": { color: "var(--mute)", background: "var(--ground)", border: "none" },
+  ".cm-gutters": { color: "var(--mute)", background: "none", border: "none" },
+  ".cm-shaded": { background: "color-mix(in srgb, var(--accent) 7%, transparent)" },
   ".cm-tooltip": { color: "var(--ink)", background: "var(--panel)", border: "1px solid var(--line)" },
   // CodeMirror's own marks are data: images, which the content security policy refuses.
   ".cm-lintRange-error": { backgroundImage: "none", background: "var(--violation-ground)", textDecoration: "underline wavy var(--fault)" },
   ".cm-gutter-lint": { width: "10px" },
   ".cm-lint-marker-error": { content: "normal", width: "7px", height: "7px", marginTop: "3px", borderRadius: "50%", background: "var(--fault)" },
   ".cm-gutter-lint .cm-gutterElement": { padding: "3px 0 0 3px" },
+});
+
+const SHADED_LINE = Decoration.line({ class: "cm-shaded" });
+/** @type {import("@codemirror/state").StateEffectType<import("@codemirror/view").DecorationSet>} */
+const setShading = StateEffect.define();
+const SHADING = StateField.define({
+  create: () => Decoration.none,
+  update: (shading, { effects, changes }) => effects.find((effect) => effect.is(setShading))?.value ?? shading.map(changes),
+  provide: (field) => EditorView.decorations.from(field),
 });
 
 /**
@@ -42,27 +52,43 @@ function replaceSelection({ inputType, data }, view) {
 
 /** @typedef {{ onEdit: () => void, onRun: () => void }} EditorListeners */
 
+/**
+ * @typedef {object} EditorOptions
+ * @property {string} name
+ * @property {import("@codemirror/state").Extension} language
+ * @property {boolean} [tabIndents] If false, Tab moves the focus.
+ * @property {Element} [description] Screen readers read it after the name.
+ * @property {() => void} [onSave] Handles Ctrl+S, in place of `onRun`.
+ * @property {() => void} [onCaret] Called when the user places the caret.
+ */
+
 export class Editor {
   element = document.createElement("div");
   #view;
   #extensions;
 
-  /** @param {EditorListeners & { name: string, language: import("@codemirror/state").Extension }} options */
-  constructor({ name, language, onEdit, onRun }) {
-    const run = () => (onRun(), true);
+  /** @param {EditorListeners & EditorOptions} options */
+  constructor({ name, language, tabIndents = true, description, onEdit, onRun, onSave = onRun, onCaret }) {
+    const shortcuts = [{ key: "Mod-Enter", run: () => (onRun(), true) }, { key: "Mod-s", run: () => (onSave(), true) }];
+    const label = tabIndents ? `${name}. Tab indents; to leave, press Escape and then Tab.` : name;
     this.#extensions = [
-      keymap.of([{ key: "Mod-Enter", run }, { key: "Mod-s", run }, ...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap, indentWithTab]),
+      keymap.of([...shortcuts, ...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap, ...(tabIndents ? [indentWithTab] : [])]),
       ...[lintGutter(), lineNumbers(), history(), indentOnInput(), bracketMatching(), closeBrackets()],
       language,
       syntaxHighlighting(HIGHLIGHTS),
       THEME,
+      SHADING,
       EditorView.lineWrapping,
-      EditorView.contentAttributes.of({ "aria-label": `${name}. Tab indents; to leave, press Escape and then Tab.`, tabindex: "0" }),
-      EditorView.domEventHandlers({ beforeinput: replaceSelection }),
-      EditorView.updateListener.of((update) => update.docChanged && onEdit()),
+      EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
+      EditorView.domEventHandlers({ beforeinput: replaceSelection, click: () => void onCaret?.() }),
+      EditorView.updateListener.of((update) => {
+        if (update.docChanged) onEdit();
+        else if (update.transactions.some((transaction) => transaction.isUserEvent("select"))) onCaret?.();
+      }),
     ];
     const root = this.element.attachShadow({ mode: "open" });
     this.#view = new EditorView({ root, parent: root, extensions: this.#extensions });
+    if (description) this.#view.contentDOM.ariaDescribedByElements = [description];
     // Outside the shadow root a key seems to come from a plain element, and would be one of the page's shortcuts.
     for (const type of ["keydown", "keyup", "paste", "drop"]) this.element.addEventListener(type, (event) => event.stopPropagation());
   }
@@ -71,18 +97,41 @@ export class Editor {
     return this.#view.state.doc.toString();
   }
 
+  get caretLine() {
+    const { doc, selection } = this.#view.state;
+    return doc.lineAt(selection.main.head).number;
+  }
+
+  focus() {
+    this.#view.focus();
+  }
+
+  /** Adds text at the end, as one undo step. @param {string} text */
+  append(text) {
+    this.#view.dispatch({ changes: { from: this.#view.state.doc.length, insert: text }, annotations: isolateHistory.of("full") });
+  }
+
+  /** Shades the lines from `first` to before `end`, and no others. Without arguments, it shades none. */
+  shadeLines(first = Infinity, end = Infinity) {
+    const { doc } = this.#view.state;
+    const lines = [];
+    for (let number = first; number < end && number <= doc.lines; number++) lines.push(SHADED_LINE.range(doc.line(number).from));
+    this.#view.dispatch({ effects: setShading.of(Decoration.set(lines)) });
+  }
+
   /** Shows another text, with a new undo history. @param {string} doc */
   open(doc) {
     if (doc !== this.text) this.#view.setState(EditorState.create({ doc, extensions: this.#extensions }));
   }
 
   /** Marks a line as the place of an error, or clears the mark. @param {string} [message] @param {number} [number] */
-  markError(message, number) {
+  markError(message, number, { scroll = true } = {}) {
     const line = number ? this.#line(number) : undefined;
     /** @type {import("@codemirror/lint").Diagnostic[]} */
     const diagnostics = line && message ? [{ from: line.from + Math.max(0, line.text.search(/\S/)), to: line.to, severity: "error", message }] : [];
     this.#view.dispatch(setDiagnostics(this.#view.state, diagnostics));
-    if (line) this.#view.dispatch({ effects: EditorView.scrollIntoView(line.from, { yMargin: 60 }) });
+    this.#view.contentDOM.ariaInvalid = String(diagnostics.length > 0);
+    if (line && scroll) this.#view.dispatch({ effects: EditorView.scrollIntoView(line.from, { yMargin: 60 }) });
   }
 
   /** Scrolls a line to the top, and leaves the focus where it is. @param {number} number */

@@ -17,15 +17,27 @@ const DRAFTS_MAX = 20;
 export class DraftStore {
   #key;
   #fields;
+  #keepAll;
 
-  /** @param {string} key @param {string[]} [fields] The text fields that these drafts have besides the common ones. */
-  constructor(key, fields = []) {
+  /**
+   * @param {string} key
+   * @param {object} [options]
+   * @param {string[]} [options.fields] The text fields that these drafts have besides the common ones.
+   * @param {boolean} [options.keepAll] Keeps old drafts and duplicates, for an editor in which the user deletes them.
+   */
+  constructor(key, { fields = [], keepAll = false } = {}) {
     this.#key = key;
     this.#fields = ["id", "source", "base", ...fields];
+    this.#keepAll = keepAll;
   }
 
   /** Returns the drafts, newest first. @returns {T[]} */
   load() {
+    return this.#read();
+  }
+
+  /** @returns {T[]} */
+  #read() {
     try {
       const drafts = JSON.parse(localStorage.getItem(this.#key) ?? "[]");
       return drafts.filter((/** @type {any} */ draft) => this.#fields.every((field) => typeof draft?.[field] === "string"));
@@ -36,9 +48,20 @@ export class DraftStore {
 
   /** Returns whether the browser has stored it. @param {T} draft */
   save(draft) {
-    const others = this.load().filter(({ id, source }) => id !== draft.id && source !== draft.source);
+    const others = this.#read().filter(({ id }) => id !== draft.id);
+    const kept = this.#keepAll ? others : others.filter(({ source }) => source !== draft.source).slice(0, DRAFTS_MAX - 1);
+    return this.#write([draft, ...kept]);
+  }
+
+  /** @param {string} id */
+  remove(id) {
+    this.#write(this.#read().filter((draft) => draft.id !== id));
+  }
+
+  /** @param {T[]} drafts */
+  #write(drafts) {
     try {
-      localStorage.setItem(this.#key, JSON.stringify([draft, ...others].slice(0, DRAFTS_MAX)));
+      localStorage.setItem(this.#key, JSON.stringify(drafts));
       return true;
     } catch {
       return false;
