@@ -80,7 +80,7 @@
     try {
       const [module] = await Promise.all([load(fileOf(`${name}.js`)), style(fileOf(`${name}.css`)), parsed]);
       const code = { js: inPage(js), wasm: inPage(wasm), chunks: chunks && inPage(chunks) };
-      return await module.start({ addon, code, addressOf: (file) => inPage(fileOf(file)) }, options);
+      return await module.start({ addon, code, worker, addressOf: (file) => inPage(fileOf(file)) }, options);
     } catch (error) {
       // The app has a place for notices once it has started.
       await parsed.then(() => started).catch(() => {});
@@ -89,7 +89,9 @@
       dismiss.onclick = () => problem.remove();
       const retry = Object.assign(dismiss.cloneNode(), { textContent: "Try again", onclick: () => (problem.remove(), addon(name, options)) });
       retry.style.marginLeft = "auto";
-      problem.append(`A part of the page could not be started: ${error?.message ?? error}`, retry, dismiss);
+      const isUnsaved = worker && !navigator.onLine && /import/i.test(error?.message);
+      const reason = isUnsaved ? "you are offline, and it is not saved for offline use." : (error?.message ?? error);
+      problem.append(`A part of the page could not be started: ${reason}`, retry, dismiss);
       (document.querySelector(".notices") ?? document.body).append(problem);
     }
   };
@@ -103,13 +105,24 @@
     if (name) addon(name);
   }, true);
 
-  /** Makes a published page installable and has `sw.js` store it, with the tours that were fetched before that took over. */
+  /** Makes a published page installable and has `sw.js` store the files that it uses. A talk and the installed app store all files. */
   const keepOffline = async () => {
     const embedded = top !== window || new URLSearchParams(location.search).getAll("embed").includes("1");
-    if (embedded || navigator.connection?.saveData || !(await navigator.serviceWorker?.register(worker))) return;
+    const registration = !embedded && !navigator.connection?.saveData && (await navigator.serviceWorker?.register(worker));
+    if (!registration) return;
     document.head.append(Object.assign(document.createElement("link"), { rel: "manifest", href: "manifest.webmanifest" }));
-    const { active } = await navigator.serviceWorker.ready;
-    active.postMessage(performance.getEntriesByType("resource").map(({ name }) => name));
+
+    // The newest worker sees no request until it takes control, which after an update is when all tabs have closed.
+    const report = (entries) => (registration.installing ?? registration.waiting ?? registration.active)?.postMessage(entries.map(({ name }) => name));
+    new PerformanceObserver((list) => report(list.getEntries())).observe({ type: "resource", buffered: true });
+    registration.addEventListener("updatefound", () => report(performance.getEntriesByType("resource")));
+
+    // Not through `addon`, which would show a failure on the slide.
+    const saveAll = () => load(fileOf("offline.js")).then(({ save }) => save(worker), () => addEventListener("online", saveAll, { once: true }));
+    const saveIfNeeded = () => (document.documentElement.hasAttribute("data-present") || matchMedia("(display-mode: standalone)").matches) && saveAll();
+    new MutationObserver(saveIfNeeded).observe(document.documentElement, { attributeFilter: ["data-present"] });
+    addEventListener("appinstalled", saveAll);
+    saveIfNeeded();
   };
 
   let isOpen = false;

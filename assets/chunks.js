@@ -62,6 +62,7 @@ const fetched = async ([file, length], beginsRight) => {
     bytes = answer.ok && new Uint8Array(await answer.arrayBuffer());
   } catch (error) {
     if (error?.name === "TimeoutError") throw new Error(`it did not arrive within ${PATIENCE_MS / 1000} seconds`);
+    if (!answer && globalThis.origin !== "null" && navigator.serviceWorker?.controller) throw new Error("the server cannot be reached, and it is not saved for offline use");
     throw new Error(answer ? "the connection broke off" : "the server cannot be reached");
   }
   if (!answer.ok) throw new Error(`the server answers ${answer.status}; this page may be out of date`);

@@ -1,8 +1,8 @@
-// The service worker: keeps a complete copy of one build, so that every lab works offline after the first visit.
+// The service worker: keeps a partial copy of one build, with the files that the visitor has used, or a full copy on request.
 // `xtask/src/site/offline.mjs` fills in which build, and `boot.js` registers it.
 //
 // Never stale: what can change under its name comes from the server whenever the server answers.
-// Never mixed: a page names its files by their content, and a build becomes the offline copy only once all its files are verified.
+// Never mixed: a page names its files by their content, and a build becomes the offline copy only once all that the copy needs is verified.
 
 /** The build's id, and the integrity hash of each of its files by path. */
 const BUILD = {};
@@ -11,16 +11,21 @@ const BUILD = {};
 const PATIENCE_MS = 5000;
 /** Few, so that the page's own requests get through. */
 const DOWNLOADS = 2;
+const DOWNLOAD_TIMEOUT_MS = 120_000;
 
 // Caches belong to the whole origin, where there may be several copies of netsplit, and other things.
 const HOME = new URL(".", location).href;
 const BUILDS = `netsplit ${HOME} build `;
 const CURRENT = BUILDS + BUILD.id;
-/** Holds the name of the newest complete build, so that a worker serves it even while its successor waits for tabs to close. */
+/** Holds the name of the newest installed build, so that a worker serves it even while its successor waits for tabs to close. */
 const NEWEST = `netsplit ${HOME} newest`;
+/** An entry of `NEWEST` that marks the copy as partial, and lists all paths of its build. Earlier releases made only full copies. */
+const PARTIAL = `${HOME}partial`;
 const TOURS = `netsplit ${HOME} tours`;
 
 const isHashed = (address) => /(-[0-9a-f]{16}\.\w+|\?v=[0-9a-f]{16})$/.test(address);
+const plainName = (path) => path.replace(/-[0-9a-f]{16}(?=\.\w+$)|\?v=[0-9a-f]{16}$/, "");
+const isInBuild = (address) => address.startsWith(HOME) && Object.hasOwn(BUILD.files, address.slice(HOME.length));
 const isOwnTour = (address) => address.startsWith(`${location.origin}/`) && address.endsWith(".toml") && !isHashed(address);
 const isHtml = (response) => /^text\/html/i.test(response.headers.get("Content-Type"));
 const builds = async () => (await caches.keys()).filter((name) => name.startsWith(BUILDS));
@@ -38,22 +43,71 @@ async function inAnyBuild(address) {
   }
 }
 
+async function pathsIn(cacheName) {
+  const requests = await (await caches.open(cacheName)).keys();
+  return requests.map(({ url }) => url.slice(HOME.length));
+}
+
+/** Returns the response if it has the build's content for this path, or throws. */
+async function verified(path, response) {
+  const name = path || "index.html";
+  // Read even an error's body: Chromium allows an installing worker only three unfinished requests.
+  const content = await response.clone().arrayBuffer();
+  if (!response.ok) throw new Error(`the server answers ${response.status} for ${name}`);
+  const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", content));
+  if (BUILD.files[path] !== `sha256-${btoa(String.fromCharCode(...hash))}`) throw new Error(`${name} on the server is damaged or from another version`);
+  return response;
+}
+
+function download(path) {
+  const signal = AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS);
+  const attempt = async (cache) => verified(path, await fetch(HOME + path, { cache, signal, priority: "low" }));
+  // The browser's own cache has what the page has just used, but may hold another version.
+  return attempt("force-cache").catch(() => attempt("reload"));
+}
+
+/** The calls of `store` in progress, by path. */
+const storing = new Map();
+
+/** Adds a file to this build's cache. It calls `get` only if no build has the file. */
+function store(path, get = download) {
+  const add = async () => {
+    if (await stored(HOME + path, CURRENT)) return;
+    const response = (isHashed(path) && (await inAnyBuild(HOME + path))) || (await get(path));
+    await (await caches.open(CURRENT)).put(HOME + path, response);
+  };
+  if (!storing.has(path)) storing.set(path, add().finally(() => storing.delete(path)));
+  return storing.get(path);
+}
+
+/** The paths that a partial copy starts with. For an update, `previous` lists all paths of the build before. */
+async function partialPaths(previous) {
+  const paths = Object.keys(BUILD.files);
+  const html = await (await stored(HOME, CURRENT)).text();
+  const startsPage = (path) => html.includes(`"./${path}"`);
+  if (!previous) return paths.filter(startsPage);
+
+  const usedPaths = await Promise.all((await builds()).map(pathsIn));
+  const [used, before, now] = [usedPaths.flat(), previous, paths].map((list) => new Set(list.map(plainName)));
+  // Code that the visitor has used may have moved into a new shared chunk. A lab's own chunk has a source listing.
+  const isNewSharedChunk = (name) => name.endsWith(".wasm") && !before.has(name) && !now.has(`source-${name.replace(/wasm$/, "json")}`);
+  return paths.filter((path) => startsPage(path) || used.has(plainName(path)) || isNewSharedChunk(plainName(path)));
+}
+
 /** What a failed attempt has stored stays, so the next one continues from there. */
 async function install() {
-  if (navigator.connection?.saveData) throw new Error("the visitor wants to save data");
-  const cache = await caches.open(CURRENT);
-  const store = async (path) => {
-    const download = (mode) => fetch(HOME + path, { integrity: BUILD.files[path], cache: mode, priority: "low" });
-    const known = isHashed(path) && (await inAnyBuild(HOME + path));
-    // The browser's own cache may hold another version.
-    await cache.put(HOME + path, known || (await download("default").catch(() => download("reload"))));
-  };
-  const queue = Object.keys(BUILD.files);
+  const newest = await caches.open(NEWEST);
+  const partial = await newest.match(PARTIAL);
+  const isFull = !partial && (await newest.match(HOME));
+  if (isFull && navigator.connection?.saveData) throw new Error("the visitor wants to save data");
+  await store("");
+  const queue = isFull ? Object.keys(BUILD.files) : await partialPaths(await partial?.json());
   const work = async () => {
     while (queue.length > 0) await store(queue.pop());
   };
   await Promise.all(Array.from({ length: DOWNLOADS }, work));
-  await (await caches.open(NEWEST)).put(HOME, new Response(CURRENT));
+  if (!isFull) await newest.put(PARTIAL, new Response(JSON.stringify(Object.keys(BUILD.files))));
+  await newest.put(HOME, new Response(CURRENT));
 }
 
 /** Runs once no tab uses an earlier worker, so nobody needs an earlier build's chunks. */
@@ -79,7 +133,17 @@ async function serverFirst(ask, request, copy) {
 }
 
 /** Some hosts answer every unknown path with a page. */
-const asAsset = (response) => (isHtml(response) ? new Response(null, { status: response.ok ? 404 : response.status }) : response);
+function asAsset(response) {
+  if (!isHtml(response)) return response;
+  response.body?.cancel();
+  return new Response(null, { status: response.ok ? 404 : response.status });
+}
+
+/** A picture that is not saved stays blank, instead of showing as broken. */
+function unreachable({ destination }) {
+  if (destination !== "image") return Response.error();
+  return new Response('<svg xmlns="http://www.w3.org/2000/svg"/>', { headers: { "Content-Type": "image/svg+xml", "Cache-Control": "no-store" } });
+}
 
 const fresh = (request, signal) => fetch(request, { cache: "no-cache", signal });
 const freshAsset = (request, signal) => fresh(request, signal).then(asAsset);
@@ -111,15 +175,55 @@ function respond(request) {
     const [, lab] = path.match(/^labs\/([\w-]+)\/$/) ?? [];
     return lab && serverFirst(fresh, request, () => Response.redirect(`${HOME}?lab=${lab}${search.replace("?", "&")}`));
   }
-  if (isHashed(address)) return inAnyBuild(address).then((copy) => copy ?? fetch(request).then(asAsset));
+  if (isHashed(address)) return inAnyBuild(address).then((copy) => copy ?? fetch(request).then(asAsset, () => unreachable(request)));
   if (/^(bugs\/.*\.json|icon-\d+\.png|manifest\.webmanifest)$/.test(path)) return serverFirst(freshAsset, request, () => inNewestBuild(HOME + path));
+}
+
+/** Stores a file of the build as it passes to the page. */
+function keepResponse(event, response) {
+  if (response.ok && isInBuild(event.request.url)) {
+    const copy = response.clone();
+    event.waitUntil(store(event.request.url.slice(HOME.length), (path) => verified(path, copy)).catch(() => {}));
+  }
+  return response;
+}
+
+/** Stores a file that a page has fetched, perhaps without this worker. */
+async function keepAddress(address) {
+  if (isInBuild(address)) await store(address.slice(HOME.length));
+  else if (isOwnTour(address) && !(await stored(address, TOURS))) await (await fetchTour(address)).body?.cancel();
+}
+
+/** The requests of `addons/offline/save.js`. */
+const REQUESTS = {
+  async status() {
+    const [paths, saved] = [Object.keys(BUILD.files), new Set(await pathsIn(CURRENT))];
+    return { total: paths.length, missing: paths.filter((path) => !saved.has(path)) };
+  },
+  store: ({ path }) => store(path),
+  markFull: async () => (await caches.open(NEWEST)).delete(PARTIAL),
+};
+
+/** The browser's errors in plain words, by name. */
+const ERRORS = {
+  TypeError: "the server cannot be reached",
+  TimeoutError: "the connection is too slow",
+  QuotaExceededError: "the browser has no storage space left for this site",
+};
+
+async function reply({ data, ports: [port] }) {
+  try {
+    port.postMessage({ result: await REQUESTS[data.type](data) });
+  } catch (error) {
+    port.postMessage({ error: ERRORS[error.name] ?? error.message });
+  }
 }
 
 addEventListener("install", (event) => event.waitUntil(install()));
 addEventListener("activate", (event) => event.waitUntil(activate()));
 addEventListener("fetch", (event) => {
   const response = event.request.method === "GET" && respond(event.request);
-  if (response) event.respondWith(response);
+  if (response) event.respondWith(response.then((response) => keepResponse(event, response)));
 });
-// A page lists what it has fetched, which on a first visit this worker has not seen.
-addEventListener("message", (event) => event.waitUntil(Promise.allSettled(event.data.filter(isOwnTour).map((tour) => fetchTour(tour)))));
+// A page lists what it has fetched as an array, which the workers of earlier releases expect too.
+addEventListener("message", (event) => event.waitUntil(Array.isArray(event.data) ? Promise.allSettled(event.data.map(keepAddress)) : reply(event)));

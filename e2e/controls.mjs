@@ -10,7 +10,7 @@ const diagramToolsButton = (page) => page.getByRole("button", { name: "Diagram t
 /** The buttons that open menus, by the names of the controls inside. */
 const MENUS = [
   [/^(Split|Request|Settings|Compare|New seed|Distance is latency|Cut off|Share|Find a bug|Tour:)/, moreButton],
-  [/^(Present|Embed|Help|Dark theme|Light theme|Ring|Network|Space-time|Zoom in|Zoom out|Turning points|Steps|All|Commands)$/, moreButton],
+  [/^(Present|Embed|Save for offline use|Help|Dark theme|Light theme|Ring|Network|Space-time|Zoom in|Zoom out|Turning points|Steps|All|Commands)$/, moreButton],
   [/^(Speed|Auto|Reset|Step back|Zoom|Branch|(Previous|Next) .*)$/, speedButton],
   [/^Branches$/, branchesButton],
   [/^(Logs|Processes|Axis|Search events|Collapse routine events)$/, diagramToolsButton],

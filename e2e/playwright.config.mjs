@@ -29,7 +29,7 @@ export default defineConfig({
     baseURL: url ?? `http://127.0.0.1:${port}/`,
     browserName: "chromium",
     launchOptions: testLaunchOptions,
-    // It would download all labs behind each test, and hide requests from `page.route`. offline.spec.mjs allows it.
+    // It would hide requests from `page.route`. offline.spec.mjs allows it.
     serviceWorkers: "block",
     viewport: { width: 1280, height: 800 },
     // A trace takes pictures all the time, and a test twice as long.

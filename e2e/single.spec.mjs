@@ -41,6 +41,8 @@ test("one file has all labs, with pictures, font, recorded bugs, tours and add-o
 
   await visit(page, `${file}?lab=raft-log&paused=1&lens=code`);
   await expect(page.locator("netsplit-code mark").first()).toBeVisible();
+  await page.evaluate(() => window.netsplitAddon("offline"));
+  await expect(page.getByRole("dialog")).toContainText("nothing to save: this page is a single file");
 
   await visit(page, `${file}?lab=paxos&chrome=none`);
   for (const { id } of systems) expect(await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.run().lab), id)).toBe(id);

@@ -147,9 +147,10 @@ test("a figure of a lab that was left out shows why", async ({ page, site, compl
 test.describe("with a service worker", () => {
   test.use({ serviceWorkers: "allow" });
 
-  test("it works offline after one visit", async ({ page, site }) => {
+  test("it works offline once it is saved", async ({ page, site }) => {
     await page.goto(`${site.app}?paused=1`);
-    await expect.poll(() => page.evaluate(() => navigator.serviceWorker.controller?.state), { timeout: 120_000 }).toBe("activated");
+    await page.evaluate(() => window.netsplitAddon("offline"));
+    await expect(page.getByRole("dialog")).toContainText("Saved.", { timeout: 120_000 });
     site.stop();
     await page.goto(`${site.app}?tour=one-server-leaves`);
     expect(await labOf(page)).toBe("hash-ring");

@@ -17,7 +17,7 @@ function collectErrors() {
   addEventListener("unhandledrejection", ({ reason }) => report(`unhandled rejection: ${reason}`));
   addEventListener("securitypolicyviolation", ({ violatedDirective }) => report(`policy violation: ${violatedDirective}`));
   console.error = (...parts) => report(`console: ${parts.join(" ")}`);
-  // The service worker would download all labs behind the tests, and serve pages without this script.
+  // The service worker would serve pages without this script.
   delete Navigator.prototype.serviceWorker;
 }
 

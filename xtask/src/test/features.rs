@@ -274,6 +274,7 @@ pub const FEATURES: &[Feature] = &[
         sources: &[
             "package",
             "assets/sw",
+            "assets/addons/offline",
             "assets/subset",
             "assets/single",
             "assets/site/",
