@@ -275,6 +275,7 @@ pub const FEATURES: &[Feature] = &[
         sources: &[
             "package",
             "assets/sw",
+            "assets/addons/offline",
             "assets/subset",
             "assets/single",
             "assets/site/",
