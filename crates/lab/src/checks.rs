@@ -19,8 +19,6 @@ pub struct Checks<L: Lab> {
     ledger: ClientLedger,
     judge: Judge,
     names: check::Names,
-    /// Whether the previous step left no event scheduled.
-    was_at_rest: bool,
 }
 
 /// The state from which causes are found.
@@ -60,6 +58,10 @@ impl<L: Lab> Sources<L> {
             Err(cause) if extent == Extent::Failures || !self.model.serves_part(flow, health, world) => Some(cause),
             _ => self.delayed_message(world),
         }
+    }
+
+    fn outage_cause(&self, world: &World<L::Protocol>) -> impl Fn(ClientFlow) -> Option<Cause> {
+        move |flow| self.find_cause(flow, Extent::Outage, world)
     }
 
     fn check_disk(&self, node: NodeId, world: &World<L::Protocol>) -> Result<(), Cause> {
@@ -103,14 +105,7 @@ impl<L: Lab> Checks<L> {
         let ledger = ClientLedger::new(model.limits(config, cluster), Pace::of(info).incident_us);
         let sources =
             Sources { oracle, model, backlogs: Backlogs::default(), has_backlog: false, delayed_until_us: None };
-        Self {
-            sources,
-            keeps_ledger: L::Clients::HAS_WORKLOAD,
-            ledger,
-            judge: Judge::default(),
-            names,
-            was_at_rest: false,
-        }
+        Self { sources, keeps_ledger: L::Clients::HAS_WORKLOAD, ledger, judge: Judge::default(), names }
     }
 
     /// The lab's own oracle.
@@ -128,7 +123,7 @@ impl<L: Lab> Checks<L> {
         L::Clients::HAS_WORKLOAD.then(|| {
             let at = At { step: world.step_count(), time_us: world.time_us() };
             let ledger = self.ledger_at(at.time_us);
-            let miss = self.judge.miss_at(&ledger, at, &|flow| self.sources.find_cause(flow, Extent::Outage, world));
+            let miss = self.judge.miss_at(&ledger, at, &self.sources.outage_cause(world));
             let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
             ServiceReport::new(&ledger, at.time_us, L::Clients::UNIT, miss, &find_cause)
         })
@@ -159,18 +154,11 @@ impl<L: Lab> Checks<L> {
         ledger
     }
 
-    #[cold]
-    fn review(&mut self, at: At, world: &World<L::Protocol>) {
-        self.judge.review(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, Extent::Outage, world));
-    }
-
     /// Most commands of a sweep are on links, and take a short path unless they lose a message.
     #[inline]
     fn observe_command(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         let Event::Command(command) = &record.event else { return };
-        if self.was_at_rest {
-            self.judge.review_after_rest(&mut self.ledger, At { step: record.step - 1, time_us: record.time_us });
-        }
+        self.judge.before_command(&mut self.ledger, At::of(record));
         if matches!(command, Command::Link { .. } | Command::Message { .. } | Command::Set { .. } | Command::HealAll) {
             self.sources.delayed_until_us = Some(record.time_us);
         }
@@ -203,7 +191,7 @@ impl<L: Lab> Checks<L> {
             _ => {}
         }
         if matches!(command, Command::Set { .. } | Command::Request { .. }) {
-            Judge::set_limits(ledger, sources.model.limits(world.config(), world.cluster()));
+            ledger.set_limits(sources.model.limits(world.config(), world.cluster()));
         }
         if !matches!(command, Command::Request { .. }) || wanted(ledger) == wanted_before {
             ledger.disturb();
@@ -231,25 +219,15 @@ impl<L: Lab> Observer<L::Protocol> for Checks<L> {
         if matches!(record.event, Event::Command(_)) {
             self.observe_command(record, world);
         } else {
-            // A result that comes after the deadline must not undo the violation.
-            if Judge::is_review_due(&self.ledger) {
-                if matches!(record.event, Event::Deliver { .. } | Event::Synced(_)) {
-                    Judge::allow_for_delay(&mut self.ledger, at.time_us - previous_us);
-                }
-                self.review(at, world);
-            }
+            let is_io = matches!(record.event, Event::Deliver { .. } | Event::Synced(_));
+            let io_wait_us = if is_io { at.time_us - previous_us } else { 0 };
+            self.judge.before_event(&mut self.ledger, at, io_wait_us, &self.sources.outage_cause(world));
             self.sources.model.observe(record, world, &self.sources.oracle, &mut self.ledger);
         }
         if self.sources.has_backlog && matches!(record.event, Event::Command(_) | Event::Synced(_)) {
             self.observe_backlogs(record, world);
         }
-        self.was_at_rest = world.queue_len() == 0;
-        if self.was_at_rest {
-            self.judge
-                .review_before_rest(&mut self.ledger, at, &|flow| self.sources.find_cause(flow, Extent::Outage, world));
-        } else if Judge::is_review_due(&self.ledger) {
-            self.review(at, world);
-        }
+        self.judge.after_step(&mut self.ledger, at, world.queue_len() == 0, &self.sources.outage_cause(world));
     }
 
     fn extra_work(&self) -> u64 {
@@ -280,6 +258,7 @@ impl<L: Lab> Oracle<L::Protocol> for Checks<L> {
 
     fn finish(&mut self, world: &World<L::Protocol>) {
         self.ledger.advance(world.time_us());
-        self.review(At { step: world.step_count(), time_us: world.time_us() }, world);
+        let at = At { step: world.step_count(), time_us: world.time_us() };
+        self.judge.review(&mut self.ledger, at, &self.sources.outage_cause(world));
     }
 }

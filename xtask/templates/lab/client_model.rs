@@ -12,8 +12,14 @@ pub(super) struct CounterClients;
 impl ClientModel<CounterLab> for CounterClients {
     const UNIT: &'static str = "addition";
 
-    fn observe(&mut self, record: &Record<Replica>, _: &World<Replica>, _: &CounterOracle, ledger: &mut ClientLedger) {
-        ledger.observe_requests(record, |_| Some(Self::UNIT), |_| Service::Served);
+    fn observe(
+        &mut self,
+        record: &Record<Replica>,
+        world: &World<Replica>,
+        _: &CounterOracle,
+        ledger: &mut ClientLedger,
+    ) {
+        ledger.observe_requests(record, world, |_| Some(Self::UNIT), |_| Service::Served);
     }
 
     fn limits(&self, _: &Config, cluster: &ClusterConfig) -> ServiceLimits {

@@ -1,4 +1,6 @@
 //! Judges the property `clients-served` from the ledger.
+//!
+//! Each flow has a deadline. It restarts with a useful result or a disturbance, and is suspended while a [`Cause`] explains the wait.
 
 use std::rc::Rc;
 
@@ -6,7 +8,7 @@ use check::{At, Citations, Evidence, Names, Property, Reason};
 use view::duration;
 
 use super::health::Cause;
-use super::ledger::{ClientFlow, ClientLedger};
+use super::ledger::{Change, ClientFlow, ClientLedger, OUTAGE_FAILURES, Streak};
 use super::limits::ServiceLimits;
 
 /// Clients that want work done get useful results.
@@ -42,18 +44,44 @@ impl Miss {
     }
 }
 
-/// Watches the deadlines, and keeps the first miss.
+/// The state of one flow's deadline.
+#[derive(Clone, Copy, Debug, Default)]
+struct Deadline {
+    /// The time of the latest useful result or known cause, in µs.
+    start_us: u64,
+    /// The failures of work that began after the deadline last restarted.
+    failures: Streak,
+    /// Whether the latest review found a cause.
+    is_suspended: bool,
+}
+
+impl Deadline {
+    fn starting_at(start_us: u64) -> Self {
+        Self { start_us, ..Self::default() }
+    }
+
+    /// Whether all work has failed for longer than the deadline.
+    const fn keeps_failing(&self, limits: &ServiceLimits) -> bool {
+        self.failures.count >= OUTAGE_FAILURES && self.failures.ended_us - self.failures.began_us > limits.deadline_us
+    }
+}
+
+/// Tracks the deadlines, and keeps the first miss.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Judge {
+    /// One per account of the ledger.
+    deadlines: Vec<Deadline>,
+    /// The time at which all deadlines last restarted, in µs.
+    restarted_us: u64,
+    /// Whether a deadline may have failures or be suspended. If not, a disturbance need not visit them.
+    has_trouble: bool,
+    next_review_us: u64,
+    /// Whether the previous step left no event scheduled.
+    was_idle: bool,
     miss: Option<Rc<Miss>>,
 }
 
 impl Judge {
-    #[inline]
-    pub(crate) const fn is_review_due(ledger: &ClientLedger) -> bool {
-        ledger.now_us >= ledger.review_us
-    }
-
     /// The miss that a review has found.
     #[inline]
     pub(crate) fn miss(&self) -> Option<&Miss> {
@@ -63,90 +91,148 @@ impl Judge {
     /// The miss that a review has found, or would find at `at`.
     pub(crate) fn miss_at(&self, ledger: &ClientLedger, at: At, find_cause: FindCause<'_>) -> Option<Miss> {
         self.miss().copied().or_else(|| {
-            let mut overdue = (0..ledger.accounts.len()).filter_map(|flow| overdue(ledger, flow, at));
+            let mut judge = self.clone();
+            judge.apply_changes(ledger);
+            let mut overdue = (0..judge.deadlines.len()).filter_map(|flow| judge.overdue(ledger, flow, at));
             overdue.find(|miss| find_cause(miss.flow).is_none())
         })
     }
 
-    /// Expires work, and looks for the cause of each wait that is longer than `patience_us`.
-    fn look(&mut self, ledger: &mut ClientLedger, at: At, patience_us: u64, find_cause: FindCause<'_>) {
-        ledger.expire();
-        let limits = ledger.limits;
-        let interval_us = (limits.deadline_us / REVIEWS_PER_DEADLINE).min(limits.timeout_us.unwrap_or(u64::MAX));
-        let mut next_us = at.time_us.saturating_add(interval_us.max(1));
-        for flow in 0..ledger.accounts.len() {
-            let Some(since_us) = unserved_since_us(ledger, flow) else { continue };
-            let account = &mut ledger.accounts[flow];
-            if at.time_us - since_us >= patience_us {
-                let is_excused = find_cause(account.flow).is_some();
-                // A cause that is gone may have lasted until just now.
-                if is_excused || account.is_excused {
-                    account.excuse_until(at.time_us);
-                }
-                account.is_excused = is_excused;
-                ledger.has_trouble |= is_excused;
-            }
-            if let Some(miss) = overdue(ledger, flow, at) {
-                self.miss.get_or_insert_with(|| Rc::new(miss));
-                ledger.accounts[flow].excuse_until(at.time_us);
-            }
-            next_us = next_us.min(wait_due_us(ledger, flow).unwrap_or(u64::MAX));
+    /// Records a deadline that passed while no event was scheduled, going by the causes from before that.
+    #[inline]
+    pub(crate) fn before_command(&mut self, ledger: &mut ClientLedger, at: At) {
+        if self.was_idle {
+            ledger.expire();
+            self.miss = self.miss_at(ledger, At { step: at.step - 1, ..at }, &|_| None).map(Rc::new);
         }
-        ledger.review_us = next_us.min(ledger.next_expiry_us().unwrap_or(u64::MAX));
+    }
+
+    /// Runs a due review before an event enters the ledger, so that a late result cannot undo a violation.
+    /// `io_wait_us` is the time since the previous step if the event is a delivery or a disk sync, and otherwise 0.
+    #[inline]
+    pub(crate) fn before_event(
+        &mut self,
+        ledger: &mut ClientLedger,
+        at: At,
+        io_wait_us: u64,
+        find_cause: FindCause<'_>,
+    ) {
+        if at.time_us >= self.next_review_us {
+            // Only an earlier fault can have delayed it for this long.
+            if io_wait_us > ledger.limits().deadline_us / 2 {
+                ledger.disturb();
+            }
+            self.review(ledger, at, find_cause);
+        }
+    }
+
+    /// Applies a step's changes, and runs a due review. `is_idle` says that no event is scheduled.
+    #[inline]
+    pub(crate) fn after_step(&mut self, ledger: &mut ClientLedger, at: At, is_idle: bool, find_cause: FindCause<'_>) {
+        self.take_changes(ledger);
+        self.was_idle = is_idle;
+        if is_idle {
+            // The next step is a command that may remove a cause, so even short waits need theirs now.
+            self.review_waits(ledger, at, 0, find_cause);
+        } else if at.time_us >= self.next_review_us {
+            self.review(ledger, at, find_cause);
+        }
     }
 
     /// Expires work, looks for the causes of long waits, and records a missed deadline.
+    #[cold]
     pub(crate) fn review(&mut self, ledger: &mut ClientLedger, at: At, find_cause: FindCause<'_>) {
-        self.look(ledger, at, ledger.limits.deadline_us / REVIEWS_PER_DEADLINE, find_cause);
+        self.review_waits(ledger, at, ledger.limits().deadline_us / REVIEWS_PER_DEADLINE, find_cause);
     }
 
-    /// Looks for the cause of every wait, because no event is scheduled and the next step is a command that may remove it.
-    pub(crate) fn review_before_rest(&mut self, ledger: &mut ClientLedger, at: At, find_cause: FindCause<'_>) {
-        self.look(ledger, at, 0, find_cause);
-    }
-
-    /// Records a deadline that passed while no event was scheduled, going by the causes from before that.
-    pub(crate) fn review_after_rest(&mut self, ledger: &mut ClientLedger, at: At) {
+    /// A review that looks for the cause of each wait of at least `min_wait_us`.
+    fn review_waits(&mut self, ledger: &mut ClientLedger, at: At, min_wait_us: u64, find_cause: FindCause<'_>) {
         ledger.expire();
-        self.miss = self.miss_at(ledger, at, &|_| None).map(Rc::new);
+        self.take_changes(ledger);
+        let limits = ledger.limits();
+        let interval_us = (limits.deadline_us / REVIEWS_PER_DEADLINE).min(limits.timeout_us.unwrap_or(u64::MAX));
+        let mut next_us = at.time_us.saturating_add(interval_us.max(1));
+        for (flow, account) in ledger.accounts().iter().enumerate() {
+            let Some(since_us) = self.unserved_since_us(ledger, flow) else { continue };
+            if at.time_us - since_us >= min_wait_us {
+                let is_suspended = find_cause(account.flow).is_some();
+                // A cause that is gone may have lasted until just now.
+                if is_suspended || self.deadlines[flow].is_suspended {
+                    self.deadlines[flow] = Deadline { is_suspended, ..Deadline::starting_at(at.time_us) };
+                }
+                self.has_trouble |= is_suspended;
+            }
+            if let Some(miss) = self.overdue(ledger, flow, at) {
+                self.miss.get_or_insert_with(|| Rc::new(miss));
+                self.deadlines[flow] = Deadline::starting_at(at.time_us);
+            }
+            next_us = next_us.min(self.wait_due_us(ledger, flow).unwrap_or(u64::MAX));
+        }
+        self.next_review_us = next_us.min(ledger.next_expiry_us().unwrap_or(u64::MAX));
     }
 
-    /// Applies limits that a command has changed.
-    pub(crate) fn set_limits(ledger: &mut ClientLedger, limits: ServiceLimits) {
-        if limits != ledger.limits {
-            (ledger.limits, ledger.review_us) = (limits, 0);
+    #[inline]
+    fn take_changes(&mut self, ledger: &mut ClientLedger) {
+        if !ledger.changes().is_empty() {
+            self.apply_changes(ledger);
+            ledger.clear_changes();
         }
     }
 
-    /// Restarts the deadlines if a delivery or a disk write ends a long silence: it was delayed by an earlier fault.
-    pub(crate) fn allow_for_delay(ledger: &mut ClientLedger, silence_us: u64) {
-        if silence_us > ledger.limits.deadline_us / 2 {
-            ledger.disturb();
+    fn apply_changes(&mut self, ledger: &ClientLedger) {
+        for &change in ledger.changes() {
+            match change {
+                Change::FlowAdded => self.deadlines.push(Deadline::default()),
+                Change::Served { flow, at_us } => self.deadlines[flow] = Deadline::starting_at(at_us),
+                Change::Failed { flow, began_us, ended_us } => {
+                    if began_us >= self.start_us(flow) {
+                        let failures = &mut self.deadlines[flow].failures;
+                        failures.add(began_us, ended_us.max(failures.ended_us));
+                        self.has_trouble = true;
+                    }
+                    if self.deadlines[flow].keeps_failing(ledger.limits()) {
+                        self.next_review_us = 0;
+                    }
+                }
+                Change::Disturbed { at_us } => {
+                    self.restarted_us = at_us;
+                    if std::mem::take(&mut self.has_trouble) {
+                        self.deadlines.fill(Deadline::starting_at(at_us));
+                    }
+                }
+                Change::LimitsChanged => self.next_review_us = 0,
+            }
         }
     }
-}
 
-/// The time since which a flow has wanted service and had neither that nor an excuse, in µs.
-fn unserved_since_us(ledger: &ClientLedger, flow: usize) -> Option<u64> {
-    let account = &ledger.accounts[flow];
-    let failing = (account.unexcused_failures.count > 0).then_some(account.unexcused_failures.began_us);
-    Some(failing.into_iter().chain(ledger.waiting_since_us(flow)).min()?.max(ledger.excused_until_us(flow)))
-}
-
-/// The time at which a flow's oldest unfinished work misses the deadline. Work that can time out is judged once it has.
-fn wait_due_us(ledger: &ClientLedger, flow: usize) -> Option<u64> {
-    if ledger.limits.timeout_us.is_some() {
-        return None;
+    /// The time from which a flow's deadline runs, in µs.
+    fn start_us(&self, flow: usize) -> u64 {
+        self.deadlines[flow].start_us.max(self.restarted_us)
     }
-    let since_us = ledger.waiting_since_us(flow)?.max(ledger.excused_until_us(flow));
-    Some(since_us.saturating_add(ledger.limits.deadline_us).saturating_add(1))
-}
 
-fn overdue(ledger: &ClientLedger, flow: usize, at: At) -> Option<Miss> {
-    let account = &ledger.accounts[flow];
-    let is_late = account.keeps_failing(&ledger.limits) || wait_due_us(ledger, flow)? <= at.time_us;
-    if !is_late || account.is_excused {
-        return None;
+    /// The time since which a flow has gone without service and without a cause, in µs.
+    fn unserved_since_us(&self, ledger: &ClientLedger, flow: usize) -> Option<u64> {
+        let failures = self.deadlines[flow].failures;
+        let failing = (failures.count > 0).then_some(failures.began_us);
+        Some(failing.into_iter().chain(ledger.waiting_since_us(flow)).min()?.max(self.start_us(flow)))
     }
-    Some(Miss { at, flow: account.flow, length_us: at.time_us - unserved_since_us(ledger, flow)? })
+
+    /// The time at which a flow's oldest unfinished work misses the deadline. Work that can time out is judged once it has.
+    fn wait_due_us(&self, ledger: &ClientLedger, flow: usize) -> Option<u64> {
+        if ledger.limits().timeout_us.is_some() {
+            return None;
+        }
+        let since_us = ledger.waiting_since_us(flow)?.max(self.start_us(flow));
+        Some(since_us.saturating_add(ledger.limits().deadline_us).saturating_add(1))
+    }
+
+    fn overdue(&self, ledger: &ClientLedger, flow: usize, at: At) -> Option<Miss> {
+        let deadline = &self.deadlines[flow];
+        let is_late = deadline.keeps_failing(ledger.limits()) || self.wait_due_us(ledger, flow)? <= at.time_us;
+        if !is_late || deadline.is_suspended {
+            return None;
+        }
+        let length_us = at.time_us - self.unserved_since_us(ledger, flow)?;
+        Some(Miss { at, flow: ledger.accounts()[flow].flow, length_us })
+    }
 }

@@ -1,6 +1,6 @@
 //! The client ledger: every unit of work that a client wanted, and its result.
 
-use sim::{Command, Event, NodeId, Outcome, Protocol, Record, RequestId};
+use sim::{Command, Event, NodeId, Outcome, Protocol, Record, RequestId, World};
 
 use super::limits::ServiceLimits;
 use super::open::{Open, OpenWork};
@@ -92,7 +92,7 @@ pub(super) struct Streak {
 }
 
 impl Streak {
-    fn add(&mut self, began_us: u64, now_us: u64) {
+    pub fn add(&mut self, began_us: u64, now_us: u64) {
         if self.count == 0 {
             self.began_us = began_us;
         }
@@ -112,24 +112,16 @@ pub(super) struct Account {
     pub newest_served_began_us: u64,
     /// The failures since the latest useful result.
     pub failures: Streak,
-    /// Those among them that began after [`ClientLedger::excused_until_us`].
-    pub unexcused_failures: Streak,
-    /// The time of the latest known cause.
-    excused_until_us: u64,
-    /// Whether there was a cause at the latest look.
-    pub is_excused: bool,
 }
 
-impl Account {
-    pub fn excuse_until(&mut self, time_us: u64) {
-        (self.excused_until_us, self.unexcused_failures) = (time_us, Streak::default());
-    }
-
-    /// Whether all work has failed, without a cause, for longer than the deadline.
-    pub const fn keeps_failing(&self, limits: &ServiceLimits) -> bool {
-        let streak = self.unexcused_failures;
-        streak.count >= OUTAGE_FAILURES && streak.ended_us - streak.began_us > limits.deadline_us
-    }
+/// A change that affects deadlines, queued for the judge. Flows are indices of accounts, and times are in µs.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Change {
+    FlowAdded,
+    Served { flow: usize, at_us: u64 },
+    Failed { flow: usize, began_us: u64, ended_us: u64 },
+    Disturbed { at_us: u64 },
+    LimitsChanged,
 }
 
 /// A period with failed or degraded results.
@@ -146,24 +138,20 @@ pub(super) struct Incident {
 /// Records the work of a lab's clients. Ids are per client, and below 2^63.
 #[derive(Clone, Debug)]
 pub struct ClientLedger {
-    pub(super) accounts: Vec<Account>,
+    accounts: Vec<Account>,
     /// By client.
     open: Vec<OpenWork>,
     totals: Totals,
     completions: Vec<Completion>,
-    pub(super) incident: Option<Incident>,
+    incident: Option<Incident>,
     /// The time without a bad result after which an incident is over, in µs.
-    pub(super) incident_hold_us: u64,
-    pub(super) limits: ServiceLimits,
-    pub(super) now_us: u64,
+    incident_hold_us: u64,
+    limits: ServiceLimits,
+    now_us: u64,
     /// The time of the latest disturbance, in µs.
-    pub(super) disturbed_us: u64,
-    /// Whether an account may have an unexcused failure or a cause. If not, a disturbance need not visit them.
-    pub(super) has_trouble: bool,
-    /// The time from which the judge has to look again, in µs.
-    pub(super) review_us: u64,
-    /// The latest request command to each node that had one.
-    latest_requests: Vec<RequestId>,
+    disturbed_us: u64,
+    /// The changes that the judge has not seen yet, oldest first.
+    changes: Vec<Change>,
 }
 
 impl ClientLedger {
@@ -178,9 +166,7 @@ impl ClientLedger {
             limits,
             now_us: 0,
             disturbed_us: 0,
-            has_trouble: false,
-            review_us: 0,
-            latest_requests: Vec::new(),
+            changes: Vec::new(),
         }
     }
 
@@ -256,11 +242,15 @@ impl ClientLedger {
     pub fn observe_requests<P: Protocol>(
         &mut self,
         record: &Record<P>,
+        world: &World<P>,
         kind_of: impl Fn(&P::Op) -> Option<&'static str>,
         service_of: impl Fn(&P::Ret) -> Service,
     ) {
-        if let Event::Command(Command::Request { node, op }) = &record.event {
-            self.begin_request(*node, kind_of(op));
+        if let Event::Command(Command::Request { node, op }) = &record.event
+            && let Some(kind) = kind_of(op)
+            && let Some(id) = world.last_request(*node)
+        {
+            self.begin(*node, Self::id_of(id), kind);
         }
         if self.totals.waiting == 0 {
             return;
@@ -283,16 +273,44 @@ impl ClientLedger {
     /// Restarts all deadlines. Commands that begin no work do that by themselves.
     pub fn disturb(&mut self) {
         self.disturbed_us = self.now_us;
-        if std::mem::take(&mut self.has_trouble) {
-            for account in &mut self.accounts {
-                (account.unexcused_failures, account.is_excused) = (Streak::default(), false);
-            }
+        self.changes.push(Change::Disturbed { at_us: self.now_us });
+    }
+
+    pub(crate) fn set_limits(&mut self, limits: ServiceLimits) {
+        if limits != self.limits {
+            self.limits = limits;
+            self.changes.push(Change::LimitsChanged);
         }
     }
 
-    /// The time of the latest disturbance or known cause, in µs. A flow's deadline runs from here.
-    pub(super) fn excused_until_us(&self, flow: usize) -> u64 {
-        self.accounts[flow].excused_until_us.max(self.disturbed_us)
+    pub(super) const fn limits(&self) -> &ServiceLimits {
+        &self.limits
+    }
+
+    pub(super) fn accounts(&self) -> &[Account] {
+        &self.accounts
+    }
+
+    pub(super) const fn incident(&self) -> Option<Incident> {
+        self.incident
+    }
+
+    pub(super) const fn incident_hold_us(&self) -> u64 {
+        self.incident_hold_us
+    }
+
+    pub(super) const fn disturbed_us(&self) -> u64 {
+        self.disturbed_us
+    }
+
+    #[inline]
+    pub(super) fn changes(&self) -> &[Change] {
+        &self.changes
+    }
+
+    #[inline]
+    pub(super) fn clear_changes(&mut self) {
+        self.changes.clear();
     }
 
     /// Moves on to the next step, and returns the time of the previous one, in µs.
@@ -349,21 +367,6 @@ impl ClientLedger {
         }
     }
 
-    /// Numbers a request as the engine does, because the command's record does not have its id.
-    fn begin_request(&mut self, node: NodeId, kind: Option<&'static str>) {
-        let mut id = RequestId { at_us: self.now_us, node, ordinal: 0 };
-        match self.latest_requests.iter_mut().find(|latest| latest.node == node) {
-            Some(latest) => {
-                id.ordinal = if latest.at_us == id.at_us { latest.ordinal + 1 } else { 0 };
-                *latest = id;
-            }
-            None => self.latest_requests.push(id),
-        }
-        if let Some(kind) = kind {
-            self.begin(node, Self::id_of(id), kind);
-        }
-    }
-
     #[inline]
     fn account_of(&mut self, flow: ClientFlow) -> usize {
         if let Some(latest) = self.open.get(flow.client.index()).map(|work| work.latest_flow)
@@ -391,10 +394,8 @@ impl ClientLedger {
             served_us: 0,
             newest_served_began_us: 0,
             failures: Streak::default(),
-            unexcused_failures: Streak::default(),
-            excused_until_us: 0,
-            is_excused: false,
         });
+        self.changes.push(Change::FlowAdded);
         self.accounts.len() - 1
     }
 
@@ -418,21 +419,15 @@ impl ClientLedger {
             totals.failed += 1;
             let began_us = open.began_us.max(account.served_us);
             account.failures.add(began_us, ended_us.max(began_us));
-            if open.began_us >= account.excused_until_us.max(self.disturbed_us).max(account.served_us) {
-                self.has_trouble = true;
-                account.unexcused_failures.add(began_us, ended_us.max(account.unexcused_failures.ended_us));
-            }
-            if account.keeps_failing(&self.limits) {
-                self.review_us = 0;
-            }
+            self.changes.push(Change::Failed { flow: open.flow, began_us: open.began_us, ended_us });
         } else {
             *(if service == Service::Served { &mut totals.served } else { &mut totals.degraded }) += 1;
             totals.latency_sum_us = totals.latency_sum_us.saturating_add(latency_us);
             totals.latency_max_us = totals.latency_max_us.max(latency_us);
             account.served_us = ended_us;
             account.newest_served_began_us = account.newest_served_began_us.max(open.began_us);
-            (account.failures, account.unexcused_failures) = Default::default();
-            account.is_excused = false;
+            account.failures = Streak::default();
+            self.changes.push(Change::Served { flow: open.flow, at_us: ended_us });
         }
     }
 }

@@ -170,30 +170,30 @@ struct Survey<'a> {
 impl Survey<'_> {
     /// The shortest wait that is reported when its cause is known. A lab in slow motion would otherwise take too long to say so.
     fn prompt_us(&self) -> u64 {
-        self.ledger.limits.usual_us.min(self.ledger.incident_hold_us)
+        self.ledger.limits().usual_us.min(self.ledger.incident_hold_us())
     }
 
     fn is_long(&self, flow: ClientFlow, since_us: u64) -> bool {
         let length_us = self.now_us.saturating_sub(since_us);
-        length_us > self.ledger.limits.usual_us || length_us > self.prompt_us() && (self.find_cause)(flow).is_some()
+        length_us > self.ledger.limits().usual_us || length_us > self.prompt_us() && (self.find_cause)(flow).is_some()
     }
 
     /// The time for which none of some flows has had a useful result, if an outage that began at `first_us` affects them all.
     fn silence_us(&self, first_us: u64, includes: &dyn Fn(&&Account) -> bool) -> Option<u64> {
-        let accounts = || self.ledger.accounts.iter().filter(includes);
+        let accounts = || self.ledger.accounts().iter().filter(includes);
         let is_spared =
             |it: &Account| it.waiting == 0 && it.failures.count == 0 && (self.find_cause)(it.flow).is_none();
         let since_us = accounts().map(|account| account.served_us).fold(first_us, u64::max);
-        let is_long = self.now_us - since_us > self.ledger.limits.usual_us.min((self.now_us - first_us) / 2);
+        let is_long = self.now_us - since_us > self.ledger.limits().usual_us.min((self.now_us - first_us) / 2);
         (is_long && !accounts().any(is_spared)).then_some(self.now_us - since_us)
     }
 
     /// The start of a flow's outage, if it has lasted longer than usual.
     fn outage_since_us(&self, flow: usize) -> Option<u64> {
-        let (ledger, failures) = (self.ledger, self.ledger.accounts[flow].failures);
-        let is_long = |since_us: &u64| self.is_long(ledger.accounts[flow].flow, *since_us);
+        let (ledger, failures) = (self.ledger, self.ledger.accounts()[flow].failures);
+        let is_long = |since_us: &u64| self.is_long(ledger.accounts()[flow].flow, *since_us);
         let waiting = ledger.waiting_since_us(flow);
-        let is_current = waiting.is_some() || self.now_us < failures.ended_us + ledger.incident_hold_us;
+        let is_current = waiting.is_some() || self.now_us < failures.ended_us + ledger.incident_hold_us();
         // Each attempt of a client that times out and tries again would otherwise count as a new, short wait.
         let is_lasting =
             failures.count >= OUTAGE_FAILURES || failures.count > 0 && waiting.is_some_and(|it| is_long(&it));
@@ -202,7 +202,7 @@ impl Survey<'_> {
     }
 
     fn outage(&self) -> Option<Trouble> {
-        let accounts = &self.ledger.accounts;
+        let accounts = self.ledger.accounts();
         let outages: Vec<(ClientFlow, u64)> =
             (0..accounts.len()).filter_map(|flow| Some((accounts[flow].flow, self.outage_since_us(flow)?))).collect();
         let &(flow, first_us) = outages.iter().min_by_key(|(_, since_us)| *since_us)?;
@@ -223,9 +223,9 @@ impl Survey<'_> {
 
     /// The latest incident, until it has been quiet for a while and some work has succeeded since.
     fn incident(&self) -> Option<Trouble> {
-        let (ledger, incident) = (self.ledger, self.ledger.incident?);
-        let has_recovered = ledger.accounts.iter().any(|account| account.served_us > incident.latest_us);
-        if has_recovered && self.now_us >= incident.latest_us + ledger.incident_hold_us {
+        let (ledger, incident) = (self.ledger, self.ledger.incident()?);
+        let has_recovered = ledger.accounts().iter().any(|account| account.served_us > incident.latest_us);
+        if has_recovered && self.now_us >= incident.latest_us + ledger.incident_hold_us() {
             return None;
         }
         let (now, before) = (ledger.totals(), incident.before);
@@ -234,13 +234,13 @@ impl Survey<'_> {
             degraded: now.degraded - before.degraded,
             total: now.ended() - before.ended(),
         };
-        Some(Trouble { condition, kind: self.unit, flow: ledger.accounts[incident.flow].flow })
+        Some(Trouble { condition, kind: self.unit, flow: ledger.accounts()[incident.flow].flow })
     }
 
     fn stuck(&self) -> Option<Trouble> {
         let (mut count, mut first) = (0, None);
-        for (index, account) in self.ledger.accounts.iter().enumerate().filter(|(_, account)| account.waiting > 0) {
-            let before_us = account.newest_served_began_us.saturating_sub(self.ledger.limits.usual_us);
+        for (index, account) in self.ledger.accounts().iter().enumerate().filter(|(_, account)| account.waiting > 0) {
+            let before_us = account.newest_served_began_us.saturating_sub(self.ledger.limits().usual_us);
             let overtaken = self.ledger.open_of(account.flow.client).take_while(|open| open.began_us < before_us);
             count += overtaken.filter(|open| open.flow == index).count() as u64;
             if count > 0 {
@@ -252,10 +252,11 @@ impl Survey<'_> {
 
     /// The kind of work that no client could get done, and the cause, if nothing has been served for a while.
     fn cause_of_silence(&self) -> Option<(&'static str, Cause)> {
-        let (accounts, usual_us) = (&self.ledger.accounts, self.ledger.limits.usual_us);
+        let (accounts, usual_us) = (self.ledger.accounts(), self.ledger.limits().usual_us);
         let served_us = accounts.iter().map(|account| account.served_us).max()?;
         // Work that was served well after the latest disturbance shows that the cause does not stop everything.
-        if self.now_us - served_us <= self.prompt_us() || served_us > self.ledger.disturbed_us.saturating_add(usual_us)
+        if self.now_us - served_us <= self.prompt_us()
+            || served_us > self.ledger.disturbed_us().saturating_add(usual_us)
         {
             return None;
         }

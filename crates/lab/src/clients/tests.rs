@@ -29,12 +29,12 @@ impl Bench {
 
     fn wait(&mut self, ms: u64) {
         for _ in 0..ms {
+            let at = self.at();
+            self.judge.after_step(&mut self.ledger, at, false, &|_| self.cause);
             self.now_ms += 1;
             let at = self.at();
             self.ledger.advance(at.time_us);
-            if Judge::is_review_due(&self.ledger) {
-                self.judge.review(&mut self.ledger, at, &|_| self.cause);
-            }
+            self.judge.before_event(&mut self.ledger, at, 0, &|_| self.cause);
         }
     }
 
@@ -152,4 +152,15 @@ fn unfinished_work_is_bounded() {
     let mut bench = Bench::new(LIMITS);
     (0..ledger::OPEN_MAX as u64 + 5).for_each(|id| bench.ledger.begin(C1, id, "job"));
     assert_eq!(bench.ledger.totals().values()[2..4], [5, ledger::OPEN_MAX as u64]);
+}
+
+#[test]
+fn a_disturbance_restarts_the_deadline_and_forgets_earlier_failures() {
+    let mut bench = Bench::new(LIMITS);
+    bench.repeat(20, C1, "write", Failed);
+    bench.ledger.disturb();
+    bench.repeat(21, C1, "write", Failed);
+    bench.expect(Status::Pending, "No write has succeeded for 2 s");
+    bench.repeat(2, C1, "write", Failed);
+    bench.expect(Status::Violated, "No write has succeeded for 2.1 s");
 }

@@ -213,6 +213,13 @@ impl Net {
         self.machines[node.index()].incarnation
     }
 
+    /// Returns the id of the latest request command to a node, even a refused one. An observer of that command uses it to
+    /// match the reply. It is `None` if the node has had no request or does not exist.
+    #[must_use]
+    pub fn last_request(&self, node: NodeId) -> Option<RequestId> {
+        self.machines.get(node.index())?.last_request
+    }
+
     /// Returns the number of entries in the event queue, including stale ones.
     #[must_use]
     pub fn queue_len(&self) -> usize {

@@ -42,6 +42,7 @@ impl ClientModel<HashRingLab> for RingClients {
         }
         ledger.observe_requests(
             record,
+            world,
             |op| matches!(op, Op::Key(_)).then_some(Self::UNIT),
             |ret| Service::served_if(!matches!(ret, Ret::Refused(_))),
         );

@@ -24,7 +24,7 @@ impl ClientModel<LsmLab> for LsmClients {
             return;
         }
         let kind_of = |op: &Op| (!matches!(op, Op::Fill(_) | Op::Probe(_) | Op::Compact)).then_some(REQUEST);
-        ledger.observe_requests(record, kind_of, |reply| Service::served_if(!matches!(reply, Reply::Busy)));
+        ledger.observe_requests(record, world, kind_of, |reply| Service::served_if(!matches!(reply, Reply::Busy)));
         // Each write of a purge counts. The last one has the reply.
         let has_written = record.notes().any(|note| matches!(note, Note::Written { background: false, .. }));
         if has_written && record.reply().is_none() {

@@ -31,6 +31,7 @@ impl ClientModel<RaftLab> for RaftClients {
         let is_client = world.config().is_client(node);
         ledger.observe_requests(
             record,
+            world,
             |op| matches!(op, Op::Kv(_)).then_some(if is_client { REQUEST } else { DIRECT }),
             |ret| Service::served_if(matches!(ret, Ret::Kv(_))),
         );
