@@ -30,6 +30,19 @@ pub struct OpInfo {
     /// The names of the only nodes that accept it, if any are listed. A name without digits, such as `c`, stands for
     /// c1, c2 and so on.
     pub sent_to: &'static [&'static str],
+    /// Whether it injects a fault, which counts against a challenge's budget.
+    pub fault: OpFault,
+}
+
+/// The cases in which an operation is a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OpFault {
+    /// A client's request, a planned change or a repair.
+    Never,
+    /// It makes something fail, slow down or lose data.
+    Always,
+    /// A fault unless its only argument is this healthy value.
+    Unless(i64),
 }
 
 /// The nodes that accept an operation.
@@ -73,7 +86,7 @@ pub enum ArgKind {
 /// Declares a server operation without arguments.
 #[must_use]
 pub const fn op(id: &'static str, title: &'static str, summary: &'static str) -> OpInfo {
-    OpInfo { id, title, summary, args: &[], of: OpTarget::Servers, sent_to: &[] }
+    OpInfo { id, title, summary, args: &[], of: OpTarget::Servers, sent_to: &[], fault: OpFault::Never }
 }
 
 /// Declares a node argument.
@@ -129,6 +142,18 @@ impl OpInfo {
     #[must_use]
     pub const fn sent_to(self, names: &'static [&'static str]) -> Self {
         Self { sent_to: names, ..self }
+    }
+
+    /// Declares the operation a fault.
+    #[must_use]
+    pub const fn fault(self) -> Self {
+        Self { fault: OpFault::Always, ..self }
+    }
+
+    /// Declares the operation a fault, except with the argument that repairs it, such as a slowdown factor of 1.
+    #[must_use]
+    pub const fn fault_unless(self, healthy: i64) -> Self {
+        Self { fault: OpFault::Unless(healthy), ..self }
     }
 
     /// Whether the operation is limited to some nodes, or one of its arguments by a setting.
@@ -231,6 +256,16 @@ impl ArgInfo {
             _ => None,
         })
     }
+}
+
+/// Whether the `op` field of a command is one of the `known` operations, and injects a fault.
+#[must_use]
+pub fn is_fault(op: &Value, known: &[OpInfo]) -> bool {
+    known.iter().any(|info| match info.fault {
+        OpFault::Never => false,
+        OpFault::Always => op == info.id || op.get(info.id).is_some(),
+        OpFault::Unless(healthy) => op.get(info.id).is_some_and(|argument| argument != healthy),
+    })
 }
 
 /// Parses one of the `known` operations. The error for an unknown one lists them.

@@ -120,12 +120,6 @@ impl ParamInfo {
         Self { min, max, ..self }
     }
 
-    /// Sets the title.
-    #[must_use]
-    pub const fn titled(self, title: &'static str) -> Self {
-        Self { title, ..self }
-    }
-
     /// The key used in commands and records.
     #[must_use]
     pub const fn id(&self) -> ParamKey {

@@ -142,11 +142,20 @@ fn faults_count_against_the_budget_until_they_are_undone() {
 }
 
 #[test]
-fn wiping_a_disk_is_a_fault() {
-    let challenge = load("raft-log/lose-a-write");
-    let mut session = open(challenge, &challenge.start);
-    session.apply(&json!({"do": "request", "node": "n2", "op": "wipe-disk"})).unwrap();
-    assert_eq!(Judge::new(challenge).score(&session).spent, 1);
+fn a_request_costs_a_fault_if_its_operation_declares_one() {
+    for (id, node, op, cost) in [
+        ("raft-log/lose-a-write", "n2", json!("wipe-disk"), 1),
+        ("raft-log/lose-a-write", "n2", json!({"get": "x"}), 0),
+        ("service-mesh/stop-all-traffic", "n3", json!("fails"), 1),
+        ("service-mesh/stop-all-traffic", "n3", json!("works"), 0),
+        ("work-queue/lose-a-job", "c1", json!({"slow": 3}), 1),
+        ("work-queue/lose-a-job", "c1", json!({"slow": 1}), 0),
+    ] {
+        let challenge = load(id);
+        let mut session = open(challenge, &challenge.start);
+        session.apply(&json!({"do": "request", "node": node, "op": op})).unwrap();
+        assert_eq!(Judge::new(challenge).score(&session).spent, cost, "{id}: {op}");
+    }
 }
 
 #[test]

@@ -69,12 +69,6 @@ impl Layout {
         self.plan.seats[node].slot()
     }
 
-    /// Whether a node is drawn with all of its name and rows.
-    #[must_use]
-    pub fn shows_all(&self, node: usize, rows: usize) -> bool {
-        matches!(self.plan.seats[node].detail, Detail::Full(most) if most >= rows)
-    }
-
     /// Whether a part of the board has room.
     #[must_use]
     pub fn shows_part(&self, part: usize) -> bool {

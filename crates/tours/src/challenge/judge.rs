@@ -4,7 +4,7 @@ use serde_json::Value;
 use session::{Run, Session};
 use sim::{Command, Stamped};
 
-use super::{Challenge, ChangedSetting, Goal, Outage, is_fault};
+use super::{Challenge, ChangedSetting, Goal, Outage};
 use crate::{Condition, Constraint};
 use lab::params::{ParamInfo, Setting};
 
@@ -67,7 +67,7 @@ impl<'a> Judge<'a> {
         };
         score.spent = score.settings.len();
         if challenge.outage.is_none() {
-            score.spent += own_commands(challenge, &run, session).filter(|it| is_fault(it)).count();
+            score.spent += own_commands(challenge, &run, session).filter(|it| challenge.is_fault(it)).count();
         }
         if let Some(rule) = broken_rule(challenge, &run, session, &score) {
             score.status = Status::Invalid(rule);

@@ -106,8 +106,26 @@ impl Challenge {
     /// The cost of the author's solution.
     #[must_use]
     pub fn par(&self) -> usize {
-        let is_paid = |command: &Command<Value>| is_fault(command) || matches!(command, Command::Set { .. });
+        let is_paid = |command: &Command<Value>| self.is_fault(command) || matches!(command, Command::Set { .. });
         self.solution.settings.len() + self.solution.commands.iter().filter(|it| is_paid(&it.command)).count()
+    }
+
+    /// Whether a command is a fault. A repair is not, and a request is if its operation declares so.
+    fn is_fault(&self, command: &Command<Value>) -> bool {
+        match command {
+            Command::Crash(_)
+            | Command::Pause(_)
+            | Command::Cut { .. }
+            | Command::Partition(_)
+            | Command::Hold { .. }
+            | Command::RemoveNode(_) => true,
+            Command::Message { act, .. } => *act != MessageAct::Release,
+            Command::Link { change, .. } => !change.resets(),
+            Command::Clock { offset_us, drift_ppm, .. } => (*offset_us, *drift_ppm) != (0, 0),
+            Command::Disk { mode, sync_us, .. } => *mode != DiskMode::Normal || sync_us.is_some(),
+            Command::Request { op, .. } => lab::ops::is_fault(op, self.start.entry.info.ops),
+            _ => false,
+        }
     }
 
     /// Formats an amount of the budget: `1 fault`, `2 settings`.
@@ -119,23 +137,5 @@ impl Challenge {
             (false, false) => "change",
         };
         format!("{amount} {unit}{}", if amount == 1 { "" } else { "s" })
-    }
-}
-
-/// Whether a command is a fault. Repairs and requests are not, except for a request that destroys a disk.
-fn is_fault(command: &Command<Value>) -> bool {
-    match command {
-        Command::Crash(_)
-        | Command::Pause(_)
-        | Command::Cut { .. }
-        | Command::Partition(_)
-        | Command::Hold { .. }
-        | Command::RemoveNode(_) => true,
-        Command::Message { act, .. } => *act != MessageAct::Release,
-        Command::Link { change, .. } => !change.resets(),
-        Command::Clock { offset_us, drift_ppm, .. } => (*offset_us, *drift_ppm) != (0, 0),
-        Command::Disk { mode, sync_us, .. } => *mode != DiskMode::Normal || sync_us.is_some(),
-        Command::Request { op, .. } => op.as_str() == Some("wipe-disk"),
-        _ => false,
     }
 }

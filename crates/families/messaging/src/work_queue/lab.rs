@@ -103,8 +103,12 @@ static INFO: LabInfo = LabInfo {
             .with(&[ops::number("Jobs", 10, (1, 10_000))])
             .for_any_node()
             .sent_to(&["p1"]),
-        op("poison", "Poison", "The producer publishes a job that always fails.").for_any_node().sent_to(&["p1"]),
+        op("poison", "Poison", "The producer publishes a job that always fails.")
+            .fault()
+            .for_any_node()
+            .sent_to(&["p1"]),
         op("slow", "Slow down", "A consumer takes this many times as long for each job.")
+            .fault_unless(1)
             .with(&[ops::number("Times", 10, (1, 1_000))])
             .for_any_node()
             .sent_to(&["c"]),

@@ -91,7 +91,7 @@ static INFO: LabInfo = LabInfo {
     ],
     opens_with: &[("restore-from", "backup"), ("write-every-ms", "250"), ("latency-ms", "200..200")],
     ops: &[
-        op("drop-table", "Drop table", "Destroys the data and stops the writes.").sent_to(&["n1"]),
+        op("drop-table", "Drop table", "Destroys the data and stops the writes.").fault().sent_to(&["n1"]),
         op("restore", "Restore", "Recovers a dropped table from the configured source.").sent_to(&["n1"]),
         op("rewind", "Move restore point", "After a drop, makes log replay stop this many writes earlier.")
             .with(&[ops::number("Writes", 5, (0, 1_000_000_000))])

@@ -105,7 +105,7 @@ static INFO: LabInfo = LabInfo {
     ],
     opens_with: &[("request-every-ms", "250"), ("eject-after", "3"), ("eject-ms", "8000"), ("latency-ms", "110..110")],
     ops: &[
-        op("fails", "Fail", "An instance answers every call with an error.").sent_to(&["n"]),
+        op("fails", "Fail", "An instance answers every call with an error.").fault().sent_to(&["n"]),
         op("works", "Recover", "An instance works again.").sent_to(&["n"]),
         op("request", "Request", "The caller sends one extra request.").for_any_node().sent_to(&["c1"]),
         op("shift", "Shift traffic", "The control plane routes this share of the calls to Instance 3; 0 drains it.")

@@ -94,6 +94,7 @@ static INFO: LabInfo = LabInfo {
     ],
     ops: &[
         op("fail", "Fail requests", "Sends this many extra requests that fail in the last service, one per interval.")
+            .fault()
             .with(&[ops::number("Requests", 1, (1, 1_000))])
             .for_any_node()
             .sent_to(&["c1"]),

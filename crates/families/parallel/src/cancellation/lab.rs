@@ -80,13 +80,13 @@ static INFO: LabInfo = LabInfo {
     opens_with: &[("workload", "steps"), ("deadline-ms", "450"), ("check-every-ms", "400")],
     ops: &[
         op("cancel", "Cancel the request", "Cancels the group, as a caller that hangs up does."),
-        op("fail", "Fail a task", "Makes a running task fail at the end of its work.").with(&[ops::number(
+        op("fail", "Fail a task", "Makes a running task fail at the end of its work.").fault().with(&[ops::number(
             "Task",
             3,
             (1, MAX_ITEMS),
         )
         .at_most("items")]),
-        op("slow", "Slow down a task", "Makes a running task take longer.").with(&[
+        op("slow", "Slow down a task", "Makes a running task take longer.").fault().with(&[
             ops::number("Task", 3, (1, MAX_ITEMS)).at_most("items"),
             ops::number("Extra time (ms)", 500, (1, MAX_WORK_MS.cast_signed())),
         ]),

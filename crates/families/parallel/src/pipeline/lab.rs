@@ -90,7 +90,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::SERVICE),
     ],
     opens_with: &[("items", "1001"), ("stage-1-ms", "20"), ("stage-2-ms", "20")],
-    ops: &[op("stall", "Stall a stage", "Makes a stage's next item take longer.").with(&[
+    ops: &[op("stall", "Stall a stage", "Makes a stage's next item take longer.").fault().with(&[
         ops::number("Stage", 3, (1, STAGES as i64)),
         ops::number("Extra time (ms)", 200, (1, MAX_STALL_MS.cast_signed())),
     ])],

@@ -68,7 +68,7 @@ static INFO: LabInfo = LabInfo {
     opens_with: &[("workload", "skewed"), ("policy", "static")],
     ops: &[
         RUN,
-        op("slow", "Slow worker 1 down", "Its further tasks in this job take four times as long."),
+        op("slow", "Slow worker 1 down", "Its further tasks in this job take four times as long.").fault(),
         op("stop", "Close the queue", "Running tasks finish, and the others are dropped."),
     ],
     metrics: StealingMetrics::IDS,

@@ -105,9 +105,9 @@ static INFO: LabInfo = LabInfo {
     opens_with: &[("latency-ms", "20..25"), ("service-ms", "10"), ("slow-ms", "300")],
     ops: &[
         op("request", "Request", "A client asks for a page.").for_any_node(),
-        op("slow", "Slow down", "Every replica of a service becomes slow."),
+        op("slow", "Slow down", "Every replica of a service becomes slow.").fault(),
         op("works", "Recover", "A service returns to normal speed."),
-        op("stall", "Stall one call", "The next call to a service is slow."),
+        op("stall", "Stall one call", "The next call to a service is slow.").fault(),
     ],
     metrics: GatewayMetrics::IDS,
     speed: 0.035,

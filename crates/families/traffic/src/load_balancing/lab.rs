@@ -91,12 +91,10 @@ static INFO: LabInfo = LabInfo {
         op("call", "Request", "A client sends a request for a user.")
             .with(&[ops::number("User", 1, (1, USERS as i64))])
             .for_any_node(),
-        op("fails", "Fail", "A server answers every request with an immediate error."),
-        op("slow", "Slow down", "A server takes this many times as long for each request.").with(&[ops::number(
-            "Times",
-            4,
-            (2, 100),
-        )]),
+        op("fails", "Fail", "A server answers every request with an immediate error.").fault(),
+        op("slow", "Slow down", "A server takes this many times as long for each request.")
+            .fault()
+            .with(&[ops::number("Times", 4, (2, 100))]),
         op("works", "Recover", "A server is healthy again."),
     ],
     metrics: BalanceMetrics::IDS,

@@ -90,8 +90,9 @@ static INFO: LabInfo = LabInfo {
     ops: &[
         op("order", "Place order", "Starts a saga across payment, inventory and shipping."),
         op("failing-order", "Failing order", "An order that one step declines: 1 payment, 2 inventory, 3 shipping.")
+            .fault()
             .with(&[ops::number("Step", 3, (1, 3))]),
-        op("hanging-order", "Hanging payment", "An order whose payment goes through but never replies."),
+        op("hanging-order", "Hanging payment", "An order whose payment goes through but never replies.").fault(),
     ],
     metrics: SagaMetrics::IDS,
     opens_with: &[("sagas", "10000"), ("timeout-ms", "120")],

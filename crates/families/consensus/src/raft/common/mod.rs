@@ -171,7 +171,8 @@ pub const WIPE_DISK: OpInfo = op(
     "wipe-disk",
     "Restart with an empty disk",
     "The server forgets its log, term and vote, but stays a member. Raft does not tolerate this.",
-);
+)
+.fault();
 
 /// Most servers that an operation names.
 const SERVERS_MAX: usize = 9;

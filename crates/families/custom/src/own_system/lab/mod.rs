@@ -87,18 +87,18 @@ static INFO: LabInfo = LabInfo {
         param(Config::SINGLE_FLIGHT),
     ],
     ops: &[
-        op("slow", "Slow down", "Each request takes this long at this machine.").with(&[ops::number(
+        op("slow", "Slow down", "Each request takes this long at this machine.").fault().with(&[ops::number(
             "Time in ms",
             3_000,
             (0, 600_000),
         )]),
-        op("errors", "Return errors", "This share of the machine’s requests fails.").with(&[ops::number(
+        op("errors", "Return errors", "This share of the machine’s requests fails.").fault().with(&[ops::number(
             "Percent",
             50,
             (0, 100),
         )]),
         op("recover", "Recover", "Ends a slowdown and errors."),
-        op("flush", "Flush", "A cache drops its entries."),
+        op("flush", "Flush", "A cache drops its entries.").fault(),
         op("burst", "Send a burst", "A client sends this many extra requests at once.")
             .with(&[ops::number("Requests", 100, (1, 1_000))])
             .for_any_node()
