@@ -96,7 +96,7 @@ fn key() -> Option<AnyView> {
     let is_mesh = playground.stage.with_untracked(|stage| stage.scene.as_ref().is_some_and(|it| it.flow == Flow::Mesh));
     let nodes = (is_mesh && playground.picture.get() != Picture::Ring).then(|| {
         let has_roles =
-            untrack(|| playground.with_scene(|it| it.cards.iter().any(|card| card.role.is_some()))) == Some(true);
+            untrack(|| playground.with_scene(|it| it.cards.iter().any(|card| card.title.is_some()))) == Some(true);
         let roles =
             lab.roles.iter().flat_map(|it| [(NodeSign::InCharge, it.holder), (NodeSign::Contending, it.seeker)]);
         let signs = roles.chain([(NodeSign::Timer, TIMER), (NodeSign::Crashed, "crashed")]);

@@ -50,6 +50,8 @@ pub struct LabInfo {
     pub ops: &'static [OpInfo],
     /// The names of the metrics that a run reports.
     pub metrics: &'static [&'static str],
+    /// A liveness property of work outside the client ledger, such as a subscriber's, and the summary's warning while it is suspended.
+    pub background_work: Option<(check::Property, &'static str)>,
     /// The default playback speed, in simulated seconds per real second.
     pub speed: f64,
     /// The names of the leadership roles, or `None` if the lab has none.
@@ -185,6 +187,7 @@ impl LabInfo {
         lenses: &[],
         opening_lenses: &[],
         export: None,
+        background_work: None,
     };
 
     /// Returns the lab's card, with [`Card::mistakes`] left empty.

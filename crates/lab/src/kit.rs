@@ -1,4 +1,4 @@
-//! Helpers for variants, parameters and node summaries that several labs share.
+//! Helpers for variants, parameters and cards that several labs share.
 
 use algorithms::traffic::Histogram;
 use sim::{Flag, NodeId, Protocol, World};

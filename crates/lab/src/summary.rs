@@ -41,7 +41,7 @@ pub struct Damage {
     pub lost_writes: u64,
     /// See [`Lab::damage`](crate::definition::Lab::damage).
     pub other: Option<String>,
-    /// See [`Lab::held_up`](crate::definition::Lab::held_up).
+    /// See [`LabInfo::background_work`](crate::info::LabInfo::background_work).
     pub held_up: Option<String>,
 }
 

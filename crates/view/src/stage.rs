@@ -1,12 +1,13 @@
 //! The stage: a cluster at one moment, as plain data.
 
+use std::mem::take;
 use std::sync::Arc;
 
 use serde::Serialize;
 
 use crate::layout::{HEIGHT, Point, WIDTH};
 use crate::placement::{Outline, Placement};
-use crate::scene::{Identity, MessageLabel, Scene};
+use crate::scene::{Card, Identity, MessageLabel, Scene};
 use crate::sides::Sides;
 
 /// What a stage can be a picture of.
@@ -76,6 +77,20 @@ pub struct Stage {
 }
 
 impl Stage {
+    /// Adds a lab's scene, and completes each node from its card. `ids` are the nodes' ids in the run, in ascending order.
+    pub fn set_scene(&mut self, mut scene: Scene, ids: &[usize]) {
+        scene.renumber(ids);
+        for card in &mut scene.cards {
+            self.nodes[card.node].take_from(card);
+        }
+        for message in &mut self.messages {
+            if message.label.as_ref().is_some_and(|label| label.has_receiver_hue) {
+                message.hue = self.nodes[message.to].hue;
+            }
+        }
+        self.scene = Some(scene);
+    }
+
     /// The width and height, in stage units.
     #[must_use]
     pub fn size(&self) -> (f64, f64) {
@@ -144,13 +159,15 @@ pub enum Condition {
     Crashed,
 }
 
-/// A node, as it is drawn and read out.
+/// A node on the stage: its place and condition in the run, and the description from its [`Card`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Node {
     /// Its name, such as `n1`.
     pub id: String,
     /// What it is, such as "leader".
     pub role: String,
+    /// See [`Card::title`].
+    pub title: Option<&'static str>,
     /// The line below its name, such as "term 2".
     pub label: String,
     /// Where it stands.
@@ -184,10 +201,33 @@ pub struct Node {
 }
 
 impl Node {
+    /// Moves the description out of the card, so that a restarted timer or a longer queue does not count as a changed scene.
+    fn take_from(&mut self, card: &mut Card) {
+        self.title = card.title;
+        self.role = take(&mut card.role).into();
+        self.label = take(&mut card.label);
+        self.remark = take(&mut card.remark);
+        self.hue = take(&mut card.hue);
+        self.in_charge = take(&mut card.in_charge);
+        self.contends = take(&mut card.contends);
+        self.small = take(&mut card.small);
+        self.crowd = take(&mut card.crowd);
+        self.is_renamed = take(&mut card.hides_id);
+        self.timer_us = take(&mut card.timer_us);
+        self.work = Work { pools: take(&mut card.pools), busy_ppm: take(&mut card.busy_ppm) };
+        if self.condition == Condition::Crashed {
+            self.role.clear();
+            self.label.clear();
+            self.work.pools.clear();
+            (self.remark, self.timer_us, self.contends) = (None, None, false);
+        }
+    }
+
     fn change(&self, later: &Self) -> Change {
         let Self {
             id,
             role,
+            title,
             label,
             position,
             condition,
@@ -216,7 +256,7 @@ impl Node {
             && *small == later.small
             && *crowd == later.crowd
             && remark.is_some() == later.remark.is_some();
-        let words = *label == later.label && *remark == later.remark;
+        let words = *title == later.title && *label == later.label && *remark == later.remark;
         match (looks, words) {
             (false, _) => Change::Looks,
             (true, false) => Change::Words,
@@ -491,5 +531,20 @@ mod tests {
             assert_eq!(stage(|_| {}).change(&stage(change)), expected, "{number}");
         }
         assert_eq!(stage(|_| {}).change(&Stage::default()), Change::Looks);
+    }
+
+    #[test]
+    fn a_node_is_described_by_its_card() {
+        let stage = |condition, due_us| {
+            let mut stage =
+                Stage { nodes: vec![Node { id: "n3".into(), condition, ..Node::default() }], ..Stage::default() };
+            let card = Card { timer_us: Some((0, due_us)), ..Card::new(2, 0).role("leader").label(Some("term 2")) };
+            stage.set_scene(Scene { cards: vec![Card::new(0, 0).role("removed"), card], ..Scene::default() }, &[2]);
+            stage
+        };
+        let (up, crashed) = (stage(Condition::Up, 5), stage(Condition::Crashed, 5));
+        assert_eq!((&*up.spoken_node(0), up.nodes[0].timer_us), ("n3, leader, term 2", Some((0, 5))));
+        assert_eq!((&*crashed.spoken_node(0), crashed.nodes[0].timer_us), ("n3, crashed", None));
+        assert_eq!(up.change(&stage(Condition::Up, 9)), Change::Nothing);
     }
 }

@@ -81,16 +81,6 @@ impl Lab for CounterLab {
         Box::new(CounterScene::new())
     }
 
-    fn summarizer(world: &World<Replica>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            if let Some(replica) = world.node(id) {
-                node.role = "replica".into();
-                node.label = replica.value.to_string();
-                node.hue = hue(replica.value);
-            }
-        }
-    }
-
     fn narrate(record: &Record<Replica>, _: &Names) -> Narration {
         words::narrate(record)
     }

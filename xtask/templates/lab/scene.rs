@@ -44,7 +44,8 @@ impl SceneModel<CounterLab> for CounterScene {
             // The row stays while the replica is down, so that the layout does not change.
             let row = Row::new("Value", value(id).map(|value| value.to_string()).unwrap_or_default());
             let row = row.mark_if(value(id) < highest, Mark::Stale).mark_if(went_back(id), Mark::Wrong);
-            Card { rows: vec![row], ..Card::new(id.index(), 0) }
+            let card = Card::new(id.index(), 0).role("replica").label(Some(&row.value));
+            Card { rows: vec![row], hue: value(id).and_then(hue), ..card }
         };
         let callout = world.node_ids().find(|&id| went_back(id)).map(|id| {
             Callout::new(Target::Node(id.index()), "This value went back.", "The replica has sent a larger one before.")

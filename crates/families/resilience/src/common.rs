@@ -11,5 +11,5 @@ mod words;
 pub use ops::{FAILS, SLOW, WORKS};
 pub use outcomes::RecentOutcomes;
 pub use panes::{CALLS, CallRow, calls_table};
-pub use stage::{busy_pools, mode_label};
+pub use stage::mode_label;
 pub use words::{MESSAGES, narrate_event, narrate_mode};

@@ -12,7 +12,7 @@ use check::fault_plan::PlannedOps;
 use check::transcript::Transcript;
 use check::{FaultModel, Oracle};
 use serde_json::Value;
-use sim::{ClusterConfig, Flags, NodeId, Operation, ParamSpec, Params, Protocol, Record, World};
+use sim::{ClusterConfig, Flags, Operation, ParamSpec, Params, Protocol, Record, World};
 use view::layout::{self, Point};
 use view::{MessageShape, Pane, PaneAsk};
 
@@ -213,29 +213,13 @@ pub trait Lab: Sized + 'static {
         true
     }
 
-    /// Returns the function that fills in one node's role, label, remark, work and appearance. Compute anything that
-    /// depends on the whole cluster once, outside that function.
-    fn summarizer(world: &World<Self::Protocol>, names: &Names) -> impl Fn(NodeId, &mut view::Node);
-
     /// Whether a link belongs on the stage. By default, every pair of nodes is linked.
     fn uses_link(_world: &World<Self::Protocol>, _link: LinkContext<'_>) -> bool {
         true
     }
 
-    /// Whether messages of this kind travel in their receiver's hue instead of the one from [`Lab::message_look`].
-    #[must_use]
-    fn takes_receiver_hue(_kind: &str) -> bool {
-        false
-    }
-
     /// Creates the model that builds the lab's scene.
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>>;
-
-    /// Returns the utilization of a node's workers over the last two seconds, in ppm, if an oracle measures it.
-    /// Nodes that measure it themselves report it in [`Lab::summarizer`].
-    fn busy_ppm(_context: LabContext<'_, Self>, _node: NodeId) -> Option<u32> {
-        None
-    }
 
     /// The shape and hue of a message. [`derived!`](crate::derived!) implements it from attributes.
     fn message_look(msg: &<Self::Protocol as Protocol>::Msg) -> (MessageShape, Option<u32>);
@@ -264,12 +248,6 @@ pub trait Lab: Sized + 'static {
     /// Names the harm that the run has done so far, other than lost writes: "3 cards charged twice". The summary adds "which this
     /// design allows" unless a property is violated.
     fn damage(_context: LabContext<'_, Self>) -> Option<String> {
-        None
-    }
-
-    /// Describes work that a fault holds up and that is not in the client ledger, such as a subscriber's. The summary shows it while
-    /// the ledger has nothing worse.
-    fn held_up(_context: LabContext<'_, Self>) -> Option<String> {
         None
     }
 

@@ -162,7 +162,7 @@ pub trait Core {
     fn in_flight(&self, names: Option<&Names>) -> Vec<InFlightMessage>;
     /// Returns the recently lost messages.
     fn losses(&self) -> &[Lost];
-    /// Adds the node summaries and the scene to the stage, and removes the links that the lab does not use.
+    /// Adds the scene to the stage, and removes the links that the lab does not use.
     fn complete_stage(&self, names: &Names, stage: &mut Stage);
     /// Returns a node's display name and kind.
     fn identity(&self, node: NodeId, names: &Names) -> Identity;

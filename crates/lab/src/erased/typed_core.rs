@@ -270,7 +270,10 @@ impl<L: Lab> Core for TypedCore<L> {
 
     fn damage(&self, names: &Names) -> Damage {
         let lost_writes = self.checks().lost_writes(self.timeline.world()).unwrap_or(0);
-        Damage { lost_writes, other: L::damage(self.context(names)), held_up: L::held_up(self.context(names)) }
+        let background_work = self.timeline.observer().info.background_work.as_ref();
+        let held_up =
+            background_work.and_then(|(property, text)| Some(format!("{text}: {}", self.suspension(property)?)));
+        Damage { lost_writes, other: L::damage(self.context(names)), held_up }
     }
 
     fn metrics(&self) -> Vec<u64> {
@@ -312,16 +315,9 @@ impl<L: Lab> Core for TypedCore<L> {
     fn complete_stage(&self, names: &Names, stage: &mut Stage) {
         let context = self.context(names);
         let ids: Vec<NodeId> = context.world.node_ids().collect();
-        let summarize = L::summarizer(context.world, names);
-        for (&id, node) in ids.iter().zip(&mut stage.nodes) {
-            summarize(id, node);
-            node.work.busy_ppm = node.work.busy_ppm.or_else(|| L::busy_ppm(context, id));
-        }
-        for message in stage.messages.iter_mut().filter(|message| L::takes_receiver_hue(&message.kind)) {
-            message.hue = stage.nodes[message.to].hue;
-        }
+        let indices: Vec<usize> = ids.iter().map(|id| id.index()).collect();
+        stage.set_scene(self.timeline.observer().model.scene(context), &indices);
         link::retain_used(stage, &ids, &|link| L::uses_link(context.world, link));
-        stage.scene = Some(self.timeline.observer().model.scene(context));
     }
 
     fn identity(&self, node: NodeId, names: &Names) -> Identity {

@@ -36,7 +36,7 @@ pub fn node_sign(sign: NodeSign, has_role: bool) -> Vec<Figure> {
     drawn(|out| {
         let card = Card { status, ..Card::new(0, 0) };
         if has_role {
-            peer::draw(out, &node, &card, "", &seat);
+            peer::draw(out, &node, &card, &seat);
         } else {
             round::draw(out, &node, &card, &seat);
         }

@@ -70,9 +70,9 @@ pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
         else {
             return;
         };
-        match (seat.detail, card.role) {
-            (Detail::Round, Some(role)) => peer::draw(out, node, card, role, seat),
-            (Detail::Round | Detail::Dot, _) => round::draw(out, node, card, seat),
+        match seat.detail {
+            Detail::Round if node.title.is_some() => peer::draw(out, node, card, seat),
+            Detail::Round | Detail::Dot => round::draw(out, node, card, seat),
             _ => card::draw(out, node, card, seat),
         }
     })

@@ -13,7 +13,7 @@ use crate::marks;
 use crate::rect::Rect;
 use crate::text::Font;
 
-pub fn draw(out: &mut Drawing, node: &Node, card: &Card, role: &str, seat: &Seat) {
+pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
     let halted = card.status.as_ref().filter(|it| matches!(it.kind, StatusKind::Crashed | StatusKind::Paused));
     let is_crashed = halted.is_some_and(|it| it.kind == StatusKind::Crashed);
@@ -24,7 +24,7 @@ pub fn draw(out: &mut Drawing, node: &Node, card: &Card, role: &str, seat: &Seat
     };
     out.circle(center, radius, fill(Color::Panel));
     out.circle(center, radius, fill(ground).stroke(edge, 1.6).dashed_if(is_crashed || node.contends));
-    let shows_role = draw_text(out, node, role, seat.body, ink);
+    let shows_role = draw_text(out, node, seat.body, ink);
     if let Some(token) = &card.token {
         marks::token(out, token, round::token_center(token, seat), false);
     }
@@ -37,7 +37,8 @@ pub fn draw(out: &mut Drawing, node: &Node, card: &Card, role: &str, seat: &Seat
 }
 
 /// Draws the id, the role and the label, as far as they fit. Returns whether the role does.
-fn draw_text(out: &mut Drawing, node: &Node, role: &str, body: Rect, ink: Color) -> bool {
+fn draw_text(out: &mut Drawing, node: &Node, body: Rect, ink: Color) -> bool {
+    let role = node.title.unwrap_or_default();
     let (x, y) = body.center();
     let fonts = [(Font::NAME, 14.0), (Font::SMALL_BOLD, 4.0), (Font::SMALL, 1.0)];
     let Some((font, _)) = fonts.into_iter().find(|(font, margin)| font.width(role) + margin <= body.width) else {

@@ -37,7 +37,6 @@ use view::{Stage, shapes};
 use crate::rect::Rect;
 pub use arranger::Arranger;
 use callout::PlacedCallout;
-use detail::Detail;
 use nudge::Wish;
 use plan::{Plan, Seat, ShelfStyle};
 use regions::Regions;

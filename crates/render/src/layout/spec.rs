@@ -84,7 +84,7 @@ impl Spec {
                 queue: shelf.is_some_and(|shelf| shelf.kind == ShelfKind::Queue),
                 small: node.small,
                 has_name: !node.identity.name.is_empty(),
-                has_role: card.role.is_some(),
+                has_role: node.title.is_some(),
                 is_one_of_many: scene.cards.iter().filter(|other| other.tier == card.tier).nth(NAMED_MAX).is_some(),
                 crowd: node.crowd,
                 annex: scene

@@ -103,7 +103,6 @@ impl Session {
             };
         }
         if let Some(scene) = &mut stage.scene {
-            scene.renumber(&shown.iter().map(|node| node.index()).collect::<Vec<_>>());
             mark_conditions(scene, &stage.nodes);
             // With distance as latency, the picture must show the real distances.
             if net.distance_us() > 0 {

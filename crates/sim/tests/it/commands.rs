@@ -118,6 +118,8 @@ fn requests_of_one_instant_have_names_of_their_own() {
         .collect();
     answered.sort_unstable();
     assert_eq!(answered, [(5, N1, 0, 1), (5, N1, 1, 2), (5, N2, 0, 3)]);
+    let last_ordinal = |node| run.world.last_request(node).map(|id| id.ordinal);
+    assert_eq!([N1, N2, N3, NodeId(99)].map(last_ordinal), [Some(1), Some(0), None, None]);
 }
 
 #[test]

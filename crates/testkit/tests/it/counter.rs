@@ -145,10 +145,6 @@ impl Lab for CounterLab {
         Box::new(testkit::scene::BlankScene)
     }
 
-    fn summarizer(_: &World<Counter>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, _| {}
-    }
-
     fn narrate(_: &Record<Counter>, _: &Names) -> Narration {
         routine("acts")
     }

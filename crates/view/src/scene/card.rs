@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use serde::Serialize;
 
 use super::quorum::Tally;
+use crate::stage::Pool;
 
 /// The kind of a node, which selects its icon.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -64,7 +65,10 @@ impl Identity {
     }
 }
 
-/// The state that a node shows.
+/// A lab's description of a node.
+///
+/// [`Stage::set_scene`](crate::Stage::set_scene) moves the fields from `role` on to the stage's [`Node`](crate::Node), so read them
+/// there. For a crashed node it drops the role, label, remark, timer, pools and `contends`.
 ///
 /// Its size comes from the number of rows, [`Card::chars`] and whether it has outcomes. Keep those the same throughout a run,
 /// even while the node is down, and nothing moves when values change.
@@ -86,12 +90,49 @@ pub struct Card {
     pub token: Option<Token>,
     /// A client's latest calls, oldest first. The last seven are shown.
     pub outcomes: Option<Vec<CallOutcome>>,
-    /// The role of a peer in a mesh, in at most 10 characters. It makes the node large, so set it even while the node is down.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub role: Option<&'static str>,
-    /// The votes or acknowledgments that a peer with a role has collected. It is shown in place of the status and rows.
+    /// The role as it is written on a peer in a mesh, in at most 10 characters: "Old leader". It makes the node large, so set it
+    /// even while the node is down.
+    #[serde(rename = "role", skip_serializing_if = "Option::is_none")]
+    pub title: Option<&'static str>,
+    /// The votes or acknowledgments that a peer with a title has collected. It is shown in place of the status and rows.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tally: Option<Tally>,
+    /// The role that `getState()`, tours and screen readers use: "leader".
+    #[serde(skip)]
+    pub role: &'static str,
+    /// The main value, for the same readers and for round nodes: "term 2".
+    #[serde(skip)]
+    pub label: String,
+    /// Further state, for screen readers: "still believes it leads".
+    #[serde(skip)]
+    pub remark: Option<String>,
+    /// The hue of the node's term, ballot or shard.
+    #[serde(skip)]
+    pub hue: Option<u32>,
+    /// Whether it leads. A round node is then filled.
+    #[serde(skip)]
+    pub in_charge: bool,
+    /// Whether it wants to lead. A round node is then dashed.
+    #[serde(skip)]
+    pub contends: bool,
+    /// Whether it is a client or another bystander, which a mesh draws small.
+    #[serde(skip)]
+    pub small: bool,
+    /// Its radius in a mesh with too many nodes for labels.
+    #[serde(skip)]
+    pub crowd: Option<u32>,
+    /// Whether its name is shown without its id.
+    #[serde(skip)]
+    pub hides_id: bool,
+    /// The start and end of a running timer, in simulated µs.
+    #[serde(skip)]
+    pub timer_us: Option<(u64, u64)>,
+    /// Its worker pools. They are reported, not drawn.
+    #[serde(skip)]
+    pub pools: Vec<Pool>,
+    /// The utilization of its workers over the last two seconds, in ppm.
+    #[serde(skip)]
+    pub busy_ppm: Option<u32>,
 }
 
 impl Card {
@@ -99,6 +140,24 @@ impl Card {
     #[must_use]
     pub fn new(node: usize, tier: usize) -> Self {
         Self { node, tier, chars: 16, ..Self::default() }
+    }
+
+    /// Sets the role.
+    #[must_use]
+    pub fn role(self, role: &'static str) -> Self {
+        Self { role, ..self }
+    }
+
+    /// Sets the label, if there is one.
+    #[must_use]
+    pub fn label(self, label: Option<impl Into<String>>) -> Self {
+        Self { label: label.map(Into::into).unwrap_or_default(), ..self }
+    }
+
+    /// Marks the node as a client or another bystander.
+    #[must_use]
+    pub fn small(self) -> Self {
+        Self { small: true, ..self }
     }
 }
 

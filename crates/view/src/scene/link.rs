@@ -70,13 +70,15 @@ pub struct MessageLabel {
     pub leaves: Option<Slot>,
     /// The place at the receiver where its value goes.
     pub lands: Option<Slot>,
+    /// Whether the message travels in its receiver's hue instead of its own.
+    pub has_receiver_hue: bool,
 }
 
 impl MessageLabel {
     /// Creates a label for a message that travels from edge to edge.
     #[must_use]
     pub fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), leaves: None, lands: None }
+        Self { text: text.into(), ..Self::default() }
     }
 
     /// Starts the message at a value of its sender.

@@ -8,7 +8,7 @@ use view::lens::ring::count;
 use super::client_model::ElectionClients;
 use super::oracle::{ElectionMetrics, ElectionOracle, VACANT_TTLS};
 use super::scene::ElectionScene;
-use super::{Bugs, Config, DRIFT_PPM_MAX, Msg, Node, Note, Op, Place, Timer, panes, words};
+use super::{Bugs, Config, DRIFT_PPM_MAX, Msg, Node, Note, Op, panes, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<ElectionLab>(&INFO);
@@ -166,40 +166,6 @@ impl Lab for ElectionLab {
 
     fn is_sound(run: RunConfig<'_>) -> bool {
         run.config::<Config>().fencing
-    }
-
-    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, remark) = match world.node(id) {
-                None => return,
-                Some(Node::Registry(registry)) => {
-                    let first = registry.queue.first();
-                    node.hue = first.and_then(|key| hue(key.token));
-                    let first = first.map(|key| format!("registry: {} first", names.of(key.owner)));
-                    ("registry", first.unwrap_or_else(|| "registry: empty".into()))
-                }
-                Some(Node::Database(data)) if data.written == 0 => ("resource", "database".into()),
-                Some(Node::Database(data)) => {
-                    node.hue = hue(data.written);
-                    ("resource", format!("database: token {}", data.written))
-                }
-                Some(Node::Candidate(candidate)) => {
-                    node.hue = candidate.session.and_then(|session| hue(session.place?.token));
-                    let expiry = world.timers(id).find(|it| it.timer == Timer::Expiry && it.due_us > world.time_us());
-                    node.timer_us = expiry.map(|it| (it.set_us, it.due_us));
-                    match candidate.session.map(|session| session.place) {
-                        None => ("idle", "not campaigning".into()),
-                        Some(None) => ("candidate", "joining the queue".into()),
-                        Some(Some(Place { token, behind: None })) => ("leader", format!("leader, token {token}")),
-                        Some(Some(Place { behind: Some(ahead), .. })) => {
-                            ("candidate", format!("waits behind {}", names.of(ahead)))
-                        }
-                    }
-                }
-            };
-            (node.in_charge, node.contends) = (role == "leader", role == "candidate");
-            (node.role, node.remark) = (role.into(), Some(shortened(&remark)));
-        }
     }
 
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {

@@ -176,28 +176,6 @@ impl Lab for PaxosLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        move |id, node| {
-            let Some(running) = world.node(id) else { return };
-            let ballot = if let Some(proposer) = ProposerState::of(running) {
-                node.in_charge = proposer.leads(config);
-                node.contends = running.is_busy() && !node.in_charge;
-                node.role = if node.in_charge { "leader" } else { "proposer" }.into();
-                let retry = world.timers(id).find(|running| running.timer == Timer::Retry);
-                node.timer_us = retry.map(|running| (running.set_us, running.due_us));
-                proposer.ballot
-            } else {
-                node.role = "acceptor".into();
-                AcceptorState::of(world, id).promised
-            };
-            node.hue = ballot_hue(ballot);
-            if (1..100_000).contains(&ballot.round) {
-                node.label = ballot.to_string();
-            }
-        }
-    }
-
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         // Acceptors never talk to each other.
         link.ids.iter().any(|id| id.0 >= world.config().acceptors)

@@ -7,7 +7,7 @@ use lab::scene::SceneModel;
 use super::client_model::MachineClients;
 use super::oracle::{MachineMetrics, MachineOracle, stall_us};
 use super::scene::{MachineScene, command_hue};
-use super::{Bugs, Config, Machine, Msg, Node, Op, Replica, State, Timer, panes, words};
+use super::{Bugs, Config, Msg, Node, Op, Replica, State, Timer, panes, words};
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<MachineLab>(&INFO);
@@ -135,25 +135,6 @@ impl Lab for MachineLab {
         !run.config::<Config>().local_clock
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let hues = machine_hues(world);
-        move |id, node| {
-            let hue = hues[stage_index(world, id)];
-            match world.node(id) {
-                Some(Node::Replica(Replica { machine, .. })) => {
-                    (node.role, node.label, node.hue) = ("replica".into(), "replica".into(), hue);
-                    node.remark = Some(remark(machine));
-                }
-                Some(Node::Log(log)) => {
-                    node.role = "log".into();
-                    let last = log.entries.back().map(|last| format!("entry {}: {}", log.last_index(), last.op.name()));
-                    node.remark = Some(last.unwrap_or_else(|| "no commands yet".into()));
-                }
-                None => {}
-            }
-        }
-    }
-
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         link.ids.contains(&world.config().log())
     }
@@ -210,14 +191,6 @@ pub(super) fn machine_hues(world: &World<Node>) -> Vec<Option<u32>> {
         (machine.state != State::Init).then(|| machine.describe())
     };
     hues(&world.node_ids().map(state).collect::<Vec<_>>())
-}
-
-fn remark(machine: &Machine) -> String {
-    match (machine.state, machine.since_ms) {
-        (State::Init, _) => "INIT".into(),
-        (state, ms @ ..1_000_000) => format!("{} at {ms} ms", state.title()),
-        (state, ms) => shortened(&format!("{} {ms} ms", state.title())),
-    }
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use view::lens::ring::count;
 use super::client_model::Customers;
 use super::oracle::{ShopMetrics, ShopOracle};
 use super::scene::ShopScene;
-use super::{Bugs, Config, Msg, Op, Ret, Seating, Site, Store, Timer, panes, words};
+use super::{Bugs, Config, Msg, Op, Seating, Site, Store, Timer, panes, words};
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<ShopLab>(&INFO);
@@ -160,23 +160,6 @@ impl Lab for ShopLab {
     /// The AP store oversells by design.
     fn is_sound(run: RunConfig<'_>) -> bool {
         run.config::<Config>().store == Store::Cp
-    }
-
-    fn summarizer(world: &World<Site>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        let lefts: Vec<_> = world.node_ids().map(|id| world.node(id).map(|it| it.left(config).to_string())).collect();
-        let hues = hues(&lefts);
-        move |id, node| {
-            let hue = hues[stage_index(world, id)];
-            let Some(site) = world.node(id).filter(|_| id.0 < config.nodes) else { return };
-            node.role = "site".into();
-            let last = match site.last {
-                Some(Ret::Refused) => ", refuses",
-                Some(Ret::SoldOut) => ", sold out",
-                _ => "",
-            };
-            (node.remark, node.hue) = (Some(format!("{} left{last}", site.left(config))), hue);
-        }
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

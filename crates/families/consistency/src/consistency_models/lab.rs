@@ -10,7 +10,7 @@ use super::client_model::ChatClients;
 use super::oracle::{TalkMetrics, TalkOracle};
 use super::scene::ChatScene;
 use super::words::{self, authors};
-use super::{Bugs, Config, Msg, Node, Op, PEOPLE, Store, Timer, lacks_question, panes};
+use super::{Bugs, Config, Msg, Node, Op, PEOPLE, Store, Timer, panes};
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<TalkLab>(&INFO);
@@ -156,24 +156,6 @@ impl Lab for TalkLab {
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             ..Setup::new(names, config, oracle, places)
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let newest = world.node_ids().filter_map(|id| Some(world.node(id)?.server()?.newest())).max().unwrap_or(0);
-        let has: Vec<_> = world.node_ids().map(|id| Some(authors(&world.node(id)?.server()?.thread(newest)))).collect();
-        let hues = hues(&has);
-        move |id, node| {
-            let index = stage_index(world, id);
-            let (has, hue) = (&has[index], hues[index]);
-            node.small = id.0 >= PEOPLE;
-            if let Some(has) = has {
-                (node.role, node.label, node.hue) = ("replica".into(), has.clone(), hue);
-            }
-            if let Some(Node::Client(client)) = world.node(id) {
-                (node.role, node.label) = ("client".into(), format!("sees {}", authors(&client.seen)));
-                node.remark = lacks_question(&client.seen).then(|| "question missing".into());
-            }
         }
     }
 

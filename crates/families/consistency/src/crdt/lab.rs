@@ -190,24 +190,6 @@ impl Lab for CrdtLab {
         }
     }
 
-    fn summarizer(world: &World<Replica>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let shown = world.config().shown;
-        let values: Vec<_> = world.node_ids().map(|id| world.node(id).map(|replica| replica.value(shown))).collect();
-        let hues = hues(&values);
-        move |id, node| {
-            let index = stage_index(world, id);
-            let (value, hue) = (&values[index], hues[index]);
-            let (Some(replica), Some(value)) = (world.node(id), value) else { return };
-            node.role = "replica".into();
-            node.remark = Some(shortened(value));
-            node.hue = hue;
-            let waiting = replica.text.as_ref().map_or(0, |text| text.waiting());
-            if waiting > 0 && shown == Type::Text {
-                node.label = format!("{waiting} held");
-            }
-        }
-    }
-
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(CrdtScene::new())
     }

@@ -14,8 +14,7 @@ use super::oracle::{MvccMetrics, MvccOracle};
 use super::panes::{DEPENDENCIES, TRANSACTIONS, VERSIONS};
 use super::scene::MvccScene;
 use super::{
-    Bugs, CLIENTS, Client, Config, DATABASE, Isolation, Msg, Node, Op, ROWS, Ret, Row, Statement, Table, Timer,
-    Workload, row_name, words,
+    Bugs, CLIENTS, Config, DATABASE, Isolation, Msg, Node, Op, ROWS, Ret, Row, Statement, Table, Timer, row_name, words,
 };
 
 /// The lab's catalog entry.
@@ -239,33 +238,6 @@ impl Lab for MvccLab {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![REQUESTS],
             ..Setup::new(names.clone(), config, MvccOracle::new(names), layout.into())
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            match world.node(id) {
-                Some(Node::Database(database)) => {
-                    let value = |row: Row| database.newest(row).value;
-                    let count = |table: Table| table.rows().filter(|&row| value(row) > 0).count();
-                    node.role = "database".into();
-                    // The label follows the current workload.
-                    node.label = match Client::workload(world.config(), world.time_us()) {
-                        Workload::All | Workload::Doctors => format!("{} on call", count(Table::Doctors)),
-                        Workload::Counter => format!("{} likes", value(super::LIKES)),
-                        Workload::Transfers => format!("{} €", value(super::SAVINGS) + value(super::CHECKING)),
-                        Workload::Orders => format!("{} orders", count(Table::Orders)),
-                    };
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.small) = ("client".into(), true);
-                    if client.tx > 0 {
-                        (node.label, node.hue) = (format!("T{}", client.tx), hue(client.tx));
-                    }
-                    node.remark = client.refused.then(|| "aborted, retrying".into());
-                }
-                None => node.small = id != DATABASE,
-            }
         }
     }
 

@@ -194,16 +194,6 @@ impl Lab for ScriptLab {
         Box::new(ScriptScene::new(&run.config()))
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            node.small = !world.config().is_server(id);
-            node.role = world.node(id).map_or("", sim::Protocol::actor).to_lowercase();
-            let role = world.node(id).and_then(Node::server).map(|server| server.role);
-            node.in_charge = matches!(role, Some(Role::Leader(_)));
-            node.contends = matches!(role, Some(Role::Candidate(_)));
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         !link.joins_clients()
     }

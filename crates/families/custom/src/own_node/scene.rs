@@ -125,7 +125,8 @@ fn server_card(id: NodeId, context: LabContext<'_, ScriptLab>) -> Card {
         }
         _ => None,
     };
-    Card { rows, status, token, ..Card::new(id.index(), 1) }
+    let contends = server.is_some_and(|server| matches!(server.role, Role::Candidate(_)));
+    Card { rows, status, in_charge: token.is_some(), contends, token, ..Card::new(id.index(), 1).role("server") }
 }
 
 fn client_card(id: NodeId, calls: &Calls) -> Card {
@@ -148,7 +149,11 @@ fn client_card(id: NodeId, calls: &Calls) -> Card {
         }
         _ => Row::new("", ""),
     };
-    Card { rows: vec![row], outcomes: Some(calls.outcomes.iter().copied().collect()), ..Card::new(id.index(), 0) }
+    Card {
+        rows: vec![row],
+        outcomes: Some(calls.outcomes.iter().copied().collect()),
+        ..Card::new(id.index(), 0).role("client").small()
+    }
 }
 
 fn callout(context: LabContext<'_, ScriptLab>, rollbacks: &Rollbacks) -> Option<Callout> {
@@ -222,8 +227,11 @@ impl SceneModel<ScriptLab> for ScriptScene {
         let card = |id: NodeId| match self.calls(id) {
             Some(calls) => client_card(id, calls),
             None if config.is_server(id) => server_card(id, context),
-            None if id.index() < config.addresses.len() => Card::new(id.index(), 2),
-            None => Card { status: Some(Status::new(StatusKind::Idle, "Not a member")), ..Card::new(id.index(), 2) },
+            None if id.index() < config.addresses.len() => Card::new(id.index(), 2).role("service").small(),
+            None => Card {
+                status: Some(Status::new(StatusKind::Idle, "Not a member")),
+                ..Card::new(id.index(), 2).role("server").small()
+            },
         };
         Scene {
             flow: if config.servers <= CARDS_MAX { Flow::Down } else { Flow::Mesh },

@@ -14,7 +14,7 @@ use lab::scene::SceneModel;
 use super::oracle::{self, RecordedVerdict};
 use super::panes::{self, MESSAGES, PLOTS, STDERR, VERDICT};
 use super::scene::{self, RecordingScene};
-use super::{BANDWIDTH_BPS, Config, Msg, Node, Role, read, schedule, words};
+use super::{BANDWIDTH_BPS, Config, Msg, Node, read, schedule, words};
 use crate::common::{clip, message_shape};
 
 const TITLE_CHARS_MAX: usize = 40;
@@ -104,19 +104,6 @@ impl Lab for RecordingLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(RecordingScene::new(loaded(run).config.recording))
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let role = world.config().recording.roles[id.index()];
-            node.small = role != Role::Server;
-            node.role = match role {
-                Role::Server => "server",
-                Role::Service => "service",
-                Role::Client | Role::Setup => "client",
-            }
-            .into();
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

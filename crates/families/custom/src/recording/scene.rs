@@ -114,7 +114,11 @@ impl RecordingScene {
             };
             Row::new(label, value)
         });
-        Card { rows: vec![row], outcomes: Some(calls.outcomes.iter().copied().collect()), ..Card::new(id.index(), 0) }
+        Card {
+            rows: vec![row],
+            outcomes: Some(calls.outcomes.iter().copied().collect()),
+            ..Card::new(id.index(), 0).role("client").small()
+        }
     }
 
     fn server_card(&self, id: NodeId, node: &Node) -> Card {
@@ -133,7 +137,7 @@ impl RecordingScene {
         if !self.recording.stderr.is_empty() {
             rows.push(Row::new("log", logged.unwrap_or_default()));
         }
-        Card { rows, chars, ..Card::new(id.index(), 1) }
+        Card { rows, chars, ..Card::new(id.index(), 1).role("server") }
     }
 
     fn wires(&self, now_us: u64) -> Vec<Wire> {
@@ -190,7 +194,9 @@ impl SceneModel<RecordingLab> for RecordingScene {
         let card = |id: NodeId| match (self.recording.roles[id.index()], world.node(id)) {
             (Role::Client, _) => self.client_card(id),
             (Role::Server, Some(node)) => self.server_card(id, node),
-            _ => Card::new(id.index(), 2),
+            (Role::Server, None) => Card::new(id.index(), 2),
+            (Role::Service, _) => Card::new(id.index(), 2).role("service").small(),
+            (Role::Setup, _) => Card::new(id.index(), 2).role("client").small(),
         };
         Scene {
             flow: if self.has_cards() { Flow::Down } else { Flow::Mesh },

@@ -164,12 +164,6 @@ impl Lab for CaptureLab {
         Box::new(CaptureScene::new())
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |id, node| {
-            node.role = ["database", "connector", "copy"].get(stage_index(world, id)).copied().unwrap_or("").into()
-        }
-    }
-
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
             Msg::Query { .. } => (MessageShape::Triangle, None),

@@ -173,13 +173,6 @@ impl Lab for CqrsLab {
         run.config::<Config>().wait_for_version
     }
 
-    fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |id, node| {
-            node.small = id.0 >= SERVERS;
-            node.role = ["store", "read model", "read model", "client"][id.0.min(SERVERS) as usize].into();
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         !link.joins_clients()
     }

@@ -182,14 +182,6 @@ impl Lab for DeliveryLab {
         }
     }
 
-    fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        const ROLES: [&str; 6] = ["receiver", "queue", "processor", "target", "result store", "sender"];
-        |id, node| {
-            node.role = ROLES.get(id.index()).copied().unwrap_or("spare").into();
-            node.small = id == SENDER;
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         let [a, b] = link.ids;
         WIRES.contains(&(a, b)) || WIRES.contains(&(b, a)) || link.is_cut_or_busy()

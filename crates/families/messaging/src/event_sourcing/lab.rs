@@ -150,13 +150,6 @@ impl Lab for BankLab {
         }
     }
 
-    fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |id, node| {
-            node.small = id.0 >= SERVERS;
-            node.role = ["store", "projection", "broker", "client"][id.0.min(SERVERS) as usize].into();
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         !link.joins_clients()
     }

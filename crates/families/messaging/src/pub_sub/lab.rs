@@ -7,7 +7,7 @@ use lab::prelude::*;
 use lab::scene::SceneModel;
 
 use super::client_model::PubSubClients;
-use super::oracle::{PubSubMetrics, PubSubOracle};
+use super::oracle::{EVERY_GROUP_GETS_ALL, PubSubMetrics, PubSubOracle};
 use super::panes::{self, OFFSETS};
 use super::scene::PubSubScene;
 use super::workload::CUSTOMERS;
@@ -135,6 +135,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     },
     lenses: lab::lenses![LensKind::Pane(&OFFSETS)],
     opening_lenses: &[LensKind::Pane(&OFFSETS), LensKind::Checks],
+    background_work: Some((EVERY_GROUP_GETS_ALL, "A group does not get all messages")),
     ..LabInfo::BASE
 };
 
@@ -189,20 +190,6 @@ impl Lab for PubSubLab {
         config.acks == Acks::All || (config.acks == Acks::Leader && !config.is_replicated())
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, label) = match world.node(id) {
-                Some(Node::Broker(broker)) => ("broker", if broker.leader.is_some() { "leader" } else { "follower" }),
-                Some(Node::Controller(_)) => ("controller", ""),
-                Some(Node::Producer(_)) => ("producer", ""),
-                Some(Node::Consumer(consumer)) => ("consumer", consumer.state.name()),
-                Some(Node::Spare(_)) => ("spare", ""),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label.into());
-        }
-    }
-
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(PubSubScene::new(run.config()))
     }
@@ -238,11 +225,6 @@ impl Lab for PubSubLab {
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         let PubSubMetrics { skipped, redelivered, .. } = context.oracle.metrics();
         describe_damage(&[(skipped, "skipped message"), (redelivered, "repeated message")])
-    }
-
-    fn held_up(context: LabContext<'_, Self>) -> Option<String> {
-        let why = check::Oracle::suspension(context.oracle, &super::oracle::EVERY_GROUP_GETS_ALL)?;
-        Some(format!("A group does not get all messages: {why}"))
     }
 
     fn metrics(oracle: &PubSubOracle, _: &ClientLedger) -> Vec<u64> {

@@ -177,18 +177,6 @@ impl Lab for QueueLab {
         setup
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, label) = match world.node(id) {
-                Some(Node::Broker(broker)) => ("broker", format!("{} waiting", broker.queue.waiting().len())),
-                Some(Node::Producer(producer)) => ("producer", format!("{} held", producer.outbox.count())),
-                Some(Node::Consumer(consumer)) => ("consumer", format!("{} held", consumer.inbox.len())),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label);
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // The producer and the consumers talk only to the broker.
         link.ids.contains(&BROKER)

@@ -8,7 +8,7 @@ use lab::scene::SceneModel;
 
 use super::client_model::BackupClients;
 use super::log::Change;
-use super::oracle::{RecoveryMetrics, RecoveryOracle, database};
+use super::oracle::{RecoveryMetrics, RecoveryOracle};
 use super::panes::{self, BACKUPS};
 use super::scene::{BACKUP_HUE, BackupScene, DATA_HUE};
 use super::words::{self, count};
@@ -165,19 +165,6 @@ impl Lab for BackupLab {
 
     fn is_sound(run: RunConfig<'_>) -> bool {
         run.config::<Config>().restore_from != Source::Replica
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let orders = || database(id, world).table.map_or("no table".into(), |table| count(table.orders, "order"));
-            let (role, label) = match world.node(id) {
-                Some(Node::Primary(_)) => ("primary", orders()),
-                Some(Node::Replica(_)) => ("replica", orders()),
-                Some(Node::Store(store)) => ("store", count(store.archive.backups.len() as u64, "backup")),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label);
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

@@ -165,20 +165,6 @@ impl Lab for LimitLab {
         setup
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, label) = match world.node(id) {
-                Some(Node::Store(_)) => {
-                    ("store", format!("{} left", limiter(id, world).map_or(0, |it| it.remaining())))
-                }
-                Some(Node::Client(client)) => ("client", format!("{} waiting", client.pending.len())),
-                Some(Node::Gateway(gateway)) => ("gateway", format!("{} waiting", gateway.pending.len())),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label);
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Every link in use has a gateway at exactly one end.
         link.ids.iter().filter(|id| ![STORE, CLIENT].contains(id)).count() == 1

@@ -9,7 +9,7 @@ use lab::scene::{Pace, SceneModel};
 
 use super::client_model::MeshClients;
 use super::oracle::{MeshMetrics, MeshOracle};
-use super::panes::{self, SIDECARS, version_text};
+use super::panes::{self, SIDECARS};
 use super::scene::MeshScene;
 use super::{Bugs, CALLER, CONTROL_PLANE, Config, INSTANCES, Msg, Node, Op, Reply, Timer, words};
 
@@ -183,19 +183,6 @@ impl Lab for MeshLab {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, CALM_US),
             planned_ops: vec![RANDOM_OPS],
             ..Setup::new(names.clone(), config, MeshOracle::new(names), positions)
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, version) = match world.node(id) {
-                Some(Node::Caller(caller)) => ("caller", caller.sidecar.snapshot.version()),
-                Some(Node::Instance(instance)) => ("instance", instance.sidecar.snapshot.version()),
-                Some(Node::ControlPlane(plane)) => ("control-plane", plane.route.version),
-                None => return,
-            };
-            node.role = role.into();
-            node.label = if world.config().mesh { version_text(version) } else { String::new() };
         }
     }
 

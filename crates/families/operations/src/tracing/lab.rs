@@ -170,18 +170,6 @@ impl Lab for TracingLab {
         setup
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, label) = match world.node(id) {
-                Some(Node::Collector(collector)) => ("collector", format!("{} traces", collector.kept.len())),
-                Some(Node::Client(client)) => ("client", format!("{} sent", client.progress.sent)),
-                Some(Node::Service(service)) => ("service", format!("{} open", service.open.len())),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label);
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Calls go only between neighbors in the chain.
         link.ids.contains(&COLLECTOR) || link.a + 1 == link.b || link.is_cut_or_busy()

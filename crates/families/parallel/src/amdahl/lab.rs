@@ -100,10 +100,6 @@ impl Lab for AmdahlLab {
         json!({"workers": process.job.workers, "done": process.scheduler.as_ref().is_some_and(|it| it.is_done())})
     }
 
-    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
-    }
-
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
         match *msg {}
     }

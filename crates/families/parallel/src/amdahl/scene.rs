@@ -169,7 +169,7 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
         // The sparkline ends at the current number of workers, so that its last point is the headline's value.
         let up_to_current = self.measured.iter().filter(|(workers, _)| **workers <= self.job.workers.into());
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             board: vec![self.gantt(is_early), self.curve(speedup_ppm)],
             callout: self.callout(is_early, speedup_ppm),
             headlines: vec![

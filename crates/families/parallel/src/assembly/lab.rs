@@ -114,10 +114,6 @@ impl Lab for AssemblyLab {
         json!({"pieces": process.pieces.iter().map(Vec::len).collect::<Vec<_>>()})
     }
 
-    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
-    }
-
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
         match *msg {}
     }

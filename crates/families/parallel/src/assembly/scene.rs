@@ -237,7 +237,7 @@ impl SceneModel<AssemblyLab> for AssemblyScene {
             controls.push(Control::slider("min-overlap", "Shortest overlap", (2, 20), 1));
         }
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             callout,
             board,
             headlines: vec![

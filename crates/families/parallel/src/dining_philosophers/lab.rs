@@ -124,10 +124,6 @@ impl Lab for DinnerLab {
         Box::new(DinnerScene::new(settings(run)))
     }
 
-    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
-    }
-
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
         match *msg {}
     }

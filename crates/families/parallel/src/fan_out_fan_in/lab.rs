@@ -131,10 +131,6 @@ impl Lab for FanLab {
         Box::new(FanScene::new())
     }
 
-    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
-    }
-
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
         match *msg {}
     }

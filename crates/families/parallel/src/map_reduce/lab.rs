@@ -179,12 +179,6 @@ impl Lab for MapReduceLab {
         Box::new(JobScene::new(run.config::<Config>().coordinator()))
     }
 
-    fn summarizer(_: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| {
-            node.role = if node.id == "m1" { "coordinator" } else { "worker" }.into();
-        }
-    }
-
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
             Msg::Assign { .. } | Msg::Fetch { .. } | Msg::Submit => (MessageShape::Triangle, None),

@@ -120,10 +120,6 @@ impl Lab for StealingLab {
         json!({"tasks": process.tasks.len(), "stopped": process.is_stopped})
     }
 
-    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
-    }
-
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
         match *msg {}
     }

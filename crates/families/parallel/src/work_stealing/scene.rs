@@ -201,7 +201,7 @@ impl SceneModel<StealingLab> for StealingScene {
         let moves = process.and_then(|it| it.scheduler.as_ref()).map_or(Vec::new(), |it| self.steals(it));
         let value = oracle.job.elapsed_us.map_or("–".to_owned(), duration);
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             board: vec![self.gantt(world), self.comparison()],
             key_moment: moves.iter().any(|it| now_us < it.at_us + it.lasts_us),
             moves,

@@ -119,10 +119,6 @@ impl Lab for PoolLab {
         Box::new(PoolScene::new())
     }
 
-    fn summarizer(_: &World<Pool>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
-    }
-
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
         match *msg {}
     }

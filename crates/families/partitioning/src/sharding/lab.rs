@@ -211,16 +211,6 @@ impl Lab for ShardingLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            (node.role, node.label) = match world.node(id) {
-                Some(Node::Router(router)) => ("router".into(), format!("epoch {}", router.mover.plan.routing.epoch)),
-                Some(Node::Server(server)) => ("server".into(), words::quantity(server.store.rows.len() as u64, "key")),
-                None => return,
-            };
-        }
-    }
-
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(ShardingScene::new())
     }

@@ -11,7 +11,6 @@ use lab::scene::SceneModel;
 use super::client_model::ChainClients;
 use super::oracle::{ChainMetrics, ChainOracle};
 use super::scene::ChainScene;
-use super::server::Server;
 use super::{Bugs, Config, Msg, Node, Op, Timer, View, panes, words};
 
 /// The lab's catalog entry.
@@ -160,28 +159,6 @@ impl Lab for ChainLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        move |id, node| {
-            match world.node(id) {
-                Some(Node::Server(server)) => {
-                    let may_answer = server.may_answer(world.clock(id).monotonic_us(world.time_us()), config);
-                    summarize_server(server, id, may_answer, node);
-                }
-                Some(Node::Client(client)) => {
-                    node.role = "client".into();
-                    node.label = version(client.version);
-                }
-                Some(Node::Service(service)) => {
-                    node.role = "configuration service".into();
-                    node.label = format!("epoch {}", service.view.epoch);
-                }
-                None => {}
-            }
-            node.small = (config.servers..=config.service().0).contains(&id.0);
-        }
-    }
-
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         let (config, view) = (world.config(), newest_view(world));
         // Members talk to their neighbors, and other servers to the tail.
@@ -296,27 +273,4 @@ pub(super) fn newest_view(world: &World<Node>) -> View {
 /// Formats a version as `v7`, and version 0 as nothing.
 pub(super) fn version(version: u64) -> String {
     if version == 0 { String::new() } else { format!("v{version}") }
-}
-
-/// A server's color is its newest version, and its ring is dashed while that is dirty.
-fn summarize_server(server: &Server, me: NodeId, answers: bool, node: &mut view::Node) {
-    let (view, newest) = (&server.view, server.history.version());
-    (node.label, node.hue) = (version(newest), hue(newest));
-    node.contends = !server.history.dirty.is_empty();
-    let (head, tail) = (view.head() == Some(me), view.tail() == Some(me));
-    let role = match (head, tail) {
-        (true, true) => "head and tail",
-        (true, false) => "head",
-        (false, true) => "tail",
-        (false, false) if view.place(me).is_some() => "middle",
-        (false, false) => "outside",
-    };
-    node.role = role.into();
-    node.in_charge = tail && answers;
-    node.remark = match view.epoch {
-        0 => None,
-        _ if !server.joined => Some("not in the chain".into()),
-        _ if !answers => Some("lease expired".into()),
-        _ => None,
-    };
 }

@@ -187,7 +187,7 @@ fn places(config: &Config) -> Vec<layout::Point> {
 }
 
 /// The radius of a node in a crowd.
-fn radius(config: &Config) -> u32 {
+pub(super) fn radius(config: &Config) -> u32 {
     let (across, down) = spacing(config);
     (across.min(down) / 2 - 1).min(if is_circle(config) { 18 } else { 23 })
 }
@@ -216,36 +216,6 @@ impl Lab for GossipLab {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
             planned_ops: vec![WRITES],
             ..Setup::new(names, config, oracle, layout)
-        }
-    }
-
-    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        let crowd = (config.nodes >= CROWD).then(|| radius(config));
-        let listed = move |id: NodeId| {
-            let others = world.node_ids().filter(|&other| other != id).filter_map(|other| world.node(other));
-            others.map(|node| node.members.of(id).is).max().unwrap_or_default()
-        };
-        let highest = world.node_ids().filter_map(|id| world.node(id)?.value).max();
-        move |id, node| {
-            (node.role, node.crowd) = ("node".into(), crowd);
-            let Some(state) = world.node(id) else { return };
-            if let Some(version) = state.value {
-                (node.label, node.hue) = (version_name(version, names), tint(version));
-            }
-            if crowd.is_some() {
-                // A crowd has no room for labels, so color alone shows who has the rumor.
-                node.hue = node.hue.filter(|_| state.value == highest);
-                return;
-            }
-            let turn = world.timers(id).find(|running| running.timer == Timer::Gossip);
-            node.timer_us = turn.map(|running| (running.set_us, running.due_us));
-            node.remark = match listed(id) {
-                MemberState::Dead => Some("listed as dead".into()),
-                MemberState::Suspect => Some("suspected".into()),
-                MemberState::Alive if config.rumour == Rumour::Off || state.hot || state.value.is_none() => None,
-                MemberState::Alive => Some("lost interest".into()),
-            };
         }
     }
 

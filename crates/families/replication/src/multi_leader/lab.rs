@@ -166,22 +166,6 @@ impl Lab for LeadersLab {
         run.config::<Config>().policy() != Policy::LastWriteWins
     }
 
-    fn summarizer(world: &World<Leader>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        let titles: Vec<_> =
-            world.node_ids().map(|id| world.node(id).map(|leader| leader.state.title(config.policy()))).collect();
-        let hues = hues(&titles);
-        move |id, node| {
-            let index = stage_index(world, id);
-            let (title, hue) = (&titles[index], hues[index]);
-            let (Some(leader), Some(title)) = (world.node(id), title) else { return };
-            node.role = "leader".into();
-            (node.remark, node.hue) = (Some(shortened(title)), hue);
-            let conflict = leader.state.versions.len() > 1 && config.policy() == Policy::Keep;
-            node.label = if conflict { "conflict" } else { "" }.into();
-        }
-    }
-
     fn uses_link(world: &World<Leader>, link: LinkContext<'_>) -> bool {
         // Links outside the topology are hidden unless they are cut.
         let (topology, count) = (world.config().topology, world.node_ids().count() as u32);

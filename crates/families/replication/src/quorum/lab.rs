@@ -9,7 +9,7 @@ use view::lens::ring::count;
 use super::client_model::QuorumClients;
 use super::oracle::{QuorumMetrics, QuorumOracle};
 use super::scene::{QuorumScene, READ_HUE, SiblingScene, version_hue, writer_hue};
-use super::{Bugs, Config, KEYS_MAX, Mix, Msg, Node, Op, Stored, Timer, panes, words};
+use super::{Bugs, Config, KEYS_MAX, Mix, Msg, Node, Stored, Timer, panes, words};
 
 /// The lab's line in the catalogue.
 pub static ENTRY: Entry = Entry::of::<QuorumLab>(&INFO);
@@ -174,49 +174,6 @@ impl Lab for QuorumLab {
         let config: Config = run.config();
         let overlap = config.read_quorum() + config.write_quorum() > config.n as usize;
         config.anti_entropy && (config.dynamo || (overlap && !config.sloppy && config.spreads(config.write_back)))
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        // Of a single key everybody shows what they have.
-        let shows = move |node: &mut view::Node, stored: Option<Stored>| {
-            if let Some(Stored { version, value }) = stored.filter(|_| config.keys == 1) {
-                node.label = value.map_or_else(|| "deleted".to_owned(), |value| value.to_string());
-                node.hue = version_hue(version);
-            }
-        };
-        move |id, node| {
-            node.small = id.0 >= config.n;
-            match world.node(id) {
-                Some(Node::Replica(replica)) if id.0 < config.n => {
-                    node.role = "replica".into();
-                    node.label = format!("{} keys", replica.table.len());
-                    shows(node, replica.table.get(&1).copied());
-                }
-                Some(Node::Replica(spare)) => {
-                    node.role = "spare".into();
-                    let count = spare.hints.len();
-                    if count > 0 {
-                        node.label = format!("{count} hint{}", if count == 1 { "" } else { "s" });
-                    }
-                }
-                Some(Node::Client(client)) => {
-                    node.role = "client".into();
-                    match client.op() {
-                        Some(Op::Write(_, value)) => node.label = format!("writes {value}"),
-                        Some(Op::Read(_)) => node.label = "reads".into(),
-                        Some(Op::Delete(_)) => node.label = "deletes".into(),
-                        None => client.last.into_iter().for_each(|(_, stored)| shows(node, stored)),
-                    }
-                }
-                Some(Node::DynamoReplica(replica)) => {
-                    node.role = "replica".into();
-                    node.label = words::values(replica.table.get(&1).map_or(&[], Vec::as_slice));
-                }
-                Some(Node::DynamoClient(_)) => node.role = "client".into(),
-                None => {}
-            }
-        }
     }
 
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {

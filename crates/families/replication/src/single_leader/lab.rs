@@ -197,32 +197,6 @@ impl Lab for ReplicationLab {
         config.mode != Mode::Async && config.session == Session::Wait
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        let newest = world.node(config.monitor()).and_then(Node::monitor).map_or(0, |monitor| monitor.epoch);
-        let posts = |feed: &Feed| format!("{} posts", feed.values().map(|posts| posts.count).sum::<u64>());
-        move |id, node| {
-            node.small = id.0 > config.replicas;
-            match world.node(id) {
-                Some(Node::Server(server)) => {
-                    node.role = if server.leads() { "primary" } else { "replica" }.into();
-                    node.in_charge = server.leads();
-                    (node.label, node.hue) = (posts(server.log.feed()), hue(server.epoch));
-                    node.remark = (server.leads() && server.epoch < newest).then(|| "replaced".into());
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.label) = ("client".into(), posts(&client.feed));
-                    node.remark = (client.missing > 0).then(|| "own post missing".into());
-                }
-                Some(Node::Monitor(monitor)) => {
-                    (node.role, node.label) = ("monitor".into(), format!("epoch {}", monitor.epoch));
-                    node.hue = hue(monitor.epoch);
-                }
-                None => {}
-            }
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         !link.joins_clients()
     }

@@ -3,20 +3,16 @@
 #[cfg(test)]
 mod tests;
 
-use algorithms::traffic::{Outcome, Pool};
+use algorithms::traffic::Outcome;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
-use view::stage;
 
 use super::client_model::BulkheadClients;
 use super::oracle::{BulkheadMetrics, BulkheadOracle};
 use super::panes::{self, POOLS, hue_of};
 use super::scene::BulkheadScene;
-use super::{
-    Bugs, CALLER, CLIENTS, Caller, Capacity, Config, Kind, Msg, Node, Op, SERVERS, SERVICES, SHIPPING_SERVICE, Timer,
-    words,
-};
-use crate::common::{self, CALLS, FAILS, SLOW, WORKS};
+use super::{Bugs, CALLER, CLIENTS, Config, Msg, Node, Op, SERVERS, SERVICES, SHIPPING_SERVICE, Timer, words};
+use crate::common::{CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
 
 /// The lab's catalog entry.
@@ -155,33 +151,6 @@ impl Lab for BulkheadLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            node.small = id.0 >= SERVERS;
-            match world.node(id) {
-                Some(Node::Caller(caller)) => {
-                    node.role = "caller".into();
-                    node.work.pools = pools(world, caller, names);
-                }
-                Some(Node::Service(service)) => {
-                    let kinds = world.config().kinds().iter().copied().filter(|kind| kind.service() == id);
-                    let kinds: Vec<Kind> = kinds.collect();
-                    node.role = "service".into();
-                    node.hue = if let [kind] = *kinds { hue_of(kind) } else { None };
-                    node.label = common::mode_label(*service);
-                    let about: Vec<_> = kinds.iter().map(Named::name).collect();
-                    node.remark = Some(about.join(", ")).filter(|about| !about.is_empty());
-                    node.work.pools = common::busy_pools(world, id, |timer| matches!(timer, Timer::Serve { .. }));
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.label) =
-                        ("client".into(), client.last_outcome.map_or("", |last| last.name()).into());
-                }
-                None => {}
-            }
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Everybody talks to n1 only.
         link.ids.contains(&CALLER)
@@ -231,27 +200,4 @@ impl Lab for BulkheadLab {
     fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == CALLS.id { panes::calls(context) } else { panes::pools(context) }
     }
-}
-
-/// Counts the calls in the caller's pools.
-fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<stage::Pool> {
-    let config = world.config();
-    let pool = |place: usize, Capacity { workers, queue }| {
-        let pool: &Pool<_> = &caller.pools[place];
-        let started = pool.running().iter().filter_map(|job| caller.calls.get(&job.id)?.started_us);
-        stage::Pool {
-            name: match config.kinds()[place] {
-                Kind::High => "H",
-                Kind::Medium => "M",
-                Kind::Low => "L",
-                kind => names.of(kind.service()),
-            }
-            .to_owned(),
-            waiting: pool.queue().len(),
-            room: Some(queue),
-            workers: Some(workers),
-            running: started.count(),
-        }
-    };
-    config.pools().into_iter().enumerate().map(|(place, size)| pool(place, size)).collect()
 }

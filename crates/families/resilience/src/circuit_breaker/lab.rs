@@ -162,10 +162,6 @@ impl Lab for BreakerLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        stage::summarizer(world, names)
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients and services talk only to the caller.
         link.ids.contains(&super::CALLER)

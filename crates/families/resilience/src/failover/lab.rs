@@ -11,8 +11,7 @@ use super::client_model::FailoverClients;
 use super::oracle::{FailoverMetrics, FailoverOracle};
 use super::panes::{self, STORES};
 use super::scene::FailoverScene;
-use super::words::PLACES;
-use super::{Bugs, CLIENTS, Config, Head, Msg, Node, Note, Op, REGIONS, ROUTER, SERVERS, Store, words};
+use super::{Bugs, CLIENTS, Config, Msg, Node, Note, Op, REGIONS, ROUTER, SERVERS, Store, words};
 use crate::common::{CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
 
@@ -183,41 +182,6 @@ impl Lab for FailoverLab {
     /// Shallow checks cannot see a gray failure, so writes need not recover.
     fn is_sound(run: RunConfig<'_>) -> bool {
         run.config::<Config>().deep_checks
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let router = world.node(ROUTER).and_then(Node::router);
-        move |id, node| {
-            node.small = id.0 >= SERVERS;
-            match world.node(id) {
-                Some(Node::Router(router)) => {
-                    node.role = "router".into();
-                    node.label = router.hand_over.map_or("", |_| "no writes").into();
-                }
-                Some(Node::Region(region)) => {
-                    let index = id.index() - REGIONS[0].index();
-                    node.role = if region.is_primary { "primary" } else { "fallback" }.into();
-                    node.hue = hue(region.store.epoch);
-                    node.in_charge = region.is_primary;
-                    let next = |head: Head| head.is_moving().then_some(head.next);
-                    node.contends = !region.is_primary
-                        && router.is_some_and(|router| {
-                            router.hand_over.map(|hand_over| hand_over.to).or(next(router.head)) == Some(index)
-                        });
-                    let mode = match region.mode {
-                        Service::Works => "",
-                        Service::Fails => ", fails",
-                        Service::Slow(_) => ", slow",
-                    };
-                    node.remark = Some(format!("{} · {} writes{mode}", PLACES[index], region.store.writes));
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.label) =
-                        ("client".into(), client.last_outcome.map_or("", |last| last.name()).into());
-                }
-                None => {}
-            }
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

@@ -7,14 +7,13 @@ use algorithms::traffic::Outcome;
 use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
-use view::stage::Pool;
 
 use super::client_model::RetryClients;
 use super::oracle::{RetryMetrics, RetryOracle};
 use super::panes::{self, LOAD};
 use super::scene::RetryScene;
-use super::{Bugs, Config, Msg, Node, Op, SERVICE, Scenario, Timer, words};
-use crate::common::{self, CALLS, FAILS, SLOW, WORKS};
+use super::{Bugs, Config, Msg, Node, Op, SERVICE, Timer, words};
+use crate::common::{CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
 
 /// The lab's catalog entry.
@@ -242,43 +241,6 @@ impl Lab for RetryLab {
         Box::new(RetryScene::new(&run.config()))
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        let crowd = (config.clients > CROWD).then_some((600 / config.clients).clamp(3, 14));
-        move |id, node| {
-            let is_client = id.0 >= config.servers();
-            node.small = is_client;
-            node.crowd = crowd.filter(|_| is_client);
-            match world.node(id) {
-                Some(Node::Server(server)) => {
-                    node.role = "service".into();
-                    node.label = common::mode_label(server.mode);
-                    if config.scenario == Scenario::Row {
-                        (node.role, node.label) = ("row".into(), format!("v{}", server.version));
-                    }
-                    node.work.pools = common::busy_pools(world, id, |timer| matches!(timer, Timer::Serve(_)));
-                }
-                Some(Node::Caller(caller)) => {
-                    node.role = if is_client { "client" } else { "caller" }.into();
-                    node.label = caller.last_outcome.map_or("", |last| last.name()).into();
-                    node.work.pools = vec![call_pool(world, id)];
-                }
-                Some(Node::Writer(writer)) => {
-                    node.role = "client".into();
-                    let waits = world.timers(id).next().map(|running| (running.set_us, running.due_us));
-                    (node.hue, node.label) = match (writer.done, waits) {
-                        (true, _) => (hue(1), "done".into()),
-                        (_, Some(_)) => (hue(2), "waits".into()),
-                        _ => (None, String::new()),
-                    };
-                    // In a crowd, timer arcs would overlap.
-                    node.timer_us = waits.filter(|_| crowd.is_none());
-                }
-                None => {}
-            }
-        }
-    }
-
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients call the outermost layer, and each layer calls the next.
         let last = world.config().servers() as usize - 1;
@@ -333,7 +295,7 @@ impl Lab for RetryLab {
 }
 
 /// More clients than this are drawn as a crowd.
-const CROWD: u32 = 8;
+pub(super) const CROWD: u32 = 8;
 
 /// Clients on the left, the layers in a row behind them, the service last; or clients around what they call.
 fn positions(servers: u32, clients: usize) -> Vec<layout::Point> {
@@ -346,17 +308,4 @@ fn positions(servers: u32, clients: usize) -> Vec<layout::Point> {
     let apart = 420 / clients as i32;
     let client = |place| layout::Point { x: 75, y: 370 - (clients as i32 - 1) * apart / 2 + place * apart };
     (0..servers as i32).map(server).chain((0..clients as i32).map(client)).collect()
-}
-
-/// Counts a caller's calls: attempts in flight as running, and backoffs as waiting.
-fn call_pool(world: &World<Node>, node: NodeId) -> Pool {
-    let mut pool = Pool::default();
-    for timer in world.timers(node) {
-        match timer.timer {
-            Timer::Timeout(_) => pool.running += 1,
-            Timer::Retry(_) => pool.waiting += 1,
-            _ => {}
-        }
-    }
-    pool
 }

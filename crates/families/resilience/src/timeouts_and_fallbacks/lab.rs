@@ -4,18 +4,16 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use algorithms::traffic::breaker::State;
 use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
-use view::stage::Pool;
 
 use super::client_model::PagesClients;
 use super::oracle::{PagesMetrics, PagesOracle};
 use super::panes::{self, THREADS, TRACE};
 use super::scene::PagesScene;
 use super::{Answer, Bugs, CLIENTS, Config, Msg, Node, Op, SERVER, SERVERS, SERVICES, Timer, words};
-use crate::common::{self, FAILS, SLOW, WORKS};
+use crate::common::{FAILS, SLOW, WORKS};
 use crate::services::Service;
 
 /// The lab's catalog entry.
@@ -193,40 +191,6 @@ impl Lab for PagesLab {
         let calls = config.bulkhead_limit().min(config.threads as usize) as u64;
         let are_few = calls * config.service_us * 3 / 2 <= config.timeout_us;
         config.deadline || config.budget || config.breaker || config.retries == 0 || are_few
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let (server, config) = (world.node(SERVER).and_then(Node::server), world.config());
-        move |id, node| {
-            node.small = id.0 >= SERVERS;
-            match world.node(id) {
-                Some(Node::Server(server)) => {
-                    node.role = "page server".into();
-                    let workers = Some(config.threads);
-                    node.work.pools =
-                        vec![Pool { workers, running: server.pages.len(), room: Some(0), ..Pool::default() }];
-                }
-                Some(Node::Backend(backend)) => {
-                    (node.role, node.hue) = ("service".into(), hue(id.0.into()));
-                    node.label = common::mode_label(backend.mode);
-                    let mut pools = common::busy_pools(world, id, |timer| matches!(timer, Timer::Serve { .. }));
-                    for pool in &mut pools {
-                        (pool.workers, pool.room) = (Some(1), Some(config.queue));
-                        pool.waiting = backend.pool.queue().len();
-                    }
-                    node.work.pools = pools;
-                    let Some(server) = server.filter(|_| config.breaker) else { return };
-                    let state = server.breakers[super::service_index(id)].state();
-                    let is_closed = matches!(state, State::Closed { .. });
-                    node.remark = (!is_closed).then(|| format!("breaker {}", state.name()));
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.label) =
-                        ("client".into(), client.last_answer.map_or("", |last| last.name()).into());
-                }
-                None => {}
-            }
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

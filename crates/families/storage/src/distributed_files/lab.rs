@@ -158,17 +158,6 @@ impl Lab for FilesLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            node.small = id == world.config().client();
-            let Some(state) = world.node(id) else { return };
-            node.role = role(state).into();
-            if let Node::Data(data_node) = state {
-                node.label = format!("{} chunks", data_node.chunks.len());
-            }
-        }
-    }
-
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(FileScene::new(run.config()))
     }
@@ -217,16 +206,6 @@ impl Lab for FilesLab {
 
     fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         panes::chunks(context)
-    }
-}
-
-const fn role(node: &Node) -> &'static str {
-    match node {
-        Node::Name(name_node) if name_node.is_active => "name node",
-        Node::Name(_) => "standby",
-        Node::Data(_) => "data node",
-        Node::Client(_) => "client",
-        Node::Spare(_) => "spare",
     }
 }
 

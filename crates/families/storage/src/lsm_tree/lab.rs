@@ -180,7 +180,7 @@ fn switch_strategy(choice: u64) -> Command<Op> {
 }
 
 /// The store's current activity.
-fn activity(store: &Store) -> &'static str {
+pub(super) fn activity(store: &Store) -> &'static str {
     match &store.task {
         None => "idle",
         Some(Task::Logging { .. } | Task::RewritingWal) => "logging",
@@ -215,15 +215,6 @@ impl Lab for LsmLab {
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(LsmScene::new())
-    }
-
-    fn summarizer(world: &World<Store>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            if let Some(store) = world.node(id) {
-                node.role = "store".into();
-                node.label = activity(store).into();
-            }
-        }
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

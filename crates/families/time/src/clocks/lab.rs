@@ -155,19 +155,6 @@ impl Lab for ClocksLab {
         Box::new(ClocksScene::new(People::new(run, &NODES)))
     }
 
-    fn summarizer(world: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            node.hue = Some(id.0 % shapes::HUES);
-            match world.node(id) {
-                None => {}
-                Some(process) => {
-                    node.role = "process".into();
-                    node.label = format!("L {}", process.lamport.0);
-                }
-            }
-        }
-    }
-
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
             Msg::Question { stamp } | Msg::Chat { stamp, .. } => {

@@ -172,28 +172,6 @@ impl Lab for SequencerLab {
         workload_us == 0 || u64::from(replicas) * 2 * retry_us <= super::LOG_MAX as u64 * workload_us
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let (hub, bypassed) = (world.config().sequencer(), super::scene::is_sequencer_idle(world));
-        move |id, node| {
-            if id > hub {
-                return;
-            }
-            let role = if id == hub { "sequencer" } else { "replica" };
-            let Some(Store { ledger, queue, .. }) = world.node(id).map(Node::store) else {
-                node.remark = Some(role.into());
-                return;
-            };
-            node.role = role.into();
-            node.label = format!("#{}", ledger.number);
-            node.remark = Some(match queue.len() {
-                _ if id == hub && bypassed => "sequencer, unused".into(),
-                _ if id == hub => format!("sequencer at #{}", ledger.number),
-                0 => format!("replica: ${}", ledger.balance),
-                waiting => format!("${}, {waiting} waiting", ledger.balance),
-            });
-        }
-    }
-
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         let (hub, [_, higher]) = (world.config().sequencer(), link.ids);
         if world.config().bugs.lamport_as_sequencer { higher < hub } else { higher == hub }

@@ -6,7 +6,7 @@ mod tests;
 use super::client_model::SyncClients;
 use super::panes;
 use super::scene::ClockScene;
-use super::words::{plain_ms, short_ms, signed_ms};
+use super::words::{plain_ms, signed_ms};
 use crate::physical_clocks::{
     Added, Bugs, Claim, Config, HardwareClock, Msg, Node, Note, Op, PhysicalMetrics, PhysicalOracle, Ret, SERVER,
     Scheme, Timer, reference_us, towards,
@@ -187,27 +187,6 @@ impl Lab for PhysicalClocksLab {
         };
         setup.planned_ops = vec![POLLS, SCHEMES, ASYMMETRIES];
         setup
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let scheme = world.config().scheme;
-        move |id, node| {
-            node.hue = Some(id.0 % shapes::HUES);
-            let Some((error_us, claim)) = error_and_estimate(world, id) else { return };
-            node.label = short_ms(error_us);
-            node.role = match (id == SERVER, scheme) {
-                (false, _) => "client".into(),
-                (true, Scheme::Berkeley) => "coordinator".into(),
-                (true, Scheme::Ptp) => "master".into(),
-                (true, Scheme::Cristian | Scheme::Ntp) => "time server".into(),
-            };
-            node.remark = match (id == SERVER, claim, world.cluster().link.towards) {
-                (true, _, Some((_, more_us))) => Some(format!("+{} ms inbound", more_us / 1_000)),
-                (true, _, None) => Some(node.role.clone()),
-                (false, Some(claim), _) => Some(format!("estimates {}", signed_ms(claim.error_us))),
-                (false, None, _) => Some("no measurement yet".into()),
-            };
-        }
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -8,7 +8,7 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::{PACE, PhysicalClocksLab, TOWARDS, error_and_estimate};
-use super::words::{plain_ms, short_ms, time_of_day};
+use super::words::{plain_ms, short_ms, signed_ms, time_of_day};
 use super::{Added, Claim, Config, Msg, Node, Note, SERVER, Scheme, TIMEOUT_US};
 
 /// The window of the headlines.
@@ -231,12 +231,25 @@ fn error_row(error_us: Option<i64>) -> Row {
 }
 
 fn server_card(world: &World<Node>) -> Card {
+    let error_us = error_and_estimate(world, SERVER).map(|(error_us, _)| error_us);
     let rows = vec![
-        error_row(error_and_estimate(world, SERVER).map(|(error_us, _)| error_us)),
+        error_row(error_us),
         Row::new("delay in", latency(world, true)),
         Row::new("delay out", latency(world, false)),
     ];
-    Card { rows, chars: 19, ..Card::new(SERVER.index(), 1) }
+    let role = match world.config().scheme {
+        Scheme::Berkeley => "coordinator",
+        Scheme::Ptp => "master",
+        Scheme::Cristian | Scheme::Ntp => "time server",
+    };
+    let remark = world.cluster().link.towards.map_or(role.into(), |(_, us)| format!("+{} ms inbound", us / 1_000));
+    Card {
+        rows,
+        chars: 19,
+        hue: Some(SERVER.0),
+        remark: Some(remark),
+        ..Card::new(SERVER.index(), 1).role(role).label(error_us.map(short_ms))
+    }
 }
 
 fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
@@ -252,7 +265,14 @@ fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
         Some(Reading { claim: None, .. }) => Some(Status::new(StatusKind::Idle, "Unsynced")),
         _ => None,
     };
-    Card { rows, status, chars: 19, ..Card::new(node.index(), 0) }
+    Card {
+        rows,
+        status,
+        chars: 19,
+        hue: Some(node.0 % shapes::HUES),
+        remark: Some(claim.map_or("no measurement yet".into(), |it| format!("estimates {}", signed_ms(it.error_us)))),
+        ..Card::new(node.index(), 0).role("client").label(reading.map(|it| short_ms(it.error_us)))
+    }
 }
 
 fn headline(label: &'static str, value_us: Option<u64>, level: &Level, now_us: u64) -> Headline {

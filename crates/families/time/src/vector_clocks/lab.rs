@@ -8,7 +8,7 @@ use lab::scene::SceneModel;
 
 use super::client_model::FeedClients;
 use super::scene::FeedScene;
-use super::words::{counts, describe, label, process_name, stamp, topic, vector};
+use super::words::{describe, label, process_name, stamp, topic, vector};
 use super::{
     Bugs, Config, FeedMetrics, FeedOracle, Msg, Op, PATH_MAX, Post, Process, TEXT_CHARS_MAX, Timer, VALUE_MAX,
 };
@@ -234,23 +234,6 @@ impl Lab for VectorClocksLab {
 
     fn is_sound(run: RunConfig<'_>) -> bool {
         run.config::<Config>().prune_after == 0
-    }
-
-    fn summarizer(world: &World<Process>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            node.hue = Some(id.0 % shapes::HUES);
-            match world.node(id) {
-                None => {}
-                Some(process) => {
-                    node.role = "process".into();
-                    node.label = counts(&process.vector, names);
-                    let waiting = process.feed.waiting().len();
-                    if waiting > 0 {
-                        node.remark = Some(format!("{waiting} waiting"));
-                    }
-                }
-            }
-        }
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

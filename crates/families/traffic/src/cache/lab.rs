@@ -1,6 +1,5 @@
 //! Defines the cache lab: its catalog entry, its setup, and how the page shows it.
 
-mod stage;
 #[cfg(test)]
 mod tests;
 
@@ -12,7 +11,7 @@ use super::client_model::CacheClients;
 use super::oracle::{CacheMetrics, CacheOracle};
 use super::panes::{self, LOAD, VALUES};
 use super::scene::CacheScene;
-use super::{Bugs, Config, Msg, Node, Op, SERVERS, TtlStart, words};
+use super::{Bugs, CACHE, Config, DATABASE, Msg, Node, Op, SERVERS, TtlStart, WritePolicy, words};
 use crate::serving::CLIENTS;
 
 /// The lab's catalog entry.
@@ -205,12 +204,10 @@ impl Lab for CacheLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        stage::summarizer(world)
-    }
-
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
-        stage::uses_link(world, link)
+        // Clients do not talk to each other, and the cache talks to the database only in write-through.
+        let (database, through) = (DATABASE.index(), world.config().policy == WritePolicy::WriteThrough);
+        link.a <= database && (link.b > database || through && link.ids.contains(&CACHE))
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -8,14 +8,13 @@ use lab::cmd::LabCommand;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
 use sim::ParamSpec;
-use view::stage::Pool;
 
 use super::client_model::CanaryClients;
 use super::oracle::{CanaryMetrics, CanaryOracle};
 use super::panes::{self, BUCKETS, VERSIONS};
 use super::scene::{CanaryScene, version_hue};
-use super::words::{self, version};
-use super::{Bugs, Config, Msg, Node, Op, ROUTER, SERVERS, Timer, USERS};
+use super::words::{self};
+use super::{Bugs, Config, Msg, Node, Op, ROUTER, SERVERS, USERS};
 use crate::serving::CLIENTS;
 
 /// The lab's catalog entry.
@@ -156,26 +155,6 @@ impl Lab for CanaryLab {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, 4_000_000),
             planned_ops: vec![CHANGES],
             ..Setup::new(names.clone(), config, CanaryOracle::new(names), layout)
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let router = world.node(ROUTER).and_then(Node::router);
-        move |id, node| {
-            node.small = Config::number_of(id).is_none() && id != ROUTER;
-            match world.node(id) {
-                Some(Node::Router(_)) => node.role = "router".into(),
-                Some(Node::Server(server)) => {
-                    let new = router.zip(Config::number_of(id)).map(|(router, number)| router.plan.new[number]);
-                    node.role = "server".into();
-                    (node.label, node.hue) = (new.map_or("", version).into(), new.and_then(version_hue));
-                    node.remark = server.installs.then(|| "installs".into());
-                    let serving = world.timers(id).filter(|running| matches!(running.timer, Timer::Serve { .. }));
-                    node.work.pools = vec![Pool { running: serving.count(), ..Pool::default() }];
-                }
-                Some(Node::Client(_)) => node.role = "client".into(),
-                None => {}
-            }
         }
     }
 

@@ -10,8 +10,8 @@ use lab::scene::{Pace, SceneModel};
 use super::client_model::CapacityClients;
 use super::oracle::{CapacityMetrics, CapacityOracle};
 use super::scene::CapacityScene;
-use super::{Bugs, Config, Node, Op, SERVER, Timer, panes, words};
-use crate::serving::{CLIENTS, lab as serving};
+use super::{Bugs, Config, Node, Op, SERVER, panes, words};
+use crate::serving::CLIENTS;
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<CapacityLab>(&INFO);
@@ -132,29 +132,9 @@ impl Lab for CapacityLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        move |id, node| {
-            node.small = id != SERVER;
-            node.role = if id == SERVER { "server" } else { "client" }.into();
-            let Some(server) = world.node(id).and_then(Node::server) else { return };
-            let workers = config.servers / server.queues.len() as u32;
-            let pool = |(place, station): (usize, _)| {
-                let serves = |timer| matches!(timer, Timer::Serve { queue, .. } if queue as usize == place);
-                let pool = serving::pool(world, id, (station, workers), serves);
-                view::stage::Pool { name: (place + 1).to_string(), ..pool }
-            };
-            node.work.pools = server.queues.iter().enumerate().take(8).map(pool).collect();
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the server.
         link.ids.contains(&SERVER)
-    }
-
-    fn busy_ppm(context: LabContext<'_, Self>, node: NodeId) -> Option<u32> {
-        (node == SERVER).then(|| context.oracle.usage.ppm(context.world.config().servers, context.world.time_us()))
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

@@ -5,12 +5,11 @@ mod tests;
 
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
-use view::stage::Pool;
 
 use super::client_model::GatewayClients;
 use super::oracle::{GatewayMetrics, GatewayOracle};
 use super::scene::GatewayScene;
-use super::words::{self, TYPES};
+use super::words::{self};
 use super::{Bugs, Config, GATEWAY, Msg, Node, Op, Outcome, SERVERS, SERVICES, Timer, panes};
 use crate::serving::CLIENTS;
 
@@ -161,23 +160,6 @@ impl Lab for GatewayLab {
                 GatewayOracle::new(names),
                 layout.map(|(x, y)| layout::Point { x, y }).into(),
             )
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            node.small = id.0 >= SERVERS;
-            match world.node(id) {
-                Some(Node::Gateway(_)) => node.role = "gateway".into(),
-                Some(Node::Service(service)) => {
-                    let place = id.index() - SERVICES[0].index();
-                    (node.role, node.label, node.hue) = ("service".into(), TYPES[place].into(), hue(id.0.into()));
-                    node.remark = service.slow.then(|| "slow".into());
-                    node.work.pools = vec![Pool { running: world.timers(id).count(), ..Pool::default() }];
-                }
-                Some(Node::Client(_)) => node.role = "client".into(),
-                None => {}
-            }
         }
     }
 

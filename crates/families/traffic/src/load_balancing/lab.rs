@@ -11,8 +11,8 @@ use super::client_model::BalanceClients;
 use super::oracle::{BalanceMetrics, BalanceOracle};
 use super::panes::{self, SERVERS, TIMES};
 use super::scene::{BalanceScene, REQUEST_HUE};
-use super::{BALANCER, Bugs, Config, HEALTHY_US, Health, Msg, Node, Op, Strategy, Timer, USERS, words};
-use crate::serving::{CLIENTS, lab as serving};
+use super::{BALANCER, Bugs, Config, HEALTHY_US, Health, Msg, Node, Op, Strategy, USERS, words};
+use crate::serving::CLIENTS;
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<BalanceLab>(&INFO);
@@ -133,7 +133,7 @@ const CHANGES: PlannedOps<Op> = PlannedOps {
 };
 
 /// The most servers that fit into two columns.
-const ROOMY: u32 = 20;
+pub(super) const ROOMY: u32 = 20;
 
 /// Places the clients on the left, the balancer beside them, and the servers on the right.
 fn layout(servers: u32) -> Vec<layout::Point> {
@@ -165,26 +165,6 @@ impl Lab for BalanceLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let servers = world.config().servers;
-        move |id, node| {
-            node.small = id != BALANCER;
-            match world.node(id) {
-                Some(Node::Dispatcher(_)) => node.role = "balancer".into(),
-                Some(Node::Server(server)) => {
-                    (node.role, node.hue) = ("server".into(), hue(id.0.into()));
-                    node.crowd = (servers > 10).then_some(if servers > ROOMY { 10 } else { 16 });
-                    let served = |timer| matches!(timer, Timer::Serve(_));
-                    if servers <= ROOMY {
-                        node.work.pools = vec![serving::pool(world, id, (&server.station, 1), served)];
-                    }
-                }
-                Some(Node::Client(_)) => node.role = "client".into(),
-                None => {}
-            }
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients and servers talk only to the balancer.
         link.ids.contains(&BALANCER)
@@ -192,11 +172,6 @@ impl Lab for BalanceLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(BalanceScene::new(run.config()))
-    }
-
-    fn busy_ppm(context: LabContext<'_, Self>, node: NodeId) -> Option<u32> {
-        let number = context.world.config().number_of(node)?;
-        Some(context.oracle.servers[number].usage.ppm(1, context.world.time_us()))
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {

@@ -7,13 +7,12 @@ mod tests;
 
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
-use view::stage::Pool;
 
 use super::client_model::RpcClients;
 use super::oracle::{RpcMetrics, RpcOracle};
 use super::panes::{self, CALLS};
 use super::scene::RpcScene;
-use super::{Bugs, CLIENTS, Config, Node, Numbers, Op, Phase, SERVER, Timer, words};
+use super::{Bugs, CLIENTS, Config, Node, Op, SERVER, Timer, words};
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<RpcLab>(&INFO);
@@ -162,36 +161,6 @@ impl Lab for RpcLab {
         setup
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| match world.node(id) {
-            Some(Node::Server(server)) => {
-                node.role = "server".into();
-                node.label = if server.phase == Phase::Runs { "" } else { server.phase.name() }.into();
-                node.remark = Some(format!("{} executed", server.ledger.executed));
-                let running = world.timers(id).filter_map(|timer| {
-                    let Timer::Execute(number) = timer.timer else { return None };
-                    server.running.get(&number)
-                });
-                node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
-            }
-            Some(Node::Client(client)) => {
-                (node.role, node.small, node.hue) = ("client".into(), true, hue(id.0.into()));
-                node.label = match (client.call, client.last) {
-                    (Some(call), _) => equation(call.numbers, "?"),
-                    (None, Some((numbers, _, Some(sum)))) => equation(numbers, &sum.to_string()),
-                    (None, Some((_, outcome, None))) => words::failure(outcome),
-                    (None, None) => String::new(),
-                };
-                if let Some(stream) = client.stream {
-                    let waiting = stream.came.count_ones() as usize;
-                    let room = Some(world.config().window as u32);
-                    node.work.pools = vec![Pool { workers: Some(0), waiting, room, ..Pool::default() }];
-                }
-            }
-            None => {}
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         // Clients talk only to the server.
         link.ids.contains(&SERVER)
@@ -241,8 +210,4 @@ impl Lab for RpcLab {
     fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         panes::calls(context.oracle, context.names)
     }
-}
-
-fn equation((a, b): Numbers, sum: &str) -> String {
-    format!("{a} + {b} = {sum}")
 }

@@ -10,8 +10,7 @@ use super::client_model::DiscoveryClients;
 use super::oracle::{DiscoveryMetrics, DiscoveryOracle};
 use super::scene::DiscoveryScene;
 use super::words::{narrate_event, narrate_note};
-use super::{Bugs, CLIENTS, Config, Node, Op, Phase, REGISTRY, Timer, panes};
-use crate::serving::lab as serving;
+use super::{Bugs, CLIENTS, Config, Node, Op, REGISTRY, Timer, panes};
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<DiscoveryLab>(&INFO);
@@ -134,12 +133,6 @@ fn layout(instances: u32) -> Vec<layout::Point> {
     [point(270, 130)].into_iter().chain((0..instances).map(place)).chain(clients).collect()
 }
 
-/// Whether the registry lists an instance.
-fn is_listed(world: &World<Node>, instance: NodeId) -> bool {
-    let registry = world.node(REGISTRY).and_then(Node::registry);
-    registry.is_some_and(|registry| registry.list.iter().any(|(listed, _)| *listed == instance))
-}
-
 pub(super) struct DiscoveryLab;
 
 impl Lab for DiscoveryLab {
@@ -155,39 +148,6 @@ impl Lab for DiscoveryLab {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, CALM_US),
             planned_ops: vec![STOPS],
             ..Setup::new(names, config, oracle, layout)
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        move |id, node| {
-            match world.node(id) {
-                Some(Node::Registry(registry)) => {
-                    (node.role, node.label) = ("registry".into(), format!("{} listed", registry.list.len()));
-                    // With a few instances nobody ever waits.
-                    if config.instances > 10 {
-                        let handles = |timer| matches!(timer, Timer::Handle(_));
-                        node.work.pools = vec![serving::pool(world, id, (&registry.station, 1), handles)];
-                    }
-                }
-                Some(Node::Instance(instance)) => {
-                    let up = instance.phase.is_up();
-                    node.role = "instance".into();
-                    node.hue = hue(id.0.into()).filter(|_| up);
-                    node.label = if instance.phase == Phase::Runs { "" } else { instance.phase.name() }.into();
-                    node.crowd = (config.instances > 10).then_some(16);
-                    node.remark = match (up, is_listed(world, id)) {
-                        (false, true) => Some("dead, listed".into()),
-                        (true, false) => Some("not listed".into()),
-                        _ => None,
-                    };
-                }
-                Some(Node::Client(client)) => {
-                    (node.role, node.small) = ("client".into(), true);
-                    node.label = client.last.map_or("", |last| last.name()).replace('-', " ");
-                }
-                None => {}
-            }
         }
     }
 

@@ -104,10 +104,6 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
         Setup { fault_model, ..Setup::new(names, config, oracle, layout) }
     }
 
-    fn summarizer(world: &World<P>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        stage::summarizer(world)
-    }
-
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         P::scene_model(&run.config())
     }

@@ -9,8 +9,7 @@ use super::client::START_US;
 use super::client_model::Workers;
 use super::oracle::{LockMetrics, LockOracle, bound_us};
 use super::scene::LockScene;
-use super::store::Role;
-use super::{Bugs, Config, DATABASE, Msg, Node, Note, Op, PRIMARY, REPLICA, Topology, panes, words};
+use super::{Bugs, Config, Msg, Node, Note, Op, PRIMARY, REPLICA, Topology, panes, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry {
@@ -173,55 +172,6 @@ impl Lab for LockLab {
     fn is_sound(run: RunConfig<'_>) -> bool {
         let config: Config = run.config();
         config.fencing && !config.wall_clock
-    }
-
-    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let (config, now_us) = (world.config(), world.time_us());
-        move |id, node| {
-            let is_store = config.stores().any(|store| store == id);
-            node.role = if is_store {
-                "store"
-            } else if id == DATABASE {
-                "resource"
-            } else {
-                "client"
-            }
-            .into();
-            node.remark = world.node(id).map(|state| match state {
-                Node::Client(client) => {
-                    (node.in_charge, node.contends) = (client.lease.is_some(), client.waiting_since_us.is_some());
-                    node.hue = client.lease.and_then(|lease| hue(lease.token));
-                    match client.lease {
-                        Some(lease) => shortened(&format!("holder, token {}", lease.token)),
-                        None if node.contends => "client, waiting".into(),
-                        None => "client, idle".into(),
-                    }
-                }
-                Node::Database(data) => {
-                    node.hue = hue(data.written);
-                    if data.written == 0 {
-                        "database".into()
-                    } else {
-                        shortened(&format!("data: token {}", data.written))
-                    }
-                }
-                Node::Store(store) => {
-                    let what = match store.role {
-                        Role::Deposed => return "old primary".into(),
-                        Role::Replica => "replica",
-                        _ if config.store == Topology::Replicated => "primary",
-                        _ => "lock store",
-                    };
-                    let clock = world.clock(id);
-                    let due_us = clock.true_time_of(store.monotonic_expiry_us(clock.offset_us(), config), now_us);
-                    let owner = store.owner_at(clock.monotonic_us(now_us), clock.offset_us(), config);
-                    node.hue = owner.and(hue(store.lock.token));
-                    node.timer_us = (owner.is_some() && !config.bugs.no_ttl)
-                        .then_some((due_us.saturating_sub(config.ttl_us), due_us));
-                    format!("{what}: {}", owner.map_or("free", |owner| names.of(owner.client)))
-                }
-            });
-        }
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

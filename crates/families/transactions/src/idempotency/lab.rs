@@ -8,14 +8,13 @@ use lab::scene::Pace;
 use lab::scene::SceneModel;
 use view::lens::ring::count;
 use view::pane::Block;
-use view::stage::Pool;
 
 use super::client::RETRY_FOR_US;
 use super::client_model::Payers;
 use super::oracle::{ChargeMetrics, ChargeOracle};
 use super::panes::{self, KEYS, PAYMENTS};
 use super::scene::PaymentScene;
-use super::words::{hue_of, payment_hue};
+use super::words::payment_hue;
 use super::{Bugs, CLIENTS, Config, Msg, Node, Op, SERVER, Timer, words};
 
 /// The lab's entry in the catalog.
@@ -164,28 +163,6 @@ impl Lab for IdempotencyLab {
     fn is_sound(run: RunConfig<'_>) -> bool {
         let config: Config = run.config();
         config.key && config.ttl_us > RETRY_FOR_US
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| match world.node(id) {
-            Some(Node::Server(server)) => {
-                node.role = "server".into();
-                node.remark = Some(format!("server: {} charged", server.ledger.charges));
-                let running = world.timers(id).filter_map(|timer| {
-                    let Timer::Commit(transaction) = timer.timer else { return None };
-                    server.running.get(&transaction)
-                });
-                node.work.pools = vec![Pool { running: running.count(), ..Pool::default() }];
-            }
-            Some(Node::Client(client)) => {
-                (node.role, node.small, node.hue) = ("client".into(), true, hue_of(id));
-                node.remark = Some(match client.open.last_key_value() {
-                    Some((_, payment)) => format!("pays ${}, try {}", payment.amount, payment.tries),
-                    None => "client".into(),
-                });
-            }
-            None => {}
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

@@ -154,27 +154,6 @@ impl Lab for BankLab {
         }
     }
 
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let locks = world.node(DATABASE).and_then(Node::database).map(|database| &database.locks);
-        move |id, node| {
-            node.small = id != DATABASE;
-            node.role = if node.small { "client" } else { "database" }.into();
-            node.remark = world.node(id).map(|state| {
-                let Some(client) = state.client() else { return "database".into() };
-                let Some(transfer) = client.transfers.first() else { return "client, idle".into() };
-                let held: Vec<_> = locks.iter().flat_map(|locks| locks.held(id)).map(name).collect();
-                let needs = locks.and_then(|locks| locks.blocker(id)).map(|(account, _)| name(account));
-                let what = format!("{} to {}", name(transfer.from), name(transfer.to));
-                match (held.join(" and ").as_str(), needs) {
-                    ("", None) => what,
-                    ("", Some(needs)) => format!("{what}: needs {needs}"),
-                    (held, None) => format!("{what}: has {held}"),
-                    (held, Some(needs)) => format!("has {held}, needs {needs}"),
-                }
-            });
-        }
-    }
-
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
         link.ids.contains(&DATABASE)
     }

@@ -11,7 +11,7 @@ use super::client_model::Shoppers;
 use super::oracle::{SagaMetrics, SagaOracle};
 use super::panes::{self, EFFECTS, LOG};
 use super::scene::SagaScene;
-use super::{BROKER, Bugs, Config, FailAt, Msg, Node, ORDERS, Op, SERVICES, STEPS, Status, Timer, words};
+use super::{BROKER, Bugs, Config, FailAt, Msg, Node, ORDERS, Op, STEPS, Status, Timer, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<SagaLab>(&INFO);
@@ -144,27 +144,6 @@ impl Lab for SagaLab {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![PLANNED],
             ..Setup::new(names, config, oracle, layout)
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        move |id, node| {
-            if id.0 >= config.nodes() {
-                return;
-            }
-            let service = SERVICES[id.index()];
-            let Some(Node { db, .. }) = world.node(id) else {
-                node.remark = Some(service.into());
-                return;
-            };
-            let (count, what) = match id {
-                ORDERS => (db.log.values().filter(|saga| saga.phase.is_open()).count() as i64, "open"),
-                BROKER => (db.outbox.len() as i64, "queued"),
-                _ => (db.net, ["paid", "held", "sent"][id.index() - 1]),
-            };
-            node.role = service.into();
-            node.remark = Some(format!("{service}: {count} {what}"));
         }
     }
 

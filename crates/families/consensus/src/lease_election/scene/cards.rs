@@ -16,7 +16,7 @@ const DATABASE_TIER: usize = 2;
 const WAITING_MAX: usize = 3;
 
 impl ElectionScene {
-    pub(super) fn registry_card(&self, world: &World<Node>) -> Card {
+    pub(super) fn registry_card(&self, world: &World<Node>, names: &Names) -> Card {
         let queue = queue(world);
         let first = match queue.first() {
             Some(key) => Row::new("First", self.name(key.owner)).hue(hue(key.token)),
@@ -24,7 +24,13 @@ impl ElectionScene {
         };
         let waiting: Vec<_> = queue.iter().skip(1).take(WAITING_MAX).map(|key| self.letter(key.owner)).collect();
         let more = if queue.len() > WAITING_MAX + 1 { "…" } else { "" };
-        card(self.registry, REGISTRY_TIER, vec![first, Row::new("Waiting", waiting.join(", ") + more)])
+        let remark = queue.first().map_or("empty".into(), |key| format!("{} first", names.of(key.owner)));
+        Card {
+            hue: world.node(self.registry).and(queue.first()).and_then(|key| hue(key.token)),
+            remark: Some(shortened(&format!("registry: {remark}"))),
+            ..card(self.registry, REGISTRY_TIER, vec![first, Row::new("Waiting", waiting.join(", ") + more)])
+                .role("registry")
+        }
     }
 
     pub(super) fn server_card(&self, node: NodeId, context: Context<'_>) -> Card {
@@ -51,7 +57,22 @@ impl ElectionScene {
         let token = place.map(|place| place.token).or(term.map(|term| term.token)).unwrap_or(0);
         let rows =
             vec![Row::new("Thinks", belief).mark_if(is_mistaken, Mark::Stale), token_row("Fencing token", token)];
-        Card { token: term.map(|term| lease(term, world)), ..card(node, SERVER_TIER, rows) }
+        let (role, remark) = match place.map(|place| place.behind) {
+            Some(None) => ("leader", format!("leader, token {token}")),
+            Some(Some(ahead)) => ("candidate", format!("waits behind {}", context.names.of(ahead))),
+            None if is_rejoining => ("candidate", "joining the queue".into()),
+            None => ("idle", "not campaigning".into()),
+        };
+        let expiry = world.timers(node).find(|it| it.timer == Timer::Expiry && it.due_us > world.time_us());
+        Card {
+            token: term.map(|term| lease(term, world)),
+            remark: Some(shortened(&remark)),
+            hue: place.and_then(|place| hue(place.token)),
+            in_charge: role == "leader",
+            contends: role == "candidate",
+            timer_us: expiry.map(|it| (it.set_us, it.due_us)),
+            ..card(node, SERVER_TIER, rows).role(role)
+        }
     }
 
     pub(super) fn database_card(&self, world: &World<Node>) -> Card {
@@ -62,7 +83,12 @@ impl ElectionScene {
         let last = Row::new("Last write", writer).hue(hue(data.written));
         let rows =
             vec![token_row("Highest token", data.highest), last.mark_if(data.written < data.highest, Mark::Wrong)];
-        card(self.database, DATABASE_TIER, rows)
+        let remark = if data.written == 0 { "database".into() } else { format!("database: token {}", data.written) };
+        Card {
+            hue: world.node(self.database).and(hue(data.written)),
+            remark: Some(shortened(&remark)),
+            ..card(self.database, DATABASE_TIER, rows).role("resource")
+        }
     }
 }
 

@@ -97,7 +97,7 @@ impl SceneModel<ElectionLab> for ElectionScene {
         let (mut cards, mut wires) = (Vec::new(), Vec::new());
         for node in world.node_ids() {
             if node == self.registry {
-                cards.push(self.registry_card(world));
+                cards.push(self.registry_card(world, context.names));
             } else if node == self.database {
                 cards.push(self.database_card(world));
             } else {

@@ -5,7 +5,7 @@ use lab::scene::*;
 
 use super::{ACCEPTOR_TIER, Context, PROPOSER_TIER, shows_logs};
 use crate::paxos::lab::{AcceptorState, ProposerState, Step, ballot_hue};
-use crate::paxos::{Ballot, Decree, Node};
+use crate::paxos::{Ballot, Decree, Node, Timer};
 
 /// The row with a proposer's ballot or an acceptor's promise.
 pub(super) const BALLOT: Slot = Slot::Row(0);
@@ -27,7 +27,11 @@ pub(super) fn acceptor(node: NodeId, context: Context<'_>) -> Card {
     let accepted = value_row("Accepted", last.map(|vote| vote.decree))
         .hue(last.and_then(|vote| ballot_hue(vote.ballot)))
         .mark_if(is_wrong, Mark::Wrong);
-    Card { rows: vec![ballot_row("Promised", state.promised), accepted], ..Card::new(node.index(), ACCEPTOR_TIER) }
+    Card {
+        rows: vec![ballot_row("Promised", state.promised), accepted],
+        hue: context.world.node(node).and(ballot_hue(state.promised)),
+        ..Card::new(node.index(), ACCEPTOR_TIER).role("acceptor").label(ballot_label(state.promised))
+    }
 }
 
 pub(super) fn proposer(node: NodeId, context: Context<'_>) -> Card {
@@ -53,11 +57,18 @@ pub(super) fn proposer(node: NodeId, context: Context<'_>) -> Card {
     if !config.pipeline {
         rows.push(value_row("Learned", state.learned));
     }
+    let in_charge = state.leads(config);
     Card {
         rows,
         status: status.filter(|_| !context.world.is_paused(node)).map(|text| Status::new(StatusKind::Blocked, text)),
-        token: state.leads(config).then(|| Token { kind: TokenKind::Crown, label: "leader".into(), hue, valid: true }),
+        token: in_charge.then(|| Token { kind: TokenKind::Crown, label: "leader".into(), hue, valid: true }),
+        hue,
+        in_charge,
+        contends: !in_charge && running.is_some_and(|it| it.is_busy()),
+        timer_us: context.world.timers(node).find(|it| it.timer == Timer::Retry).map(|it| (it.set_us, it.due_us)),
         ..Card::new(node.index(), PROPOSER_TIER)
+            .role(if in_charge { "leader" } else { "proposer" })
+            .label(ballot_label(state.ballot))
     }
 }
 
@@ -120,4 +131,8 @@ pub(super) fn learned(node: NodeId, context: Context<'_>) -> Shelf {
         }
         None => leader.open.get(&slot).map(|(vote, _)| cell(vote.decree, CellState::Pending)),
     })
+}
+
+fn ballot_label(ballot: Ballot) -> Option<String> {
+    (1..100_000).contains(&ballot.round).then(|| ballot.to_string())
 }

@@ -177,51 +177,6 @@ pub const WIPE_DISK: OpInfo = op(
 /// Most servers that an operation names.
 const SERVERS_MAX: usize = 9;
 
-/// Fills in what servers and clients look like.
-fn summarizer(world: &World<Raft>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-    let newest_led = world
-        .node_ids()
-        .filter_map(|id| world.node(id).and_then(Raft::server))
-        .filter(|server| server.leads())
-        .map(|server| server.term)
-        .max();
-    move |id, node| {
-        let Some(raft) = world.node(id) else { return };
-        match raft {
-            Raft::Server(server) => summarize_server(id, server, newest_led, names, node),
-            Raft::Client(client) => {
-                node.small = true;
-                node.role = "client".into();
-                node.label = client.current.as_ref().map_or_else(String::new, |(_, op)| op.to_string());
-            }
-        }
-        let running = world.timers(id).find(|running| running.timer == Timer::Election);
-        node.timer_us = running.filter(|_| !raft.leads()).map(|running| (running.set_us, running.due_us));
-    }
-}
-
-fn summarize_server(id: NodeId, server: &Server, newest_led: Option<u64>, names: &Names, node: &mut view::Node) {
-    node.role = role_name(&server.role).into();
-    node.label = format!("term {}", server.term);
-    node.hue = hue(server.term);
-    node.in_charge = server.leads();
-    match &server.role {
-        Role::Leader(leader) => {
-            node.remark = match leader.transfer {
-                _ if newest_led > Some(server.term) => Some("still believes it leads".into()),
-                Some(to) => Some(format!("hands over to {}", names.of(to))),
-                None => server.log.members().next().map(|_| "needs old and new".into()),
-            };
-        }
-        Role::Candidate { .. } | Role::PreCandidate { .. } => node.contends = true,
-        Role::Follower { leader: None } if !server.members().contains(&id) => node.remark = Some("not a member".into()),
-        Role::Follower { leader: None } => {
-            node.remark = server.voted_for.map(|candidate| format!("voted for {}", names.of(candidate)));
-        }
-        Role::Follower { leader: Some(_) } => {}
-    }
-}
-
 /// The shape of a message and the hue of its term.
 fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
     let shape = match msg {
@@ -318,10 +273,6 @@ impl Lab for RaftLab {
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         setup(run)
-    }
-
-    fn summarizer(world: &World<Raft>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        summarizer(world, names)
     }
 
     fn uses_link(_: &World<Raft>, link: LinkContext<'_>) -> bool {

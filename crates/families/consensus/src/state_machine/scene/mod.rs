@@ -11,7 +11,7 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use self::tapes::{Differ, Tapes, entry};
-use super::lab::MachineLab;
+use super::lab::{MachineLab, machine_hues};
 use super::{Input, Log, Machine, Msg, Node, Op, Replica, State};
 use crate::state_machine::lab::PACE;
 
@@ -61,9 +61,12 @@ impl SceneModel<MachineLab> for MachineScene {
         let running = replicas(world).filter_map(|node| world.node(node)?.replica());
         let newest = running.map(applied_count).fold(log.last_index(), u64::max);
         let first = newest.saturating_sub(CELLS_SHOWN) + 1;
+        let last = log.entries.back().map(|last| format!("entry {}: {}", log.last_index(), last.op.name()));
+        let remark = last.or_else(|| Some("no commands yet".into()));
+        let hues = machine_hues(world);
         let mut scene = Scene {
             flow: Flow::Down,
-            cards: vec![Card::new(self.log.index(), 0)],
+            cards: vec![Card { remark, ..Card::new(self.log.index(), 0).role("log") }],
             shelves: vec![self.log_shelf(&log, first)],
             callout: self.callout(&log, world),
             headlines: vec![
@@ -76,7 +79,7 @@ impl SceneModel<MachineLab> for MachineScene {
         };
         for node in replicas(world) {
             let replica = world.node(node).and_then(Node::replica);
-            scene.cards.push(self.replica_card(node, replica, &log));
+            scene.cards.push(self.replica_card(node, replica, &log, hues[stage_index(world, node)]));
             scene.shelves.push(self.replica_shelf(node, replica, &log, first));
             scene.wires.push(Wire::new(self.log.index(), node.index()));
         }
@@ -126,7 +129,7 @@ impl MachineScene {
         Shelf { owner: self.log.index(), label: "Commands, in order", first, cells, ..Shelf::default() }
     }
 
-    fn replica_card(&self, node: NodeId, replica: Option<&Replica>, log: &Log) -> Card {
+    fn replica_card(&self, node: NodeId, replica: Option<&Replica>, log: &Log, hue: Option<u32>) -> Card {
         let machine = replica.map(|replica| replica.machine);
         let changed = machine.filter(|machine| machine.state != State::Init);
         let row = |label, value: Option<String>, differ: Differ| {
@@ -139,7 +142,13 @@ impl MachineScene {
         ];
         let has_diverged = self.tapes.has_diverged(node, log, Machine::ne);
         let status = has_diverged.then(|| Status::new(StatusKind::Trouble, "Diverged"));
-        Card { rows, status, ..Card::new(node.index(), 1) }
+        Card {
+            rows,
+            status,
+            hue,
+            remark: machine.as_ref().map(remark),
+            ..Card::new(node.index(), 1).role("replica").label(Some("replica"))
+        }
     }
 
     /// The commands in the order in which the replica applied them. Red ones ran out of order or gave a different state.
@@ -222,5 +231,13 @@ fn duration(ms: u64) -> String {
         ..1_000_000 => format!("{ms} ms"),
         1_000_000..10_000_000_000 => format!("{} s", ms / 1_000),
         _ => format!("{} d", ms / 86_400_000),
+    }
+}
+
+fn remark(machine: &Machine) -> String {
+    match (machine.state, machine.since_ms) {
+        (State::Init, _) => "INIT".into(),
+        (state, ms @ ..1_000_000) => format!("{} at {ms} ms", state.title()),
+        (state, ms) => shortened(&format!("{} {ms} ms", state.title())),
     }
 }

@@ -52,5 +52,20 @@ pub fn card(site: NodeId, customers: &Customers, world: &World<Site>, oracle: &S
         Store::Cp => Status::new(StatusKind::Blocked, "Isolated: no quorum"),
         Store::Ap => Status::new(StatusKind::Trouble, "Isolated, still open"),
     });
-    Card { chars: 19, rows, status, outcomes: Some(outcomes), ..Card::new(site.index(), TIER) }
+    let left = |id| world.node(id).map(|it| it.left(world.config()).to_string());
+    let hues = hues(&world.node_ids().map(left).collect::<Vec<_>>());
+    let last = match world.node(site).and_then(|it| it.last) {
+        Some(Ret::Refused) => ", refuses",
+        Some(Ret::SoldOut) => ", sold out",
+        _ => "",
+    };
+    Card {
+        chars: 19,
+        rows,
+        status,
+        outcomes: Some(outcomes),
+        hue: left(site).and_then(|_| hues[stage_index(world, site)]),
+        remark: left(site).map(|left| format!("{left} left{last}")),
+        ..Card::new(site.index(), TIER).role("site")
+    }
 }

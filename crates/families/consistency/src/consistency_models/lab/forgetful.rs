@@ -2,7 +2,7 @@
 
 use check::{Board, Oracle, Verdict};
 use lab::prelude::{ClientLedger, NoClients};
-use lab::prelude::{Entry, Lab, LinkContext, MessageShape, Names, Narration, NodeId, RunConfig, Setup, Value};
+use lab::prelude::{Entry, Lab, LinkContext, MessageShape, Names, Narration, RunConfig, Setup, Value};
 use search::sweep::{Sweep, sweep_seed};
 use session::Run;
 use sim::{Observer, Outcome, Record, World};
@@ -54,10 +54,6 @@ impl Lab for ForgetfulLab {
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::scene::SceneModel<Self>> {
         Box::new(testkit::scene::BlankScene)
-    }
-
-    fn summarizer(world: &World<Node>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        TalkLab::summarizer(world, names)
     }
 
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {

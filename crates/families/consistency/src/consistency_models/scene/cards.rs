@@ -6,10 +6,11 @@ use lab::scene::*;
 use super::super::words::{NAMES, sentence};
 use super::super::{Node, Op, PRIMARY, key, lacks_question};
 use super::Window;
+use crate::consistency_models::words::authors;
 
 /// A chat window with one line per person. Each thread has its own hue.
 pub(super) fn window(client: NodeId, window: &Window, world: &World<Node>) -> Card {
-    let mut card = Card { chars: 22, ..Card::new(client.index(), 0) };
+    let mut card = Card { chars: 22, ..Card::new(client.index(), 0).role("client").small() };
     for (author, name) in (0..).zip(NAMES) {
         let key = key(window.thread, author);
         card.rows.push(if window.has(key) {
@@ -19,6 +20,10 @@ pub(super) fn window(client: NodeId, window: &Window, world: &World<Node>) -> Ca
         } else {
             Row::new(name, "")
         });
+    }
+    if let Some(state) = world.node(client).and_then(Node::client) {
+        card.label = format!("sees {}", authors(&state.seen));
+        card.remark = lacks_question(&state.seen).then(|| "question missing".into());
     }
     card.status = overdue(client, world).map(|_| Status::new(StatusKind::Blocked, "Waiting"));
     card
@@ -45,7 +50,15 @@ pub(super) fn replica(id: NodeId, held_key: Option<u64>, world: &World<Node>) ->
         [_, None, Some(_)] => Row::new("Answers", "from Carol").hue(hue(thread)),
         [_, None, None] => Row::new("Answers", ""),
     };
-    let mut card = Card { chars: 22, rows: vec![question, answers], ..Card::new(id.index(), 1) };
+    let newest = world.node_ids().filter_map(|id| Some(world.node(id)?.server()?.newest())).max().unwrap_or(0);
+    let has = |id| Some(authors(&world.node(id)?.server()?.thread(newest)));
+    let hue = hues(&world.node_ids().map(has).collect::<Vec<_>>())[stage_index(world, id)];
+    let mut card = Card {
+        chars: 22,
+        rows: vec![question, answers],
+        hue,
+        ..Card::new(id.index(), 1).role("replica").label(has(id))
+    };
     card.status = held_key.map(|_| Status::new(StatusKind::Blocked, "Holding a message"));
     if id == PRIMARY && world.config().store.has_order() {
         card.token = Some(Token { kind: TokenKind::Crown, label: "primary".into(), hue: None, valid: true });

@@ -7,6 +7,7 @@ mod tests;
 
 use algorithms::clocks::{Order, VectorClock};
 use algorithms::crdt::Edit;
+use lab::kit::{hues, shortened};
 use lab::prelude::{LabContext, Names};
 use lab::scene::*;
 use sim::{Event, Map, NodeId, Record, World, cell};
@@ -137,6 +138,7 @@ impl CrdtScene {
             Type::Register => "Value",
         };
         let last_update = self.last_updates.get(&node).map(describe).unwrap_or_default();
+        let held = replica.text.as_ref().map_or(0, |text| text.waiting());
         Card {
             chars: 19,
             rows: vec![
@@ -145,6 +147,8 @@ impl CrdtScene {
             ],
             status: (is_running && behind > 0).then(|| Status::new(StatusKind::Blocked, format!("Behind by {behind}"))),
             ..Card::new(node.index(), usize::from(node.index() >= world.machine_count() / 2))
+                .role("replica")
+                .label((held > 0 && of == Type::Text).then(|| format!("{held} held")))
         }
     }
 
@@ -209,10 +213,13 @@ impl SceneModel<CrdtLab> for CrdtScene {
             key_moment: self.awaits_merge && is_merge_near(world, of),
             ..Scene::default()
         };
-        for (node, replica) in world.node_ids().zip(&replicas) {
+        let values: Vec<_> = world.node_ids().map(|node| world.node(node).map(|replica| replica.value(of))).collect();
+        let hues = hues(&values);
+        for (index, (node, replica)) in world.node_ids().zip(&replicas).enumerate() {
             let Contents { label, mut cells, problem } = cells::contents(node, replica, world, oracle);
             let is_wrong = problem.as_ref().is_some_and(callout::Problem::is_wrong);
-            scene.cards.push(self.card(world, node, replica, &all, is_wrong));
+            let card = self.card(world, node, replica, &all, is_wrong);
+            scene.cards.push(Card { hue: hues[index], remark: values[index].as_deref().map(shortened), ..card });
             let first = cells.len().saturating_sub(Shelf::CELLS_MAX);
             cells.drain(..first);
             scene.shelves.push(Shelf { owner: node.index(), label, first: first as u64, cells, ..Shelf::default() });

@@ -6,6 +6,7 @@ use lab::scene::*;
 use super::super::{self as mvcc, AbortReason, Node, ROWS, row_name};
 use super::history::{ClientView, History, LastRead, TxState, TxView, database};
 use super::{AUDITOR, text};
+use crate::mvcc::{CHECKING, Client, DATABASE, LIKES, SAVINGS, Table, Workload};
 
 pub fn client(node: NodeId, history: &History, world: &World<Node>) -> Card {
     let view = history.clients.get(&node).copied().unwrap_or_default();
@@ -16,7 +17,13 @@ pub fn client(node: NodeId, history: &History, world: &World<Node>) -> Card {
     };
     // Added clients stand on the other side, so that the snapshots keep their width.
     let tier = if node <= AUDITOR { 0 } else { 2 };
-    let card = Card { rows, chars: 22, ..Card::new(node.index(), tier) };
+    let mut card = Card { rows, chars: 22, ..Card::new(node.index(), tier).role("client").small() };
+    if let Some(client) = world.node(node).and_then(Node::client) {
+        if client.tx > 0 {
+            (card.label, card.hue) = (format!("T{}", client.tx), hue(client.tx));
+        }
+        card.remark = client.refused.then(|| "aborted, retrying".into());
+    }
     let status = if world.is_up(node) { status(node, view, world) } else { None };
     Card { status, token: view.latest.and_then(|it| lock_token(it.tx, world)), ..card }
 }
@@ -69,4 +76,19 @@ fn lock_token(tx: u64, world: &World<Node>) -> Option<Token> {
         _ => format!("{} rows", rows.len()),
     };
     Some(Token { kind: TokenKind::Lock, label, hue: hue(tx), valid: true })
+}
+
+/// The database, labeled with the figure that the current workload is about.
+pub fn database_card(world: &World<Node>) -> Card {
+    let label = database(world).map(|database| {
+        let value = |row| database.newest(row).value;
+        let count = |table: Table| table.rows().filter(|&row| value(row) > 0).count();
+        match Client::workload(world.config(), world.time_us()) {
+            Workload::All | Workload::Doctors => format!("{} on call", count(Table::Doctors)),
+            Workload::Counter => format!("{} likes", value(LIKES)),
+            Workload::Transfers => format!("{} €", value(SAVINGS) + value(CHECKING)),
+            Workload::Orders => format!("{} orders", count(Table::Orders)),
+        }
+    });
+    Card::new(DATABASE.index(), 1).role("database").label(label)
 }

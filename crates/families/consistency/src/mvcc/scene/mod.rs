@@ -38,7 +38,7 @@ impl SceneModel<MvccLab> for MvccScene {
     fn scene(&self, LabContext { world, .. }: LabContext<'_, MvccLab>) -> Scene {
         let history = &self.0;
         let mut scene = Scene {
-            cards: vec![Card::new(DATABASE.index(), 1)],
+            cards: vec![cards::database_card(world)],
             board: vec![table::versions(history, world).button(self.button(world))],
             callout: callout::explain(history, world),
             headlines: vec![self.rule_headline(world), self.cost_headline(world)],

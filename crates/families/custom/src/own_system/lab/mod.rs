@@ -16,7 +16,6 @@ use super::client_model::SystemClients;
 use super::oracle::{SystemMetrics, SystemOracle};
 use super::panes::{self, COMPONENTS};
 use super::scene::SystemScene;
-use super::system::Kind;
 use super::{Config, Msg, Node, Op, words};
 
 /// The lab's entry in the catalog.
@@ -92,11 +91,9 @@ static INFO: LabInfo = LabInfo {
             3_000,
             (0, 600_000),
         )]),
-        op("errors", "Return errors", "This share of the machine’s requests fails.").fault().with(&[ops::number(
-            "Percent",
-            50,
-            (0, 100),
-        )]),
+        op("errors", "Return errors", "This share of the machine’s requests fails.")
+            .fault_unless(0)
+            .with(&[ops::number("Percent", 50, (0, 100))]),
         op("recover", "Recover", "Ends a slowdown and errors."),
         op("flush", "Flush", "A cache drops its entries.").fault(),
         op("burst", "Send a burst", "A client sends this many extra requests at once.")
@@ -146,20 +143,6 @@ impl Lab for SystemLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(SystemScene::new(setup::config_of(run).system))
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let Some(component) = world.config().system.component_of(id) else { return };
-            (node.role, node.small) = (component.kind.name().into(), component.kind == Kind::Client);
-            // The user has named it, so its id stays off the stage.
-            node.is_renamed = true;
-            if let Some(pool) = world.node(id).and_then(Node::machine).and_then(|machine| machine.pool.as_ref()) {
-                let (running, waiting) = (pool.running().len(), pool.queue().len());
-                let (workers, room) = (component.workers, component.queue);
-                node.work.pools = vec![view::stage::Pool { name: "workers".into(), waiting, room, running, workers }];
-            }
-        }
     }
 
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {

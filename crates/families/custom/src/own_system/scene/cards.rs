@@ -4,6 +4,7 @@ use algorithms::traffic::breaker::State;
 use lab::prelude::*;
 use view::duration;
 use view::scene::{CallOutcome, Card, Headline, Mark, Row, Status, StatusKind};
+use view::stage::Pool;
 
 use super::MachineView;
 use super::recent::WINDOW_US;
@@ -62,12 +63,23 @@ pub(super) fn card(
         None => world.is_up(node).then(|| Status::new(StatusKind::Crashed, "Down")),
     };
     let rows: Vec<Row> = figures(component).into_iter().map(row).collect();
+    let pool = world.node(node).and_then(Node::machine).and_then(|machine| machine.pool.as_ref()).map(|pool| Pool {
+        name: "workers".into(),
+        waiting: pool.queue().len(),
+        room: component.queue,
+        running: pool.running().len(),
+        workers: component.workers,
+    });
     Card {
         chars: if rows.len() == 1 { SHORT_ROW_CHARS } else { ROW_CHARS },
         rows,
         status,
         outcomes: (component.kind == Kind::Client).then(|| view.map(outcomes).unwrap_or_default()),
-        ..Card::new(node.index(), tier)
+        small: component.kind == Kind::Client,
+        // The user has named it.
+        hides_id: true,
+        pools: pool.into_iter().collect(),
+        ..Card::new(node.index(), tier).role(component.kind.name())
     }
 }
 

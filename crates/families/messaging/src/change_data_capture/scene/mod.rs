@@ -83,14 +83,14 @@ fn cards(world: &World<Node>, oracle: &CaptureOracle) -> Vec<Card> {
         Card {
             rows: count("Changes", oracle.metrics.changes),
             status: is_full.then(|| Status::new(StatusKind::Trouble, "Full: refuses writes")),
-            ..Card::new(DATABASE.index(), 0)
+            ..Card::new(DATABASE.index(), 0).role("database")
         },
         Card {
             rows: vec![position, Row::new(if method == Capture::Poll { "Method" } else { "Reads" }, reads)],
             status: is_idle.then(|| Status::new(StatusKind::Idle, "Idle until next poll")),
-            ..Card::new(CONNECTOR.index(), 1)
+            ..Card::new(CONNECTOR.index(), 1).role("connector")
         },
-        Card { rows: count("Captured", oracle.metrics.captured), ..Card::new(SINK.index(), 2) },
+        Card { rows: count("Captured", oracle.metrics.captured), ..Card::new(SINK.index(), 2).role("copy") },
     ]
 }
 

@@ -76,7 +76,7 @@ impl SceneModel<CqrsLab> for CqrsScene {
     fn scene(&self, context: LabContext<'_, CqrsLab>) -> Scene {
         let world = context.world;
         let mut scene = Scene {
-            cards: vec![Card::new(STORE.index(), 1)],
+            cards: vec![Card::new(STORE.index(), 1).role("store")],
             board: vec![stream::part(context)],
             callout: callout::explain(self, context),
             headlines: self.headlines(context),
@@ -205,7 +205,7 @@ impl CqrsScene {
             ],
             status,
             chars: 18,
-            ..Card::new(client.index(), 0)
+            ..Card::new(client.index(), 0).role("client").small()
         }
     }
 }
@@ -224,7 +224,7 @@ fn model_card(id: NodeId, LabContext { world, oracle, .. }: LabContext<'_, CqrsL
             Row::new("Lag", lag.map(|events| format!("{} behind", words::short(events, 3))).unwrap_or_default()),
         ],
         status: status.map(|text| Status::new(StatusKind::Blocked, text)),
-        ..Card::new(id.index(), 2)
+        ..Card::new(id.index(), 2).role("read model")
     }
 }
 

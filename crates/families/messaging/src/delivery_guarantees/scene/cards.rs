@@ -16,14 +16,16 @@ pub(super) fn all(oracle: &DeliveryOracle, world: &World<Node>) -> Vec<Card> {
         extra => Row { mark: Mark::Wrong, ..Row::new("Charges", format!("{}+{extra}", metrics.effects - extra)) },
     };
     // The pipeline zigzags through the first two tiers, so that no two wires cross.
-    vec![
-        card(SENDER, 0, count("Sent", metrics.sent)),
-        card(RECEIVER, 1, count("Accepted", metrics.accepted)),
-        card(QUEUE, 0, Row::new("Events", queued.unwrap_or_default())),
+    let mut cards = vec![
+        card(SENDER, 0, count("Sent", metrics.sent)).role("sender").small(),
+        card(RECEIVER, 1, count("Accepted", metrics.accepted)).role("receiver"),
+        card(QUEUE, 0, Row::new("Events", queued.unwrap_or_default())).role("queue"),
         processor(world),
-        card(TARGET, 2, charges),
+        card(TARGET, 2, charges).role("target"),
         results(world),
-    ]
+    ];
+    cards.extend(world.node_ids().filter(|&node| node > SENDER).map(|node| Card::new(node.index(), 2).role("spare")));
+    cards
 }
 
 fn card(node: NodeId, tier: usize, row: Row) -> Card {
@@ -34,7 +36,7 @@ fn results(world: &World<Node>) -> Card {
     let is_full = world.is_up(RESULTS) && world.disk_mode(RESULTS).0 == DiskMode::Full;
     Card {
         status: is_full.then(|| Status::new(StatusKind::Trouble, "Cannot write")),
-        ..card(RESULTS, 2, Row::new("Stored", world.disk(RESULTS).end().to_string()))
+        ..card(RESULTS, 2, Row::new("Stored", world.disk(RESULTS).end().to_string())).role("result store")
     }
 }
 
@@ -51,6 +53,6 @@ fn processor(world: &World<Node>) -> Card {
     };
     Card {
         status: is_restarting.then(|| Status::new(StatusKind::Crashed, "Crashed worker")),
-        ..card(PROCESSOR, 1, row)
+        ..card(PROCESSOR, 1, row).role("processor")
     }
 }

@@ -99,9 +99,9 @@ impl SceneModel<BankLab> for BankScene {
             .mark_if(callout::is_publication_lost(context), Mark::Wrong);
         let mut scene = Scene {
             cards: vec![
-                Card::new(STORE.index(), 1),
-                Card { rows: vec![projected], chars: 7, ..Card::new(PROJECTION.index(), 2) },
-                Card { rows: vec![missing], chars: 7, ..Card::new(BROKER.index(), 2) },
+                Card::new(STORE.index(), 1).role("store"),
+                Card { rows: vec![projected], chars: 7, ..Card::new(PROJECTION.index(), 2).role("projection") },
+                Card { rows: vec![missing], chars: 7, ..Card::new(BROKER.index(), 2).role("broker") },
             ],
             wires: [PROJECTION, BROKER].map(|to| Wire::new(STORE.index(), to.index())).into(),
             headlines: vec![
@@ -189,7 +189,7 @@ impl BankScene {
             status: (is_refused && self.story.is_some_and(|(_, node, _)| node == client))
                 .then(|| Status::new(StatusKind::Trouble, "Refused")),
             chars: 11,
-            ..Card::new(client.index(), 0)
+            ..Card::new(client.index(), 0).role("client").small()
         }
     }
 }

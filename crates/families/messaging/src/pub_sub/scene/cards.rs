@@ -10,11 +10,15 @@ use crate::pub_sub::consumer::State;
 pub(super) fn add(model: &PubSubScene, context: Context<'_>, scene: &mut Scene) {
     let (config, leader) = (&model.config, model.leadership.leader.index());
     let published = Row::new("Sent", model.metrics.published.to_string()).mark_if(true, Mark::Running);
-    scene.cards.push(Card { chars: 8, rows: vec![published], ..Card::new(config.producer().index(), 0) });
+    scene.cards.push(Card {
+        chars: 8,
+        rows: vec![published],
+        ..Card::new(config.producer().index(), 0).role("producer")
+    });
     scene.wires.push(Wire::new(config.producer().index(), leader));
     scene.cards.extend(config.brokers().map(|node| broker(model, node, context)));
     if config.is_replicated() {
-        scene.cards.push(Card { chars: 8, ..Card::new(config.coordinator().index(), 0) });
+        scene.cards.push(Card { chars: 8, ..Card::new(config.coordinator().index(), 0).role("controller") });
         scene
             .wires
             .extend(config.brokers().map(NodeId::index).filter(|&it| it != leader).map(|it| Wire::new(it, leader)));
@@ -25,12 +29,16 @@ pub(super) fn add(model: &PubSubScene, context: Context<'_>, scene: &mut Scene) 
             scene.wires.push(Wire { hue: Some(config.subscriber_of(node) as u32), ..Wire::new(node.index(), leader) });
         }
     }
+    let spares = context.world.node_ids().filter(|node| node.0 >= config.consumer_ids().end);
+    scene.cards.extend(spares.map(|node| Card::new(node.index(), 2).role("spare")));
 }
 
 fn broker(model: &PubSubScene, node: NodeId, context: Context<'_>) -> Card {
-    let mut card = Card { chars: 8, ..Card::new(node.index(), 1) };
+    let broker = context.world.node(node).and_then(Node::broker);
+    let label = broker.map(|it| if it.leader.is_some() { "leader" } else { "follower" });
+    let mut card = Card { chars: 8, ..Card::new(node.index(), 1).role("broker").label(label) };
     if model.config.is_replicated()
-        && let Some(broker) = context.world.node(node).and_then(Node::broker)
+        && let Some(broker) = broker
     {
         if broker.leader.is_some() {
             let valid = broker.leadership.epoch == model.leadership.epoch;
@@ -43,13 +51,14 @@ fn broker(model: &PubSubScene, node: NodeId, context: Context<'_>) -> Card {
 }
 
 fn consumer(model: &PubSubScene, node: NodeId, LabContext { world, oracle, .. }: Context<'_>) -> Card {
-    let mut card = Card { chars: 13, rows: vec![Row::new("Reads", "")], ..Card::new(node.index(), 2) };
+    let mut card = Card { chars: 13, rows: vec![Row::new("Reads", "")], ..Card::new(node.index(), 2).role("consumer") };
     let Some(consumer) = world.node(node).and_then(Node::consumer) else { return card };
     let subscriber = model.config.subscriber_of(node);
     let names: Vec<String> = consumer.positions.keys().map(|&partition| model.name(partition)).collect();
     let text = if names.join(" ").len() > 8 { format!("{} parts", names.len()) } else { names.join(" ") };
     let group = oracle.groups.get(world.config().group_id(subscriber));
     let is_zombie = consumer.is_member() && group.is_some_and(|group| !group.is_current(node, consumer.generation));
+    card.label = consumer.state.name().into();
     card.rows[0] =
         Row::new("Reads", text).hue((!names.is_empty()).then_some(subscriber as u32)).mark_if(is_zombie, Mark::Stale);
     card.status = match consumer.state {

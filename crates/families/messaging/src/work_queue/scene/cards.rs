@@ -12,16 +12,18 @@ const CONSUMER_TIER: usize = 2;
 
 pub(super) fn producer(LabContext { world, oracle, .. }: LabContext<'_, QueueLab>, is_blocked: bool) -> Card {
     let held = world.node(PRODUCER).and_then(Node::producer).map(|producer| producer.outbox.count().to_string());
+    let label = held.as_ref().map(|count| format!("{count} held"));
     Card {
         chars: 14,
         rows: vec![counter("Holding", held.unwrap_or_default()), counter("Rejected", oracle.metrics.rejected)],
         status: is_blocked.then(|| Status::new(StatusKind::Blocked, "Blocked")),
-        ..Card::new(PRODUCER.index(), PRODUCER_TIER)
+        ..Card::new(PRODUCER.index(), PRODUCER_TIER).role("producer").label(label)
     }
 }
 
-pub(super) fn broker() -> Card {
-    Card::new(BROKER.index(), BROKER_TIER)
+pub(super) fn broker(world: &World<Node>) -> Card {
+    let label = oracle::broker(world).map(|broker| format!("{} waiting", broker.queue.waiting().len()));
+    Card::new(BROKER.index(), BROKER_TIER).role("broker").label(label)
 }
 
 pub(super) fn consumer(node: NodeId, LabContext { world, oracle, .. }: LabContext<'_, QueueLab>) -> Card {
@@ -54,6 +56,8 @@ pub(super) fn consumer(node: NodeId, LabContext { world, oracle, .. }: LabContex
         rows: vec![job, counter("Done", oracle.done_by.get(&node).unwrap_or(&0))],
         status: (slowdown > 1).then(|| Status::new(StatusKind::Trouble, format!("Slow ×{slowdown}"))),
         ..Card::new(node.index(), CONSUMER_TIER)
+            .role("consumer")
+            .label(consumer.map(|it| format!("{} held", it.inbox.len())))
     }
 }
 

@@ -65,7 +65,7 @@ impl SceneModel<QueueLab> for QueueScene {
     fn scene(&self, context: LabContext<'_, QueueLab>) -> Scene {
         let world = context.world;
         let mut scene = Scene {
-            cards: vec![cards::broker(), cards::producer(context, self.news.is_backpressure(world))],
+            cards: vec![cards::broker(world), cards::producer(context, self.news.is_backpressure(world))],
             wires: vec![Wire::new(PRODUCER.index(), BROKER.index())],
             board: vec![board::jobs(world)],
             moves: self.news.last_move(world).into_iter().collect(),

@@ -214,7 +214,9 @@ fn database_card(node: NodeId, world: &World<Node>) -> Card {
             (rows, Some(Status::new(kind, text)))
         }
     };
-    Card { chars: 14, rows: rows.into(), status, ..Card::new(node.index(), usize::from(node == PRIMARY)) }
+    let role = if node == PRIMARY { "primary" } else { "replica" };
+    let label = table.map_or("no table".into(), |table| count(table.orders, "order"));
+    Card { chars: 14, rows: rows.into(), status, role, label, ..Card::new(node.index(), usize::from(node == PRIMARY)) }
 }
 
 fn store_card(world: &World<Node>) -> Card {
@@ -230,5 +232,5 @@ fn store_card(world: &World<Node>) -> Card {
         Row::new("Holds", count(backups as u64, "backup")),
         Row::new("Last", test).mark_if(is_failing, Mark::Wrong),
     ];
-    Card { chars: 15, rows, ..Card::new(STORE.index(), 2) }
+    Card { chars: 15, rows, label: count(backups as u64, "backup"), ..Card::new(STORE.index(), 2).role("store") }
 }

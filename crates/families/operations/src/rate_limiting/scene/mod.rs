@@ -127,16 +127,21 @@ impl SceneModel<LimitLab> for LimitScene {
             .button(button("+20", BURST, "Send 20 requests at once"))
             .button(button("Two bursts", STRADDLE, "Send two bursts around the next window boundary"));
         let is_unused = self.counts_locally;
-        let remaining = limiter(STORE, world).map(|limiter| limiter.remaining().to_string());
+        let remaining = limiter(STORE, world).map(|limiter| limiter.remaining());
         let store = Card {
             chars: 12,
-            rows: vec![counter("Quota", remaining.unwrap_or_default())],
+            rows: vec![counter("Quota", remaining.map(|it| it.to_string()).unwrap_or_default())],
             status: is_unused.then(|| Status::new(StatusKind::Idle, "Unused")),
-            ..Card::new(STORE.index(), STORE_TIER)
+            label: format!("{} left", remaining.unwrap_or(0)),
+            ..Card::new(STORE.index(), STORE_TIER).role("store")
         };
         let outcomes = Some(self.outcomes.iter().copied().collect());
+        let label = world.node(CLIENT).and_then(Node::client).map(|it| format!("{} waiting", it.pending.len()));
         let mut scene = Scene {
-            cards: vec![store, Card { chars: 12, outcomes, ..Card::new(CLIENT.index(), CLIENT_TIER) }],
+            cards: vec![
+                store,
+                Card { chars: 12, outcomes, ..Card::new(CLIENT.index(), CLIENT_TIER).role("client").label(label) },
+            ],
             board: vec![timeline, quota::draw(world, self.counts_locally)],
             callout: self.news.explain(world, shown_us, !self.counts_locally),
             headlines: self.headlines(context),
@@ -147,7 +152,12 @@ impl SceneModel<LimitLab> for LimitScene {
         for gateway in world.node_ids().filter(|&node| node >= FIRST_GATEWAY) {
             let admitted = context.oracle.admitted_by.get(&gateway).unwrap_or(&0);
             let rows = vec![counter("Admitted", admitted.to_string())];
-            scene.cards.push(Card { chars: 13, rows, ..Card::new(gateway.index(), GATEWAY_TIER) });
+            let label = world.node(gateway).and_then(Node::gateway).map(|it| format!("{} waiting", it.pending.len()));
+            scene.cards.push(Card {
+                chars: 13,
+                rows,
+                ..Card::new(gateway.index(), GATEWAY_TIER).role("gateway").label(label)
+            });
             scene.wires.push(Wire::new(CLIENT.index(), gateway.index()));
             if !is_unused {
                 scene.wires.push(Wire::new(gateway.index(), STORE.index()));

@@ -12,20 +12,28 @@ const INSTANCE_TIER: usize = 1;
 const CONTROL_TIER: usize = 2;
 
 pub(super) fn control_plane(world: &World<Node>) -> Card {
-    let card = Card::new(CONTROL_PLANE.index(), CONTROL_TIER);
+    let card = Card::new(CONTROL_PLANE.index(), CONTROL_TIER).role("control-plane");
     if !world.config().mesh {
         return Card { status: Some(Status::new(StatusKind::Idle, "Unused")), ..card };
     }
     let version = latest_route(world).version;
-    Card { rows: vec![Row::new("Config", version_text(version)).hue(hue(version))], ..card }
+    Card {
+        rows: vec![Row::new("Config", version_text(version)).hue(hue(version))],
+        label: version_text(version),
+        ..card
+    }
 }
 
 pub(super) fn caller(world: &World<Node>, outcomes: Vec<CallOutcome>) -> Card {
-    Card { rows: vec![sidecar_row(CALLER, world)], outcomes: Some(outcomes), ..Card::new(CALLER.index(), CALLER_TIER) }
+    Card {
+        rows: vec![sidecar_row(CALLER, world)],
+        outcomes: Some(outcomes),
+        ..Card::new(CALLER.index(), CALLER_TIER).role("caller").label(sidecar_label(CALLER, world))
+    }
 }
 
 pub(super) fn instance(node: NodeId, world: &World<Node>) -> Card {
-    let card = Card::new(node.index(), INSTANCE_TIER);
+    let card = Card::new(node.index(), INSTANCE_TIER).role("instance").label(sidecar_label(node, world));
     if !INSTANCES.contains(&node) {
         return Card { status: Some(Status::new(StatusKind::Idle, "Unrouted")), ..card };
     }
@@ -98,4 +106,9 @@ pub(super) fn ejection_left_us(instance: NodeId, world: &World<Node>) -> Option<
     }
     let timer = world.timers(CALLER).find(|running| running.timer == Timer::Readmit(instance));
     Some(timer.map_or(0, |running| running.due_us.saturating_sub(world.time_us())))
+}
+
+fn sidecar_label(node: NodeId, world: &World<Node>) -> Option<String> {
+    let version = sidecar(world, node)?.snapshot.version();
+    world.config().mesh.then(|| version_text(version))
 }

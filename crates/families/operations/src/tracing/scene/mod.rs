@@ -151,9 +151,10 @@ pub(super) fn request_hue(number: u64) -> Option<u32> {
     hue(number % 3 + 1)
 }
 
-fn client_card(LabContext { oracle, .. }: LabContext<'_, TracingLab>) -> Card {
+fn client_card(LabContext { world, oracle, .. }: LabContext<'_, TracingLab>) -> Card {
     let rows = vec![Row::new("Errors", oracle.metrics.errors.to_string())];
-    Card { chars: 11, rows, ..Card::new(CLIENT.index(), CHAIN_TIER) }
+    let label = world.node(CLIENT).and_then(Node::client).map(|it| format!("{} sent", it.progress.sent));
+    Card { chars: 11, rows, ..Card::new(CLIENT.index(), CHAIN_TIER).role("client").label(label) }
 }
 
 /// Shows the trace id of the oldest call in progress.
@@ -163,12 +164,14 @@ fn service_card(node: NodeId, LabContext { world, oracle, .. }: LabContext<'_, T
         row.value = short(call.span.context.trace_id);
         row.hue = oracle.requests.get(&request).and_then(|truth| waterfall::trace_hue(truth, position(node)));
     }
-    Card { chars: 11, rows: vec![row], ..Card::new(node.index(), CHAIN_TIER) }
+    let label = world.node(node).and_then(Node::service).map(|it| format!("{} open", it.open.len()));
+    Card { chars: 11, rows: vec![row], ..Card::new(node.index(), CHAIN_TIER).role("service").label(label) }
 }
 
 fn collector_card(LabContext { world, oracle, .. }: LabContext<'_, TracingLab>) -> Card {
     let p99_us = collector(world).map(|collector| collector.p99_us).filter(|&p99_us| p99_us > 0);
     let p99 = Row { mark: Mark::Running, ..Row::new("p99", p99_us.map(duration).unwrap_or_default()) };
     let rows = vec![p99.mark_if(oracle.percentiles.is_wrong, Mark::Wrong)];
-    Card { chars: 14, rows, ..Card::new(COLLECTOR.index(), COLLECTOR_TIER) }
+    let label = collector(world).map(|it| format!("{} traces", it.kept.len()));
+    Card { chars: 14, rows, ..Card::new(COLLECTOR.index(), COLLECTOR_TIER).role("collector").label(label) }
 }

@@ -108,7 +108,7 @@ impl SceneModel<CancellationLab> for CancellationScene {
         let (running, wasted_ms) = (request.metrics.running, request.wasted_us(now_us) / 1_000);
         let key_moment = request.canceled_us.is_some_and(|at_us| now_us < at_us + SIGNAL_US);
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
             moves: if key_moment { self.signals.clone() } else { Vec::new() },
             callout: callout::callout(context),

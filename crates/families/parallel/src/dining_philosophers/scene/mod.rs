@@ -146,7 +146,7 @@ impl SceneModel<DinnerLab> for DinnerScene {
         let is_deadlocked = machine.is_deadlocked(program);
         let with_one_fork = (0..machine.threads.len()).filter(|&it| forks(machine, program, it).len() == 1).count();
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             board: vec![table::table(machine, world), outcomes(program)],
             moves: self.moving_fork().into_iter().collect(),
             callout: self.callout(machine, program),

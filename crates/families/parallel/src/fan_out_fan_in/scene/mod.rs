@@ -99,7 +99,7 @@ impl SceneModel<FanLab> for FanScene {
         let now_us = context.world.time_us();
 
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
             moves: self.moves.iter().filter(|it| now_us < it.at_us + it.lasts_us).cloned().collect(),
             callout: callout::callout(context),

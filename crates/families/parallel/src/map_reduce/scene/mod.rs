@@ -137,14 +137,14 @@ impl JobScene {
             Row::new(label, task.map_or(String::new(), |task| task.to_string())).hue(task.and_then(task_hue)),
             Row::new("Disk", files).mark_if(is_dead || !world.is_up(worker), Mark::Stale),
         ];
-        Card { rows, status: status.filter(|_| world.is_up(worker)), ..Card::new(worker.index(), 0) }
+        Card { rows, status: status.filter(|_| world.is_up(worker)), ..Card::new(worker.index(), 0).role("worker") }
     }
 
     fn coordinator_card(&self, context: Context<'_>) -> Card {
         let config = context.world.config();
         let progress = |it: &Coordinator| format!("{} of {}", it.commits.len(), config.splits + config.reducers);
         let rows = vec![Row::new("Done", coordinator(context).map_or(String::new(), progress))];
-        Card { rows, ..Card::new(self.coordinator.index(), 0) }
+        Card { rows, ..Card::new(self.coordinator.index(), 0).role("coordinator") }
     }
 
     /// Returns the reducer that has more than half of the committed pairs, if there are more than two reducers.

@@ -150,7 +150,7 @@ impl SceneModel<PipelineLab> for PipelineScene {
             process.queued().into_iter().any(|queued| queued > world.config().buffer as usize + 1)
         });
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
             moves: self.moves.iter().filter(|it| now_us < it.at_us + it.lasts_us).cloned().collect(),
             callout: self.callout(context),

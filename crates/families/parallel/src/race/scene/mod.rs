@@ -102,7 +102,7 @@ impl SceneModel<RaceLab> for RaceScene {
         }
         let is_stale = |thread| self.stale_value(thread, world).is_some();
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
             moves: self.moving_value().into_iter().collect(),
             callout: self.callout(context),

@@ -134,7 +134,7 @@ impl SceneModel<PoolLab> for PoolScene {
         };
         let has_failed = tally.metrics.dropped > 0 || pool.is_some_and(|pool| pool.runtime.is_deadlocked());
         Scene {
-            cards: vec![Card::new(0, 0)],
+            cards: vec![Card::new(0, 0).role("process")],
             headlines: self.headlines(config, world.time_us(), has_failed),
             controls: vec![
                 Control::slider("workers", "Workers", (1, SLIDER_MAX), 1),

@@ -230,39 +230,9 @@ impl Lab for HashRingLab {
         Box::new(scene::RingScene::new(&config_of(run)))
     }
 
-    fn summarizer(world: &World<HashRing>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        let config = world.config();
-        let crowd = layout::crowd_radius(world.node_ids().filter(|&id| config.is_server(id)).count());
-        move |id, node| {
-            node.small = !config.is_server(id);
-            if config.is_server(id) {
-                node.crowd = crowd;
-                node.hue = Some(ring::hue(config, id));
-            }
-            match world.node(id) {
-                None => {}
-                Some(HashRing::Server(server)) => summarize_server(server, node),
-                Some(HashRing::Client(client)) => {
-                    node.role = "client".into();
-                    node.label =
-                        client.requests.current.as_ref().map_or_else(String::new, |job| words::key_op(&job.op));
-                }
-                Some(HashRing::Admin(admin)) => {
-                    node.role = "administrator".into();
-                    node.label = if admin.view.next.is_some() { "keys move".into() } else { String::new() };
-                }
-            }
-        }
-    }
-
     fn uses_link(world: &World<HashRing>, link: LinkContext<'_>) -> bool {
         // Clients do not talk to each other.
         !link.ids.iter().all(|&id| world.config().is_client(id))
-    }
-
-    fn takes_receiver_hue(kind: &str) -> bool {
-        // Keys on the move have the hue of their new server.
-        kind == "batch"
     }
 
     lab::derived!(message_look);
@@ -337,18 +307,6 @@ fn places(servers: usize, clients: usize) -> Vec<layout::Point> {
     // A crowd reaches further out.
     places.push(layout::Point { y: corners[3].y + if crowded { 70 } else { 100 }, ..corners[3] });
     places
-}
-
-fn summarize_server(server: &Server, node: &mut view::Node) {
-    node.role = "server".into();
-    node.label = format!("{} stored", server.kept.keys.len());
-    node.remark = if !server.view.everybody().contains(&server.me) {
-        Some("not on the ring".into())
-    } else if !server.kept.hints.is_empty() {
-        Some(words::count(server.kept.hints.len() as u32, "hint"))
-    } else {
-        None
-    };
 }
 
 fn server_detail(server: &Server, names: &Names) -> Value {

@@ -6,12 +6,16 @@ use lab::scene::*;
 use super::RouterState;
 use super::traffic::Traffic;
 use crate::sharding::mover::Plan;
-use crate::sharding::words::shard_name;
+use crate::sharding::words::{quantity, shard_name};
 use crate::sharding::{Node, ROUTER};
 use algorithms::shard_map::Shard;
 
 pub(super) fn router(plan: &Plan) -> Card {
-    Card { rows: vec![Row::new("Map epoch", plan.routing.epoch.to_string())], ..Card::new(ROUTER.index(), 0) }
+    Card {
+        rows: vec![Row::new("Map epoch", plan.routing.epoch.to_string())],
+        label: format!("epoch {}", plan.routing.epoch),
+        ..Card::new(ROUTER.index(), 0).role("router")
+    }
 }
 
 pub(super) fn server(
@@ -41,5 +45,11 @@ pub(super) fn server(
         Some(shard) if config.host(shard) == id => Some(Status::new(StatusKind::Trouble, "Hot shard")),
         _ => None,
     };
-    Card { chars: 12, rows, status, ..Card::new(id.index(), 1) }
+    Card { chars: 12, rows, status, ..plain_server(id, world) }
+}
+
+/// A server without rows, which is all that a machine that was added later shows.
+pub(super) fn plain_server(id: NodeId, world: &World<Node>) -> Card {
+    let keys = world.node(id).and_then(Node::server).map(|server| quantity(server.store.rows.len() as u64, "key"));
+    Card::new(id.index(), 1).role("server").label(keys)
 }

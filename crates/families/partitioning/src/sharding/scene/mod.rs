@@ -86,9 +86,11 @@ impl SceneModel<ShardingLab> for ShardingScene {
         let hot = self.traffic.hot_shard(&router.plan.routing.map, world);
         let servers = world.config().server_ids();
         let cards = servers.map(|id| cards::server(id, &router, &self.traffic, hot, world));
+        let added =
+            world.node_ids().filter(|id| id.0 > world.config().servers).map(|id| cards::plain_server(id, world));
         Scene {
             flow: Flow::Down,
-            cards: [cards::router(&router.plan)].into_iter().chain(cards).collect(),
+            cards: [cards::router(&router.plan)].into_iter().chain(cards).chain(added).collect(),
             board: vec![key_space::part(&router, &self.traffic, hot, world)],
             callout: callout::explain(self, &router, hot, context),
             headlines: self.traffic.headlines(hot.is_some(), context),

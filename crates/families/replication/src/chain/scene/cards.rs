@@ -16,13 +16,14 @@ pub const NEWEST: Slot = Slot::Row(1);
 pub const SEEN: Slot = Slot::Row(0);
 
 /// The config service's card. `letters` are those of the chain's members, from head to tail.
-pub fn service(node: NodeId, epoch: u64, letters: &[String]) -> Card {
+pub fn service(node: NodeId, epoch: u64, letters: &[String], world: &World<Node>) -> Card {
     let chain = match letters {
         [head, .., tail] if letters.len() > 6 => format!("{head}→…→{tail}"),
         _ => letters.join("→"),
     };
     let rows = vec![Row::new("Chain", chain), Row::new("Epoch", epoch.to_string())];
-    Card { rows, chars: 22, ..Card::new(node.index(), 0) }
+    let label = world.node(node).and_then(Node::service).map(|it| format!("epoch {}", it.view.epoch));
+    Card { rows, chars: 22, ..Card::new(node.index(), 0).role("configuration service").small().label(label) }
 }
 
 /// Returns a client's current request.
@@ -43,20 +44,15 @@ pub fn client(node: NodeId, outcomes: Option<&LastN<CallOutcome, 7>>, world: &Wo
         rows: vec![Row::new("Last saw", version(seen)).hue(hue(seen)).mark_if(is_wrong, Mark::Wrong)],
         status,
         outcomes: Some(outcomes),
-        ..Card::new(node.index(), SERVER_TIER + 1)
+        label: version(seen),
+        ..Card::new(node.index(), SERVER_TIER + 1).role("client").small()
     }
 }
 
 /// A server's card. Its role is the one that the config service has assigned, which it may not know yet.
 pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
-    let (role, duty) = match (view.head() == Some(node), view.tail() == Some(node)) {
-        (true, true) => ("head+tail", Some("serves all")),
-        (true, false) => ("head →", Some("takes writes")),
-        (false, true) => ("→ tail", Some("serves reads")),
-        (false, false) if view.place(node).is_some() => ("middle →", None),
-        (false, false) => ("outside", None),
-    };
-    let rows = vec![Row::new("Role", role), Row::new("Newest", ""), Row::new("Clean", "")];
+    let Position { text, duty, .. } = Position::of(node, view);
+    let rows = vec![Row::new("Role", text), Row::new("Newest", ""), Row::new("Clean", "")];
     let mut card = Card { rows, ..Card::new(node.index(), SERVER_TIER) };
     let Some(server) = super::server(world, node) else { return card };
 
@@ -72,6 +68,16 @@ pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
     }
     let valid = is_serving(node, server, world);
     card.token = duty.map(|duty| Token { kind: TokenKind::Crown, label: duty.into(), hue: None, valid });
+    // These follow the server's own view, which may be out of date.
+    let may_answer = server.may_answer(world.clock(node).monotonic_us(world.time_us()), world.config());
+    card.role = Position::of(node, &server.view).role;
+    (card.label, card.hue) = (version(history.version()), hue(history.version()));
+    (card.in_charge, card.contends) = (server.view.tail() == Some(node) && may_answer, is_dirty);
+    card.remark = match server.view.epoch {
+        0 => None,
+        _ if !server.joined => Some("not in the chain".into()),
+        _ => (!may_answer).then(|| "lease expired".into()),
+    };
     let statuses = [
         (server.view.epoch == 0, StatusKind::Idle, "Starting"),
         (!server.joined, StatusKind::Blocked, "Joining"),
@@ -88,4 +94,24 @@ pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
 /// Whether a server would answer a client now.
 pub fn is_serving(node: NodeId, server: &Server, world: &World<Node>) -> bool {
     server.may_answer(world.clock(node).monotonic_us(world.time_us()), world.config())
+}
+
+/// The words for a server's place in the chain.
+struct Position {
+    role: &'static str,
+    text: &'static str,
+    duty: Option<&'static str>,
+}
+
+impl Position {
+    fn of(node: NodeId, view: &View) -> Self {
+        let (role, text, duty) = match (view.head() == Some(node), view.tail() == Some(node)) {
+            (true, true) => ("head and tail", "head+tail", Some("serves all")),
+            (true, false) => ("head", "head →", Some("takes writes")),
+            (false, true) => ("tail", "→ tail", Some("serves reads")),
+            (false, false) if view.place(node).is_some() => ("middle", "middle →", None),
+            (false, false) => ("outside", "outside", None),
+        };
+        Self { role, text, duty }
+    }
 }

@@ -115,7 +115,7 @@ impl SceneModel<ChainLab> for ChainScene {
         let is_used = |node: &&NodeId| reads_anywhere || [view.head(), view.tail()].contains(&Some(**node));
         for node in world.node_ids() {
             if node == self.service {
-                scene.cards.push(cards::service(node, view.epoch, &letters));
+                scene.cards.push(cards::service(node, view.epoch, &letters, world));
             } else if self.is_client(node) {
                 scene.cards.push(cards::client(node, self.outcomes.get(&node), world));
                 let servers = view.chain.iter().filter(is_used);

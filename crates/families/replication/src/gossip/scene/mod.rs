@@ -9,10 +9,12 @@ use lab::prelude::{Event, LabContext, Names, Record};
 use lab::scene::*;
 use sim::{Map, NodeId, World};
 
-use super::lab::{CROWD, GossipLab, tint};
+use super::lab::{CROWD, GossipLab, radius, tint};
 use super::swim::MemberState;
 use super::{Config, Kind, Msg, Node, Topology, Value, Version};
 use crate::gossip::lab::PACE;
+use crate::gossip::words::version_name;
+use crate::gossip::{Rumour, Timer};
 
 /// The number of rounds in the sparkline.
 const HISTORY: usize = 32;
@@ -92,8 +94,16 @@ impl GossipScene {
             || world.flights().iter().any(|flight| carried(flight.msg).is_some_and(|it| Some(it) == self.rumor))
     }
 
-    fn card(&self, id: NodeId, world: &World<Node>, has_died_out: bool) -> Card {
-        let mut card = Card { rows: vec![Row::new("", "")], ..Card::new(id.index(), 0) };
+    fn card(
+        &self,
+        id: NodeId,
+        LabContext { world, names, .. }: Context<'_>,
+        has_died_out: bool,
+        highest: Option<Version>,
+    ) -> Card {
+        let config = world.config();
+        let crowd = (config.nodes >= CROWD).then(|| radius(config));
+        let mut card = Card { rows: vec![Row::new("", "")], crowd, ..Card::new(id.index(), 0).role("node") };
         let Some(node) = world.node(id) else { return card };
         if let Some(version) = node.value {
             let is_stale = !self.has_rumor(node);
@@ -102,6 +112,21 @@ impl GossipScene {
                 _ => format!("old v{}", version.number),
             };
             card.rows[0] = Row::new("", text).hue(tint(version)).mark_if(is_stale, Mark::Stale);
+            card.label = version_name(version, names);
+            // A crowd has no room for labels, so color alone shows who has the rumor.
+            if crowd.is_none() || node.value == highest {
+                card.hue = tint(version);
+            }
+        }
+        if crowd.is_none() {
+            card.timer_us = world.timers(id).find(|it| it.timer == Timer::Gossip).map(|it| (it.set_us, it.due_us));
+            let listed = running(world).filter(|&(other, _)| other != id).map(|(_, peer)| peer.members.of(id).is).max();
+            card.remark = match listed.unwrap_or_default() {
+                MemberState::Dead => Some("listed as dead".into()),
+                MemberState::Suspect => Some("suspected".into()),
+                MemberState::Alive if config.rumour == Rumour::Off || node.hot || node.value.is_none() => None,
+                MemberState::Alive => Some("lost interest".into()),
+            };
         }
         let lists = |state| world.config().swim && running(world).any(|(_, peer)| peer.members.of(id).is == state);
         card.status = if blocked_by(world, id).is_some() {
@@ -178,10 +203,11 @@ impl SceneModel<GossipLab> for GossipScene {
     fn scene(&self, context: Context<'_>) -> Scene {
         let world = context.world;
         let can_spread = self.can_spread(world);
+        let highest = running(world).filter_map(|(_, node)| node.value).max();
         let has_died_out = !can_spread && self.rumor.is_some() && context.oracle.informed > 0;
         Scene {
             flow: Flow::Mesh,
-            cards: world.node_ids().map(|id| self.card(id, world, has_died_out)).collect(),
+            cards: world.node_ids().map(|id| self.card(id, context, has_died_out, highest)).collect(),
             wires: wires(world),
             callout: self.callout(context, can_spread),
             headlines: self.headlines(context, can_spread),

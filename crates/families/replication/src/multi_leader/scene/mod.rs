@@ -5,6 +5,7 @@ mod callout;
 mod tests;
 
 use algorithms::clocks::VectorClock;
+use lab::kit::{hues, shortened, stage_index};
 use lab::prelude::{LabContext, Names, Record};
 use lab::scene::*;
 use sim::{NodeId, World, cell};
@@ -121,20 +122,26 @@ fn card(world: &World<Leader>, oracle: &LeadersOracle, node: NodeId, all: &Vecto
     let empty = State::default();
     let state = state_of(world, node).unwrap_or(&empty);
     let behind: u64 = all.entries().map(|(author, count)| count - state.heard.get(author)).sum();
+    let has_conflict = state.versions.len() > 1 && world.config().policy() == Policy::Keep;
     let status = if !world.is_up(node) || world.is_paused(node) {
         None
-    } else if state.versions.len() > 1 && world.config().policy() == Policy::Keep {
+    } else if has_conflict {
         Some(Status::new(StatusKind::Trouble, "Conflict"))
     } else {
         (behind > 0).then(|| Status::new(StatusKind::Blocked, format!("Behind by {behind}")))
     };
     let token = Token { kind: TokenKind::Crown, label: "leader".into(), hue: author_hue(node), valid: true };
+    let title = |id| world.node(id).map(|leader| leader.state.title(world.config().policy()));
     Card {
         chars: ROW_CHARS,
         rows: rows(state, world.config(), oracle),
         status,
         token: world.is_up(node).then_some(token),
+        remark: title(node).as_deref().map(shortened),
+        hue: hues(&world.node_ids().map(title).collect::<Vec<_>>())[stage_index(world, node)],
         ..Card::new(node.index(), usize::from(node.index() >= world.machine_count() / 2))
+            .role("leader")
+            .label(has_conflict.then_some("conflict"))
     }
 }
 

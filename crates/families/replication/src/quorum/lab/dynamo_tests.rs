@@ -6,7 +6,7 @@ use testkit::Scenario;
 use testkit::scene::{bug_run, callout_title, card, check, save, scene};
 
 use super::*;
-use crate::quorum::Note;
+use crate::quorum::{Note, Op};
 
 fn dynamo(settings: &str) -> Scenario<QuorumLab> {
     Scenario::new(&ENTRY).set("dynamo=on n=3 r=2 w=2 clients=2 request-every-ms=0 latency-ms=20").set(settings)

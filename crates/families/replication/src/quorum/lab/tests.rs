@@ -4,8 +4,8 @@ use check::Status::{self, Holds, Met, Violated};
 use testkit::{OfLab, Options, Scenario, Script, Trial};
 
 use super::*;
-use crate::quorum::Note;
 use crate::quorum::panes::fresh_ppm;
+use crate::quorum::{Note, Op};
 
 fn quorum(settings: &str) -> Scenario<QuorumLab> {
     Scenario::new(&ENTRY).set(settings)

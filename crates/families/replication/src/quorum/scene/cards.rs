@@ -27,7 +27,17 @@ impl QuorumScene {
         } else {
             Row::new("Hint", "")
         };
-        Card { rows: vec![row], ..Card::new(server.index(), SERVER_TIER) }
+        let card = Card { rows: vec![row], ..Card::new(server.index(), SERVER_TIER) };
+        let replica = world.node(server).and_then(Node::replica);
+        if server.0 < world.config().n {
+            let card = card.role("replica").label(replica.map(|it| format!("{} keys", it.table.len())));
+            with_value(card, replica.and_then(|it| it.table.get(&1).copied()), world)
+        } else {
+            let hints = replica.map_or(0, |it| it.hints.len());
+            card.role("spare")
+                .small()
+                .label((hints > 0).then(|| format!("{hints} hint{}", if hints == 1 { "" } else { "s" })))
+        }
     }
 
     fn client_card(&self, world: &World<Node>, node: NodeId) -> Card {
@@ -76,12 +86,30 @@ impl QuorumScene {
             Some(Anomaly::WriteFailed) | None => None,
         };
         let finished = log.into_iter().flat_map(|log| log.outcomes.iter().copied());
+        let card = Card::new(node.index(), CLIENT_TIER).role("client").small();
+        let card = match current {
+            Some(Op::Write(_, value)) => card.label(Some(format!("writes {value}"))),
+            Some(Op::Read(_)) => card.label(Some("reads")),
+            Some(Op::Delete(_)) => card.label(Some("deletes")),
+            None => with_value(card, last.and_then(|(_, stored)| stored), world),
+        };
         Card {
             chars: 19,
             rows: vec![value, Row { mark: Mark::Running, ..progress }],
             status,
             outcomes: Some(finished.chain(current.map(|_| CallOutcome::Waiting)).collect()),
-            ..Card::new(node.index(), CLIENT_TIER)
+            ..card
         }
+    }
+}
+
+/// Labels a node with the value that it has, if there is only one key.
+fn with_value(card: Card, stored: Option<Stored>, world: &World<Node>) -> Card {
+    match stored {
+        Some(Stored { version, value }) if world.config().keys == 1 => {
+            let label = value.map_or_else(|| "deleted".to_owned(), |value| value.to_string());
+            Card { label, hue: version_hue(version), ..card }
+        }
+        _ => card,
     }
 }

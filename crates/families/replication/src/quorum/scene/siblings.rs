@@ -55,7 +55,9 @@ impl SiblingScene {
             let siblings = siblings_on_disk(world, node, self.base.key);
             let vectors: Vec<String> = siblings.iter().map(|it| self.vector_text(&it.vector)).collect();
             let rows = vec![Row::new("Vector", fit(vectors.join(" | "), 14, count(vectors.len(), "vector")))];
-            return Card { chars: 20, rows, ..Card::new(node.index(), SERVER_TIER) };
+            let replica = world.node(node).and_then(Node::dynamo_replica);
+            let label = replica.map(|it| values(it.table.get(&1).map_or(&[], Vec::as_slice)));
+            return Card { chars: 20, rows, ..Card::new(node.index(), SERVER_TIER).role("replica").label(label) };
         }
         let client = world.node(node).and_then(Node::dynamo_client);
         let current = client.and_then(|client| client.op());
@@ -77,7 +79,7 @@ impl SiblingScene {
             rows: vec![value, Row::new("Context", context.unwrap_or_default())],
             status: has_timed_out(world, node).then(|| Status::new(StatusKind::Blocked, "Retrying")),
             outcomes: Some(finished.chain(current.map(|_| CallOutcome::Waiting)).collect()),
-            ..Card::new(node.index(), CLIENT_TIER)
+            ..Card::new(node.index(), CLIENT_TIER).role("client").small()
         }
     }
 

@@ -5,13 +5,13 @@ use lab::scene::*;
 use sim::{NodeId, World};
 
 use super::{CLIENT_TIER, ReplicationScene, SERVER_TIER, can_talk, is_recent};
-use crate::single_leader::Node;
+use crate::single_leader::{Feed, Node};
 
 impl ReplicationScene {
     pub(super) fn card(&self, world: &World<Node>, node: NodeId) -> Card {
         let config = world.config();
         if node.0 <= config.replicas {
-            self.server_card(node)
+            self.server_card(world, node)
         } else if node == config.monitor() {
             self.monitor_card(world, node)
         } else {
@@ -19,7 +19,7 @@ impl ReplicationScene {
         }
     }
 
-    fn server_card(&self, server: NodeId) -> Card {
+    fn server_card(&self, world: &World<Node>, server: NodeId) -> Card {
         let epoch = self.leading.get(&server).copied();
         let role = match epoch {
             Some(epoch) if epoch < self.epoch => Row { mark: Mark::Stale, ..Row::new("Role", "deposed") },
@@ -32,7 +32,16 @@ impl ReplicationScene {
             hue: None,
             valid: epoch >= self.epoch,
         };
-        Card { chars: 16, rows: vec![role], token: epoch.map(crown), ..Card::new(server.index(), SERVER_TIER) }
+        let mut card =
+            Card { chars: 16, rows: vec![role], token: epoch.map(crown), ..Card::new(server.index(), SERVER_TIER) };
+        if let Some(state) = world.node(server).and_then(Node::server) {
+            let monitor = world.node(world.config().monitor()).and_then(Node::monitor);
+            card.role = if state.leads() { "primary" } else { "replica" };
+            (card.label, card.hue, card.in_charge) = (post_count(state.log.feed()), hue(state.epoch), state.leads());
+            card.remark =
+                (state.leads() && monitor.is_some_and(|it| state.epoch < it.epoch)).then(|| "replaced".into());
+        }
+        card
     }
 
     fn monitor_card(&self, world: &World<Node>, node: NodeId) -> Card {
@@ -50,10 +59,12 @@ impl ReplicationScene {
             }
             Some(_) => None,
         });
+        let label = monitor.map(|it| format!("epoch {}", it.epoch));
         Card {
             rows: vec![Row::new("Primary", primary.map(|it| format!("Server {}", it.0 + 1)).unwrap_or_default())],
             status: status.filter(|_| !world.is_paused(node)).map(|text| Status::new(StatusKind::Blocked, text)),
-            ..Card::new(node.index(), CLIENT_TIER)
+            hue: monitor.and_then(|it| hue(it.epoch)),
+            ..Card::new(node.index(), CLIENT_TIER).role("monitor").small().label(label)
         }
     }
 
@@ -61,7 +72,8 @@ impl ReplicationScene {
         let author = self.authors.get(&node).cloned().unwrap_or_default();
         let saved = author.saved.map(|post| post.name(&self.initial)).unwrap_or_default();
         let is_lost = author.saved.and_then(|post| self.posts.get(post.origin)).is_some_and(|post| post.lost);
-        let job = world.node(node).and_then(Node::client).and_then(|client| client.ops.current.as_ref());
+        let client = world.node(node).and_then(Node::client);
+        let job = client.and_then(|client| client.ops.current.as_ref());
         let status = match author.unseen {
             Some((post, at_us)) if is_recent(Some(at_us), world.time_us()) => {
                 Some(Status::new(StatusKind::Trouble, format!("Missed own post {}", post.name(&self.initial))))
@@ -79,7 +91,12 @@ impl ReplicationScene {
             outcomes: Some(
                 author.outcomes.iter().copied().chain(author.waiting.map(|_| CallOutcome::Waiting)).collect(),
             ),
-            ..Card::new(node.index(), CLIENT_TIER)
+            remark: client.is_some_and(|it| it.missing > 0).then(|| "own post missing".into()),
+            ..Card::new(node.index(), CLIENT_TIER).role("client").small().label(client.map(|it| post_count(&it.feed)))
         }
     }
+}
+
+fn post_count(feed: &Feed) -> String {
+    format!("{} posts", feed.values().map(|posts| posts.count).sum::<u64>())
 }

@@ -12,11 +12,16 @@ use lab::scene::*;
 use super::lab::BulkheadLab;
 use super::panes::hue_of;
 use super::workload::SERVICE_US;
-use super::{CALLER, Config, Kind, Msg, Node, PAYMENT_SERVICE, SERVERS, SERVICES, SHIPPING_SERVICE, Scenario, Timer};
+use super::{
+    CALLER, Caller, Capacity, Config, Kind, Msg, Node, PAYMENT_SERVICE, SERVERS, SERVICES, SHIPPING_SERVICE, Scenario,
+    Timer,
+};
+use crate::common::mode_label;
 use crate::services::Service;
 use callout::Incidents;
 use pools::Threads;
 use requests::Requests;
+use view::stage::Pool;
 
 const CLIENT_TIER: usize = 0;
 const CALLER_TIER: usize = 1;
@@ -67,8 +72,10 @@ impl SceneModel<BulkheadLab> for BulkheadScene {
         let (config, now_us) = (world.config(), world.time_us());
         let rows = vec![Row::new("Calls rejected", oracle.metrics().rejected.to_string())];
         let threads = if config.bugs.shared_pool { SHARED_THREADS } else { THREADS };
+        let caller = world.node(CALLER).and_then(Node::caller);
+        let pools = caller.map(|it| pools(world, it, context.names)).unwrap_or_default();
         let mut scene = Scene {
-            cards: vec![Card { chars: 19, rows, ..Card::new(CALLER.index(), CALLER_TIER) }],
+            cards: vec![Card { chars: 19, rows, pools, ..Card::new(CALLER.index(), CALLER_TIER).role("caller") }],
             board: vec![self.threads.board(world)],
             callout: self.incidents.explain(world, oracle),
             headlines: self.requests.headlines(context),
@@ -83,7 +90,10 @@ impl SceneModel<BulkheadLab> for BulkheadScene {
         for client in world.node_ids().filter(|node| node.0 >= SERVERS) {
             let outcomes = self.responses.get(&client).map(|latest| latest.iter().copied().collect());
             let outcomes = Some(outcomes.unwrap_or_default());
-            scene.cards.push(Card { outcomes, ..Card::new(client.index(), CLIENT_TIER) });
+            let label = world.node(client).and_then(Node::client).and_then(|it| it.last_outcome).map(|it| it.name());
+            scene
+                .cards
+                .push(Card { outcomes, ..Card::new(client.index(), CLIENT_TIER).role("client").small().label(label) });
             scene.wires.push(Wire::new(client.index(), CALLER.index()));
         }
         scene
@@ -119,7 +129,16 @@ fn service_card(service: NodeId, world: &World<Node>) -> Card {
         Some(Service::Fails) => Some(Status::new(StatusKind::Trouble, "Failing")),
         _ => None,
     };
-    Card { chars: 14, rows, status, ..Card::new(service.index(), SERVICE_TIER) }
+    let kinds: Vec<Kind> = world.config().kinds().iter().copied().filter(|kind| kind.service() == service).collect();
+    Card {
+        chars: 14,
+        rows,
+        status,
+        hue: if let [kind] = *kinds { mode.and(hue_of(kind)) } else { None },
+        remark: (!kinds.is_empty()).then(|| kinds.iter().map(Named::name).collect::<Vec<_>>().join(", ")),
+        pools: vec![Pool { running: open_calls, ..Pool::default() }],
+        ..Card::new(service.index(), SERVICE_TIER).role("service").label(mode.map(mode_label))
+    }
 }
 
 /// Returns the hue of a service's calls, if they are all of one kind.
@@ -139,4 +158,27 @@ const fn short_name(kind: Kind) -> &'static str {
 /// Returns the name of a kind's pool.
 const fn pool_name(kind: Kind) -> &'static str {
     ["Payments", "Shipping", "High", "Medium", "Low"][kind as usize]
+}
+
+/// Counts the calls in the caller's pools.
+fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<Pool> {
+    let config = world.config();
+    let pool = |place: usize, Capacity { workers, queue }| {
+        let pool = &caller.pools[place];
+        let started = pool.running().iter().filter_map(|job| caller.calls.get(&job.id)?.started_us);
+        Pool {
+            name: match config.kinds()[place] {
+                Kind::High => "H",
+                Kind::Medium => "M",
+                Kind::Low => "L",
+                kind => names.of(kind.service()),
+            }
+            .to_owned(),
+            waiting: pool.queue().len(),
+            room: Some(queue),
+            workers: Some(workers),
+            running: started.count(),
+        }
+    };
+    config.pools().into_iter().enumerate().map(|(place, size)| pool(place, size)).collect()
 }

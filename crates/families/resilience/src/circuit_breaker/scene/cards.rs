@@ -1,25 +1,34 @@
 //! The cards of the clients, the gateway and the services.
 
 use algorithms::traffic::Outcome;
+use algorithms::traffic::breaker::State;
 use lab::prelude::*;
 use lab::scene::*;
+use view::stage::Pool;
 
 use super::cast::{self, PAYMENTS, service_hue};
-use crate::circuit_breaker::oracle::Stats;
-use crate::circuit_breaker::{CALLER, Config, Flaky, Node, Pattern, Timer};
+use crate::circuit_breaker::oracle::{Stats, breaker_state};
+use crate::circuit_breaker::{CALLER, Caller, Circuit, Config, Flaky, Node, Pattern, SERVICES, Timer};
+use crate::common::mode_label;
 use crate::services::Service;
 
 const CLIENT_TIER: usize = 0;
 const GATEWAY_TIER: usize = 1;
 const SERVICE_TIER: usize = 2;
 
-pub(super) fn client(client: NodeId, last: Option<Outcome>, outcomes: Vec<CallOutcome>) -> Card {
+pub(super) fn client(client: NodeId, last: Option<Outcome>, outcomes: Vec<CallOutcome>, world: &World<Node>) -> Card {
     let row = Row::new("Last call", last.map_or("", cast::outcome_text));
-    Card { chars: 17, rows: vec![row], outcomes: Some(outcomes), ..Card::new(client.index(), CLIENT_TIER) }
+    let label = world.node(client).and_then(Node::client).and_then(|it| it.last_outcome).map(|it| it.name());
+    Card {
+        chars: 17,
+        rows: vec![row],
+        outcomes: Some(outcomes),
+        ..Card::new(client.index(), CLIENT_TIER).role("client").small().label(label)
+    }
 }
 
-pub(super) fn gateway(stats: &Stats, config: &Config) -> Card {
-    let metrics = stats.metrics();
+pub(super) fn gateway(stats: &Stats, world: &World<Node>, names: &Names) -> Card {
+    let (metrics, config) = (stats.metrics(), world.config());
     let succeeded = match config.pattern {
         Pattern::Steady => metrics.succeeded.to_string(),
         Pattern::ThreeOfFive | Pattern::SeventyPercent => format!("{} of {}", metrics.succeeded, metrics.total),
@@ -29,18 +38,29 @@ pub(super) fn gateway(stats: &Stats, config: &Config) -> Card {
         Row::new("Rejected", metrics.rejected.to_string()),
         Row::new("Failed", metrics.failed.to_string()),
     ];
-    Card { chars: 17, rows, ..Card::new(CALLER.index(), GATEWAY_TIER) }
+    let has_queues =
+        |it: &&Caller| config.bugs.lock_held_during_call || it.circuits.iter().any(|it| !it.waiting.is_empty());
+    let caller = world.node(CALLER).and_then(Node::caller).filter(has_queues);
+    let pools = caller.map(|it| lock_queues(it, names)).unwrap_or_default();
+    Card { chars: 17, rows, pools, ..Card::new(CALLER.index(), GATEWAY_TIER).role("caller") }
 }
 
 pub(super) fn service(service: NodeId, received: u64, world: &World<Node>) -> Card {
     let in_progress = world.timers(service).filter(|running| matches!(running.timer, Timer::Serve { .. })).count();
     let mode = world.node(service).and_then(Node::service);
     let trouble = mode.and_then(|&mode| trouble(service, mode, world.config()));
+    let open_until_us = match breaker_state(service, world) {
+        Some(State::Open { until_us }) => Some(world.clock(CALLER).true_time_of(until_us, world.time_us())),
+        _ => None,
+    };
     Card {
         chars: 14,
         rows: vec![counter("Received", received), counter("In progress", in_progress)],
         status: trouble.map(|text| Status::new(StatusKind::Trouble, text)),
-        ..Card::new(service.index(), SERVICE_TIER)
+        hue: mode.and(hue(service.0.into())),
+        timer_us: open_until_us.map(|due_us| (due_us.saturating_sub(world.config().open_us), due_us)),
+        pools: vec![Pool { running: in_progress, ..Pool::default() }],
+        ..Card::new(service.index(), SERVICE_TIER).role("service").label(mode.copied().map(mode_label))
     }
 }
 
@@ -82,4 +102,15 @@ pub(super) fn lock_queue(world: &World<Node>) -> Option<Shelf> {
 /// Creates a row for a number that changes too often to be highlighted.
 fn counter(label: &'static str, count: impl ToString) -> Row {
     Row { mark: Mark::Running, ..Row::new(label, count.to_string()) }
+}
+
+/// Returns one queue per circuit, with the calls that wait for its lock.
+fn lock_queues(caller: &Caller, names: &Names) -> Vec<Pool> {
+    let queue = |(service, circuit): (NodeId, &Circuit)| Pool {
+        name: names.of(service).to_owned(),
+        waiting: circuit.waiting.len(),
+        workers: Some(0),
+        ..Pool::default()
+    };
+    SERVICES.into_iter().zip(caller.circuits.iter()).map(queue).collect()
 }

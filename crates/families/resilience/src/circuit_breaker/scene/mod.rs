@@ -73,10 +73,10 @@ impl SceneModel<BreakerLab> for BreakerScene {
         cast::identity(node, self.dedicated_clients)
     }
 
-    fn scene(&self, LabContext { world, oracle, ledger, .. }: LabContext<'_, BreakerLab>) -> Scene {
+    fn scene(&self, LabContext { world, oracle, ledger, names }: LabContext<'_, BreakerLab>) -> Scene {
         let threshold = if world.config().opens_on == OpensOn::FailureRate { FAILURE_RATE } else { FAILURES };
         let mut scene = Scene {
-            cards: vec![cards::gateway(&oracle.stats, world.config())],
+            cards: vec![cards::gateway(&oracle.stats, world, names)],
             shelves: cards::lock_queue(world).into_iter().collect(),
             callout: callout::explain(&self.breakers, world),
             headlines: vec![self.calls_headline(world), self.wait_headline(world, ledger)],
@@ -94,6 +94,7 @@ impl SceneModel<BreakerLab> for BreakerScene {
                 client,
                 self.responses.get(&client).copied(),
                 self.outcomes.of(client, ledger),
+                world,
             ));
             scene.wires.push(Wire::new(client.index(), CALLER.index()));
         }

@@ -17,7 +17,8 @@ pub(super) fn client(node: NodeId, mut outcomes: Vec<CallOutcome>, world: &World
     if !outcomes.is_empty() && client.is_some_and(|client| client.last_outcome.is_none()) {
         outcomes.push(CallOutcome::Waiting);
     }
-    Card { outcomes: Some(outcomes), ..Card::new(node.index(), CLIENT_TIER) }
+    let label = client.and_then(|it| it.last_outcome).map(|it| it.name());
+    Card { outcomes: Some(outcomes), ..Card::new(node.index(), CLIENT_TIER).role("client").small().label(label) }
 }
 
 pub(super) fn router(world: &World<Node>, head: Head) -> Card {
@@ -37,6 +38,8 @@ pub(super) fn router(world: &World<Node>, head: Head) -> Card {
         ],
         status: status.map(|text| Status::new(StatusKind::Blocked, text)),
         ..Card::new(ROUTER.index(), CLIENT_TIER)
+            .role("router")
+            .label(router.and_then(|it| it.hand_over).map(|_| "no writes"))
     }
 }
 
@@ -50,15 +53,24 @@ pub(super) fn region(region: usize, writes: &Writes, world: &World<Node>) -> Car
     };
     let crown =
         || Token { kind: TokenKind::Crown, label: format!("epoch {epoch}"), hue: hue(epoch), valid: is_current };
-    let status = match world.node(node).and_then(Node::region).map(|region| region.mode) {
-        Some(Service::Fails) => Some("Failing every call"),
-        Some(Service::Slow(_)) => Some("Slow"),
-        _ => None,
+    let card =
+        Card { rows: vec![role], token: writes.leads[region].then(crown), ..Card::new(node.index(), REGION_TIER) };
+    let Some(state) = world.node(node).and_then(Node::region) else { return card };
+    let (status, mode) = match state.mode {
+        Service::Fails => (Some("Failing every call"), ", fails"),
+        Service::Slow(_) => (Some("Slow"), ", slow"),
+        Service::Works => (None, ""),
     };
+    let router = world.node(ROUTER).and_then(Node::router);
+    let next_primary =
+        router.and_then(|it| it.hand_over.map(|it| it.to).or(it.head.is_moving().then_some(it.head.next)));
     Card {
-        rows: vec![role],
-        token: writes.leads[region].then(crown),
         status: status.map(|text| Status::new(StatusKind::Trouble, text)),
-        ..Card::new(node.index(), REGION_TIER)
+        role: if state.is_primary { "primary" } else { "fallback" },
+        remark: Some(format!("{} · {} writes{mode}", PLACES[region], state.store.writes)),
+        hue: hue(state.store.epoch),
+        in_charge: state.is_primary,
+        contends: !state.is_primary && next_primary == Some(region),
+        ..card
     }
 }

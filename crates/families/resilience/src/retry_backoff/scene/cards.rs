@@ -2,9 +2,12 @@
 
 use lab::prelude::*;
 use lab::scene::*;
+use view::stage::Pool;
 
 use super::requests::Requests;
-use crate::retry_backoff::{Attempt, Node, SERVICE};
+use crate::common::mode_label;
+use crate::retry_backoff::lab::CROWD;
+use crate::retry_backoff::{Attempt, Node, SERVICE, Timer};
 use crate::services::Service;
 
 /// The number of bars in a full budget gauge.
@@ -16,7 +19,11 @@ const LOW: usize = 2;
 const CHARS: usize = 16;
 
 pub(super) fn client(client: NodeId, requests: &Requests, world: &World<Node>) -> Card {
-    Card { outcomes: Some(requests.outcomes(client)), ..caller(client, 0, world) }
+    Card {
+        outcomes: Some(requests.outcomes(client)),
+        crowd: crowd_radius(world),
+        ..caller(client, 0, world).role("client").small()
+    }
 }
 
 pub(super) fn layer(layer: NodeId, world: &World<Node>) -> Card {
@@ -33,7 +40,9 @@ fn caller(caller: NodeId, tier: usize, world: &World<Node>) -> Card {
     };
     let is_low = left.is_some_and(|left| left <= LOW && left < config.budget_reserve as usize);
     let status = is_low.then(|| Status::new(StatusKind::Blocked, "Low retry budget"));
-    Card { chars: CHARS, rows: vec![row], status, ..Card::new(caller.index(), tier) }
+    let label = world.node(caller).and_then(Node::caller).and_then(|it| it.last_outcome).map(|it| it.name());
+    let pools = vec![call_pool(world, caller)];
+    Card { chars: CHARS, rows: vec![row], status, pools, ..Card::new(caller.index(), tier).role("caller").label(label) }
 }
 
 /// Draws the share of the reserve that is left as bars, followed by the number of retries.
@@ -60,7 +69,8 @@ pub(super) fn database(world: &World<Node>) -> Card {
         chars: CHARS,
         rows: vec![running("Queue", queued), Row::new("Capacity", capacity)],
         status: trouble.map(|text| Status::new(StatusKind::Trouble, text)),
-        ..Card::new(SERVICE.index(), tier(SERVICE, world))
+        pools: vec![service_pool(world)],
+        ..Card::new(SERVICE.index(), tier(SERVICE, world)).role("service").label(server.map(|it| mode_label(it.mode)))
     }
 }
 
@@ -92,4 +102,28 @@ pub(super) fn is_awaited(attempt: Attempt, world: &World<Node>) -> bool {
 /// Creates a row for a value that changes too often to be highlighted.
 pub(super) fn running(label: &'static str, value: impl Into<String>) -> Row {
     Row { mark: Mark::Running, ..Row::new(label, value) }
+}
+
+/// Counts a caller's calls: attempts in flight as running, and backoffs as waiting.
+fn call_pool(world: &World<Node>, node: NodeId) -> Pool {
+    let mut pool = Pool::default();
+    for timer in world.timers(node) {
+        match timer.timer {
+            Timer::Timeout(_) => pool.running += 1,
+            Timer::Retry(_) => pool.waiting += 1,
+            _ => {}
+        }
+    }
+    pool
+}
+
+/// The calls that the database is working on.
+pub(super) fn service_pool(world: &World<Node>) -> Pool {
+    Pool { running: world.timers(SERVICE).filter(|it| matches!(it.timer, Timer::Serve(_))).count(), ..Pool::default() }
+}
+
+/// The radius of a client in a mesh, if there are too many for labels.
+pub(super) fn crowd_radius(world: &World<Node>) -> Option<u32> {
+    let clients = world.config().clients;
+    (clients > CROWD).then(|| (600 / clients).clamp(3, 14))
 }

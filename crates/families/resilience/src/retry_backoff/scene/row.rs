@@ -4,7 +4,7 @@ use algorithms::traffic::Jitter;
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::cards::running;
+use super::cards::{crowd_radius, running, service_pool};
 use crate::retry_backoff::oracle::RetryOracle;
 use crate::retry_backoff::writer::Writer;
 use crate::retry_backoff::{Msg, Node, SERVICE};
@@ -44,25 +44,31 @@ fn explain_conflicts(jitter: Jitter) -> Callout {
 
 fn client(client: NodeId, world: &World<Node>) -> Card {
     let writer = world.node(client).and_then(Node::writer);
-    let is_backing_off = world.timers(client).next().is_some();
-    let (state, color) = match writer {
-        None => ("", None),
-        Some(Writer { done: true, .. }) => ("done", hue(1)),
-        Some(_) if is_backing_off => ("waiting", hue(2)),
-        Some(_) => ("trying", None),
+    let backoff_us = world.timers(client).next().map(|it| (it.set_us, it.due_us));
+    let is_backing_off = backoff_us.is_some();
+    let (state, label, color) = match writer {
+        None => ("", None, None),
+        Some(Writer { done: true, .. }) => ("done", Some("done"), hue(1)),
+        Some(_) if is_backing_off => ("waiting", Some("waits"), hue(2)),
+        Some(_) => ("trying", None, None),
     };
     let conflicts = writer.map_or_else(String::new, |writer| writer.conflicts.to_string());
+    let crowd = crowd_radius(world);
     Card {
         rows: vec![running("Update", state).hue(color), running("Conflicts", conflicts)],
         status: is_backing_off.then(|| Status::new(StatusKind::Blocked, "Backoff")),
-        ..Card::new(client.index(), 0)
+        hue: color,
+        crowd,
+        // In a crowd, timer arcs would overlap.
+        timer_us: if crowd.is_some() { None } else { backoff_us },
+        ..Card::new(client.index(), 0).role("client").small().label(label)
     }
 }
 
 fn database(world: &World<Node>, oracle: &RetryOracle) -> Card {
     let version = world.node(SERVICE).and_then(Node::server).map_or_else(String::new, |it| format!("v{}", it.version));
-    let rows = vec![running("Row", version), running("Writes", oracle.counts.calls.to_string())];
-    Card { rows, ..Card::new(SERVICE.index(), 1) }
+    let rows = vec![running("Row", version.clone()), running("Writes", oracle.counts.calls.to_string())];
+    Card { rows, label: version, pools: vec![service_pool(world)], ..Card::new(SERVICE.index(), 1).role("row") }
 }
 
 pub(super) fn label(msg: &Msg, clients: u32) -> Option<MessageLabel> {

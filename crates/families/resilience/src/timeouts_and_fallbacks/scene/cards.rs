@@ -3,12 +3,14 @@
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
 use lab::scene::*;
+use view::stage::Pool;
 
 use super::requests::Requests;
+use crate::common::mode_label;
 use crate::services::Service;
 use crate::timeouts_and_fallbacks::server::Page;
 use crate::timeouts_and_fallbacks::words::{answer_text, service_name};
-use crate::timeouts_and_fallbacks::{Answer, Node, PageId, SERVER, SERVICES, service_index};
+use crate::timeouts_and_fallbacks::{Answer, Node, PageId, SERVER, SERVICES, Timer, service_index};
 
 const CLIENT_TIER: usize = 0;
 const SERVER_TIER: usize = 1;
@@ -65,7 +67,12 @@ pub(super) fn client(client: NodeId, outcomes: Vec<CallOutcome>, world: &World<N
     let last = world.node(client).and_then(Node::client).and_then(|it| it.last_answer);
     let failed = matches!(last, Some(Answer::Error | Answer::NoThread));
     let rows = vec![Row::new("Got", last.map_or("", answer_text)).mark_if(failed, Mark::Wrong)];
-    Card { chars: 15, rows, outcomes: Some(outcomes), ..Card::new(client.index(), CLIENT_TIER) }
+    Card {
+        chars: 15,
+        rows,
+        outcomes: Some(outcomes),
+        ..Card::new(client.index(), CLIENT_TIER).role("client").small().label(last.map(|it| it.name()))
+    }
 }
 
 pub(super) fn server(requests: &Requests, world: &World<Node>) -> Card {
@@ -77,7 +84,8 @@ pub(super) fn server(requests: &Requests, world: &World<Node>) -> Card {
         Row::new("Waits for", bottleneck.map_or("", service_name)).hue(bottleneck.and_then(service_hue)),
     ];
     let status = is_exhausted.then(|| Status::new(StatusKind::Trouble, "Exhausted"));
-    Card { chars: 18, rows, status, ..Card::new(SERVER.index(), SERVER_TIER) }
+    let pools = vec![Pool { workers: Some(world.config().threads), running: busy, room: Some(0), ..Pool::default() }];
+    Card { chars: 18, rows, status, pools, ..Card::new(SERVER.index(), SERVER_TIER).role("page server") }
 }
 
 pub(super) fn service(service: NodeId, world: &World<Node>) -> Card {
@@ -97,7 +105,16 @@ pub(super) fn service(service: NodeId, world: &World<Node>) -> Card {
             .mark_if(matches!(state, Some(State::Open { .. })), Mark::Wrong),
     ];
     let status = trouble.map(|text| Status::new(StatusKind::Trouble, text));
-    Card { rows, status, ..Card::new(service.index(), SERVICE_TIER) }
+    let running = world.timers(service).filter(|it| matches!(it.timer, Timer::Serve { .. })).count();
+    let pool = Pool { running, waiting: queued, workers: Some(1), room: Some(world.config().queue), ..Pool::default() };
+    Card {
+        rows,
+        status,
+        hue: backend.and(hue(service.0.into())),
+        remark: state.filter(|it| !matches!(it, State::Closed { .. })).map(|it| format!("breaker {}", it.name())),
+        pools: vec![pool],
+        ..Card::new(service.index(), SERVICE_TIER).role("service").label(backend.map(|it| mode_label(it.mode)))
+    }
 }
 
 /// Draws a cell for each thread, with the time that its page has held it. A large pool is sampled evenly.

@@ -52,7 +52,11 @@ impl SceneModel<FilesLab> for FileScene {
         let (config, census, now_us) = (world.config(), &oracle.census, world.time_us());
         let client = config.client().index();
         let mut scene = Scene {
-            cards: vec![Card::new(client, 0), name_node_card(PRIMARY, world), name_node_card(STANDBY, world)],
+            cards: vec![
+                Card::new(client, 0).role("client").small(),
+                name_node_card(PRIMARY, world),
+                name_node_card(STANDBY, world),
+            ],
             wires: vec![Wire::new(client, PRIMARY.index()), Wire::new(PRIMARY.index(), STANDBY.index())],
             board: self.shelves.parts(context),
             callout: self.story.explain(context),
@@ -68,13 +72,18 @@ impl SceneModel<FilesLab> for FileScene {
             ..Scene::default()
         };
         for node in config.all_data_nodes().iter() {
-            let mut card = Card::new(node.index(), 1 + rack_number(node, config) as usize);
+            let label = world.node(node).and_then(Node::data).map(|it| format!("{} chunks", it.chunks.len()));
+            let mut card =
+                Card::new(node.index(), 1 + rack_number(node, config) as usize).role("data node").label(label);
             if !self.shelves.are_shown() {
                 let count = census.chunks().filter(|&chunk| census.stored(chunk).contains(node)).count();
                 card.rows.push(Row::new("Chunks", count.to_string()));
             }
             scene.cards.push(card);
         }
+        let last_tier = scene.cards.iter().map(|card| card.tier).max().unwrap_or(0);
+        let spares = world.node_ids().filter(|&node| node > config.client());
+        scene.cards.extend(spares.map(|node| Card::new(node.index(), last_tier).role("spare")));
         for number in (0..RACKS).filter(|&number| !rack(number, config).is_empty()) {
             let members = rack(number, config).iter().map(NodeId::index).collect();
             scene.groups.push(Group {
@@ -92,7 +101,12 @@ impl SceneModel<FilesLab> for FileScene {
             Msg::Replica(copy, chunk) => {
                 let (leaves, lands) =
                     (self.shelves.slot(copy.source, chunk.id), self.shelves.slot(copy.target, chunk.id));
-                return Some(MessageLabel { text: format!("chunk {}", chunk.id), leaves, lands });
+                return Some(MessageLabel {
+                    text: format!("chunk {}", chunk.id),
+                    leaves,
+                    lands,
+                    ..MessageLabel::default()
+                });
             }
             Msg::Write(chunk, _) | Msg::Data(chunk) => format!("chunk {}", chunk.id),
             Msg::Allocate(chunk) | Msg::Reallocate(chunk, _) => format!("place {chunk}"),
@@ -137,10 +151,11 @@ fn name_node_card(id: NodeId, world: &World<Node>) -> Card {
     let name_node = world.node(id).and_then(Node::name);
     let live = name_node.map(|it| format!("{} of {}", it.live.len(), world.config().data_nodes));
     let crown = || Token { kind: TokenKind::Crown, label: "active".into(), hue: None, valid: true };
+    let is_active = name_node.is_some_and(|it| it.is_active);
     Card {
         rows: vec![Row::new("Alive", live.unwrap_or_default())],
-        token: name_node.is_some_and(|it| it.is_active).then(crown),
-        ..Card::new(id.index(), 0)
+        token: is_active.then(crown),
+        ..Card::new(id.index(), 0).role(if is_active { "name node" } else { "standby" })
     }
 }
 

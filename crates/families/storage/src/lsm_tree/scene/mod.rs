@@ -10,7 +10,7 @@ use lab::prelude::*;
 use lab::scene::*;
 use sim::Write;
 
-use super::lab::{INFO, LsmLab};
+use super::lab::{INFO, LsmLab, activity};
 use super::oracle::{LsmMetrics, LsmOracle};
 use super::store::Task;
 use super::tree::Tree;
@@ -320,7 +320,10 @@ impl SceneModel<LsmLab> for LsmScene {
         };
         let is_falling = self.lookup.as_ref().is_some_and(|lookup| lookup.done_us.is_none());
         Scene {
-            cards: vec![Card { status: store.and_then(|store| status(store, oracle)), ..Card::new(STORE.index(), 0) }],
+            cards: vec![Card {
+                status: store.and_then(|store| status(store, oracle)),
+                ..Card::new(STORE.index(), 0).role("store").label(store.map(activity))
+            }],
             moves: self.moves(&levels, wal.rows[0].cells.len()),
             board: vec![
                 BoardPart::new("Write-ahead log, on disk", Content::Strips(wal))

@@ -53,10 +53,6 @@ impl Lab for RewordedLab {
         Box::new(testkit::scene::BlankScene)
     }
 
-    fn summarizer(world: &World<Process>, names: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        ClocksLab::summarizer(world, names)
-    }
-
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         ClocksLab::message_look(msg)
     }

@@ -13,7 +13,7 @@ use sim::{NodeId, World};
 use self::tape::{Tape, Tapes, store_of};
 use super::lab::SequencerLab;
 use super::replica::QUEUE_MAX;
-use super::{Msg, Node, Note, Numbered};
+use super::{Msg, Node, Note, Numbered, Store};
 
 /// The time that a headline figure covers.
 const WINDOW_US: u64 = 1_000_000;
@@ -46,7 +46,20 @@ impl SequencerScene {
     }
 
     fn card(&self, world: &World<Node>, tapes: &Tapes<'_>, node: NodeId) -> Card {
-        let card = Card { chars: 13, ..Card::new(node.index(), usize::from(node != self.sequencer)) };
+        let mut card = Card { chars: 13, ..Card::new(node.index(), usize::from(node != self.sequencer)) };
+        if node <= self.sequencer
+            && let Some(Store { ledger, queue, .. }) = world.node(node).map(Node::store)
+        {
+            let is_sequencer = node == self.sequencer;
+            card.role = if is_sequencer { "sequencer" } else { "replica" };
+            card.label = format!("#{}", ledger.number);
+            card.remark = Some(match queue.len() {
+                _ if is_sequencer && is_sequencer_idle(world) => "sequencer, unused".into(),
+                _ if is_sequencer => format!("sequencer at #{}", ledger.number),
+                0 => format!("replica: ${}", ledger.balance),
+                waiting => format!("${}, {waiting} waiting", ledger.balance),
+            });
+        }
         let Some(tape) = tapes.get(node) else {
             return Card { status: Some(Status::new(StatusKind::Idle, "Unused")), ..card };
         };

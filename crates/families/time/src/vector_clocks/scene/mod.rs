@@ -10,6 +10,7 @@ use algorithms::clocks::Order;
 use lab::prelude::{LabContext, Names, Record, cmd};
 use lab::scene::*;
 use sim::{NodeId, Set, World};
+use view::shapes;
 
 use self::callout::Notices;
 use super::lab::VectorClocksLab;
@@ -101,7 +102,7 @@ impl FeedScene {
         }
     }
 
-    fn card(&self, world: &World<Process>, node: NodeId) -> Card {
+    fn card(&self, world: &World<Process>, node: NodeId, names: &Names) -> Card {
         let process = world.node(node);
         let post = process.and_then(|it| it.feed.posts().last()).map(|post| post.text.clone());
         let register = process.and_then(|it| it.registers.get(&self.key));
@@ -121,7 +122,9 @@ impl FeedScene {
             chars: ROW_CHARS,
             rows: vec![row("Feed", post), row("Value", register.map(|it| list(&it.values())))],
             status,
-            ..Card::new(node.index(), 0)
+            hue: Some(node.0 % shapes::HUES),
+            remark: (waiting > 0).then(|| format!("{waiting} waiting")),
+            ..Card::new(node.index(), 0).role("process").label(process.map(|it| counts(&it.vector, names)))
         }
     }
 
@@ -176,7 +179,7 @@ impl SceneModel<VectorClocksLab> for FeedScene {
     fn scene(&self, LabContext { world, names, .. }: LabContext<'_, VectorClocksLab>) -> Scene {
         Scene {
             flow: Flow::Mesh,
-            cards: world.node_ids().map(|node| self.card(world, node)).collect(),
+            cards: world.node_ids().map(|node| self.card(world, node, names)).collect(),
             callout: self.notices.callout(world, &self.people.names(names)),
             conversation: Some(self.people.conversation(world, |node| world.config().offset_us(node))),
             headlines: self.headlines(world),
@@ -198,6 +201,6 @@ impl SceneModel<VectorClocksLab> for FeedScene {
             Msg::Have { .. } => return None,
         };
         let slot = row.map(Slot::Row);
-        Some(MessageLabel { text: clipped(&text, LABEL_CHARS), leaves: slot, lands: slot })
+        Some(MessageLabel { text: clipped(&text, LABEL_CHARS), leaves: slot, lands: slot, ..MessageLabel::default() })
     }
 }

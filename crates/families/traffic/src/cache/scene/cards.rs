@@ -3,6 +3,7 @@
 use lab::prelude::*;
 use lab::scene::*;
 use sim::cell;
+use view::stage::Pool;
 
 use super::reads::{ReadResult, Reads};
 use crate::cache::cache_server::CacheEntry;
@@ -17,7 +18,7 @@ const KEY_LABELS: [&str; ROWS] = ["Key 1", "Key 2", "Key 3"];
 /// The database is overloaded once its queue holds this many tasks per worker.
 const OVERLOAD: usize = 2;
 
-pub(super) fn client(client: NodeId, reads: &Reads) -> Card {
+pub(super) fn client(client: NodeId, reads: &Reads, world: &World<Node>) -> Card {
     let (text, hue, is_wrong) = match reads.results(client).last() {
         None => (String::new(), None, false),
         Some(ReadResult::TimedOut) => ("timeout".into(), None, true),
@@ -31,11 +32,12 @@ pub(super) fn client(client: NodeId, reads: &Reads) -> Card {
         ReadResult::Answered { stale: true, .. } => CallOutcome::Failed,
         ReadResult::TimedOut => CallOutcome::TimedOut,
     };
+    let last = world.node(client).and_then(Node::client).and_then(|it| it.last);
     Card {
         rows: vec![running("Read", text).hue(hue).mark_if(is_wrong, Mark::Wrong)],
         outcomes: Some(reads.results(client).map(icon).collect()),
         chars: 14,
-        ..Card::new(client.index(), CLIENT_TIER)
+        ..with_version(Card::new(client.index(), CLIENT_TIER).role("client").small(), last.map(|it| it.1), world)
     }
 }
 
@@ -61,7 +63,17 @@ pub(super) fn cache(reads: &Reads, world: &World<Node>) -> Card {
         1 => Some(Status::new(StatusKind::Blocked, "Holding 1 read")),
         count => Some(Status::new(StatusKind::Blocked, format!("Holding {count} reads"))),
     };
-    Card { rows, status, chars: 19, ..Card::new(CACHE.index(), SERVER_TIER) }
+    let mut card = Card { rows, status, chars: 19, ..Card::new(CACHE.index(), SERVER_TIER).role("cache") };
+    card.remark = Some("cache".into());
+    card.pools = vec![Pool { workers: Some(0), waiting: waiters(world), ..Pool::default() }];
+    let [entry] = entries else { return Card { label: format!("{cached}/{} fresh", entries.len()), ..card } };
+    card.label = if entry.version == 0 { "empty" } else { "expired" }.into();
+    if cached == 0 {
+        return card;
+    }
+    let until_us = world.clock(CACHE).true_time_of(entry.expires_us, world.time_us());
+    card.timer_us = Some((until_us.saturating_sub(world.config().ttl_us), until_us));
+    with_version(card, Some(entry.version), world)
 }
 
 fn entry_row(label: &'static str, entry: &CacheEntry, written: u64, world: &World<Node>) -> Row {
@@ -86,11 +98,19 @@ pub(super) fn database(written_key: Option<u64>, world: &World<Node>) -> Card {
     };
     let wait_us = queued(world).next().map_or(0, |task| age_us(task, world));
     let wait = running("Queue time", duration(wait_us)).mark_if(wait_us + config.service_us > TIMEOUT_US, Mark::Wrong);
+    let in_memory = world.node(DATABASE).and_then(Node::database).map(|it| it.table.version(1));
     Card {
         rows: vec![running("In queue", queued(world).count()), wait, data],
         status: is_overloaded(world).then(|| Status::new(StatusKind::Trouble, "Overloaded")),
         chars: 19,
-        ..Card::new(DATABASE.index(), SERVER_TIER)
+        remark: Some("database".into()),
+        pools: vec![Pool {
+            workers: Some(config.workers),
+            running: world.timers(DATABASE).count(),
+            waiting: queued(world).count(),
+            ..Pool::default()
+        }],
+        ..with_version(Card::new(DATABASE.index(), SERVER_TIER).role("database"), in_memory, world)
     }
 }
 
@@ -141,4 +161,14 @@ fn age_us(task: &Task, world: &World<Node>) -> u64 {
 /// Creates a row for a value that changes too often to be highlighted.
 fn running(label: &'static str, value: impl ToString) -> Row {
     Row { mark: Mark::Running, ..Row::new(label, value.to_string()) }
+}
+
+/// Labels a node with the version that it has, if there is only one key.
+fn with_version(card: Card, version: Option<u64>, world: &World<Node>) -> Card {
+    match version {
+        Some(version @ 1..) if world.config().keys == 1 => {
+            Card { label: format!("v{version}"), hue: hue(version), ..card }
+        }
+        _ => card,
+    }
 }

@@ -68,7 +68,7 @@ impl SceneModel<CacheLab> for CacheScene {
         };
         let busy = cards::is_overloaded(world);
         for client in world.node_ids().filter(|node| node.0 >= SERVERS) {
-            scene.cards.push(cards::client(client, &self.reads));
+            scene.cards.push(cards::client(client, &self.reads, world));
             scene.wires.push(Wire::new(client.index(), CACHE.index()));
             scene.wires.push(Wire { busy, ..Wire::new(client.index(), DATABASE.index()) });
         }

@@ -7,9 +7,11 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::{CanaryLab, PACE};
+use super::words::version;
 use super::{Config, Msg, Node, Plan, ROUTER, SERVERS, Strategy, Timer};
 use crate::serving::CLIENTS;
 use users::Buckets;
+use view::stage::Pool;
 
 /// The period that the error rate covers.
 const WINDOW_US: u64 = 800_000;
@@ -113,7 +115,7 @@ impl SceneModel<CanaryLab> for CanaryScene {
                 scene.cards.push(self.server_card(server, world));
                 scene.wires.push(Wire { hue, ..Wire::new(ROUTER.index(), node.index()) });
             } else {
-                scene.cards.push(Card { chars: 8, ..Card::new(node.index(), 0) });
+                scene.cards.push(Card { chars: 8, ..Card::new(node.index(), 0).role("client").small() });
                 scene.wires.push(Wire::new(node.index(), ROUTER.index()));
             }
         }
@@ -181,22 +183,33 @@ impl CanaryScene {
                 Row::new("Users", share).hue(version_hue(true)),
                 Row::new("Rollback", if config.rollout { "auto" } else { "manual" }),
             ],
-            ..Card::new(ROUTER.index(), 1)
+            ..Card::new(ROUTER.index(), 1).role("router")
         }
     }
 
     fn server_card(&self, server: usize, world: &World<Node>) -> Card {
         let (node, new) = (Config::server(server), self.plan.new[server]);
         let has_no_users = self.plan.share == if new { 0 } else { 100 };
-        let status = if world.node(node).and_then(Node::server).is_some_and(|server| server.installs) {
+        let installs = world.node(node).and_then(Node::server).is_some_and(|server| server.installs);
+        let status = if installs {
             Some(Status::new(StatusKind::Blocked, "Installing"))
         } else if has_no_users && world.config().strategy != Strategy::Rolling {
             Some(Status::new(StatusKind::Idle, if new { "Idle" } else { "Standby" }))
         } else {
             self.is_failing(server, world).then(|| Status::new(StatusKind::Trouble, "Failing"))
         };
-        let version = format!("v{}", self.plan.release - u32::from(!new));
-        let row = Row::new(if new { "New version" } else { "Old version" }, version).hue(version_hue(new));
-        Card { chars: 14, rows: vec![row], status, ..Card::new(node.index(), 2) }
+        let release = format!("v{}", self.plan.release - u32::from(!new));
+        let row = Row::new(if new { "New version" } else { "Old version" }, release).hue(version_hue(new));
+        let routed_as_new = world.node(ROUTER).and_then(Node::router).map(|router| router.plan.new[server]);
+        let serving = world.timers(node).filter(|it| matches!(it.timer, Timer::Serve { .. }));
+        Card {
+            chars: 14,
+            rows: vec![row],
+            status,
+            hue: world.node(node).and(routed_as_new).and_then(version_hue),
+            remark: installs.then(|| "installs".into()),
+            pools: vec![Pool { running: serving.count(), ..Pool::default() }],
+            ..Card::new(node.index(), 2).role("server").label(routed_as_new.map(version))
+        }
     }
 }

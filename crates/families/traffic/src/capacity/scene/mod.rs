@@ -10,11 +10,13 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::{CapacityLab, theory};
-use super::{Config, Msg, Node, SERVER};
-use crate::serving::{CLIENTS, Station};
+use super::oracle::CapacityOracle;
+use super::{Config, Msg, Node, SERVER, Timer};
+use crate::serving::{CLIENTS, Station, lab as serving};
 use callout::Symptoms;
 use curve::LatencyCurve;
 use headlines::ClientView;
+use view::stage::Pool;
 
 /// A utilization of 100 %.
 const FULL_PPM: u64 = 1_000_000;
@@ -45,7 +47,7 @@ impl CapacityScene {
         }
     }
 
-    fn server_card(&self, world: &World<Node>) -> Card {
+    fn server_card(&self, world: &World<Node>, oracle: &CapacityOracle) -> Card {
         let (config, sample) = (world.config(), self.curve.sample());
         let busy: usize = stations(world).iter().map(|station| station.pool.running().len()).sum();
         // A phone has no room for the word beside longer numbers.
@@ -63,7 +65,14 @@ impl CapacityScene {
         }
         let is_overloaded = theory::load_ppm(config) > FULL_PPM && waiting(world) > 0 && !world.is_paused(SERVER);
         let status = is_overloaded.then(|| Status::new(StatusKind::Trouble, "Overloaded"));
-        Card { chars: 21, rows, status, ..Card::new(SERVER.index(), 1) }
+        let pool = |(index, station): (usize, _)| {
+            let workers = config.servers / stations(world).len() as u32;
+            let serves = |timer| matches!(timer, Timer::Serve { queue, .. } if queue as usize == index);
+            Pool { name: (index + 1).to_string(), ..serving::pool(world, SERVER, (station, workers), serves) }
+        };
+        let pools = stations(world).iter().enumerate().take(8).map(pool).collect();
+        let busy_ppm = Some(oracle.usage.ppm(config.servers, world.time_us()));
+        Card { chars: 21, rows, status, pools, busy_ppm, ..Card::new(SERVER.index(), 1).role("server") }
     }
 }
 
@@ -86,7 +95,7 @@ impl SceneModel<CapacityLab> for CapacityScene {
     fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, CapacityLab>) -> Scene {
         let config = world.config();
         let mut scene = Scene {
-            cards: vec![self.server_card(world)],
+            cards: vec![self.server_card(world, oracle)],
             shelves: vec![queue(world)],
             board: vec![self.curve.part(config)],
             callout: self.symptoms.explain(self.curve.sample(), world),
@@ -101,7 +110,7 @@ impl SceneModel<CapacityLab> for CapacityScene {
         for id in world.node_ids().filter(|&id| id != SERVER) {
             let sent = world.node(id).and_then(Node::client).map(|client| format!("{} sent", client.sent));
             let row = Row { mark: Mark::Running, ..Row::new("Requests", sent.unwrap_or_default()) };
-            scene.cards.push(Card { chars: 20, rows: vec![row], ..Card::new(id.index(), 0) });
+            scene.cards.push(Card { chars: 20, rows: vec![row], ..Card::new(id.index(), 0).role("client").small() });
             scene.wires.push(Wire::new(id.index(), SERVER.index()));
         }
         scene

@@ -9,10 +9,11 @@ use lab::scene::*;
 
 use super::lab::{GatewayLab, PACE};
 use super::oracle::{GatewayOracle, SLOW_US, Trace};
-use super::words::{part_name, percent};
+use super::words::{TYPES, part_name, percent};
 use super::{GATEWAY, Msg, Node, Note, Outcome, SERVERS, SERVICES, Timer};
 use crate::serving::{CLIENTS, quantiles};
 use page::{is_notable, late_after_us, tile_place};
+use view::stage::Pool;
 
 /// The period that the headlines cover.
 const WINDOW_US: u64 = 1_000_000;
@@ -96,7 +97,7 @@ impl SceneModel<GatewayLab> for GatewayScene {
             scene.wires.push(Wire::new(GATEWAY.index(), node.index()));
         }
         for node in world.node_ids().filter(|node| node.0 >= SERVERS) {
-            scene.cards.push(Card { chars: 8, ..Card::new(node.index(), 0) });
+            scene.cards.push(Card { chars: 8, ..Card::new(node.index(), 0).role("client").small() });
             scene.wires.push(Wire::new(node.index(), GATEWAY.index()));
         }
         scene
@@ -232,7 +233,7 @@ fn is_held(page: &Trace, now_us: u64) -> bool {
 fn gateway_card(oracle: &GatewayOracle, idle_us: u64) -> Card {
     let row = |label, ppm| Row::new(label, percent(ppm)).mark_if(true, Mark::Running);
     let rows = vec![row("Slow so far", oracle.slow_ppm_after(idle_us)), row("Extra load", oracle.extra_load_ppm())];
-    Card { chars: 18, rows, ..Card::new(GATEWAY.index(), 1) }
+    Card { chars: 18, rows, ..Card::new(GATEWAY.index(), 1).role("gateway") }
 }
 
 fn service_card(node: NodeId, world: &World<Node>) -> Card {
@@ -247,5 +248,13 @@ fn service_card(node: NodeId, world: &World<Node>) -> Card {
     } else {
         None
     };
-    Card { chars: 10, status, ..Card::new(node.index(), 2) }
+    Card {
+        chars: 10,
+        status,
+        label: TYPES[node.index() - SERVICES[0].index()].into(),
+        remark: is_slow.then(|| "slow".into()),
+        hue: world.node(node).and(hue(node.0.into())),
+        pools: vec![Pool { running: world.timers(node).count(), ..Pool::default() }],
+        ..Card::new(node.index(), 2).role("service")
+    }
 }

@@ -4,7 +4,10 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::REQUEST_HUE;
-use crate::load_balancing::{BALANCER, Config, Health, Node, Server, Sessions, Strategy};
+use crate::load_balancing::lab::ROOMY;
+use crate::load_balancing::oracle::BalanceOracle;
+use crate::load_balancing::{BALANCER, Config, Health, Node, Server, Sessions, Strategy, Timer};
+use crate::serving::lab as serving;
 
 const CLIENT_TIER: usize = 0;
 const BALANCER_TIER: usize = 1;
@@ -23,7 +26,7 @@ pub(super) fn client(node: NodeId, world: &World<Node>) -> Card {
     let waiting = world.node(node).and_then(Node::client).map(|client| client.sent.saturating_sub(client.answered));
     // A phone shows the value without its label.
     let row = running("Requests", waiting.map(|count| format!("{count} waiting")).unwrap_or_default());
-    Card { chars: 20, rows: vec![row], ..Card::new(node.index(), CLIENT_TIER) }
+    Card { chars: 20, rows: vec![row], ..Card::new(node.index(), CLIENT_TIER).role("client").small() }
 }
 
 pub(super) fn balancer(world: &World<Node>) -> Card {
@@ -34,7 +37,7 @@ pub(super) fn balancer(world: &World<Node>) -> Card {
             .mark_if(load.is_some_and(|percent| percent >= 100), Mark::Wrong),
     ];
     let status = fails_open(world).then(|| Status::new(StatusKind::Trouble, "Failing open"));
-    Card { chars: 17, rows, status, ..Card::new(BALANCER.index(), BALANCER_TIER) }
+    Card { chars: 17, rows, status, ..Card::new(BALANCER.index(), BALANCER_TIER).role("balancer") }
 }
 
 const fn policy_name(policy: Strategy) -> &'static str {
@@ -50,11 +53,11 @@ const fn policy_name(policy: Strategy) -> &'static str {
     }
 }
 
-pub(super) fn server(number: usize, rate: u64, sessions: u64, world: &World<Node>) -> Card {
+pub(super) fn server(number: usize, rate: u64, oracle: &BalanceOracle, world: &World<Node>) -> Card {
     let config = world.config();
     let mut rows = vec![running("Gets", format!("{rate}/s"))];
     if config.sessions != Sessions::Off {
-        rows.insert(0, running("Sessions", sessions.to_string()));
+        rows.insert(0, running("Sessions", oracle.servers[number].sessions.to_string()));
     }
     if config.unequal {
         rows.push(Row::new("Speed", format!("{}×", config.speed(number))));
@@ -65,7 +68,17 @@ pub(super) fn server(number: usize, rate: u64, sessions: u64, world: &World<Node
         Health::Slow(times) => Some(Status::new(StatusKind::Trouble, format!("Slow ({times}×)"))),
         Health::Works => fails_open(world).then(|| Status::new(StatusKind::Blocked, "Suspect")),
     });
-    Card { chars: 12, rows, status, ..Card::new(Config::server(number).index(), SERVER_TIER) }
+    let node = Config::server(number);
+    let mut card = Card { chars: 12, rows, status, ..Card::new(node.index(), SERVER_TIER).role("server").small() };
+    card.busy_ppm = Some(oracle.servers[number].usage.ppm(1, world.time_us()));
+    if let Some(server) = server_state(number, world) {
+        card.hue = hue(node.0.into());
+        card.crowd = (config.servers > 10).then_some(if config.servers > ROOMY { 10 } else { 16 });
+        if config.servers <= ROOMY {
+            card.pools = vec![serving::pool(world, node, (&server.station, 1), |it| matches!(it, Timer::Serve(_)))];
+        }
+    }
+    card
 }
 
 pub(super) fn queue(number: usize, world: &World<Node>) -> Shelf {

@@ -80,7 +80,7 @@ impl SceneModel<BalanceLab> for BalanceScene {
                 scene.cards.push(cards::balancer(world));
             } else if let Some(number) = world.config().number_of(node) {
                 let rate = self.traffic.rate(number, world.time_us());
-                scene.cards.push(cards::server(number, rate, oracle.servers[number].sessions, world));
+                scene.cards.push(cards::server(number, rate, oracle, world));
                 scene.shelves.push(cards::queue(number, world));
                 scene.wires.push(Wire::new(BALANCER.index(), node.index()));
             } else {

@@ -7,8 +7,10 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::RpcLab;
-use super::{CLIENTS, LOSS_KEY, Msg, Node, Numbers, Phase, SERVER};
+use super::words::failure;
+use super::{CLIENTS, LOSS_KEY, Msg, Node, Numbers, Phase, SERVER, Timer};
 use calls::{Call, Calls, End};
+use view::stage::Pool;
 
 /// The clients that the lab starts with. Each has a row on the server's card.
 const NAMES: [&str; CLIENTS as usize] = ["Alice", "Bob", "Carol"];
@@ -97,6 +99,17 @@ impl RpcScene {
             let stream = state.and_then(|state| state.stream);
             stream.map(|stream| Status::new(StatusKind::Blocked, format!("Buffered: {}", stream.came.count_ones())))
         };
+        let label = state.and_then(|state| match (state.call, state.last) {
+            (Some(call), _) => Some(equation(call.numbers, "?")),
+            (None, Some((numbers, _, Some(sum)))) => Some(equation(numbers, &sum.to_string())),
+            (None, last) => last.map(|(_, outcome, _)| failure(outcome)),
+        });
+        let buffer = state.and_then(|state| state.stream).map(|stream| Pool {
+            workers: Some(0),
+            waiting: stream.came.count_ones() as usize,
+            room: Some(world.config().window as u32),
+            ..Pool::default()
+        });
         Card {
             chars: 14,
             rows: vec![
@@ -105,7 +118,10 @@ impl RpcScene {
                 Row::new("Result", result).mark_if(matches!(end, Some(End::Swallowed(_))), Mark::Wrong),
             ],
             status,
-            ..Card::new(client.index(), 0)
+            small: state.is_some(),
+            hue: state.and(hue(client.0.into())),
+            pools: buffer.into_iter().collect(),
+            ..Card::new(client.index(), 0).role("client").label(label)
         }
     }
 
@@ -130,7 +146,15 @@ impl RpcScene {
             Some(Phase::Runs) | None => None,
         };
         let rows = (1..=CLIENTS).map(NodeId).zip(NAMES).map(row).collect();
-        Card { chars: 19, rows, status, ..Card::new(SERVER.index(), 1) }
+        let mut card = Card { chars: 19, rows, status, ..Card::new(SERVER.index(), 1).role("server") };
+        if let Some(server) = world.node(SERVER).and_then(Node::server) {
+            card.label = if server.phase == Phase::Runs { "" } else { server.phase.name() }.into();
+            card.remark = Some(format!("{} executed", server.ledger.executed));
+            let is_call = |timer| matches!(timer, Timer::Execute(number) if server.running.contains_key(&number));
+            card.pools =
+                vec![Pool { running: world.timers(SERVER).filter(|it| is_call(it.timer)).count(), ..Pool::default() }];
+        }
+        card
     }
 
     fn execution_log(&self, world: &World<Node>) -> Shelf {
@@ -181,4 +205,8 @@ fn call_text((a, b): Numbers, chars: usize) -> String {
 /// Writes a call in the four characters of a cell.
 fn short(numbers: Numbers) -> String {
     call_text(numbers, 4)
+}
+
+fn equation((a, b): Numbers, sum: &str) -> String {
+    format!("{a} + {b} = {sum}")
 }

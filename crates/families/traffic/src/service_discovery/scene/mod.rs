@@ -13,7 +13,8 @@ use lab::scene::*;
 use super::client::Step;
 use super::lab::{DiscoveryLab, PACE};
 use super::oracle::{InstanceState, instance_tag};
-use super::{Config, Msg, Node, Note, Phase, REGISTRY};
+use super::{Config, Msg, Node, Note, Phase, REGISTRY, Timer};
+use crate::serving::lab as serving;
 
 /// The window of the headlines, in µs.
 const WINDOW_US: u64 = 5_000_000;
@@ -107,7 +108,15 @@ impl DiscoveryScene {
         let calling = Row { mark: if is_stuck(world, node) { Mark::Wrong } else { Mark::Running }, ..calling };
         // A narrow window drops the row and the outcomes, but keeps the status.
         let status = is_stuck(world, node).then(|| Status::new(StatusKind::Trouble, "Stuck"));
-        Card { status, rows: vec![calling], outcomes: Some(outcomes), chars: 11, ..Card::new(node.index(), 0) }
+        let label = client.and_then(|client| client.last).map(|last| last.name().replace('-', " "));
+        Card {
+            status,
+            rows: vec![calling],
+            outcomes: Some(outcomes),
+            chars: 11,
+            small: client.is_some(),
+            ..Card::new(node.index(), 0).role("client").label(label)
+        }
     }
 
     /// The share of recent calls that failed or are waiting for a dead instance, and the number of stale entries.
@@ -200,9 +209,7 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
             }
         }
         // The registry stands between the clients, so that no link passes behind a card.
-        let entries = world.node(REGISTRY).and_then(Node::registry).map(|registry| registry.list.len().to_string());
-        let rows = vec![Row::new("entries", entries.unwrap_or_default())];
-        scene.cards.insert(scene.cards.len() / 2, Card { rows, chars: 11, ..Card::new(REGISTRY.index(), 0) });
+        scene.cards.insert(scene.cards.len() / 2, registry_card(world));
         scene.cards.append(&mut instances);
         scene
     }
@@ -231,16 +238,38 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
 }
 
 fn instance_card(node: NodeId, state: InstanceState, world: &World<Node>) -> Card {
-    let status = match world.node(node).and_then(Node::instance).map(|instance| instance.phase) {
-        Some(Phase::Crashed) => Some(Status::new(StatusKind::Crashed, "Crashed")),
-        Some(Phase::Drains) => Some(Status::new(StatusKind::Blocked, "Draining")),
-        Some(Phase::Stopped) => Some(Status::new(StatusKind::Idle, "Stopped")),
-        Some(Phase::Runs) if state == InstanceState::Missing && !world.is_paused(node) => {
+    let card = Card { chars: 10, ..Card::new(node.index(), 1).role("instance") };
+    let Some(phase) = world.node(node).and_then(Node::instance).map(|instance| instance.phase) else { return card };
+    let status = match phase {
+        Phase::Crashed => Some(Status::new(StatusKind::Crashed, "Crashed")),
+        Phase::Drains => Some(Status::new(StatusKind::Blocked, "Draining")),
+        Phase::Stopped => Some(Status::new(StatusKind::Idle, "Stopped")),
+        Phase::Runs if state == InstanceState::Missing && !world.is_paused(node) => {
             Some(Status::new(StatusKind::Blocked, "Unlisted"))
         }
-        Some(Phase::Runs) | None => None,
+        Phase::Runs => None,
     };
-    Card { status, chars: 10, ..Card::new(node.index(), 1) }
+    let remark = match (phase.is_up(), is_listed(world, node)) {
+        (false, true) => Some("dead, listed".into()),
+        (true, false) => Some("not listed".into()),
+        _ => None,
+    };
+    let hue = if phase.is_up() { hue(node.0.into()) } else { None };
+    let crowd = (world.config().instances > 10).then_some(16);
+    Card { status, remark, hue, crowd, ..card.label((phase != Phase::Runs).then(|| phase.name())) }
+}
+
+fn registry_card(world: &World<Node>) -> Card {
+    let mut card =
+        Card { rows: vec![Row::new("entries", "")], chars: 11, ..Card::new(REGISTRY.index(), 0).role("registry") };
+    let Some(registry) = world.node(REGISTRY).and_then(Node::registry) else { return card };
+    card.rows[0].value = registry.list.len().to_string();
+    card.label = format!("{} listed", registry.list.len());
+    // With a few instances, nothing ever queues.
+    if world.config().instances > 10 {
+        card.pools = vec![serving::pool(world, REGISTRY, (&registry.station, 1), |it| matches!(it, Timer::Handle(_)))];
+    }
+    card
 }
 
 fn is_alive(world: &World<Node>, instance: NodeId) -> bool {
@@ -258,4 +287,10 @@ fn callee(world: &World<Node>, client: NodeId) -> Option<NodeId> {
 /// Whether a client is waiting for a dead instance.
 fn is_stuck(world: &World<Node>, client: NodeId) -> bool {
     callee(world, client).is_some_and(|instance| !is_alive(world, instance))
+}
+
+/// Whether the registry lists an instance.
+fn is_listed(world: &World<Node>, instance: NodeId) -> bool {
+    let registry = world.node(REGISTRY).and_then(Node::registry);
+    registry.is_some_and(|registry| registry.list.iter().any(|(listed, _)| *listed == instance))
 }

@@ -1,4 +1,4 @@
-//! The rows and tokens that the cards of both protocols have.
+//! The parts that the cards of both protocols have.
 
 use lab::prelude::*;
 use lab::scene::*;
@@ -7,10 +7,29 @@ use sim::cell;
 use super::{Context, TransferState, history};
 use crate::commitment::lab::LabProtocol;
 use crate::commitment::oracle::TxHistory;
-use crate::commitment::{Account, BALANCE, Cell, Tx};
+use crate::commitment::words::{decision_name, tx_name};
+use crate::commitment::{Account, BALANCE, COORDINATOR, Cell, Tx};
 
 /// The coordinator's row on which votes land.
 pub(crate) const VOTES: Slot = Slot::Row(0);
+
+/// The card of the coordinator or a bank, without rows.
+pub(crate) fn base_card<P: LabProtocol>(id: NodeId, tier: usize, world: &World<P>) -> Card {
+    let mut card = Card::new(id.index(), tier).role(if id == COORDINATOR { "coordinator" } else { "participant" });
+    card.in_charge = world.node(id).map_or(id == COORDINATOR, P::is_coordinating);
+    let Some(node) = world.node(id) else { return card };
+    if let Some((&tx, open)) = node.log().and_then(|log| log.records.open.last_key_value()) {
+        (card.label, card.hue) = (tx_name(tx), hue(tx));
+        card.remark = open.outcome.map(decision_name).or(node.status(tx)).map(|status| format!("T{tx}: {status}"));
+    } else if let Some(account) = node.account() {
+        card.label = account.balance.to_string();
+        if let Some(tx) = account.locked_by() {
+            (card.contends, card.hue) = (true, hue(tx));
+            card.remark = node.status(tx).map(|status| format!("{status} · T{tx}"));
+        }
+    }
+    card
+}
 
 /// Shows the coordinator's vote count, which a crash loses.
 pub(crate) fn votes(transfer: &TransferState) -> Row {

@@ -21,7 +21,7 @@ pub(super) const VISIBLE_OFFSET_US: i64 = 100_000;
 pub(super) const TOKEN: Slot = Slot::Row(1);
 
 impl LockScene {
-    pub(super) fn store_card(&self, node: NodeId, world: &World<Node>) -> Card {
+    pub(super) fn store_card(&self, node: NodeId, world: &World<Node>, names: &Names) -> Card {
         let token = lock(node, world).token;
         let holder = match owner(node, world) {
             Some(owner) => Row::new("Holder", self.worker_name(owner.client)).hue(hue(token)),
@@ -38,6 +38,22 @@ impl LockScene {
         } else {
             None
         };
+        let mut card = card(node, STORE_TIER, world).role("store");
+        if is_deposed {
+            card.remark = Some("old primary".into());
+        } else if let Some(store) = world.node(node).and_then(Node::store) {
+            let (config, owner) = (world.config(), owner(node, world));
+            let name = match store.role {
+                Role::Replica => "replica",
+                _ if self.topology == Topology::Replicated => "primary",
+                _ => "lock store",
+            };
+            let due_us = world.clock(node).true_time_of(store.monotonic_expiry_us(offset_us, config), world.time_us());
+            card.remark = Some(format!("{name}: {}", owner.map_or("free", |owner| names.of(owner.client))));
+            card.hue = owner.and(hue(token));
+            card.timer_us =
+                (owner.is_some() && !config.bugs.no_ttl).then_some((due_us.saturating_sub(config.ttl_us), due_us));
+        }
         Card {
             rows: vec![holder.mark_if(is_deposed, Mark::Stale), token_row("Fencing token", token)],
             token: is_primary.then(|| Token {
@@ -47,7 +63,7 @@ impl LockScene {
                 valid: true,
             }),
             status,
-            ..card(node, STORE_TIER, world)
+            ..card
         }
     }
 
@@ -75,6 +91,13 @@ impl LockScene {
             (_, Some(pause_us)) => Some(format!("Woke after {}", duration(pause_us))),
             _ => None,
         };
+        let held = client.and_then(|client| client.lease);
+        let contends = client.is_some_and(|client| client.waiting_since_us.is_some());
+        let remark = match held {
+            Some(lease) => shortened(&format!("holder, token {}", lease.token)),
+            None if contends => "client, waiting".into(),
+            None => "client, idle".into(),
+        };
         Card {
             rows: vec![
                 Row::new("Thinks", belief).mark_if(hold.is_some_and(is_expired), Mark::Stale),
@@ -82,7 +105,11 @@ impl LockScene {
             ],
             token: shown.map(|hold| lease(hold.token, hold.expires_us, world)).or_else(|| orphaned_lease(node, world)),
             status: status.map(|text| Status::new(StatusKind::Paused, text)),
-            ..card(node, WORKER_TIER, world)
+            remark: Some(remark),
+            hue: held.and_then(|lease| hue(lease.token)),
+            in_charge: held.is_some(),
+            contends,
+            ..card(node, WORKER_TIER, world).role("client")
         }
     }
 
@@ -99,12 +126,15 @@ impl LockScene {
         // A crash can undo the latest write, and then the writer is unknown.
         let writer = self.last_write.filter(|&(_, token)| token == data.written);
         let writer = writer.map(|(worker, _)| self.worker_name(worker)).unwrap_or_default();
+        let remark = if data.written == 0 { "database".into() } else { format!("data: token {}", data.written) };
         Card {
             rows: vec![
                 token_row("Highest token", data.highest),
                 Row::new("Last write", writer).hue(hue(data.written)).mark_if(data.written < data.highest, Mark::Wrong),
             ],
-            ..card(DATABASE, DATABASE_TIER, world)
+            remark: Some(shortened(&remark)),
+            hue: world.node(DATABASE).and(hue(data.written)),
+            ..card(DATABASE, DATABASE_TIER, world).role("resource")
         }
     }
 }

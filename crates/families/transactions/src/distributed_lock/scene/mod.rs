@@ -142,7 +142,7 @@ impl SceneModel<LockLab> for LockScene {
             if node == DATABASE {
                 cards.push(self.database_card(world));
             } else if self.is_store(node) {
-                cards.push(self.store_card(node, world));
+                cards.push(self.store_card(node, world, context.names));
             } else {
                 cards.push(self.worker_card(node, context));
                 let servers = world.config().stores().chain([DATABASE]);

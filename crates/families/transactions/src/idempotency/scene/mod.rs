@@ -10,9 +10,10 @@ use lab::scene::*;
 
 use super::lab::{IdempotencyLab, LOSS};
 use super::oracle::{ChargeOracle, PaymentHistory};
-use super::words::{client_name, key_name, payment_hue};
-use super::{CLIENTS, End, Intent, Msg, Node, Note, SERVER};
+use super::words::{client_name, hue_of, key_name, payment_hue};
+use super::{CLIENTS, End, Intent, Msg, Node, Note, SERVER, Timer};
 use callouts::{Incident, Notice};
+use view::stage::Pool;
 
 type Context<'a> = LabContext<'a, IdempotencyLab>;
 
@@ -158,9 +159,15 @@ impl SceneModel<IdempotencyLab> for PaymentScene {
 
 /// Shows a client's newest open payment, or else its latest one.
 fn client_card(client: NodeId, context: Context<'_>) -> Card {
+    let mut card = Card::new(client.index(), 0).role("client");
+    if let Some(state) = context.world.node(client).and_then(Node::client) {
+        let open = state.open.last_key_value();
+        card.remark = Some(open.map_or("client".into(), |(_, it)| format!("pays ${}, try {}", it.amount, it.tries)));
+        (card.small, card.hue) = (true, hue_of(client));
+    }
     let payments = || context.oracle.payments.iter().rev().filter(|payment| payment.intent.0 == client);
     let Some(payment) = payments().find(|payment| payment.end.is_none()).or_else(|| payments().next()) else {
-        return Card { rows: vec![Row::new("Payment", ""), Row::new("Charged", "")], ..Card::new(client.index(), 0) };
+        return Card { rows: vec![Row::new("Payment", ""), Row::new("Charged", "")], ..card };
     };
     let charged = match payment.charges {
         0 => "$0".into(),
@@ -178,7 +185,7 @@ fn client_card(client: NodeId, context: Context<'_>) -> Card {
         Row::new("Payment", format!("${}", payment.amount)).hue(payment_hue(payment.intent)),
         Row::new("Charged", charged).mark_if(payment.is_billed_wrongly(), Mark::Wrong),
     ];
-    Card { rows, status, ..Card::new(client.index(), 0) }
+    Card { rows, status, ..card }
 }
 
 fn server_card(context: Context<'_>) -> Card {
@@ -188,5 +195,12 @@ fn server_card(context: Context<'_>) -> Card {
         Row::new("Ledger", format!("{} {unit}", metrics.charges)),
         Row::new("Replays", metrics.replayed.to_string()),
     ];
-    Card { rows, chars: 19, ..Card::new(SERVER.index(), 1) }
+    let mut card = Card { rows, chars: 19, ..Card::new(SERVER.index(), 1).role("server") };
+    if let Some(server) = context.world.node(SERVER).and_then(Node::server) {
+        let is_charge = |timer| matches!(timer, Timer::Commit(id) if server.running.contains_key(&id));
+        let running = context.world.timers(SERVER).filter(|it| is_charge(it.timer)).count();
+        card.remark = Some(format!("server: {} charged", server.ledger.charges));
+        card.pools = vec![Pool { running, ..Pool::default() }];
+    }
+    card
 }

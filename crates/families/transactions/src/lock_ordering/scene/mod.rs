@@ -95,6 +95,14 @@ impl LockScene {
             Some((account, _)) => Some(Status::new(StatusKind::Blocked, format!("Waiting for {}", name(account)))),
             None => None,
         };
+        let has = held.iter().copied().map(name).collect::<Vec<_>>().join(" and ");
+        let remark = match (&route, has.as_str(), locks.blocker(id).map(|(account, _)| name(account))) {
+            (None, ..) => "client, idle".into(),
+            (Some(route), "", None) => route.clone(),
+            (Some(route), "", Some(needs)) => format!("{route}: needs {needs}"),
+            (Some(route), has, None) => format!("{route}: has {has}"),
+            (_, has, Some(needs)) => format!("has {has}, needs {needs}"),
+        };
         Card {
             rows: vec![Row::new("Transfer", route.unwrap_or_default()), Row::new("Locks", order.unwrap_or_default())],
             status,
@@ -106,7 +114,8 @@ impl LockScene {
             }),
             outcomes: Some(outcomes),
             chars: 14,
-            ..Card::new(id.index(), 0)
+            remark: Some(remark),
+            ..Card::new(id.index(), 0).role("client").small()
         }
     }
 
@@ -161,7 +170,8 @@ impl SceneModel<BankLab> for LockScene {
         let no_locks = Locks::default();
         let locks = world.node(DATABASE).and_then(Node::database).map_or(&no_locks, |database| &database.locks);
         let clients = || world.node_ids().filter(|&id| id != DATABASE);
-        let mut cards = vec![Card::new(DATABASE.index(), 1)];
+        let mut cards =
+            vec![Card { remark: Some("database".into()), ..Card::new(DATABASE.index(), 1).role("database") }];
         cards.extend(clients().map(|id| self.client_card(id, locks, world)));
         let graph = Content::Graph(graph::wait_for(locks, world));
         Scene {

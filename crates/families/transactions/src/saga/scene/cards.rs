@@ -5,6 +5,7 @@ use lab::scene::{CallOutcome, Card, Mark, Row, Slot, Status as CardStatus, Statu
 
 use super::super::words::{STEP_WORDS, StepWords};
 use super::{BROKER, Node, ORDERS, OrderView, PAYMENT, PRICE, Phase, Status, database, dollars};
+use crate::saga::SERVICES;
 
 /// The row of a service that shows its work on the order in focus.
 pub(super) const EFFECT: Slot = Slot::Row(0);
@@ -23,7 +24,8 @@ pub(super) fn progress(order: &OrderView) -> &'static str {
 
 /// Shows the order in focus as the order service knows it, and how the latest orders ended.
 pub(super) fn order_service(order: Option<OrderView>, outcomes: Vec<CallOutcome>, world: &World<Node>) -> Card {
-    let mut card = Card { outcomes: Some(outcomes), chars: 18, ..Card::new(ORDERS.index(), 0) };
+    let open = database(ORDERS, world).map_or(0, |db| db.log.values().filter(|saga| saga.phase.is_open()).count());
+    let mut card = Card { outcomes: Some(outcomes), chars: 18, ..card(ORDERS, 0, &format!("{open} open")) };
     let Some(order) = order else { return Card { rows: vec![Row::new("Order", ""), Row::new("Step", "")], ..card } };
     let is_orchestrated = !world.config().has_broker();
     let step = match order.history.end.or(order.saga.map(|saga| saga.phase)) {
@@ -48,7 +50,10 @@ pub(super) fn order_service(order: Option<OrderView>, outcomes: Vec<CallOutcome>
 
 pub(super) fn broker(world: &World<Node>) -> Card {
     let queued = database(BROKER, world).map_or(0, |db| db.outbox.len());
-    Card { rows: vec![Row::new("Queued", count(queued as i64, "event"))], ..Card::new(BROKER.index(), 1) }
+    Card {
+        rows: vec![Row::new("Queued", count(queued as i64, "event"))],
+        ..card(BROKER, 1, &format!("{queued} queued"))
+    }
 }
 
 /// Shows a service's work on the order in focus, and its net total over all orders.
@@ -80,7 +85,8 @@ pub(super) fn service(step: u32, tier: usize, order: Option<OrderView>, world: &
         }
     }
     status.take_if(|_| !world.is_up(node) || world.is_paused(node));
-    Card { rows: vec![effect, Row::new("Total", total)], chars: 17, status, ..Card::new(node.index(), tier) }
+    let state = format!("{net} {}", ["paid", "held", "sent"][index]);
+    Card { rows: vec![effect, Row::new("Total", total)], chars: 17, status, ..card(node, tier, &state) }
 }
 
 /// Returns whether the payment service has charged the card and withholds its reply.
@@ -90,4 +96,9 @@ pub(super) fn is_payment_hanging(order: &OrderView) -> bool {
 
 fn count(number: i64, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+fn card(node: NodeId, tier: usize, state: &str) -> Card {
+    let role = SERVICES[node.index()];
+    Card { role, remark: Some(format!("{role}: {state}")), ..Card::new(node.index(), tier) }
 }

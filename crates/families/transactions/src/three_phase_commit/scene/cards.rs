@@ -7,7 +7,9 @@ use sim::cell;
 
 use super::{Context, Node, doubt, stalled_on};
 use crate::commitment::oracle::can_reach;
-use crate::commitment::scene::cards::{account, balance, is_committed_anywhere, padlock, shown_tx, state, votes};
+use crate::commitment::scene::cards::{
+    account, balance, base_card, is_committed_anywhere, padlock, shown_tx, state, votes,
+};
 use crate::commitment::scene::{BANK_TIER, COORDINATOR_TIER, TransferState, history, owner};
 use crate::commitment::{Account, COORDINATOR, Cell, Tx};
 
@@ -45,7 +47,7 @@ pub(super) fn coordinator(in_focus: Option<&TransferState>, context: Context<'_>
         chars: 20,
         status: stalled_on(context.world).map(|_| Status::new(StatusKind::Paused, "Stalled")),
         outcomes: Some(Vec::new()),
-        ..Card::new(COORDINATOR.index(), COORDINATOR_TIER)
+        ..base_card(COORDINATOR, COORDINATOR_TIER, context.world)
     };
     let Some(transfer @ &TransferState { tx, decision, .. }) = in_focus else { return card };
     let voted_yes = transfer.yes_votes == transfer.parts.len();
@@ -83,7 +85,7 @@ pub(super) fn bank(bank: NodeId, in_focus: Option<&TransferState>, context: Cont
         status: status(bank, context.world),
         chars: 20,
         outcomes: Some(track),
-        ..Card::new(bank.index(), BANK_TIER)
+        ..base_card(bank, BANK_TIER, context.world)
     }
 }
 

@@ -6,7 +6,7 @@ use lab::scene::*;
 use super::{Context, Node};
 use crate::commitment::oracle::{Lock, Waiter};
 use crate::commitment::scene::cards::{
-    account, balance, dollars, is_committed_anywhere, padlock, shown_tx, state, votes,
+    account, balance, base_card, dollars, is_committed_anywhere, padlock, shown_tx, state, votes,
 };
 use crate::commitment::scene::{BANK_TIER, COORDINATOR_TIER, TransferState, Transfers};
 use crate::commitment::words::decision_name;
@@ -34,7 +34,7 @@ pub(super) fn coordinator(transfers: &Transfers, context: Context<'_>) -> Card {
         chars: 20,
         status: stalled_on(context.world).map(|_| Status::new(StatusKind::Paused, "Stalled")),
         outcomes: Some(transfers.outcomes()),
-        ..Card::new(COORDINATOR.index(), COORDINATOR_TIER)
+        ..base_card(COORDINATOR, COORDINATOR_TIER, context.world)
     }
 }
 
@@ -51,7 +51,7 @@ pub(super) fn bank(bank: NodeId, in_focus: Option<&TransferState>, context: Cont
         ],
         token: prepared_tx.map(|tx| padlock(tx, is_locked(bank, context.world))),
         status: prepared_tx.and_then(|tx| wait_status(Waiter { tx, node: bank }, context)),
-        ..Card::new(bank.index(), BANK_TIER)
+        ..base_card(bank, BANK_TIER, context.world)
     }
 }
 

@@ -5,7 +5,8 @@ use lab::scene::*;
 
 use super::writes::{SHORT_CHARS, short_text};
 use super::{RaftScene, reaches, reaches_quorum, server};
-use crate::raft::{Client, KvOp, Raft, Role, Server};
+use crate::raft::common::role_name;
+use crate::raft::{Client, KvOp, Raft, Role, Server, Timer};
 
 /// The longest row of a client: "Write x=128".
 const CLIENT_CHARS: usize = 12;
@@ -15,25 +16,35 @@ impl RaftScene {
         let card = Card { chars: CLIENT_CHARS, rows: vec![Row::default()], ..Card::new(node.index(), 0) };
         match world.node(node) {
             None if world.config().is_client(node) => card,
-            None => Card { role: Some("Crashed"), ..card },
-            Some(Raft::Client(client)) => client_card(client, card),
-            Some(Raft::Server(server)) => Card {
-                role: Some(self.role(server)),
-                tally: self.tally(node, server),
-                status: self.status(node, server, world),
-                token: server.leads().then(|| Token {
-                    kind: TokenKind::Crown,
+            None => Card { title: Some("Crashed"), ..card },
+            Some(Raft::Client(client)) => client_card(client, card.role("client").small()),
+            Some(Raft::Server(server)) => {
+                let election = world.timers(node).find(|it| it.timer == Timer::Election && !server.leads());
+                Card {
+                    role: role_name(&server.role),
+                    title: Some(self.title(server)),
                     label: format!("term {}", server.term),
-                    hue: None,
-                    valid: !self.is_deposed(server),
-                }),
-                rows: vec![self.follower_row(node, server, world.time_us(), names)],
-                ..card
-            },
+                    remark: remark(node, server, world, names),
+                    hue: hue(server.term),
+                    in_charge: server.leads(),
+                    contends: matches!(server.role, Role::Candidate { .. } | Role::PreCandidate { .. }),
+                    timer_us: election.map(|it| (it.set_us, it.due_us)),
+                    tally: self.tally(node, server),
+                    status: self.status(node, server, world),
+                    token: server.leads().then(|| Token {
+                        kind: TokenKind::Crown,
+                        label: format!("term {}", server.term),
+                        hue: None,
+                        valid: !self.is_deposed(server),
+                    }),
+                    rows: vec![self.follower_row(node, server, world.time_us(), names)],
+                    ..card
+                }
+            }
         }
     }
 
-    const fn role(&self, server: &Server) -> &'static str {
+    const fn title(&self, server: &Server) -> &'static str {
         match server.role {
             Role::Follower { .. } => "Follower",
             Role::PreCandidate { .. } => "Pre-vote",
@@ -76,6 +87,20 @@ impl RaftScene {
     }
 }
 
+fn remark(node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Option<String> {
+    let leads_later_term = |peer| server(world, peer).is_some_and(|it| it.leads() && it.term > own.term);
+    match &own.role {
+        Role::Leader(_) if world.node_ids().any(leads_later_term) => Some("still believes it leads".into()),
+        Role::Leader(leader) => match leader.transfer {
+            Some(to) => Some(format!("hands over to {}", names.of(to))),
+            None => own.log.members().next().map(|_| "needs old and new".into()),
+        },
+        Role::Follower { leader: None } if !own.members().contains(&node) => Some("not a member".into()),
+        Role::Follower { leader: None } => own.voted_for.map(|vote| format!("voted for {}", names.of(vote))),
+        _ => None,
+    }
+}
+
 /// Shows a client's current request, or else its last one with the outcome.
 fn client_card(client: &Client, card: Card) -> Card {
     let (op, status) = match (&client.current, &client.answer) {
@@ -88,7 +113,8 @@ fn client_card(client: &Client, card: Card) -> Card {
         KvOp::Get { key } => Row::new("Read", if key.len() <= SHORT_CHARS { key } else { "key" }),
         _ => Row::new("Write", short_text(op)),
     };
-    Card { rows: vec![Row { mark: Mark::Running, ..row }], status: Some(status), ..card }
+    let label = client.current.as_ref().map(|(_, op)| op.to_string());
+    Card { rows: vec![Row { mark: Mark::Running, ..row }], status: Some(status), ..card.label(label) }
 }
 
 /// Links all servers to each other, and each client to the server that it asks. The link from a leader to a follower has

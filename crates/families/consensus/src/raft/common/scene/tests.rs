@@ -91,7 +91,7 @@ fn the_partition_has_a_committed_write_on_one_side_and_a_stuck_one_on_the_other(
     let cards = scene(&session).cards;
     let client = |node: usize| (&*cards[node].rows[0].value, &*cards[node].status.as_ref().unwrap().text);
     assert_eq!([client(5), client(6)], [("x=9", "Committed"), ("x=7", "Waiting")]);
-    assert_eq!((cards[2].role, &*state(&session, 2)), (Some("Old leader"), "x=7 has 2 acks, needs 3"));
+    assert_eq!((cards[2].title, &*state(&session, 2)), (Some("Old leader"), "x=7 has 2 acks, needs 3"));
     assert_eq!(state(&session, 1), "x=7 pending");
 }
 

@@ -155,16 +155,33 @@ impl RingScene {
 }
 
 fn card(world: &World<HashRing>, id: NodeId) -> Card {
-    let mut card = Card::new(id.index(), 0);
-    if world.config().is_server(id) {
-        let server = world.node(id).and_then(HashRing::server);
-        let stored = server.map(|server| words::count(server.kept.keys.len() as u32, "key"));
-        card.rows = vec![Row::new("Stores", stored.unwrap_or_default())];
-        if server.is_some_and(|server| !server.view.everybody().contains(&id)) {
-            card.status = Some(Status::new(StatusKind::Idle, "Off the ring"));
+    let (config, mut card) = (world.config(), Card::new(id.index(), 0));
+    card.small = !config.is_server(id);
+    if config.is_server(id) {
+        card.rows = vec![Row::new("Stores", "")];
+        card.hue = Some(ring::hue(config, id));
+        card.crowd = layout::crowd_radius(world.node_ids().filter(|&id| config.is_server(id)).count());
+    }
+    match world.node(id) {
+        None => card,
+        Some(HashRing::Server(server)) => {
+            let (keys, hints) = (server.kept.keys.len() as u32, server.kept.hints.len() as u32);
+            card.rows[0].value = words::count(keys, "key");
+            if !server.view.everybody().contains(&id) {
+                card.status = Some(Status::new(StatusKind::Idle, "Off the ring"));
+                card.remark = Some("not on the ring".into());
+            } else if hints > 0 {
+                card.remark = Some(words::count(hints, "hint"));
+            }
+            Card { role: "server", label: format!("{keys} stored"), ..card }
+        }
+        Some(HashRing::Client(client)) => {
+            card.role("client").label(client.requests.current.as_ref().map(|job| words::key_op(&job.op)))
+        }
+        Some(HashRing::Admin(admin)) => {
+            card.role("administrator").label(admin.view.next.is_some().then_some("keys move"))
         }
     }
-    card
 }
 
 impl SceneModel<HashRingLab> for RingScene {
@@ -227,6 +244,7 @@ impl SceneModel<HashRingLab> for RingScene {
             }
             _ => return None,
         };
-        Some(MessageLabel::new(text))
+        // Keys on the move have the hue of their new server.
+        Some(MessageLabel { has_receiver_hue: matches!(msg, Msg::Batch { .. }), ..MessageLabel::new(text) })
     }
 }

@@ -150,7 +150,11 @@ fn card(node: NodeId, process: Option<&Process>) -> Card {
         Some(process) if process.events > 0 => format!("@{}", wall_ms(process.wall_us)),
         _ => String::new(),
     };
-    Card { rows: vec![Row::new("Last event", time)], ..Card::new(node.index(), 0) }
+    Card {
+        rows: vec![Row::new("Last event", time)],
+        hue: Some(node.0 % shapes::HUES),
+        ..Card::new(node.index(), 0).role("process").label(process.map(|it| format!("L {}", it.lamport.0)))
+    }
 }
 
 impl SceneModel<ClocksLab> for ClocksScene {
