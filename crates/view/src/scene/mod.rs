@@ -35,6 +35,9 @@ pub struct Scene {
     pub to_scale: bool,
     /// One card per node. Within a tier, they are placed in this order.
     pub cards: Vec<Card>,
+    /// The role of nodes without a card, such as added machines that the lab does not use.
+    #[serde(skip)]
+    pub default_role: &'static str,
     /// The links in use. Other links appear when they are cut, carry a message or have the pointer near them.
     pub wires: Vec<Wire>,
     /// Sets of nodes. List a group even while it is empty, so that its room stays reserved.
@@ -148,7 +151,7 @@ impl Scene {
             let last_tier = self.cards.iter().map(|card| card.tier).max().unwrap_or(0);
             for node in 0..ids.len() {
                 if self.card(node).is_none() {
-                    self.cards.push(Card::new(node, last_tier));
+                    self.cards.push(Card::new(node, last_tier).role(self.default_role));
                 }
             }
         }
@@ -174,6 +177,7 @@ mod tests {
     #[test]
     fn renumbering_drops_removed_nodes_and_adds_missing_cards() {
         let mut scene = Scene {
+            default_role: "spare",
             cards: vec![Card::new(0, 0), Card::new(1, 1), Card::new(2, 1)],
             wires: vec![Wire::new(0, 1), Wire::new(0, 2)],
             groups: vec![Group { members: vec![1, 2], ..Group::default() }],
@@ -181,7 +185,7 @@ mod tests {
             ..Scene::default()
         };
         scene.renumber(&[0, 2, 5]);
-        assert_eq!(scene.cards, [Card::new(0, 0), Card::new(1, 1), Card::new(2, 1)]);
+        assert_eq!(scene.cards, [Card::new(0, 0), Card::new(1, 1), Card::new(2, 1).role("spare")]);
         assert_eq!(scene.wires, [Wire::new(0, 1)]);
         assert_eq!(scene.groups[0].members, [1]);
         assert_eq!(scene.callout, None);

@@ -16,16 +16,14 @@ pub(super) fn all(oracle: &DeliveryOracle, world: &World<Node>) -> Vec<Card> {
         extra => Row { mark: Mark::Wrong, ..Row::new("Charges", format!("{}+{extra}", metrics.effects - extra)) },
     };
     // The pipeline zigzags through the first two tiers, so that no two wires cross.
-    let mut cards = vec![
+    vec![
         card(SENDER, 0, count("Sent", metrics.sent)).role("sender").small(),
         card(RECEIVER, 1, count("Accepted", metrics.accepted)).role("receiver"),
         card(QUEUE, 0, Row::new("Events", queued.unwrap_or_default())).role("queue"),
         processor(world),
         card(TARGET, 2, charges).role("target"),
         results(world),
-    ];
-    cards.extend(world.node_ids().filter(|&node| node > SENDER).map(|node| Card::new(node.index(), 2).role("spare")));
-    cards
+    ]
 }
 
 fn card(node: NodeId, tier: usize, row: Row) -> Card {

@@ -137,6 +137,7 @@ impl SceneModel<DeliveryLab> for DeliveryScene {
         });
         Scene {
             cards: cards::all(oracle, world),
+            default_role: "spare",
             wires: WIRES.iter().map(|(from, to)| Wire::new(from.index(), to.index())).collect(),
             board: vec![lamps::table(&shown, &|id| self.crash_of(id), world)],
             callout,

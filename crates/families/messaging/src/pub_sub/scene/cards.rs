@@ -29,8 +29,7 @@ pub(super) fn add(model: &PubSubScene, context: Context<'_>, scene: &mut Scene) 
             scene.wires.push(Wire { hue: Some(config.subscriber_of(node) as u32), ..Wire::new(node.index(), leader) });
         }
     }
-    let spares = context.world.node_ids().filter(|node| node.0 >= config.consumer_ids().end);
-    scene.cards.extend(spares.map(|node| Card::new(node.index(), 2).role("spare")));
+    scene.default_role = "spare";
 }
 
 fn broker(model: &PubSubScene, node: NodeId, context: Context<'_>) -> Card {

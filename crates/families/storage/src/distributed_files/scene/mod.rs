@@ -57,6 +57,7 @@ impl SceneModel<FilesLab> for FileScene {
                 name_node_card(PRIMARY, world),
                 name_node_card(STANDBY, world),
             ],
+            default_role: "spare",
             wires: vec![Wire::new(client, PRIMARY.index()), Wire::new(PRIMARY.index(), STANDBY.index())],
             board: self.shelves.parts(context),
             callout: self.story.explain(context),
@@ -81,9 +82,6 @@ impl SceneModel<FilesLab> for FileScene {
             }
             scene.cards.push(card);
         }
-        let last_tier = scene.cards.iter().map(|card| card.tier).max().unwrap_or(0);
-        let spares = world.node_ids().filter(|&node| node > config.client());
-        scene.cards.extend(spares.map(|node| Card::new(node.index(), last_tier).role("spare")));
         for number in (0..RACKS).filter(|&number| !rack(number, config).is_empty()) {
             let members = rack(number, config).iter().map(NodeId::index).collect();
             scene.groups.push(Group {

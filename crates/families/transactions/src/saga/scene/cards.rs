@@ -24,8 +24,7 @@ pub(super) fn progress(order: &OrderView) -> &'static str {
 
 /// Shows the order in focus as the order service knows it, and how the latest orders ended.
 pub(super) fn order_service(order: Option<OrderView>, outcomes: Vec<CallOutcome>, world: &World<Node>) -> Card {
-    let open = database(ORDERS, world).map_or(0, |db| db.log.values().filter(|saga| saga.phase.is_open()).count());
-    let mut card = Card { outcomes: Some(outcomes), chars: 18, ..card(ORDERS, 0, &format!("{open} open")) };
+    let mut card = Card { outcomes: Some(outcomes), chars: 18, ..card(ORDERS, 0, world) };
     let Some(order) = order else { return Card { rows: vec![Row::new("Order", ""), Row::new("Step", "")], ..card } };
     let is_orchestrated = !world.config().has_broker();
     let step = match order.history.end.or(order.saga.map(|saga| saga.phase)) {
@@ -50,10 +49,7 @@ pub(super) fn order_service(order: Option<OrderView>, outcomes: Vec<CallOutcome>
 
 pub(super) fn broker(world: &World<Node>) -> Card {
     let queued = database(BROKER, world).map_or(0, |db| db.outbox.len());
-    Card {
-        rows: vec![Row::new("Queued", count(queued as i64, "event"))],
-        ..card(BROKER, 1, &format!("{queued} queued"))
-    }
+    Card { rows: vec![Row::new("Queued", count(queued as i64, "event"))], ..card(BROKER, 1, world) }
 }
 
 /// Shows a service's work on the order in focus, and its net total over all orders.
@@ -85,8 +81,7 @@ pub(super) fn service(step: u32, tier: usize, order: Option<OrderView>, world: &
         }
     }
     status.take_if(|_| !world.is_up(node) || world.is_paused(node));
-    let state = format!("{net} {}", ["paid", "held", "sent"][index]);
-    Card { rows: vec![effect, Row::new("Total", total)], chars: 17, status, ..card(node, tier, &state) }
+    Card { rows: vec![effect, Row::new("Total", total)], chars: 17, status, ..card(node, tier, world) }
 }
 
 /// Returns whether the payment service has charged the card and withholds its reply.
@@ -98,7 +93,12 @@ fn count(number: i64, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
-fn card(node: NodeId, tier: usize, state: &str) -> Card {
+fn card(node: NodeId, tier: usize, world: &World<Node>) -> Card {
     let role = SERVICES[node.index()];
-    Card { role, remark: Some(format!("{role}: {state}")), ..Card::new(node.index(), tier) }
+    let remark = world.node(node).map(|Node { db, .. }| match node {
+        ORDERS => format!("{role}: {} open", db.log.values().filter(|saga| saga.phase.is_open()).count()),
+        BROKER => format!("{role}: {} queued", db.outbox.len()),
+        _ => format!("{role}: {} {}", db.net, ["paid", "held", "sent"][node.index() - 1]),
+    });
+    Card { role, remark, ..Card::new(node.index(), tier) }
 }
