@@ -101,7 +101,8 @@ pub fn words(stage: &Stage, message: &Message, time_us: f64) -> String {
 pub(crate) mod tests {
     use super::*;
     use crate::layout::Point;
-    use crate::stage::{Condition, Link, MessageShape, Node, Work};
+    use crate::scene::Work;
+    use crate::stage::{Condition, Link, MessageShape, Node};
 
     pub(crate) fn link(a: usize, b: usize) -> Link {
         Link { a, b, forward: true, backward: true, held: false }

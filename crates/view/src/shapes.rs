@@ -120,7 +120,8 @@ pub fn rim_to_rim(from: &Node, to: &Node) -> [(f64, f64); 2] {
 mod tests {
     use super::*;
     use crate::layout::Point;
-    use crate::stage::{Dying, Loss, MessageShape, Work};
+    use crate::scene::Work;
+    use crate::stage::{Dying, Loss, MessageShape};
 
     fn node_at(x: i32, y: i32) -> Node {
         Node {

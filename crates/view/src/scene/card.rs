@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use serde::Serialize;
 
 use super::quorum::Tally;
-use crate::stage::Pool;
+use super::work::Pool;
 
 /// The kind of a node, which selects its icon.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

@@ -13,6 +13,7 @@ mod quorum;
 mod shelf;
 mod spoken;
 mod texts;
+mod work;
 
 pub use board::*;
 pub use card::{CallOutcome, Card, Identity, Mark, NodeKind, Row, Status, StatusKind, Token, TokenKind};
@@ -21,6 +22,7 @@ pub use headline::{Control, Headline};
 pub use link::{Bounce, Gate, GateState, MessageLabel, Slot, Wire};
 pub use quorum::{Quorum, Tally};
 pub use shelf::{Cell, CellState, Cursor, Shelf, ShelfKind};
+pub use work::{Pool, Work};
 
 use serde::Serialize;
 

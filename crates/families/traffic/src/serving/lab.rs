@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use sim::Protocol;
 use view::pane::{Block, Chart, Fact, Group, Item, Scale, Series};
-use view::stage::Pool;
+use view::scene::Pool;
 
 use super::{Station, Times, quantiles};
 

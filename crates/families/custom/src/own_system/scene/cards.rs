@@ -3,8 +3,8 @@
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
 use view::duration;
+use view::scene::Pool;
 use view::scene::{CallOutcome, Card, Headline, Mark, Row, Status, StatusKind};
-use view::stage::Pool;
 
 use super::MachineView;
 use super::recent::WINDOW_US;

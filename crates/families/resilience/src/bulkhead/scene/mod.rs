@@ -21,7 +21,6 @@ use crate::services::Service;
 use callout::Incidents;
 use pools::Threads;
 use requests::Requests;
-use view::stage::Pool;
 
 const CLIENT_TIER: usize = 0;
 const CALLER_TIER: usize = 1;

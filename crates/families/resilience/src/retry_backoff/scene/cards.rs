@@ -2,7 +2,6 @@
 
 use lab::prelude::*;
 use lab::scene::*;
-use view::stage::Pool;
 
 use super::requests::Requests;
 use crate::common::mode_label;

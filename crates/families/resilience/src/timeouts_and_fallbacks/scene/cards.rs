@@ -3,7 +3,6 @@
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
 use lab::scene::*;
-use view::stage::Pool;
 
 use super::requests::Requests;
 use crate::common::mode_label;

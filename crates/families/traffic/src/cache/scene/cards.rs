@@ -3,7 +3,6 @@
 use lab::prelude::*;
 use lab::scene::*;
 use sim::cell;
-use view::stage::Pool;
 
 use super::reads::{ReadResult, Reads};
 use crate::cache::cache_server::CacheEntry;

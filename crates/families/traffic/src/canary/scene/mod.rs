@@ -11,7 +11,6 @@ use super::words::version;
 use super::{Config, Msg, Node, Plan, ROUTER, SERVERS, Strategy, Timer};
 use crate::serving::CLIENTS;
 use users::Buckets;
-use view::stage::Pool;
 
 /// The period that the error rate covers.
 const WINDOW_US: u64 = 800_000;

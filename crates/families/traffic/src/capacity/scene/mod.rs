@@ -16,7 +16,6 @@ use crate::serving::{CLIENTS, Station, lab as serving};
 use callout::Symptoms;
 use curve::LatencyCurve;
 use headlines::ClientView;
-use view::stage::Pool;
 
 /// A utilization of 100 %.
 const FULL_PPM: u64 = 1_000_000;

@@ -13,7 +13,6 @@ use super::words::{TYPES, part_name, percent};
 use super::{GATEWAY, Msg, Node, Note, Outcome, SERVERS, SERVICES, Timer};
 use crate::serving::{CLIENTS, quantiles};
 use page::{is_notable, late_after_us, tile_place};
-use view::stage::Pool;
 
 /// The period that the headlines cover.
 const WINDOW_US: u64 = 1_000_000;

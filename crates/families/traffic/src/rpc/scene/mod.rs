@@ -10,7 +10,6 @@ use super::lab::RpcLab;
 use super::words::failure;
 use super::{CLIENTS, LOSS_KEY, Msg, Node, Numbers, Phase, SERVER, Timer};
 use calls::{Call, Calls, End};
-use view::stage::Pool;
 
 /// The clients that the lab starts with. Each has a row on the server's card.
 const NAMES: [&str; CLIENTS as usize] = ["Alice", "Bob", "Carol"];

@@ -13,7 +13,6 @@ use super::oracle::{ChargeOracle, PaymentHistory};
 use super::words::{client_name, hue_of, key_name, payment_hue};
 use super::{CLIENTS, End, Intent, Msg, Node, Note, SERVER, Timer};
 use callouts::{Incident, Notice};
-use view::stage::Pool;
 
 type Context<'a> = LabContext<'a, IdempotencyLab>;
 
