@@ -37,7 +37,6 @@ use view::{Stage, shapes};
 use crate::rect::Rect;
 pub use arranger::Arranger;
 use callout::PlacedCallout;
-use detail::Detail;
 use nudge::Wish;
 use plan::{Plan, Seat, ShelfStyle};
 use regions::Regions;
@@ -67,12 +66,6 @@ impl Layout {
     #[must_use]
     pub fn slot(&self, node: usize) -> Rect {
         self.plan.seats[node].slot()
-    }
-
-    /// Whether a node is drawn with all of its name and rows.
-    #[must_use]
-    pub fn shows_all(&self, node: usize, rows: usize) -> bool {
-        matches!(self.plan.seats[node].detail, Detail::Full(most) if most >= rows)
     }
 
     /// Whether a part of the board has room.

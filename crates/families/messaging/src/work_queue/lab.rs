@@ -100,8 +100,12 @@ static INFO: LabInfo = LabInfo {
             .with(&[ops::number("Jobs", 10, (1, 10_000))])
             .for_any_node()
             .sent_to(&["p1"]),
-        op("poison", "Poison", "The producer publishes a job that always fails.").for_any_node().sent_to(&["p1"]),
+        op("poison", "Poison", "The producer publishes a job that always fails.")
+            .fault()
+            .for_any_node()
+            .sent_to(&["p1"]),
         op("slow", "Slow down", "A consumer takes this many times as long for each job.")
+            .fault_unless(1)
             .with(&[ops::number("Times", 10, (1, 1_000))])
             .for_any_node()
             .sent_to(&["c"]),
@@ -168,18 +172,6 @@ impl Lab for QueueLab {
         setup.fault_model = FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US);
         setup.planned_ops = vec![RANDOM_OPS];
         setup
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, label) = match world.node(id) {
-                Some(Node::Broker(broker)) => ("broker", format!("{} waiting", broker.queue.waiting().len())),
-                Some(Node::Producer(producer)) => ("producer", format!("{} held", producer.outbox.count())),
-                Some(Node::Consumer(consumer)) => ("consumer", format!("{} held", consumer.inbox.len())),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label);
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

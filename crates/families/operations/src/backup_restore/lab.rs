@@ -8,7 +8,7 @@ use lab::scene::SceneModel;
 
 use super::client_model::BackupClients;
 use super::log::Change;
-use super::oracle::{RecoveryMetrics, RecoveryOracle, database};
+use super::oracle::{RecoveryMetrics, RecoveryOracle};
 use super::panes::{self, BACKUPS};
 use super::scene::{BACKUP_HUE, BackupScene, DATA_HUE};
 use super::words::{self, count};
@@ -88,7 +88,7 @@ static INFO: LabInfo = LabInfo {
     ],
     opens_with: &[("restore-from", "backup"), ("write-every-ms", "250"), ("latency-ms", "200..200")],
     ops: &[
-        op("drop-table", "Drop table", "Destroys the data and stops the writes.").sent_to(&["n1"]),
+        op("drop-table", "Drop table", "Destroys the data and stops the writes.").fault().sent_to(&["n1"]),
         op("restore", "Restore", "Recovers a dropped table from the configured source.").sent_to(&["n1"]),
         op("rewind", "Move restore point", "After a drop, makes log replay stop this many writes earlier.")
             .with(&[ops::number("Writes", 5, (0, 1_000_000_000))])
@@ -162,19 +162,6 @@ impl Lab for BackupLab {
 
     fn is_sound(run: RunConfig<'_>) -> bool {
         run.config::<Config>().restore_from != Source::Replica
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let orders = || database(id, world).table.map_or("no table".into(), |table| count(table.orders, "order"));
-            let (role, label) = match world.node(id) {
-                Some(Node::Primary(_)) => ("primary", orders()),
-                Some(Node::Replica(_)) => ("replica", orders()),
-                Some(Node::Store(store)) => ("store", count(store.archive.backups.len() as u64, "backup")),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label);
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

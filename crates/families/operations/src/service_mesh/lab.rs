@@ -9,7 +9,7 @@ use lab::scene::{Pace, SceneModel};
 
 use super::client_model::MeshClients;
 use super::oracle::{MeshMetrics, MeshOracle};
-use super::panes::{self, SIDECARS, version_text};
+use super::panes::{self, SIDECARS};
 use super::scene::MeshScene;
 use super::{Bugs, CALLER, CONTROL_PLANE, Config, INSTANCES, Msg, Node, Op, Reply, Timer, words};
 
@@ -103,7 +103,7 @@ static INFO: LabInfo = LabInfo {
     ],
     opens_with: &[("request-every-ms", "250"), ("eject-after", "3"), ("eject-ms", "8000"), ("latency-ms", "110..110")],
     ops: &[
-        op("fails", "Fail", "An instance answers every call with an error.").sent_to(&["n"]),
+        op("fails", "Fail", "An instance answers every call with an error.").fault().sent_to(&["n"]),
         op("works", "Recover", "An instance works again.").sent_to(&["n"]),
         op("request", "Request", "The caller sends one extra request.").for_any_node().sent_to(&["c1"]),
         op("shift", "Shift traffic", "The control plane routes this share of the calls to Instance 3; 0 drains it.")
@@ -181,19 +181,6 @@ impl Lab for MeshLab {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, CALM_US),
             planned_ops: vec![RANDOM_OPS],
             ..Setup::new(names.clone(), config, MeshOracle::new(names), positions)
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, version) = match world.node(id) {
-                Some(Node::Caller(caller)) => ("caller", caller.sidecar.snapshot.version()),
-                Some(Node::Instance(instance)) => ("instance", instance.sidecar.snapshot.version()),
-                Some(Node::ControlPlane(plane)) => ("control-plane", plane.route.version),
-                None => return,
-            };
-            node.role = role.into();
-            node.label = if world.config().mesh { version_text(version) } else { String::new() };
         }
     }
 

@@ -92,6 +92,7 @@ static INFO: LabInfo = LabInfo {
     ],
     ops: &[
         op("fail", "Fail requests", "Sends this many extra requests that fail in the last service, one per interval.")
+            .fault()
             .with(&[ops::number("Requests", 1, (1, 1_000))])
             .for_any_node()
             .sent_to(&["c1"]),
@@ -165,18 +166,6 @@ impl Lab for TracingLab {
         setup.fault_model = FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US);
         setup.planned_ops = vec![RANDOM_OPS];
         setup
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            let (role, label) = match world.node(id) {
-                Some(Node::Collector(collector)) => ("collector", format!("{} traces", collector.kept.len())),
-                Some(Node::Client(client)) => ("client", format!("{} sent", client.progress.sent)),
-                Some(Node::Service(service)) => ("service", format!("{} open", service.open.len())),
-                None => return,
-            };
-            (node.role, node.label) = (role.into(), label);
-        }
     }
 
     fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {

@@ -87,7 +87,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::SERVICE),
     ],
     opens_with: &[("items", "1001"), ("stage-1-ms", "20"), ("stage-2-ms", "20")],
-    ops: &[op("stall", "Stall a stage", "Makes a stage's next item take longer.").with(&[
+    ops: &[op("stall", "Stall a stage", "Makes a stage's next item take longer.").fault().with(&[
         ops::number("Stage", 3, (1, STAGES as i64)),
         ops::number("Extra time (ms)", 200, (1, MAX_STALL_MS.cast_signed())),
     ])],
@@ -139,10 +139,6 @@ impl Lab for PipelineLab {
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(PipelineScene::new())
-    }
-
-    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

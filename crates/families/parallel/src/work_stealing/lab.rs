@@ -65,7 +65,7 @@ static INFO: LabInfo = LabInfo {
     opens_with: &[("workload", "skewed"), ("policy", "static")],
     ops: &[
         RUN,
-        op("slow", "Slow worker 1 down", "Its further tasks in this job take four times as long."),
+        op("slow", "Slow worker 1 down", "Its further tasks in this job take four times as long.").fault(),
         op("stop", "Close the queue", "Running tasks finish, and the others are dropped."),
     ],
     metrics: StealingMetrics::IDS,
@@ -115,10 +115,6 @@ impl Lab for StealingLab {
 
     fn detail(process: &Process, _: &Names) -> Value {
         json!({"tasks": process.tasks.len(), "stopped": process.is_stopped})
-    }
-
-    fn summarizer(_: &World<Process>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        |_, node| node.role = "process".into()
     }
 
     fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {

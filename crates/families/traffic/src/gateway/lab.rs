@@ -5,12 +5,11 @@ mod tests;
 
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
-use view::stage::Pool;
 
 use super::client_model::GatewayClients;
 use super::oracle::{GatewayMetrics, GatewayOracle};
 use super::scene::GatewayScene;
-use super::words::{self, TYPES};
+use super::words::{self};
 use super::{Bugs, Config, GATEWAY, Msg, Node, Op, Outcome, SERVERS, SERVICES, Timer, panes};
 use crate::serving::CLIENTS;
 
@@ -103,9 +102,9 @@ static INFO: LabInfo = LabInfo {
     opens_with: &[("latency-ms", "20..25"), ("service-ms", "10"), ("slow-ms", "300")],
     ops: &[
         op("request", "Request", "A client asks for a page.").for_any_node(),
-        op("slow", "Slow down", "Every replica of a service becomes slow."),
+        op("slow", "Slow down", "Every replica of a service becomes slow.").fault(),
         op("works", "Recover", "A service returns to normal speed."),
-        op("stall", "Stall one call", "The next call to a service is slow."),
+        op("stall", "Stall one call", "The next call to a service is slow.").fault(),
     ],
     metrics: GatewayMetrics::IDS,
     speed: 0.035,
@@ -159,23 +158,6 @@ impl Lab for GatewayLab {
                 GatewayOracle::new(names),
                 layout.map(|(x, y)| layout::Point { x, y }).into(),
             )
-        }
-    }
-
-    fn summarizer(world: &World<Node>, _: &Names) -> impl Fn(NodeId, &mut view::Node) {
-        move |id, node| {
-            node.small = id.0 >= SERVERS;
-            match world.node(id) {
-                Some(Node::Gateway(_)) => node.role = "gateway".into(),
-                Some(Node::Service(service)) => {
-                    let place = id.index() - SERVICES[0].index();
-                    (node.role, node.label, node.hue) = ("service".into(), TYPES[place].into(), hue(id.0.into()));
-                    node.remark = service.slow.then(|| "slow".into());
-                    node.work.pools = vec![Pool { running: world.timers(id).count(), ..Pool::default() }];
-                }
-                Some(Node::Client(_)) => node.role = "client".into(),
-                None => {}
-            }
         }
     }
 
