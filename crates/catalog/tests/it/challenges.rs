@@ -109,13 +109,9 @@ fn ids_are_unique_and_every_family_has_a_challenge() {
 /// Browsers have stored these ids.
 #[test]
 fn released_ids_are_still_challenges() {
-    let released = "raft-election/split-a-vote raft-election/two-in-one-term raft-log/lose-a-write \
-        raft-log/break-the-correct-one dining-philosophers/two-eat dining-philosophers/deadlock \
-        dining-philosophers/deadlock-the-arbiter race/lose-an-update race/end-at-two race/two-inside race/three-end-at-two \
-        hash-ring/leave-a-hint hash-ring/lose-a-write clocks/reverse-time clocks/count-nothing physical-clocks/wrong-and-sure \
-        vector-clocks/keep-a-post-waiting vector-clocks/lose-a-write three-phase-commit/carry-on \
-        three-phase-commit/half-a-transfer two-phase-commit/block-everybody two-phase-commit/half-a-transfer";
-    for id in released.split_whitespace() {
+    let released = include_str!("../../../../fixtures/released/challenges.txt");
+    assert!(released.lines().count() >= 51);
+    for id in released.lines() {
         assert!(challenges::find(id).is_ok(), "{id}");
     }
 }

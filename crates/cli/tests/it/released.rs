@@ -52,6 +52,11 @@ const CALLS: &[&str] = &[
     "open paxos --seed 7 --at 200ms --page https://example.org/netsplit/ --no-browser",
     "completions bash",
     "test -w echo --node-count 1 --rate 100 --time-limit 0.5 --store {tmp}/released --json --bin sh -- inputs/echo.sh",
+    "replay inputs/run-format-3.json --json",
+    "replay inputs/run-format-4.json --json",
+    "run own-system --system inputs/system-format-1.toml --for 2s --json",
+    "explore own-system --system inputs/small-system.toml --single-faults --json",
+    "render paxos --frames 0s..100ms@10 --scale 1 -o {tmp}/released.gif",
 ];
 
 /// The fields of a trace whose values are names.
@@ -226,7 +231,7 @@ fn names_of(lab: &Value) -> BTreeSet<String> {
 #[test]
 fn ids_defaults_and_trace_names_are_kept() {
     let labs = call("list --json").1.remove(0);
-    assert_kept("names.json", 62, &items(&labs).map(|lab| (id(lab).to_owned(), names_of(lab))).collect());
+    assert_kept("names.json", 63, &items(&labs).map(|lab| (id(lab).to_owned(), names_of(lab))).collect());
 }
 
 /// A command's flags with their short forms, defaults and possible values, from its help.
@@ -268,6 +273,8 @@ fn exit_codes_and_json_shapes_are_kept() {
             leaves("", &value, &mut |path, leaf| {
                 // The properties that a sweep happens to see depend on its fault plans.
                 let path = if path.starts_with(".sometimes.") { ".sometimes.PROPERTY" } else { path };
+                // The keys of `opens_with` are the settings of a lab's opening scene, which may change.
+                let path = path.split_inclusive(".opens_with.").next().unwrap_or(path);
                 shape.insert(match leaf {
                     Value::Bool(_) => format!("{path}: boolean"),
                     Value::Number(_) => format!("{path}: number"),
@@ -291,7 +298,7 @@ fn exit_codes_and_json_shapes_are_kept() {
 #[test]
 fn the_link_of_each_variant_opens_and_replays() {
     let links = links();
-    assert!(links.len() >= 315);
+    assert!(links.len() >= 414);
     for [lab, variant, link] in links {
         let run =
             session::link::decode(catalog::catalog(), &link).unwrap_or_else(|error| panic!("{lab} {variant}: {error}"));
@@ -319,7 +326,7 @@ fn the_raft_links_of_revision_1_keep_their_digests() {
 
 #[test]
 fn a_tour_of_each_format_plays_to_its_end() {
-    for tour in ["format-1", "format-2", "format-2-weak-store"] {
+    for tour in ["format-1", "format-2", "format-2-weak-store", "format-4", "format-5"] {
         assert_eq!(call(&format!("tour tours/{tour}.toml --check")).0, 0, "{tour}");
     }
 }

@@ -1,4 +1,4 @@
-//! The public items of `algorithms` in 044f0223, by module: names, signatures, fields and variants. It only has to compile.
+//! The public items of `algorithms` in f91a7452, by module: names, signatures, fields and variants. It only has to compile.
 
 mod root {
     use algorithms::embed;
@@ -125,6 +125,7 @@ mod channels {
         let _: fn(&Runtime<T>, TaskId) -> bool = Runtime::<T>::has_exited;
         let _: fn(&Runtime<T>, ChannelId) -> &std::collections::VecDeque<T> = Runtime::<T>::buffer;
         let _: fn(&Runtime<T>, ChannelId) -> bool = Runtime::<T>::is_closed;
+        let _: fn(&Runtime<T>, ChannelId) -> usize = Runtime::<T>::capacity;
         let _: fn(&Runtime<T>, GroupId) -> u32 = Runtime::<T>::count;
         let _: fn(&Runtime<T>, ContextId) -> bool = Runtime::<T>::is_cancelled;
     }

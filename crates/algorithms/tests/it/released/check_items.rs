@@ -1,4 +1,4 @@
-//! The public items of `check` in 044f0223, by module: names, signatures, fields and variants. It only has to compile.
+//! The public items of `check` in f91a7452, by module: names, signatures, fields and variants. It only has to compile.
 
 mod root {
     use check::{
@@ -274,6 +274,13 @@ mod fault_plan {
             &check::sweep_plan::Cluster,
             Vec<sim::Stamped<Op>>,
         ) -> check::sweep_plan::SweepPlan<Op> = FaultModel::sweep_plan::<Op>;
+        let _: fn(
+            &FaultModel,
+            u64,
+            &check::sweep_plan::Cluster,
+            Vec<sim::Stamped<Op>>,
+            u64,
+        ) -> check::sweep_plan::SweepPlan<Op> = FaultModel::sweep_plan_with_lasting_faults::<Op>;
         let _: fn(
             &FaultModel,
             check::sweep_plan::CompoundFault,
@@ -628,6 +635,7 @@ mod verdict {
         let _: fn(&This, u64) -> Vec<Verdict> = <This as Oracle<P>>::verdicts;
         let _: fn(&This) -> Option<&check::Board> = <This as Oracle<P>>::board;
         let _: fn(&This) -> bool = <This as Oracle<P>>::violated;
+        let _: fn(&mut This, &sim::World<P>) = <This as Oracle<P>>::finish;
         let _: fn(&This, &Property) -> Option<&'static str> = <This as Oracle<P>>::suspension;
         let _: fn(&This, &Property, u64) -> Option<check::Citations> = <This as Oracle<P>>::citations;
     }
