@@ -50,8 +50,8 @@ fn serve_dist(port: Option<u16>) -> Result<Server, String> {
 
 /// Builds in a second process, so that the server keeps its priority.
 fn publish_at_low_priority() -> Result<(), String> {
-    // Not `current_exe`, whose result is invalid once a concurrent `cargo test` has replaced the file.
-    let mut build = proc::command(paths::target().join("debug/xtask"));
+    let xtask = std::env::current_exe().map_err(|error| format!("cannot find the xtask executable: {error}"))?;
+    let mut build = proc::command(xtask);
     build.arg("build");
     proc::show(proc::with_niceness(build, 19), "building the optimized page")
 }

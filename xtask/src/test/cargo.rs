@@ -72,29 +72,35 @@ mod tests {
 
     use super::*;
 
-    /// Each crate that a selection of packages compiles, with its features.
-    fn features(selection: &[&str], edges: &str) -> BTreeSet<String> {
+    /// Each crate that a selection of packages compiles for a target, with its features.
+    fn features(target: &str, selection: &[&str], edges: &str) -> BTreeSet<String> {
         let mut tree =
             proc::cargo(&["tree", "--locked", "--prefix", "none", "--format", "{p} [{f}]", "--edges", edges]);
-        tree.args(["--color", "never"]).args(selection);
+        tree.args(["--color", "never", "--target", target]).args(selection);
         let text = proc::quiet(tree).expect("cargo tree works");
         text.lines().filter(|line| !line.is_empty()).map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
     }
 
     /// A dependency with other features would be compiled again, and so would everything that depends on it.
-    #[test]
-    fn every_selection_of_packages_shares_the_workspaces_dependencies() {
-        let workspace = features(&NATIVE, "normal,build,dev");
+    fn assert_selections_share_dependencies(target: &str) {
+        let workspace = features(target, &NATIVE, "normal,build,dev");
         let families = systems::families(&systems::home()).unwrap();
         let tested = families.iter().map(String::as_str).chain(["catalog"]).map(|name| (name, "normal,build,dev"));
         for (name, edges) in tested.chain([("cli", "normal,build")]) {
-            let alone = features(&["--package", &package(name)], edges);
+            let alone = features(target, &["--package", &package(name)], edges);
             let others: Vec<_> = alone.difference(&workspace).collect();
             assert!(
                 others.is_empty(),
-                "`--package {}` has other features than the workspace: {others:#?}",
+                "`--package {}` has other features than the workspace on {target}: {others:#?}",
                 package(name)
             );
+        }
+    }
+
+    #[test]
+    fn every_selection_of_packages_shares_the_workspaces_dependencies() {
+        for target in ["x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"] {
+            assert_selections_share_dependencies(target);
         }
     }
 
