@@ -28,7 +28,7 @@ test("there is a line for each clock, and a table that says the same", async ({ 
   await expect(rows(page)).toHaveCount(5);
   // Each line has its casing below, and clients have bands.
   await expect(lines(page)).toHaveCount(4);
-  await expect(chart(page).locator("polygon.area")).toHaveCount(3);
+  await expect(chart(page).locator("path.area")).toHaveCount(3);
   const names = await chart(page).locator(".pane-drawing text").allTextContents();
   expect(names).toEqual(expect.arrayContaining(Object.values(NAMES)));
   // Lines differ without their colours.

@@ -79,7 +79,7 @@ test("Figure 16 opens from its address, with the command line's figures beside t
   // In the linear plot the diamonds give the scale, and on that scale each line crosses 50 % at its median.
   const { diamonds, lines } = await dialog.evaluate((dialog) => {
     const read = (selector, name) => [...dialog.querySelectorAll("svg")[1].querySelectorAll(selector)].map((shape) => shape.getAttribute(name).match(/[\d.]+/g).map(Number));
-    return { diamonds: read("polygon", "points"), lines: read("path[class*=stroke-hue]", "d") };
+    return { diamonds: read("path[class*=fill-hue]", "d"), lines: read("path[class*=stroke-hue]", "d") };
   });
   const linear = curves.slice(-5);
   const msPerPixel = (linear[4].paper.p50 - linear[0].paper.p50) / (diamonds[4][0] - diamonds[0][0]);

@@ -29,9 +29,9 @@ pub(super) fn paint(context: &CanvasRenderingContext2d, colors: &Map<&'static st
     let mut font = None;
     for figure in figures {
         match figure {
-            Figure::Path { d, fill, stroke, width, dash: None } => paint_path(d, *fill, *stroke, *width),
-            Figure::Path { d, fill, stroke, width, dash: Some((dash, gap)) } => {
-                let _ = context.set_line_dash(&js_sys::Array::of2(&(*dash).into(), &(*gap).into()));
+            Figure::Path { d, fill, stroke, width, dash: [], .. } => paint_path(d, *fill, *stroke, *width),
+            Figure::Path { d, fill, stroke, width, dash, .. } => {
+                let _ = context.set_line_dash(&js_sys::Float64Array::from(*dash));
                 paint_path(d, *fill, *stroke, *width);
                 let _ = context.set_line_dash(&js_sys::Array::new());
             }
@@ -41,7 +41,7 @@ pub(super) fn paint(context: &CanvasRenderingContext2d, colors: &Map<&'static st
                 paint_path(d, *fill, *stroke, *width);
                 context.restore();
             }
-            Figure::Text { x, y, text, size, weight, anchor, fill } => {
+            Figure::Text { x, y, text, size, weight, anchor, fill, .. } => {
                 if font.replace((*weight, *size)) != Some((*weight, *size)) {
                     context.set_font(&format!("{weight} {size}px {FONTS}"));
                 }

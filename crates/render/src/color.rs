@@ -38,6 +38,8 @@ pub enum Color {
     Accent,
     /// Text on a hue, which is dark in both themes.
     OnHue,
+    /// Diagonal stripes on a pane's item that is down. It is an SVG pattern, so it has no variable and is not in the palette.
+    Hatch,
     /// The color of a transaction, version, key or group.
     Hue(u32),
     /// A translucent hue behind text.
@@ -90,6 +92,7 @@ impl Color {
             Self::WaitGround => "wait-ground",
             Self::Accent => "accent",
             Self::OnHue => "on-hue",
+            Self::Hatch => "hatch",
             Self::Hue(hue) => HUE_NAMES[(hue % HUES) as usize][0],
             Self::Tint(hue) => HUE_NAMES[(hue % HUES) as usize][1],
             Self::Wash(hue) => HUE_NAMES[(hue % HUES) as usize][2],

@@ -1,4 +1,4 @@
-//! The three kinds of figures that a scene is drawn with, and a builder for them.
+//! The three kinds of figures that scenes and panes are drawn with, and a builder for them.
 
 use std::fmt::Write as _;
 
@@ -9,15 +9,35 @@ use crate::color::Color;
 use crate::rect::Rect;
 use crate::text::Font;
 
-/// Something to draw, in stage units. Lines have round caps and joins.
+/// Something to draw, in stage units. Lines take their caps and joins from their container; in a scene they are round.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Figure {
-    /// An SVG path. `dash` is the length of a dash and of a gap.
-    Path { d: String, fill: Color, stroke: Color, width: f64, dash: Option<(f64, f64)> },
+    /// An SVG path. `dash` has the lengths of dashes and gaps in turn, and is empty for a solid line.
+    Path { d: String, fill: Color, stroke: Color, width: f64, dash: &'static [f64], class: Option<StyleClass> },
     /// One line of text; `y` is its baseline.
-    Text { x: f64, y: f64, text: String, size: f64, weight: u16, anchor: Anchor, fill: Color },
+    Text {
+        x: f64,
+        y: f64,
+        text: String,
+        size: f64,
+        weight: u16,
+        anchor: Anchor,
+        fill: Color,
+        class: Option<StyleClass>,
+    },
     /// A path in a box of 24 units, scaled to `size` with its top left corner at `x`, `y`. `width` is in the box's units.
     Icon { d: &'static str, x: f64, y: f64, size: f64, stroke: Color, fill: Color, width: f64 },
+}
+
+/// A CSS class for figures in a pane. `style/pane.css` has its rules for the page, and `pane::picture` for exports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StyleClass {
+    /// Text outlined in the background color, so that it is readable over lines.
+    Halo,
+    /// The line of a series, which thickens when the series is highlighted.
+    Line,
+    /// The translucent band of a series.
+    Area,
 }
 
 impl Figure {
@@ -41,12 +61,13 @@ pub struct Style {
     fill: Color,
     stroke: Color,
     width: f64,
-    dash: Option<(f64, f64)>,
+    dash: &'static [f64],
+    class: Option<StyleClass>,
 }
 
 /// A fill without an outline.
 pub const fn fill(color: Color) -> Style {
-    Style { fill: color, stroke: Color::None, width: 0.0, dash: None }
+    Style { fill: color, stroke: Color::None, width: 0.0, dash: &[], class: None }
 }
 
 /// An outline without a fill.
@@ -60,16 +81,24 @@ impl Style {
     }
 
     pub const fn dashed_if(self, dashed: bool) -> Self {
-        Self { dash: if dashed { Some((4.0, 4.0)) } else { None }, ..self }
+        self.dashed(if dashed { &[4.0, 4.0] } else { &[] })
     }
 
     pub const fn dotted(self) -> Self {
-        Self { dash: Some((1.5, 6.0)), ..self }
+        self.dashed(&[1.5, 6.0])
+    }
+
+    pub const fn dashed(self, dash: &'static [f64]) -> Self {
+        Self { dash, ..self }
+    }
+
+    pub const fn class(self, class: StyleClass) -> Self {
+        Self { class: Some(class), ..self }
     }
 }
 
 /// A list of figures under construction.
-#[derive(Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Drawing(pub Vec<Figure>);
 
 impl Drawing {
@@ -82,8 +111,8 @@ impl Drawing {
         self.push(d, style);
     }
 
-    fn push(&mut self, d: String, Style { fill, stroke, width, dash }: Style) {
-        self.0.push(Figure::Path { d, fill, stroke, width, dash });
+    fn push(&mut self, d: String, Style { fill, stroke, width, dash, class }: Style) {
+        self.0.push(Figure::Path { d, fill, stroke, width, dash, class });
     }
 
     /// Adds a line through the points.
@@ -91,6 +120,16 @@ impl Drawing {
         let mut d = String::new();
         for (index, (x, y)) in points.iter().enumerate() {
             push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
+        }
+        self.push(d, style);
+    }
+
+    /// Adds separate straight lines as one path.
+    pub fn segments(&mut self, segments: &[[Spot; 2]], style: Style) {
+        let mut d = String::new();
+        for [from, to] in segments {
+            push_command(&mut d, 'M', &[from.0, from.1]);
+            push_command(&mut d, 'L', &[to.0, to.1]);
         }
         self.push(d, style);
     }
@@ -180,7 +219,16 @@ impl Drawing {
     pub fn text(&mut self, (x, y): Spot, text: &str, font: Font, anchor: Anchor, fill: Color) {
         if !text.is_empty() {
             let (size, weight) = (font.size, if font.bold { 600 } else { 400 });
-            self.0.push(Figure::Text { x, y: y + 0.36 * size, text: text.to_owned(), size, weight, anchor, fill });
+            self.0.push(Figure::Text {
+                x,
+                y: y + 0.36 * size,
+                text: text.to_owned(),
+                size,
+                weight,
+                anchor,
+                fill,
+                class: None,
+            });
         }
     }
 

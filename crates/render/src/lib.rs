@@ -27,7 +27,7 @@ mod text;
 pub mod time_axis;
 
 pub use color::Color;
-pub use figure::Figure;
+pub use figure::{Figure, StyleClass};
 pub use layout::board_renderer::{BoardRenderer, hotspots};
 pub use layout::custom::CustomPicture;
 pub use layout::{Arranger, Layout, Viewport};

@@ -41,8 +41,14 @@ mod tests {
     use crate::color::Color;
 
     fn figures(letters: &str) -> Vec<Figure> {
-        let path =
-            |d: char| Figure::Path { d: d.into(), fill: Color::Ink, stroke: Color::None, width: 0.0, dash: None };
+        let path = |d: char| Figure::Path {
+            d: d.into(),
+            fill: Color::Ink,
+            stroke: Color::None,
+            width: 0.0,
+            dash: &[],
+            class: None,
+        };
         letters.chars().map(path).collect()
     }
 

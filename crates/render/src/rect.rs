@@ -46,6 +46,12 @@ impl Rect {
         (self.x + self.width / 2.0, self.y + self.height / 2.0)
     }
 
+    /// The corners, clockwise from the top left.
+    #[must_use]
+    pub fn corners(&self) -> [Spot; 4] {
+        [(self.x, self.y), (self.right(), self.y), (self.right(), self.bottom()), (self.x, self.bottom())]
+    }
+
     /// Moves every edge outward, or inward for a negative amount.
     #[must_use]
     pub fn grown(&self, by: f64) -> Self {

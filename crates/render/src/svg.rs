@@ -8,29 +8,30 @@ use view::{Stage, Theme};
 
 use crate::color::Color;
 use crate::draw::{self, HEADLINE_HEIGHT};
-use crate::figure::{Figure, push_number};
+use crate::figure::{Figure, StyleClass, push_number};
 use crate::layout::{Arranger, Layout, Viewport};
 use crate::text::Font;
 
 /// The style of text in a file. The fallback fonts are close to Inter in width.
-pub(crate) const TEXT_STYLE: &str = "font-family:Inter,Helvetica,Arial,sans-serif;text-rendering:geometricPrecision";
+const TEXT_STYLE: &str = "font-family:Inter,Helvetica,Arial,sans-serif;text-rendering:geometricPrecision";
 
 /// The width of a headline in a picture.
 const HEADLINE_WIDTH: f64 = 176.0;
 
-/// Returns the figures as SVG elements. Colors are classes, and lines need round caps and joins from an ancestor.
+/// Returns the figures as SVG elements. Colors are classes, and lines take their caps and joins from an ancestor.
 #[must_use]
 pub fn markup(figures: &[Figure]) -> String {
     elements(figures, false)
 }
 
 /// Like [`markup`], for a file. Each text has a fixed width, so that it fits whichever font the viewer has.
-pub(crate) fn portable_markup(figures: &[Figure]) -> String {
+#[must_use]
+pub fn portable_markup(figures: &[Figure]) -> String {
     elements(figures, true)
 }
 
 /// Appends the attributes that fit a text to its width in the page's font. Other scripts have no known widths.
-pub(crate) fn push_text_length(out: &mut String, font: Font, text: &str) {
+fn push_text_length(out: &mut String, font: Font, text: &str) {
     if text.chars().count() > 2 && text.chars().all(|it| matches!(it, ' '..='ÿ' | '\u{2000}'..='\u{2bff}')) {
         attribute(out, " textLength=\"", &[font.width(text.trim())], "\" lengthAdjust=\"spacingAndGlyphs\"");
     }
@@ -40,21 +41,22 @@ fn elements(figures: &[Figure], has_fixed_widths: bool) -> String {
     let mut out = String::with_capacity(figures.len() * 140);
     for figure in figures {
         match figure {
-            Figure::Path { d, fill, stroke, width, dash } => {
-                open_path(&mut out, d, *fill, *stroke, *width);
-                if let Some((dash, gap)) = dash {
-                    attribute(&mut out, " stroke-dasharray=\"", &[*dash, *gap], "\"");
+            Figure::Path { d, fill, stroke, width, dash, class } => {
+                open_path(&mut out, d, *fill, *stroke, *width, *class);
+                if !dash.is_empty() {
+                    attribute(&mut out, " stroke-dasharray=\"", dash, "\"");
                 }
                 out.push_str("/>");
             }
             Figure::Icon { d, x, y, size, stroke, fill, width } => {
-                open_path(&mut out, d, *fill, *stroke, *width);
+                open_path(&mut out, d, *fill, *stroke, *width, None);
                 attribute(&mut out, " transform=\"translate(", &[*x, *y], ")");
                 let thousandths = (size / 24.0 * 1_000.0).round() as u32;
                 let _ = write!(out, " scale({}.{:03})\"/>", thousandths / 1_000, thousandths % 1_000);
             }
-            Figure::Text { x, y, text, size, weight, anchor, fill } => {
-                let _ = write!(out, "<text class=\"fill-{}\" font-weight=\"{weight}\"", fill.name());
+            Figure::Text { x, y, text, size, weight, anchor, fill, class } => {
+                let class = class_suffix(*class);
+                let _ = write!(out, "<text class=\"fill-{}{class}\" font-weight=\"{weight}\"", fill.name());
                 attribute(&mut out, " font-size=\"", &[*size], "\"");
                 attribute(&mut out, " x=\"", &[*x], "\"");
                 attribute(&mut out, " y=\"", &[*y], "\"");
@@ -76,8 +78,18 @@ fn elements(figures: &[Figure], has_fixed_widths: bool) -> String {
     out
 }
 
-fn open_path(out: &mut String, d: &str, fill: Color, stroke: Color, width: f64) {
-    let _ = write!(out, "<path class=\"fill-{} stroke-{}\" d=\"{d}\"", fill.name(), stroke.name());
+const fn class_suffix(class: Option<StyleClass>) -> &'static str {
+    match class {
+        None => "",
+        Some(StyleClass::Halo) => " halo",
+        Some(StyleClass::Line) => " line",
+        Some(StyleClass::Area) => " area",
+    }
+}
+
+fn open_path(out: &mut String, d: &str, fill: Color, stroke: Color, width: f64, class: Option<StyleClass>) {
+    let class = class_suffix(class);
+    let _ = write!(out, "<path class=\"fill-{} stroke-{}{class}\" d=\"{d}\"", fill.name(), stroke.name());
     if stroke != Color::None {
         attribute(out, " stroke-width=\"", &[width], "\"");
     }
@@ -127,7 +139,7 @@ fn document(
     let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
     let description = custom.unwrap_or_default() + &view::description::describe(stage);
     let (width, height) = (viewport.width.round(), viewport.height.round());
-    let mut out = open_document((width, height), theme, title, &description);
+    let mut out = open_document((width, height), theme, title, &description, &[]);
     let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
         let place = format!("translate({x} {y}) scale({scale:.3})");
         let round = "stroke-linecap=\"round\" stroke-linejoin=\"round\"";
@@ -141,15 +153,29 @@ fn document(
     out + "</svg>\n"
 }
 
-/// Starts a standalone picture: its title, description, colors and background.
-pub(crate) fn open_document((width, height): (f64, f64), theme: Theme, title: &str, description: &str) -> String {
+/// Starts a standalone picture: its title, description, colors, further CSS rules and background.
+pub(crate) fn open_document(
+    (width, height): (f64, f64),
+    theme: Theme,
+    title: &str,
+    description: &str,
+    rules: &[&str],
+) -> String {
     let name = theme.name();
-    let mut out = document_head((width, height), theme, title, description) + "<style>\n";
+    let mut out = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
+         width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n<style>\n",
+        Escaped(title),
+        Escaped(description),
+    );
     for (color, value) in Color::palette(theme).into_iter().chain([("none", "none".to_owned())]) {
         let _ = writeln!(
             out,
             ".netsplit-{name} .fill-{color}{{fill:{value}}}.netsplit-{name} .stroke-{color}{{stroke:{value}}}"
         );
+    }
+    for rule in rules {
+        let _ = writeln!(out, ".netsplit-{name} {rule}");
     }
     let _ = writeln!(out, ".netsplit-{name} text{{{TEXT_STYLE}}}\n</style>");
     let _ = writeln!(out, "<rect class=\"fill-ground\" width=\"{width}\" height=\"{height}\"/>");
@@ -173,17 +199,6 @@ pub fn with_both_themes(picture: &str) -> String {
     });
     let shared = format!("text{{{TEXT_STYLE}}}.fill-none{{fill:none}}");
     format!("{head}<style>{shared}{light}@media (prefers-color-scheme:dark){{{dark}}}</style>{body}")
-}
-
-/// Returns the opening tag, title and description of a standalone picture.
-pub(crate) fn document_head((width, height): (f64, f64), theme: Theme, title: &str, description: &str) -> String {
-    let name = theme.name();
-    format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
-         width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n",
-        Escaped(title),
-        Escaped(description),
-    )
 }
 
 /// Text escaped for use inside an element. Characters that XML forbids are replaced.

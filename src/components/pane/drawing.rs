@@ -1,10 +1,11 @@
-//! Charts, lanes and graphs: the same shapes as in pictures, as wide as there is room. Those who hear the page get all of it as
-//! text, and whatever can be done as buttons.
+//! Shows charts, lanes and graphs as SVG at the available width. Screen readers get their data as text, and their actions as
+//! buttons.
 
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
-use render::pane::{Draw, Drawing, Part, Shape, TimeAxis};
+use render::pane::{BlockDrawing, Draw, Part, TimeAxis};
+use render::svg::markup;
 use view::pane::{Act, Block, Item, time};
 
 use crate::platform::{events, focus, measure};
@@ -13,7 +14,6 @@ use crate::reactive::{Effect, Memo, RwSignal};
 
 use super::each;
 use super::item::{Acts, perform, point, standing};
-use super::shape::shape_view;
 
 /// How wide a drawing is before its box is known, in pixels.
 const WIDTH: f64 = 320.0;
@@ -47,7 +47,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
         led.with(|led| led.as_ref().filter(|(_, revision)| *revision == now()).map(|(block, _)| block.clone()))
             .or_else(|| block.get())
     });
-    let drawing: Memo<Drawing> =
+    let drawing: Memo<BlockDrawing> =
         Memo::new(move |_| shown.with(|block| block.as_ref().map(|block| block.draw(room.get()))).unwrap_or_default());
     let times = Memo::new(move |_| drawing.with(|drawing| drawing.times));
     let lead = move |time_us: u64| {
@@ -127,7 +127,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
         drawing.with(|drawing| {
             let parts = || drawing.parts.iter().filter(|part| can(part));
             let last = used.with(|used| parts().find(|part| used.as_ref() == Some(&part.key)));
-            let newest = || parts().filter(|part| reads(part)).max_by(|a, b| a.area[0].total_cmp(&b.area[0]));
+            let newest = || parts().filter(|part| reads(part)).max_by(|a, b| a.area.x.total_cmp(&b.area.x));
             last.or_else(newest).or_else(|| parts().next()).map(|part| part.key.clone())
         })
     });
@@ -180,8 +180,7 @@ fn PartView(
     stop: Memo<Option<String>>,
 ) -> impl IntoView {
     let playground = use_playground();
-    let shapes: Memo<Vec<Shape>> =
-        Memo::new(move |_| part.with(|part| part.as_ref().map(|part| part.shapes.clone())).unwrap_or_default());
+    let elements = move || part.with(|part| part.as_ref().map(|part| markup(part.figures()))).unwrap_or_default();
     let item = Memo::new(move |_| part.with(|part| part.as_ref().and_then(|part| part.item.clone())));
     let area = Memo::new(move |_| part.with(|part| part.as_ref().map(|part| part.area)).unwrap_or_default());
     let (picked, lit) = standing(item);
@@ -221,10 +220,10 @@ fn PartView(
             <rect
                 class="reach"
                 rx="6"
-                x=move || area.get()[0]
-                y=move || area.get()[1]
-                width=move || area.get()[2]
-                height=move || area.get()[3]
+                x=move || area.get().x
+                y=move || area.get().y
+                width=move || area.get().width
+                height=move || area.get().height
             ></rect>
         }
     };
@@ -273,9 +272,7 @@ fn PartView(
         })
     };
     view! {
-        <g aria-hidden="true" class:picked=move || picked.get() class:lit=move || lit.get()>
-            {move || shapes.with(|shapes| shapes.iter().map(shape_view).collect_view())}
-        </g>
+        <g aria-hidden="true" class:picked=move || picked.get() class:lit=move || lit.get() inner_html=elements></g>
         {over}
     }
     .into_any()

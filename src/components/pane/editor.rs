@@ -4,7 +4,7 @@
 use lab::command::{NamedCommand, NamedOp};
 use leptos::html::Input;
 use leptos::prelude::*;
-use render::pane::Paint;
+use render::Color;
 use view::pane::{Block, Edit, Editor, PaneAsk};
 
 use crate::platform::timers;
@@ -75,7 +75,7 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
         }
     };
     let name = move || editor.with(|editor| editor.node.clone());
-    let class = move || format!("typed {}", editor.with(|editor| Paint::hue(editor.hue).name()));
+    let class = move || format!("typed {}", editor.with(|editor| editor.hue.map_or(Color::Mute, Color::Hue).name()));
     view! {
         <label class="pane-editor">
             <span>{name}</span>

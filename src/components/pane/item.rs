@@ -2,14 +2,15 @@
 //! in the other panes and on the stage.
 
 use leptos::prelude::*;
-use render::pane::{Paint, mark_shapes};
+use render::Color;
+use render::pane::mark_figures;
+use render::svg::markup;
 use view::pane::{Act, Does, Id, Item, Mark};
 
 use crate::app::use_app;
 use crate::playground::{Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
-use super::shape::shape_view;
 use super::{each, named};
 
 /// What an item is called among its neighbours: what it stands for, or what it says.
@@ -193,9 +194,9 @@ pub fn Acts(pane: &'static str, acts: Memo<Vec<Act>>) -> impl IntoView {
 /// How an item looks, for the style sheet.
 pub fn class_of(item: &Item) -> String {
     let mut class = format!("item looks-{}", item.ink.pattern.name());
-    if item.ink.hue.is_some() {
+    if let Some(hue) = item.ink.hue {
         class.push(' ');
-        class.push_str(Paint::hue(item.ink.hue).name());
+        class.push_str(Color::Hue(hue).name());
     }
     if item.filled_ppm.is_some() {
         // The bar has the hue.
@@ -210,9 +211,7 @@ pub fn class_of(item: &Item) -> String {
 /// A mark, drawn as in pictures.
 fn mark_view(mark: Mark, is_heard: bool) -> impl IntoView {
     view! {
-        <svg class="sign" viewBox="0 0 14 14" aria-hidden="true">
-            {mark_shapes(mark, Paint::Ink).iter().map(shape_view).collect_view()}
-        </svg>
+        <svg class="sign" viewBox="0 0 14 14" aria-hidden="true" inner_html=markup(&mark_figures(mark))></svg>
         {is_heard.then(|| view! { <span class="unseen">{format!("{}, ", mark.spoken())}</span> })}
     }
 }

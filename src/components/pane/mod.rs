@@ -5,7 +5,6 @@ mod drawing;
 mod editor;
 mod grid;
 mod item;
-mod shape;
 
 use leptos::prelude::*;
 use view::Picture;

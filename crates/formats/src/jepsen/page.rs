@@ -3,7 +3,8 @@
 
 use histories::linearizability::{Describer, STATES_MAX, with_list};
 use histories::{Isolation, Model, Options, items};
-use render::pane::{Draw, Shape, write_shape};
+use render::Figure;
+use render::pane::Draw;
 use serde_json::Value;
 use view::pane::{Axis, Block, Item, Lane, Lanes, Mark, Pattern, Span};
 
@@ -72,14 +73,15 @@ fn draw(request: &Value) -> String {
     let drawing = block.draw(request["width"].as_f64().unwrap_or(0.0));
     let (width, height) = (drawing.width as u32, drawing.height as u32);
     let mut svg = format!("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\">");
-    for mut part in drawing.parts {
+    for part in drawing.parts {
+        let mut figures = part.figures().to_vec();
         // The axis counts events, but users look for line numbers.
-        if let (None, Some(Shape::Text { text, .. })) = (&part.item, part.shapes.last_mut()) {
+        if let (None, Some(Figure::Text { text, .. })) = (&part.item, figures.last_mut()) {
             let line = text.parse().ok().and_then(|event: u64| lines.get(event.checked_sub(from)? as usize));
             *text = line.map(Value::to_string).unwrap_or_default();
         }
         svg += &format!("<g data-from=\"{}\">", part.item.and_then(|item| item.full).unwrap_or_default());
-        part.shapes.iter().for_each(|shape| write_shape(&mut svg, shape));
+        svg += &render::svg::portable_markup(&figures);
         svg += "</g>";
     }
     svg + "</svg>"

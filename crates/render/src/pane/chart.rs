@@ -3,12 +3,14 @@
 use view::pane::{Chart, Pattern, Pieces, Scale, axis_fraction, format_value, ticks, time};
 use view::shapes::Anchor;
 
-use super::drawing::{
-    Draw, Drawing, FLAG_HEIGHT, LINE_HEIGHT, dashes, item_key, item_shapes, item_width, text, text_width, wrap_text,
-};
-use super::shapes::{Paint, Shape, TextStyle};
+use super::drawing::{BlockDrawing, Draw, FLAG_HEIGHT};
+use super::item::{draw_item, item_key, item_width};
+use super::lines::{dashes, diamond, series_line};
+use super::text::{LINE_HEIGHT, TextStyle, label, text, text_width, wrap_text};
+use crate::figure::{Drawing, StyleClass, fill, stroke};
+use crate::{Color, Rect};
 
-/// The least height of the plane, in pixels.
+/// The least height of the plot, in pixels.
 const HEIGHT: f64 = 160.0;
 /// Room for the labels of the time axis, in pixels.
 const AXIS_HEIGHT: f64 = 26.0;
@@ -42,25 +44,22 @@ impl Plot {
 }
 
 impl Draw for Chart {
-    fn draw(&self, width: f64) -> Drawing {
-        let mut drawing = Drawing::default();
+    fn draw(&self, width: f64) -> BlockDrawing {
+        let mut drawing = BlockDrawing::default();
         let visible = self.visible_pieces();
         let (low, high) = self.range(&visible);
         let marks = if self.scale == Scale::Log { log_ticks(low, high) } else { ticks(low, high, 6) };
         let marks: Vec<(i64, String)> =
             marks.into_iter().map(|value| (value, format_value(value, self.decimals, low < 0))).collect();
-        let label =
-            |x: f64, y: f64, what: &str, anchor: Anchor| text(x, y, what, TextStyle::Label, anchor, Paint::Mute);
         let comma = if self.caption.is_empty() || self.unit.is_empty() { "" } else { ", " };
         let caption = wrap_text(&format!("{}{comma}{}", self.caption, self.unit), width);
-        // The highest value, and the name of a limit there, reach above the plane.
+        // The highest value, and the name of a limit there, reach above the plot.
         let named = self.limits.iter().any(|limit| !limit.item.text.is_empty());
         let top = FLAG_HEIGHT * caption.len() as f64 + if named { 28.0 } else { 14.0 };
-        let head = caption
-            .iter()
-            .enumerate()
-            .map(|(place, line)| label(0.0, LINE_HEIGHT / 2.0 + FLAG_HEIGHT * place as f64, line, Anchor::Start));
-        drawing.decorate("caption", head.collect());
+        let out = drawing.decoration("caption");
+        for (index, line) in caption.iter().enumerate() {
+            label(out, (0.0, LINE_HEIGHT / 2.0 + FLAG_HEIGHT * index as f64), line, Anchor::Start);
+        }
         let names = self.series.iter().zip(&visible).filter(|(_, (line, band))| !line.is_empty() || !band.is_empty());
         let room = names.map(|(series, _)| LEADER + item_width(&series.item) + 5.0).fold(10.0, f64::max);
         let left = marks.iter().map(|(_, tick_label)| text_width(tick_label, false)).fold(0.0, f64::max) + 10.0;
@@ -69,67 +68,58 @@ impl Draw for Chart {
         let (from, until) = (self.from, self.until.max(self.from));
         let (low, high, scale) = (low as f64, high as f64, self.scale);
         let plot = Plot { low, high, from, until, scale, area: [left, top, right, bottom] };
-        let across = |y: f64, stroke, width| Shape::Strokes { lines: vec![[(left, y), (right, y)]], stroke, width };
-        let upright = |x: f64, from: f64, to: f64, stroke, width| Shape::Strokes {
-            lines: vec![[(x, from), (x, to)]],
-            stroke,
-            width,
-        };
         for (value, tick_label) in &marks {
             let y = plot.y(*value as f64);
-            let shapes = vec![across(y, Paint::Mute, 0.3), label(left - 6.0, y, tick_label, Anchor::End)];
-            drawing.decorate(&format!("value {tick_label}"), shapes);
+            let out = drawing.decoration(&format!("value {tick_label}"));
+            out.line(&[(left, y), (right, y)], stroke(Color::Mute, 0.3));
+            label(out, (left - 6.0, y), tick_label, Anchor::End);
         }
         let most = ((right - left) / 52.0).clamp(2.0, 12.0) as u32;
         let signed = |at: u64| i64::try_from(at).unwrap_or(i64::MAX);
         for at in ticks(signed(from), signed(until), most).into_iter().map(i64::unsigned_abs) {
-            let shapes = vec![
-                upright(plot.x(at), bottom, bottom + 4.0, Paint::Mute, 1.0),
-                label(plot.x(at), bottom + 14.0, &time(at), Anchor::Middle),
-            ];
-            drawing.decorate(&format!("time {at}"), shapes);
+            let out = drawing.decoration(&format!("time {at}"));
+            out.line(&[(plot.x(at), bottom), (plot.x(at), bottom + 4.0)], stroke(Color::Mute, 1.0));
+            label(out, (plot.x(at), bottom + 14.0), &time(at), Anchor::Middle);
         }
         for limit in &self.limits {
-            drawing.decorate(
-                &format!("limit {}", limit.value),
-                vec![across(plot.y(limit.value as f64), Paint::Mute, 1.2)],
-            );
+            let y = plot.y(limit.value as f64);
+            let out = drawing.decoration(&format!("limit {}", limit.value));
+            out.line(&[(left, y), (right, y)], stroke(Color::Mute, 1.2));
         }
         let ends = ends(&plot, &visible);
-        for (dash, ((series, (line, band)), end)) in self.series.iter().zip(&visible).zip(ends).enumerate() {
-            let fill = series.item.ink.hue.map_or(Paint::Ink, |hue| Paint::hue(Some(hue)));
-            let mut shapes: Vec<Shape> = band.iter().map(|piece| area(&plot, piece, fill)).collect();
+        for (index, ((series, (line, band)), end)) in self.series.iter().zip(&visible).zip(ends).enumerate() {
+            // A line is too thin to tap, so its actions are listed below the chart.
+            let out = drawing.part(item_key(&series.item), Some(series.item.clone()), Rect::default());
+            let color = series.item.ink.hue.map_or(Color::Ink, Color::Hue);
+            for piece in band {
+                draw_band(out, &plot, piece, color);
+            }
             let width = match series.item.ink.pattern {
                 Pattern::Faint => 1.2,
                 Pattern::Strong => 2.8,
                 _ => 2.0,
             };
-            shapes.extend(line.iter().flat_map(|piece| stroke(&plot, piece, fill, dash, width)));
+            for piece in line {
+                draw_line(out, &plot, piece, color, index, width);
+            }
             if let Some((end, y)) = end {
                 // The leader is thin and dashed so that it does not look like data.
-                let lines = dashes(end, (right + LEADER - 2.0, y));
-                shapes.push(Shape::Strokes { lines, stroke: Paint::Mute, width: 0.6 });
-                shapes.extend(item_shapes(&series.item, right + LEADER, y));
+                out.segments(&dashes(end, (right + LEADER - 2.0, y)), stroke(Color::Mute, 0.6));
+                draw_item(out, &series.item, (right + LEADER, y));
             }
-            // A line is too thin to tap, so its actions are listed below the chart.
-            drawing.push(item_key(&series.item), Some(series.item.clone()), shapes, [0.0; 4]);
         }
         for limit in self.limits.iter().filter(|limit| !limit.item.text.is_empty()) {
             let y = plot.y(limit.value as f64) - 8.0;
-            let name = text(left + 4.0, y, &limit.item.text, TextStyle::Remark, Anchor::Start, Paint::Ink);
-            drawing.decorate(&format!("limit {} name", limit.value), vec![name]);
+            let out = drawing.decoration(&format!("limit {} name", limit.value));
+            text(out, (left + 4.0, y), &limit.item.text, TextStyle::Halo, Anchor::Start, Color::Ink);
         }
         drawing.playhead(self.now, (from, until), plot.area);
         for point in &self.points {
-            let (x, r) = (plot.x(point.at), 6.0);
-            let fill = point.item.ink.hue.map_or(Paint::Panel, |hue| Paint::hue(Some(hue)));
-            let points = vec![(x, bottom - r), (x + r, bottom), (x, bottom + r), (x - r, bottom)];
-            let shapes = vec![
-                upright(x, top, bottom, Paint::Mute, 1.0),
-                Shape::Polygon { points, fill, stroke: Paint::Ink, width: 1.5 },
-            ];
+            let x = plot.x(point.at);
             let key = format!("{}@{}", item_key(&point.item), point.at);
-            drawing.push(key, Some(point.item.clone()), shapes, [x - 12.0, bottom - 12.0, 24.0, 24.0]);
+            let out = drawing.part(key, Some(point.item.clone()), Rect::around((x, bottom), 24.0, 24.0));
+            out.line(&[(x, top), (x, bottom)], stroke(Color::Mute, 1.0));
+            diamond(out, (x, bottom), point.item.ink.hue.map_or(Color::Panel, Color::Hue));
         }
         drawing.grow_to(right + room, bottom + AXIS_HEIGHT);
         drawing
@@ -167,27 +157,20 @@ fn ends(plot: &Plot, visible: &[(Pieces, Pieces)]) -> Vec<Option<((f64, f64), f6
     ends
 }
 
-/// A band: translucent, so that lines and other bands are seen through it.
-fn area(plot: &Plot, piece: &[(u64, (f64, f64))], fill: Paint) -> Shape {
+/// Draws one piece of a band. It is translucent, so that lines and other bands show through.
+fn draw_band(out: &mut Drawing, plot: &Plot, piece: &[(u64, (f64, f64))], color: Color) {
     let upper = piece.iter().map(|(at, (_, high))| (plot.x(*at), plot.y(*high)));
     let lower = piece.iter().rev().map(|(at, (low, _))| (plot.x(*at), plot.y(*low)));
-    Shape::Area { points: upper.chain(lower).collect(), fill }
+    out.polygons(&[upper.chain(lower).collect()], fill(color).class(StyleClass::Area));
 }
 
-/// Draws one segment of a series, or a dot for a single sample. Dashes tell series apart without color.
-fn stroke(plot: &Plot, piece: &[(u64, (f64, f64))], stroke: Paint, dash: usize, width: f64) -> Vec<Shape> {
+/// Draws one piece of a series, or a dot for a single sample.
+fn draw_line(out: &mut Drawing, plot: &Plot, piece: &[(u64, (f64, f64))], color: Color, index: usize, width: f64) {
     let points: Vec<(f64, f64)> = piece.iter().map(|(at, (value, _))| (plot.x(*at), plot.y(*value))).collect();
-    if let [(x, y)] = points[..] {
-        return vec![Shape::Circle { x, y, r: 3.0, fill: stroke, stroke: Paint::Ink, width: 1.0, dashed: false }];
+    match points[..] {
+        [point] => out.circle(point, 3.0, fill(color).stroke(Color::Ink, 1.0)),
+        _ => series_line(out, &points, color, index, width),
     }
-    cased_line(points, stroke, dash, width)
-}
-
-/// Draws a polyline with an ink outline for contrast.
-pub(super) fn cased_line(points: Vec<(f64, f64)>, stroke: Paint, dash: usize, width: f64) -> Vec<Shape> {
-    let casing = Shape::Line { points: points.clone(), stroke: Paint::Ink, width: width * 1.6 + 0.4, dash: 0 };
-    let line = Shape::Line { points, stroke, width, dash };
-    if stroke == Paint::Ink { vec![line] } else { vec![casing, line] }
 }
 
 /// Ticks for a log axis: powers of ten, plus their multiples by 2 and 5 if the range is narrow.

@@ -3,15 +3,16 @@
 use view::pane::{Facts, Item, Text};
 use view::shapes::Anchor;
 
-use super::drawing::{
-    Draw, Drawing, LINE_HEIGHT, cell_width, item_key, item_shapes, text, text_style, text_width, wrap_text,
-};
-use super::shapes::{Paint, TextStyle};
+use super::drawing::{BlockDrawing, Draw};
+use super::item::{cell_width, draw_item, item_key, text_style};
+use super::text::{LINE_HEIGHT, TextStyle, label, text, text_width, wrap_text};
+use crate::figure::Drawing;
+use crate::{Color, Rect};
 
 impl Draw for Facts {
     /// Values form a second column, or go below their names if that does not fit.
-    fn draw(&self, width: f64) -> Drawing {
-        let mut drawing = Drawing::default();
+    fn draw(&self, width: f64) -> BlockDrawing {
+        let mut drawing = BlockDrawing::default();
         let facts = || self.groups.iter().flat_map(|group| &group.facts);
         let names = facts().map(|fact| text_width(&fact.name, false)).fold(0.0, f64::max) + 16.0;
         let values = facts().map(|fact| cell_width(&fact.value)).fold(0.0, f64::max);
@@ -19,15 +20,13 @@ impl Draw for Facts {
         let mut y = 0.0;
         for group in &self.groups {
             if !group.title.is_empty() {
-                let title =
-                    text(0.0, y + LINE_HEIGHT / 2.0, &group.title, TextStyle::Badge, Anchor::Start, Paint::Mute);
-                drawing.decorate(&group.title, vec![title]);
+                let out = drawing.decoration(&group.title);
+                text(out, (0.0, y + LINE_HEIGHT / 2.0), &group.title, TextStyle::Bold, Anchor::Start, Color::Mute);
                 y += LINE_HEIGHT;
             }
             for fact in &group.facts {
                 let key = format!("{}/{}", group.title, fact.name);
-                let name = text(0.0, y + LINE_HEIGHT / 2.0, &fact.name, TextStyle::Label, Anchor::Start, Paint::Mute);
-                drawing.decorate(&key, vec![name]);
+                label(drawing.decoration(&key), (0.0, y + LINE_HEIGHT / 2.0), &fact.name, Anchor::Start);
                 if !beside {
                     y += LINE_HEIGHT;
                 }
@@ -42,8 +41,8 @@ impl Draw for Facts {
 }
 
 impl Draw for Text {
-    fn draw(&self, width: f64) -> Drawing {
-        let mut drawing = Drawing::default();
+    fn draw(&self, width: f64) -> BlockDrawing {
+        let mut drawing = BlockDrawing::default();
         let mut y = 0.0;
         for line in &self.lines {
             // Only the first row of a sentence can have a sign or a bar.
@@ -53,14 +52,15 @@ impl Draw for Text {
             let top = y;
             let first = Item { text: rows.first().cloned().unwrap_or_default(), ..line.clone() };
             let mut right = cell_width(std::slice::from_ref(&first));
-            let mut shapes = item_shapes(&first, 0.0, y + LINE_HEIGHT / 2.0);
+            let mut out = Drawing::default();
+            draw_item(&mut out, &first, (0.0, y + LINE_HEIGHT / 2.0));
             for row in rows.iter().skip(1) {
                 y += 18.0;
-                shapes.push(text(lead, y + LINE_HEIGHT / 2.0, row, style, Anchor::Start, Paint::Ink));
+                text(&mut out, (lead, y + LINE_HEIGHT / 2.0), row, style, Anchor::Start, Color::Ink);
                 right = right.max(lead + text_width(row, false));
             }
             y += LINE_HEIGHT;
-            drawing.push(item_key(line), Some(line.clone()), shapes, [0.0, top, right, y - top]);
+            *drawing.part(item_key(line), Some(line.clone()), Rect::new(0.0, top, right, y - top)) = out;
             drawing.grow_to(right, y);
         }
         drawing

@@ -3,10 +3,12 @@
 use view::pane::{Cell, Grid, Pattern, Sign};
 use view::shapes::Anchor;
 
-use super::drawing::{
-    Draw, Drawing, LINE_HEIGHT, cell_width, dashes, ellipsize, item_key, text, text_style, text_width,
-};
-use super::shapes::{Paint, Shape, TextStyle};
+use super::drawing::{BlockDrawing, Draw};
+use super::item::{background_style, cell_width, item_key, text_style};
+use super::lines::dashed_box;
+use super::text::{LINE_HEIGHT, TextStyle, ellipsize, label, text, text_width};
+use crate::figure::{Drawing, fill, stroke};
+use crate::{Color, Rect};
 
 /// The height of a cell, and room between two, in pixels.
 const CELL_HEIGHT: f64 = 26.0;
@@ -17,56 +19,49 @@ const MIN_CELL_WIDTH: f64 = 28.0;
 const SAMPLE: f64 = 16.0;
 
 impl Draw for Grid {
-    fn draw(&self, width: f64) -> Drawing {
-        let mut drawing = Drawing::default();
+    fn draw(&self, width: f64) -> BlockDrawing {
+        let mut drawing = BlockDrawing::default();
         let heads = self.rows.iter().map(|row| cell_width(std::slice::from_ref(&row.head)));
         let left = heads.fold(text_width(&self.corner, true), f64::max) + 10.0;
         let count = self.columns.len().max(1) as f64;
-        let wide = ((width - left) / count).max(MIN_CELL_WIDTH);
-        let mut y = 0.0;
-        if !self.caption.is_empty() {
-            let caption = text(0.0, LINE_HEIGHT / 2.0, &self.caption, TextStyle::Label, Anchor::Start, Paint::Mute);
-            drawing.decorate("caption", vec![caption]);
-            y += LINE_HEIGHT;
+        let pitch = ((width - left) / count).max(MIN_CELL_WIDTH);
+        let mut y = drawing.caption(&self.caption);
+        let out = drawing.decoration("columns");
+        label(out, (0.0, y + LINE_HEIGHT / 2.0), &self.corner, Anchor::Start);
+        for (index, title) in self.columns.iter().enumerate() {
+            let x = left + pitch * (index as f64 + 0.5) - GAP / 2.0;
+            label(out, (x, y + LINE_HEIGHT / 2.0), title, Anchor::Middle);
         }
-        let column = |(place, title): (usize, &String)| {
-            let x = left + wide * (place as f64 + 0.5) - GAP / 2.0;
-            text(x, y + LINE_HEIGHT / 2.0, title, TextStyle::Label, Anchor::Middle, Paint::Mute)
-        };
-        let corner = text(0.0, y + LINE_HEIGHT / 2.0, &self.corner, TextStyle::Label, Anchor::Start, Paint::Mute);
-        drawing
-            .decorate("columns", std::iter::once(corner).chain(self.columns.iter().enumerate().map(column)).collect());
         y += LINE_HEIGHT;
         for row in &self.rows {
             let key = item_key(&row.head);
             drawing.cell(&format!("{key}/head"), std::slice::from_ref(&row.head), 0.0, y + CELL_HEIGHT / 2.0);
-            let mut place = 0;
+            let mut column = 0;
             for cell in &row.cells {
-                let span = (cell.span.max(1) as usize).min(self.columns.len().saturating_sub(place));
+                let span = (cell.span.max(1) as usize).min(self.columns.len().saturating_sub(column));
                 if span == 0 {
                     break;
                 }
-                let area = [left + wide * place as f64, y, wide * span as f64 - GAP, CELL_HEIGHT];
+                let area = Rect::new(left + pitch * column as f64, y, pitch * span as f64 - GAP, CELL_HEIGHT);
                 let item = (!cell.item.text.is_empty()).then(|| cell.item.clone());
-                drawing.push(format!("{key}/{place}"), item, cell_shapes(cell, area, &cell.item.text), area);
-                place += span;
+                draw_cell(drawing.part(format!("{key}/{column}"), item, area), cell, area, &cell.item.text);
+                column += span;
             }
             y += CELL_HEIGHT + GAP;
         }
-        let right = left + wide * count;
-        let (mut x, mut legend) = (0.0, Vec::new());
+        let right = left + pitch * count;
+        let (mut x, mut legend) = (0.0, Drawing::default());
         for sample in &self.legend {
             let room = SAMPLE + 6.0 + text_width(&sample.item.text, false) + 12.0;
             if x > 0.0 && x + room > right {
                 (x, y) = (0.0, y + LINE_HEIGHT);
             }
-            legend.extend(cell_shapes(sample, [x, y + 5.0, SAMPLE, LINE_HEIGHT - 10.0], ""));
-            let at = (x + SAMPLE + 6.0, y + LINE_HEIGHT / 2.0);
-            legend.push(text(at.0, at.1, &sample.item.text, TextStyle::Label, Anchor::Start, Paint::Mute));
+            draw_cell(&mut legend, sample, Rect::new(x, y + 5.0, SAMPLE, LINE_HEIGHT - 10.0), "");
+            label(&mut legend, (x + SAMPLE + 6.0, y + LINE_HEIGHT / 2.0), &sample.item.text, Anchor::Start);
             x += room;
         }
-        if !legend.is_empty() {
-            drawing.decorate("legend", legend);
+        if !self.legend.is_empty() {
+            *drawing.decoration("legend") = legend;
             y += LINE_HEIGHT;
         }
         drawing.grow_to(right.max(x), y);
@@ -74,35 +69,24 @@ impl Draw for Grid {
     }
 }
 
-fn cell_shapes(cell: &Cell, [x, y, wide, high]: [f64; 4], label: &str) -> Vec<Shape> {
-    let corners = [(x, y), (x + wide, y), (x + wide, y + high), (x, y + high)];
-    let stroke = |lines, width| Shape::Strokes { lines, stroke: Paint::Ink, width };
-    let square = |fill, stroke| Shape::Polygon { points: corners.to_vec(), fill, stroke, width: 1.5 };
-    let hue = cell.item.ink.hue.map_or(Paint::Panel, |hue| Paint::hue(Some(hue)));
-    let mut shapes = Vec::new();
+fn draw_cell(out: &mut Drawing, cell: &Cell, area: Rect, content: &str) {
+    let outline = [area.corners().into()];
+    let hue = cell.item.ink.hue.map_or(Color::Panel, Color::Hue);
     match cell.item.ink.pattern {
-        _ if cell.item.text.is_empty() => shapes.push(square(Paint::Ground, Paint::None)),
-        Pattern::Down | Pattern::Off => shapes.push(square(Paint::Hatch, Paint::Mute)),
-        Pattern::Faint => shapes.push(square(hue, Paint::Mute)),
-        Pattern::Tentative => {
-            shapes.push(square(hue, Paint::None));
-            let lines = (0..4).flat_map(|side| dashes(corners[side], corners[(side + 1) % 4])).collect();
-            shapes.push(stroke(lines, 1.5));
-        }
-        Pattern::Plain | Pattern::Strong | Pattern::Fault => shapes.push(square(hue, Paint::Ink)),
+        _ if cell.item.text.is_empty() => out.polygons(&outline, fill(Color::Ground)),
+        Pattern::Tentative => dashed_box(out, area, hue),
+        Pattern::Fault => out.polygons(&outline, fill(hue).stroke(Color::Ink, 1.5)),
+        _ => out.polygons(&outline, background_style(&cell.item)),
     }
-    let (fill, style) = text_style(&cell.item);
+    let (x, y) = area.center();
+    let (right, below) = (area.right() - 2.0, area.bottom() - 2.5);
     for sign in &cell.signs {
-        let (middle, right) = (x + wide / 2.0, x + wide - 2.0);
-        shapes.push(match sign {
-            Sign::Before => text(x - 1.0, y + high / 2.0, "›", TextStyle::Label, Anchor::Start, Paint::Ink),
-            Sign::Below => stroke(vec![[(middle - 5.0, y + high - 2.5), (middle + 5.0, y + high - 2.5)]], 1.5),
-            Sign::After => stroke(vec![[(right, y), (right, y + high)]], 4.0),
-        });
+        match sign {
+            Sign::Before => text(out, (area.x - 1.0, y), "›", TextStyle::Plain, Anchor::Start, Color::Ink),
+            Sign::Below => out.line(&[(x - 5.0, below), (x + 5.0, below)], stroke(Color::Ink, 1.5)),
+            Sign::After => out.line(&[(right, area.y), (right, area.bottom())], stroke(Color::Ink, 4.0)),
+        }
     }
-    let label = ellipsize(label, wide);
-    if !label.is_empty() {
-        shapes.push(text(x + wide / 2.0, y + high / 2.0, &label, style, Anchor::Middle, fill));
-    }
-    shapes
+    let (color, style) = text_style(&cell.item);
+    text(out, (x, y), &ellipsize(content, area.width), style, Anchor::Middle, color);
 }

@@ -1,6 +1,6 @@
 //! Lays out and draws the blocks of a pane.
 //!
-//! [`Draw`] turns a block into [`Shape`]s, which the page shows as SVG elements and [`picture()`] writes as a document.
+//! [`Draw`] turns a block into [`Figure`](crate::Figure)s, which the page shows as SVG elements and [`picture()`] writes as a document.
 
 mod cdf;
 mod chart;
@@ -9,21 +9,21 @@ mod facts;
 mod graph;
 mod grid;
 mod histogram;
+mod item;
 mod lanes;
+mod lines;
 mod picture;
-mod shapes;
-mod svg;
 mod table;
+mod text;
 
 use view::pane::Block;
 
-pub use drawing::{Draw, Drawing, Part, TimeAxis, mark_shapes};
+pub use drawing::{BlockDrawing, Draw, Part, TimeAxis};
+pub use item::mark_figures;
 pub use picture::{inline_svg, picture};
-pub use shapes::{AREA_OPACITY, PILL_RADIUS, Paint, Shape, TextStyle, dash_array};
-pub use svg::write_shape;
 
 impl Draw for Block {
-    fn draw(&self, width: f64) -> Drawing {
+    fn draw(&self, width: f64) -> BlockDrawing {
         match self {
             Self::Table(table) => table.draw(width),
             Self::Grid(grid) => grid.draw(width),

@@ -1,51 +1,55 @@
 //! Exports panes as SVG, from the same drawings that the page shows.
 
+use std::fmt::Write as _;
+
 use view::{Pane, Theme};
 
-use super::drawing::{Draw, Drawing};
-use super::svg::{self, Number, put};
-use crate::svg::document_head;
+use super::drawing::{BlockDrawing, Draw};
+use crate::svg::{open_document, portable_markup};
 
-/// Room around the blocks, in pixels.
+/// The margin around the blocks, in pixels.
 const MARGIN: f64 = 20.0;
-/// Room between two blocks, in pixels.
+/// The gap between two blocks, in pixels.
 const BLOCK_GAP: f64 = 18.0;
 
-/// A drawing as SVG without styles, for the page, whose style sheet has the same classes.
+/// Returns a drawing as SVG without styles, for the page, whose style sheet has the same classes.
 #[must_use]
-pub fn inline_svg(drawing: &Drawing) -> String {
-    let (wide, high) = (Number(drawing.width.ceil()), Number(drawing.height.ceil()));
-    let mut out = format!("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {wide} {high}\">");
-    for shape in drawing.parts.iter().flat_map(|part| &part.shapes) {
-        svg::write_shape(&mut out, shape);
-    }
-    out + "</svg>"
+pub fn inline_svg(drawing: &BlockDrawing) -> String {
+    let (width, height) = (drawing.width.ceil(), drawing.height.ceil());
+    let elements: String = drawing.parts.iter().map(|part| portable_markup(part.figures())).collect();
+    format!("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\">{elements}</svg>")
 }
 
 /// Returns a pane as a standalone SVG document, about `width` pixels wide.
 #[must_use]
 pub fn picture(pane: &Pane, width: f64, theme: Theme, title: &str) -> String {
     let drawings: Vec<_> = pane.blocks.iter().map(|block| block.draw(width - 2.0 * MARGIN)).collect();
-    let wide = drawings.iter().map(|drawing| drawing.width).fold(0.0, f64::max) + 2.0 * MARGIN;
-    let between = BLOCK_GAP * drawings.len().saturating_sub(1) as f64;
-    let high = drawings.iter().map(|drawing| drawing.height).sum::<f64>() + between + 2.0 * MARGIN;
-    let (wide, high) = (wide.ceil(), high.ceil());
-    let mut out = document_head((wide, high), theme, title, &pane.spoken());
-    svg::style(&mut out, theme);
-    svg::hatch(&mut out, theme);
-    put(&mut out, format_args!("<rect class=\"fill-ground\" width=\"{wide}\" height=\"{high}\"/>\n"));
+    let width = drawings.iter().map(|drawing| drawing.width).fold(0.0, f64::max) + 2.0 * MARGIN;
+    let gaps = BLOCK_GAP * drawings.len().saturating_sub(1) as f64;
+    let height = drawings.iter().map(|drawing| drawing.height).sum::<f64>() + gaps + 2.0 * MARGIN;
+    let hatch = format!("netsplit-{}-hatch", theme.name());
+    let ground = theme.colours().find(|(name, _)| *name == "ground").map_or("none", |(_, value)| value);
+    let rules = [
+        ".line{stroke-linejoin:round}",
+        ".area{fill-opacity:.15}",
+        &format!(".halo{{paint-order:stroke;stroke:{ground};stroke-width:4px;stroke-linejoin:round}}"),
+        &format!(".fill-hatch{{fill:url(#{hatch})}}"),
+    ];
+    let mut out = open_document((width.ceil(), height.ceil()), theme, title, &pane.spoken(), &rules);
+    let _ = writeln!(
+        out,
+        "<defs><pattern id=\"{hatch}\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\" \
+         patternTransform=\"rotate(45)\"><rect class=\"fill-ground\" width=\"6\" height=\"6\"/>\
+         <rect class=\"fill-mute\" opacity=\".5\" width=\"2\" height=\"6\"/></pattern></defs>"
+    );
     let mut top = MARGIN;
     for drawing in &drawings {
-        put(&mut out, format_args!("<g transform=\"translate({} {})\">\n", Number(MARGIN), Number(top)));
+        let _ = writeln!(out, "<g transform=\"translate({MARGIN} {top:.1})\">");
         for part in &drawing.parts {
-            for shape in &part.shapes {
-                svg::write_shape(&mut out, shape);
-            }
-            out.push('\n');
+            let _ = writeln!(out, "{}", portable_markup(part.figures()));
         }
         out.push_str("</g>\n");
         top += drawing.height + BLOCK_GAP;
     }
-    out.push_str("</svg>\n");
-    out
+    out + "</svg>\n"
 }

@@ -3,8 +3,11 @@
 use view::pane::{Align, Row, Table};
 use view::shapes::Anchor;
 
-use super::drawing::{Draw, Drawing, LINE_HEIGHT, cell_width, item_key, text, text_width};
-use super::shapes::{Paint, Shape, TextStyle};
+use super::drawing::{BlockDrawing, Draw};
+use super::item::{cell_width, item_key};
+use super::text::{LINE_HEIGHT, TextStyle, text, text_width};
+use crate::Color;
+use crate::figure::stroke;
 
 /// Room between two columns, in pixels.
 const COLUMN_GAP: f64 = 20.0;
@@ -13,8 +16,8 @@ const INDENT: f64 = 16.0;
 
 impl Draw for Table {
     /// A table is as wide as it has to be.
-    fn draw(&self, _width: f64) -> Drawing {
-        let mut drawing = Drawing::default();
+    fn draw(&self, _width: f64) -> BlockDrawing {
+        let mut drawing = BlockDrawing::default();
         let head =
             |(row, inner): (&Row, bool)| cell_width(std::slice::from_ref(&row.head)) + if inner { INDENT } else { 0.0 };
         let mut widths = vec![self.lines().map(head).fold(text_width(&self.corner, true), f64::max)];
@@ -29,29 +32,19 @@ impl Draw for Table {
             right += width + COLUMN_GAP;
         }
         let right = (right - COLUMN_GAP).max(text_width(&self.caption, false));
-        let rule =
-            |y: f64, width: f64| Shape::Strokes { lines: vec![[(0.0, y), (right, y)]], stroke: Paint::Mute, width };
-        let mut y = 0.0;
-        if !self.caption.is_empty() {
-            drawing.decorate(
-                "caption",
-                vec![text(0.0, LINE_HEIGHT / 2.0, &self.caption, TextStyle::Label, Anchor::Start, Paint::Mute)],
-            );
-            y += LINE_HEIGHT;
-        }
+        let mut y = drawing.caption(&self.caption);
         let titles = std::iter::once((&self.corner, Align::Start));
         let titles = titles.chain(self.columns.iter().map(|column| (&column.title, column.align)));
-        let mut heads = Vec::new();
+        let heads = drawing.decoration("heads");
         for ((title, align), (left, width)) in titles.zip(lefts.iter().zip(&widths)) {
             let (x, anchor) = match align {
                 Align::Start => (*left, Anchor::Start),
                 Align::End => (left + width, Anchor::End),
             };
-            heads.push(text(x, y + LINE_HEIGHT / 2.0, title, TextStyle::Badge, anchor, Paint::Mute));
+            text(heads, (x, y + LINE_HEIGHT / 2.0), title, TextStyle::Bold, anchor, Color::Mute);
         }
         y += LINE_HEIGHT;
-        heads.push(rule(y, 1.0));
-        drawing.decorate("heads", heads);
+        heads.line(&[(0.0, y), (right, y)], stroke(Color::Mute, 1.0));
         for (row, inner) in self.lines() {
             let (middle, indent) = (y + 2.0 + LINE_HEIGHT / 2.0, if inner { INDENT } else { 0.0 });
             let key = item_key(&row.head);
@@ -65,7 +58,7 @@ impl Draw for Table {
                 drawing.cell(&format!("{key}/{place}"), items, x, middle);
             }
             y += LINE_HEIGHT + 4.0;
-            drawing.decorate("rule", vec![rule(y, 0.5)]);
+            drawing.decoration("rule").line(&[(0.0, y), (right, y)], stroke(Color::Mute, 0.5));
         }
         drawing.grow_to(right, y + 1.0);
         drawing

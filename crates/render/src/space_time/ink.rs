@@ -105,11 +105,11 @@ impl Class {
             Self::Focus => (Color::Accent, Color::Ink, 2.0),
             Self::Picked => (Color::Accent, Color::Ink, 2.5),
         };
-        let dash = match self {
-            Self::Dim => Some((2.0, 4.0)),
-            Self::Expected => Some((1.5, 5.0)),
-            _ => None,
+        let dash: &[f64] = match self {
+            Self::Dim => &[2.0, 4.0],
+            Self::Expected => &[1.5, 5.0],
+            _ => &[],
         };
-        Figure::Path { d, fill, stroke, width, dash }
+        Figure::Path { d, fill, stroke, width, dash, class: None }
     }
 }

@@ -56,6 +56,7 @@ impl Sheet {
             theme,
             title,
             &self.description,
+            &[],
         );
         format!(
             "{head}<g stroke-linecap=\"round\" stroke-linejoin=\"round\">{}</g>\n</svg>\n",

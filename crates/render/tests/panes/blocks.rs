@@ -1,6 +1,7 @@
 //! Panes: golden pictures and golden words of each block, and that whatever a lab says stays text.
 
-use netsplit_render::pane::{Draw, Shape, TextStyle, picture};
+use netsplit_render::pane::{Draw, picture};
+use netsplit_render::{Figure, Rect, StyleClass};
 use view::Theme;
 use view::pane::{
     Align, Arrow, Axis, Block, Cell, Chart, Column, Does, Edge, Editor, Fact, Facts, Graph, Grid, Group, Histogram, Id,
@@ -389,7 +390,7 @@ fn parts_keep_their_names_while_their_looks_change() {
         .parts
         .iter()
         .zip(&after.parts)
-        .filter(|(before, after)| before.key == after.key && before.shapes != after.shapes)
+        .filter(|(before, after)| before.key == after.key && before.figures() != after.figures())
         .map(|(part, _)| part.key.as_str())
         .collect();
     assert!(changed.iter().any(|key| key.contains("n2")), "{changed:?}");
@@ -405,20 +406,43 @@ fn a_chart_says_all_that_it_shows_and_each_line_has_its_own_dashes() {
     assert!(spoken.contains("silent: nothing.") && spoken.contains("too wrong: +50 ms."), "{spoken}");
     assert!(spoken.contains("n2 is set at 2 s."), "{spoken}");
     let drawing = chart(Scale::Linear).draw(360.0);
-    let dashes = |shapes: &[Shape]| {
-        shapes.iter().filter_map(|it| if let Shape::Line { dash, .. } = it { Some(*dash) } else { None }).max()
-    };
-    let all: Vec<usize> = drawing.parts.iter().filter_map(|part| dashes(&part.shapes)).collect();
-    // n3 has two pieces, and whoever has no value in the window no line.
-    assert_eq!(all, [0, 1, 2, 3]);
-    // Names at the ends of lines do not cover each other.
-    let name = |shape: &Shape| match shape {
-        Shape::Text { text, y, .. } if ["n1", "n2", "n3", "n4"].contains(&text.as_str()) => Some(*y),
+    let dash = |figure: &Figure| match figure {
+        Figure::Path { dash, class: Some(StyleClass::Line), .. } => Some(*dash),
         _ => None,
     };
-    let mut names: Vec<f64> = drawing.parts.iter().flat_map(|part| part.shapes.iter().filter_map(name)).collect();
+    let all: Vec<_> = drawing.parts.iter().filter_map(|part| part.figures().iter().rev().find_map(dash)).collect();
+    // n3 has two pieces, and whoever has no value in the window no line.
+    assert_eq!(all, [&[][..], &[12.0, 3.0], &[5.0, 3.0], &[2.0, 3.0]]);
+    // Names at the ends of lines do not cover each other.
+    let name = |figure: &Figure| match figure {
+        Figure::Text { text, y, .. } if ["n1", "n2", "n3", "n4"].contains(&text.as_str()) => Some(*y),
+        _ => None,
+    };
+    let mut names: Vec<f64> = drawing.parts.iter().flat_map(|part| part.figures().iter().filter_map(name)).collect();
     names.sort_by(f64::total_cmp);
     assert!(names.len() == 4 && names.windows(2).all(|pair| pair[1] - pair[0] >= 20.0), "{names:?}");
+}
+
+/// The numbers in an SVG path or a part of one.
+fn numbers(path: &str) -> Vec<f64> {
+    path.split(|it: char| it == ' ' || it.is_alphabetic()).filter_map(|number| number.parse().ok()).collect()
+}
+
+/// In a path, NaN is written as 0 and infinity as a huge number. A plot has margins, so it has neither otherwise.
+fn assert_plot_is_finite(block: Block, width: f64) {
+    let drawing = block.draw(width);
+    assert!(drawing.width.is_finite() && drawing.height.is_finite(), "{block:?}");
+    let inside = Rect::new(1.0, 1.0, 10_000.0, 10_000.0);
+    for figure in drawing.parts.iter().flat_map(|part| part.figures()) {
+        let is_finite = match figure {
+            Figure::Path { d, .. } => {
+                d.split(['M', 'L']).skip(1).map(numbers).all(|at| inside.contains((at[0], at[1])))
+            }
+            Figure::Text { x, y, .. } | Figure::Icon { x, y, .. } => x.is_finite() && y.is_finite(),
+        };
+        assert!(is_finite, "{figure:?} in {block:?}");
+    }
+    parse(&picture(&Pane::of([block]), width, Theme::Light, "A plot")).unwrap();
 }
 
 #[test]
@@ -454,9 +478,7 @@ fn a_chart_of_anything_has_finite_places() {
                         points,
                         ..Chart::default()
                     };
-                    let drawn = picture(&Pane::of([Block::Chart(chart)]), width, Theme::Light, "A chart");
-                    assert!(!drawn.contains("NaN") && !drawn.contains("inf"), "{line:?} {from}..{until}: {drawn}");
-                    parse(&drawn).unwrap();
+                    assert_plot_is_finite(Block::Chart(chart), width);
                 }
             }
         }
@@ -486,9 +508,8 @@ fn what_is_wide_wraps_or_makes_room() {
             let drawing = block.draw(width);
             assert!(drawing.width.is_finite() && drawing.height > 0.0, "{name} at {width}");
             for part in drawing.parts.iter().filter(|part| part.item.is_some()) {
-                let [x, y, wide, high] = part.area;
-                let inside = x >= -0.01 && y >= -0.01 && y + high <= drawing.height + 0.01;
-                assert!(inside && x + wide <= drawing.width + 12.0, "{name} at {width}: {} leaves it", part.key);
+                let bounds = Rect::new(0.0, 0.0, drawing.width + 12.0, drawing.height).grown(0.01);
+                assert!(bounds.encloses(&part.area), "{name} at {width}: {} leaves it", part.key);
             }
         }
     }
@@ -498,27 +519,30 @@ fn what_is_wide_wraps_or_makes_room() {
 fn words_and_counts_of_a_state_machine_cover_nothing_at_any_width() {
     for width in (240..1_000).step_by(7) {
         let drawing = machine().draw(f64::from(width));
-        let mut areas: Vec<(String, [f64; 4])> = Vec::new();
+        let mut areas: Vec<(String, Rect)> = Vec::new();
         for part in drawing.parts.iter().filter(|part| ["Closed", "Open", "Half-open"].contains(&part.key.as_str())) {
             areas.push((part.key.clone(), part.area));
         }
         assert_eq!(areas.len(), 3);
         let words = drawing.parts.iter().find(|part| part.key == "words").unwrap();
-        areas.extend(words.shapes.iter().filter_map(|shape| match shape {
-            Shape::Text { x, y, text, style: TextStyle::Remark, .. } => {
+        areas.extend(words.figures().iter().filter_map(|figure| match figure {
+            Figure::Text { x, y, text, class: Some(StyleClass::Halo), .. } => {
                 let wide = text.chars().count() as f64 * 6.5;
-                Some((text.clone(), [x - wide / 2.0, y - 10.0, wide, 13.0]))
+                Some((text.clone(), Rect::new(x - wide / 2.0, y - 10.0, wide, 13.0)))
             }
-            Shape::Pill { x, y, width, height, .. } => Some(("a count".to_owned(), [*x, *y, *width, *height])),
+            Figure::Path { d, .. } => {
+                // A pill starts with its straight top edge, and its ends are half circles.
+                let [left, top, right, radius, ..] = numbers(d)[..] else { panic!("{d} is not a pill") };
+                Some(("a count".to_owned(), Rect::new(left, top + radius, right - left, 0.0).grown(radius)))
+            }
             _ => None,
         }));
         assert!(areas.len() >= 3 + 4 + 3, "{areas:?}");
-        for (place, (name, [x, y, wide, high])) in areas.iter().enumerate() {
-            let inside = *x >= 0.0 && *y >= 0.0 && x + wide <= drawing.width && y + high <= drawing.height;
-            assert!(inside, "{width}: {name} leaves the picture");
-            for (other, [left, top, width_, height]) in &areas[..place] {
-                let apart = x + wide <= *left || left + width_ <= *x || y + high <= *top || top + height <= *y;
-                assert!(apart, "{width}: {name} covers {other}");
+        let bounds = Rect::new(0.0, 0.0, drawing.width, drawing.height);
+        for (index, (name, area)) in areas.iter().enumerate() {
+            assert!(bounds.encloses(area), "{width}: {name} leaves the picture");
+            for (other, other_area) in &areas[..index] {
+                assert!(!area.intersects(other_area), "{width}: {name} covers {other}");
             }
         }
     }
@@ -536,10 +560,7 @@ fn a_histogram_of_anything_has_finite_places() {
                 let buckets = buckets.clone();
                 let histogram = Histogram { scale, reach, buckets, marks, decimals: 255, ..Histogram::default() };
                 for width in [0.0, 360.0] {
-                    let block = Block::Histogram(histogram.clone());
-                    let drawn = picture(&Pane::of([block]), width, Theme::Light, "A histogram");
-                    assert!(!drawn.contains("NaN") && !drawn.contains("inf"), "{drawn}");
-                    parse(&drawn).unwrap();
+                    assert_plot_is_finite(Block::Histogram(histogram.clone()), width);
                 }
             }
         }

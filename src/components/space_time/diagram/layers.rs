@@ -30,12 +30,13 @@ pub(super) fn layers(drawn: Memo<Layers>) -> AnyView {
 /// The path of a class. It can be very long, so it is set as an attribute and not parsed as markup.
 fn class_path(class: Class, drawn: Memo<Layers>) -> AnyView {
     let Figure::Path { fill, stroke, width, dash, .. } = class.figure(String::new()) else { return ().into_any() };
+    let dashes = (!dash.is_empty()).then(|| dash.iter().map(f64::to_string).collect::<Vec<_>>().join(" "));
     view! {
         <path
             class=format!("fill-{} stroke-{}", fill.name(), stroke.name())
             data-shows=format!("{class:?}")
             stroke-width=width
-            stroke-dasharray=dash.map(|(dash, gap)| format!("{dash} {gap}"))
+            stroke-dasharray=dashes
             d=move || drawn.with(|drawn| drawn.paths[class as usize].clone())
         ></path>
     }

@@ -3,7 +3,7 @@
 use view::geometry::Spot;
 use view::pane::Edge;
 
-use crate::pane::drawing::{text_width, wrap_text};
+use crate::pane::text::{text_width, wrap_text};
 
 /// The line height of an edge label, in pixels.
 pub(super) const LABEL_LINE_HEIGHT: f64 = 14.0;

@@ -9,11 +9,12 @@ use view::shapes::Anchor;
 
 use self::edges::{LABEL_LINE_HEIGHT, LabelPlacer, along, route};
 use self::layout::{LAYER_PITCH, NODE_HEIGHT, circle, layered, tree};
-use crate::pane::drawing::{
-    Draw, Drawing, LINE_HEIGHT, MARK_SIZE, arrow, background, cell_width, item_key, mark_shapes, text, text_style,
-    text_width, translate,
-};
-use crate::pane::shapes::{PILL_RADIUS, Paint, Shape, TextStyle};
+use super::drawing::{BlockDrawing, Draw};
+use super::item::{MARK_SIZE, PILL_RADIUS, background, cell_width, draw_mark, item_key, text_style};
+use super::lines::arrow;
+use super::text::{LINE_HEIGHT, TextStyle, label, text, text_width};
+use crate::figure::{Drawing, fill, stroke};
+use crate::{Color, Rect};
 
 /// Room for the name of a node that holds something, in pixels.
 const TITLE_HEIGHT: f64 = 24.0;
@@ -27,15 +28,10 @@ const CHIP_GAP: f64 = 4.0;
 const ROW_MAX: usize = 5;
 
 impl Draw for Graph {
-    fn draw(&self, width: f64) -> Drawing {
-        let mut drawing = Drawing::default();
-        let mut top = 4.0;
-        if !self.caption.is_empty() {
-            let caption = text(0.0, LINE_HEIGHT / 2.0, &self.caption, TextStyle::Label, Anchor::Start, Paint::Mute);
-            drawing.decorate("caption", vec![caption]);
-            drawing.grow_to(text_width(&self.caption, false), LINE_HEIGHT);
-            top += LINE_HEIGHT;
-        }
+    fn draw(&self, width: f64) -> BlockDrawing {
+        let mut drawing = BlockDrawing::default();
+        let top = drawing.caption(&self.caption);
+        drawing.grow_to(text_width(&self.caption, false), top);
         let holds = container_size(self);
         let size = |node: &Node| {
             let name = cell_width(std::slice::from_ref(&node.item)).max(24.0) + 20.0;
@@ -95,107 +91,91 @@ impl Draw for Graph {
         };
         let counts: Vec<_> = visible_edges(self).zip(&lines).map(|(edge, points)| counted(edge, points)).collect();
         placer.taken.extend(counts.iter().flatten().map(|(area, _)| area));
-        // Words and counts lie above all lines and nodes.
-        let mut labels = Vec::new();
-        for ((edge, points), count) in visible_edges(self).zip(&lines).zip(counts) {
-            let wrong = edge.item.ink.pattern == Pattern::Fault || is_on_cycle(self, edge.from, edge.to);
-            let (paint, thick) = match edge.count {
-                _ if wrong => (Paint::Fault, 3.5),
-                Some(0) => (Paint::Mute, 1.0),
-                _ => (Paint::Ink, 1.5),
-            };
-            let shapes = arrow(points, paint, thick, edge.item.ink.pattern == Pattern::Tentative);
-            let (label, [x, y, half, tall]) = placer.place(&edge.item.text, points);
-            for (line, label) in label.iter().enumerate() {
-                let y = y - tall + (line as f64 + 0.5) * LABEL_LINE_HEIGHT;
-                labels.push(text(x, y, label, TextStyle::Remark, Anchor::Middle, paint));
-            }
-            if let Some(([x, y, half, tall], label)) = count.filter(|_| edge.count != Some(0)) {
-                let (x, y, width, height) = (x - half, y - tall, 2.0 * half, 2.0 * tall);
-                labels.push(Shape::Pill { x, y, width, height, fill: paint, stroke: Paint::None });
-                labels.push(text(x + half, y + tall, &label, TextStyle::Badge, Anchor::Middle, Paint::Panel));
-            }
-            let (reach, high) = (half.max(12.0), tall.max(12.0));
-            let area = [x - reach, y - high, 2.0 * reach, 2.0 * high];
-            let (from, to) = (&self.nodes[edge.from].item.text, &self.nodes[edge.to].item.text);
-            let label = [edge.item.text.clone(), edge.count.map_or(String::new(), |count| format!("{count}×"))];
-            let label = label.join(" ");
-            let label = if label.trim().is_empty() { String::new() } else { format!(": {}", label.trim()) };
-            let item = Item { text: format!("{from} to {to}{label}"), ..edge.item.clone() };
-            drawing.push(format!("{}-{}/{}", edge.from, edge.to, item_key(&edge.item)), Some(item), shapes, area);
-        }
-        for (place, ((node, &(x, y)), &(wide, high))) in visible_nodes(self).iter().zip(&spots).zip(&sizes).enumerate()
-        {
-            let area = [x - wide / 2.0, y - high / 2.0, wide, high];
-            let mut shapes = Vec::new();
-            if self.cycle.contains(&place) {
-                let [left, top, wide, high] = area;
-                let (left, top, width, height) = (left - 3.0, top - 3.0, wide + 6.0, high + 6.0);
-                shapes.push(Shape::Pill { x: left, y: top, width, height, fill: Paint::Fault, stroke: Paint::None });
-            }
-            shapes.extend(background(&node.item, area, Paint::Panel));
-            let (fill, style) = text_style(&node.item);
-            let middle = y;
-            let y = if node.holds.is_some() || node.remark.is_some() { y - high / 2.0 + TITLE_HEIGHT / 2.0 } else { y };
-            match node.item.ink.mark {
-                Some(mark) => {
-                    let from = x - wide / 2.0 + 10.0;
-                    shapes.extend(translate(mark_shapes(mark, fill), from, y - MARK_SIZE / 2.0));
-                    shapes.push(text(from + MARK_SIZE + 4.0, y, &node.item.text, style, Anchor::Start, fill));
-                }
-                None => shapes.push(text(x, y, &node.item.text, style, Anchor::Middle, fill)),
-            }
-            if let Some(remark) = &node.remark {
-                let (y, half) = (middle + high / 2.0, wide / 2.0 - PILL_RADIUS);
-                shapes.push(text(x, y - 14.0, &remark.text, TextStyle::Label, Anchor::Middle, fill));
-                let share = f64::from(remark.filled_ppm.unwrap_or(0).min(1_000_000)) / 1e6;
-                let lines = vec![[(x - half, y - 4.0), (x - half + 2.0 * half * share, y - 4.0)]];
-                shapes.push(Shape::Strokes { lines, stroke: Paint::Mute, width: 3.0 });
-            }
-            drawing.push(item_key(&node.item), Some(node.item.clone()), shapes, area);
-            let held = node.holds.as_deref().unwrap_or_default();
-            for (row, items) in held.chunks(holds.columns).enumerate() {
-                let y = middle - high / 2.0 + TITLE_HEIGHT + (row as f64 + 0.5) * LINE_HEIGHT - 3.0;
-                let mut x = x - held_width(items) / 2.0;
-                for item in items {
-                    let wide = chip_width(item);
-                    let shapes = chip(item, [x, y - 9.0, wide, 18.0]);
-                    drawing.push(
-                        item_key(item),
-                        Some(item.clone()),
-                        shapes,
-                        [x, y - LINE_HEIGHT / 2.0, wide, LINE_HEIGHT],
-                    );
-                    x += wide + CHIP_GAP;
-                }
-            }
-        }
-        drawing.decorate("words", labels);
+        let labels: Vec<_> =
+            visible_edges(self).zip(&lines).map(|(edge, points)| placer.place(&edge.item.text, points)).collect();
         // Shift everything below the caption.
-        let down = top + 4.0 - placer.taken.iter().map(|[_, y, _, high]| y - high).fold(f64::MAX, f64::min);
-        for part in &mut drawing.parts[usize::from(!self.caption.is_empty())..] {
-            part.shapes = translate(std::mem::take(&mut part.shapes), 0.0, down);
-            part.area[1] += down;
+        let down = top + 8.0 - placer.taken.iter().map(|[_, y, _, high]| y - high).fold(f64::MAX, f64::min);
+        let shifted = |[x, y, half_width, half_height]: [f64; 4]| {
+            Rect::around((x, y + down), 2.0 * half_width, 2.0 * half_height)
+        };
+        // Labels and counts are drawn above all edges and nodes.
+        let mut overlay = Drawing::default();
+        for (((edge, points), count), (rows, area)) in visible_edges(self).zip(&lines).zip(counts).zip(labels) {
+            let (color, thickness) = edge_style(self, edge);
+            let area = shifted(area);
+            let target = Rect::around(area.center(), area.width.max(24.0), area.height.max(24.0));
+            let key = format!("{}-{}/{}", edge.from, edge.to, item_key(&edge.item));
+            let out = drawing.part(key, Some(edge_item(self, edge)), target);
+            let points: Vec<Spot> = points.iter().map(|&(x, y)| (x, y + down)).collect();
+            arrow(out, &points, color, thickness, edge.item.ink.pattern == Pattern::Tentative);
+            for (index, row) in rows.iter().enumerate() {
+                let y = area.y + (index as f64 + 0.5) * LABEL_LINE_HEIGHT;
+                text(&mut overlay, (area.center().0, y), row, TextStyle::Halo, Anchor::Middle, color);
+            }
+            if let Some((area, count)) = count
+                && edge.count != Some(0)
+            {
+                overlay.rect(shifted(area), PILL_RADIUS, fill(color));
+                text(&mut overlay, shifted(area).center(), &count, TextStyle::Bold, Anchor::Middle, Color::Panel);
+            }
         }
+        for (index, node) in visible_nodes(self).iter().enumerate() {
+            let (width, height) = sizes[index];
+            let area = Rect::around(spots[index], width, height).moved((0.0, down));
+            let out = drawing.part(item_key(&node.item), Some(node.item.clone()), area);
+            if self.cycle.contains(&index) {
+                out.rect(area.grown(3.0), PILL_RADIUS, fill(Color::Fault));
+            }
+            draw_node(out, node, area);
+            add_chips(&mut drawing, node.holds.as_deref().unwrap_or_default(), area, holds.columns);
+        }
+        *drawing.decoration("words") = overlay;
         let mut bottom = placer.taken.iter().map(|[_, y, _, high]| y + high).fold(0.0, f64::max) + down + 8.0;
         let more = self.nodes.len() - visible_nodes(self).len();
         if more > 0 {
-            let label = format!("and {more} more");
-            drawing.decorate(
-                "more",
-                vec![text(
-                    wide / 2.0,
-                    bottom + LINE_HEIGHT / 2.0,
-                    &label,
-                    TextStyle::Label,
-                    Anchor::Middle,
-                    Paint::Mute,
-                )],
-            );
+            let at = (wide / 2.0, bottom + LINE_HEIGHT / 2.0);
+            label(drawing.decoration("more"), at, &format!("and {more} more"), Anchor::Middle);
             bottom += LINE_HEIGHT;
         }
         drawing.grow_to(wide, bottom);
         drawing
+    }
+}
+
+/// The color and thickness of an edge.
+fn edge_style(graph: &Graph, edge: &Edge) -> (Color, f64) {
+    let is_wrong = edge.item.ink.pattern == Pattern::Fault || is_on_cycle(graph, edge.from, edge.to);
+    match edge.count {
+        _ if is_wrong => (Color::Fault, 3.5),
+        Some(0) => (Color::Mute, 1.0),
+        _ => (Color::Ink, 1.5),
+    }
+}
+
+/// An edge's item, with a text that names both ends and the count.
+fn edge_item(graph: &Graph, edge: &Edge) -> Item {
+    let (from, to) = (&graph.nodes[edge.from].item.text, &graph.nodes[edge.to].item.text);
+    let detail = format!("{} {}", edge.item.text, edge.count.map_or(String::new(), |count| format!("{count}×")));
+    let colon = if detail.trim().is_empty() { "" } else { ": " };
+    Item { text: format!("{from} to {to}{colon}{}", detail.trim()), ..edge.item.clone() }
+}
+
+fn draw_node(out: &mut Drawing, node: &Node, area: Rect) {
+    background(out, &node.item, area);
+    let (color, style) = text_style(&node.item);
+    let (x, middle) = area.center();
+    let y = if node.holds.is_some() || node.remark.is_some() { area.y + TITLE_HEIGHT / 2.0 } else { middle };
+    if let Some(mark) = node.item.ink.mark {
+        draw_mark(out, mark, (area.x + 10.0, y), color);
+        text(out, (area.x + MARK_SIZE + 14.0, y), &node.item.text, style, Anchor::Start, color);
+    } else {
+        text(out, (x, y), &node.item.text, style, Anchor::Middle, color);
+    }
+    if let Some(remark) = &node.remark {
+        text(out, (x, area.bottom() - 14.0), &remark.text, TextStyle::Plain, Anchor::Middle, color);
+        let share = f64::from(remark.filled_ppm.unwrap_or(0).min(1_000_000)) / 1e6;
+        let (left, y) = (area.x + PILL_RADIUS, area.bottom() - 4.0);
+        out.line(&[(left, y), (left + (area.width - 2.0 * PILL_RADIUS) * share, y)], stroke(Color::Mute, 3.0));
     }
 }
 
@@ -251,18 +231,25 @@ fn held_width(items: &[Item]) -> f64 {
     items.iter().map(chip_width).sum::<f64>() + CHIP_GAP * items.len().saturating_sub(1) as f64
 }
 
-/// Draws a chip: an item inside a node.
-fn chip(item: &Item, area: [f64; 4]) -> Vec<Shape> {
-    let [x, y, wide, high] = area;
-    let (fill, style) = text_style(item);
-    let mut shapes = background(item, area, Paint::Panel);
-    let mut middle = x + wide / 2.0;
-    if let Some(mark) = item.ink.mark {
-        shapes.extend(translate(mark_shapes(mark, fill), x + 3.0, y + (high - MARK_SIZE) / 2.0));
-        middle += MARK_SIZE / 2.0;
+/// Adds the items inside a node as rows of chips.
+fn add_chips(drawing: &mut BlockDrawing, items: &[Item], node: Rect, columns: usize) {
+    for (row, items) in items.chunks(columns).enumerate() {
+        let top = node.y + TITLE_HEIGHT + row as f64 * LINE_HEIGHT - 3.0;
+        let mut left = node.center().0 - held_width(items) / 2.0;
+        for item in items {
+            let area = Rect::new(left, top, chip_width(item), LINE_HEIGHT);
+            let out = drawing.part(item_key(item), Some(item.clone()), area);
+            let (mut x, y) = area.center();
+            let (color, style) = text_style(item);
+            background(out, item, Rect::around((x, y), area.width, 18.0));
+            if let Some(mark) = item.ink.mark {
+                draw_mark(out, mark, (left + 3.0, y), color);
+                x += MARK_SIZE / 2.0;
+            }
+            text(out, (x, y), &item.text, style, Anchor::Middle, color);
+            left += area.width + CHIP_GAP;
+        }
     }
-    shapes.push(text(middle, y + high / 2.0, &item.text, style, Anchor::Middle, fill));
-    shapes
 }
 
 #[cfg(test)]
@@ -293,7 +280,7 @@ mod tests {
         let all: Vec<Item> = (1..=5).map(|number| Item::node(&format!("n{number}"))).collect();
         let drawn = |graph: &Graph| {
             let areas = graph.draw(400.0).parts.into_iter().map(|part| (part.key, part.area));
-            areas.collect::<std::collections::BTreeMap<String, [f64; 4]>>()
+            areas.collect::<std::collections::BTreeMap<String, Rect>>()
         };
         let mut boxes = Vec::new();
         for here in [0, 2, 5] {
@@ -302,9 +289,7 @@ mod tests {
             let areas = drawn(&graph);
             boxes.push((areas["t0"], areas["t1"], areas["t2"]));
             for (place, item) in all.iter().enumerate() {
-                let [x, y, wide, high] = areas[&item_key(item)];
-                let [left, top, width, height] = areas[if place < here { "t0" } else { "t1" }];
-                let inside = x >= left && x + wide <= left + width && y >= top && y + high <= top + height;
+                let inside = areas[if place < here { "t0" } else { "t1" }].encloses(&areas[&item_key(item)]);
                 assert!(inside, "{here}: {} leaves its node", item.text);
             }
         }
