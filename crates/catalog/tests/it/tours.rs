@@ -870,7 +870,7 @@ fn what_is_wrong_is_named_by_line_step_and_field() {
         ("highlight = [", "lens = [\"x-ray\"]\nhighlight = [", "line 15, step 2: lens[0]: there is no lens \"x-ray\""),
         ("highlight = [\"n1\"", "highlight = [7", "line 15, step 2: highlight[0]: is a name, not a number"),
         ("speed = 0.05", "speed = 0", "line 16, step 2: speed: is a number from"),
-        ("speed = 0.05", "speed = inf", "line 16, step 2: speed: is a number"),
+        ("speed = 0.05", "speed = inf", "line 16, step 2: speed: is not a finite number"),
         ("speed = 0.05", "go_on = 1", "line 16, step 2: go_on: is true or false"),
         ("note = \"became-leader\", within = \"2s\"", "", "line 17, step 2: wait: takes exactly one of"),
         ("note = \"became-leader\"", "note = \"x\", time = \"1s\"", "line 17, step 2: wait: takes exactly one of"),
