@@ -77,13 +77,9 @@ pub fn matching_labs(query: &str) -> Vec<&'static LabListing> {
     }
 
     let accept_partial = all_terms_known && scores.iter().all(|score| score.misses_a_term);
-    let mut ranked: Vec<(u32, &LabListing)> = Vec::new();
-    for (score, lab) in scores.iter().zip(catalog().iter()) {
-        if !score.misses_a_term || (accept_partial && score.points > 0) {
-            // An insertion sort, because the standard library's sort adds kilobytes to the home page.
-            ranked.insert(ranked.partition_point(|(points, _)| *points >= score.points), (score.points, lab));
-        }
-    }
+    let mut ranked: Vec<_> = scores.iter().zip(catalog().iter()).collect();
+    ranked.retain(|(score, _)| !score.misses_a_term || (accept_partial && score.points > 0));
+    ranked.sort_by_key(|(score, _)| std::cmp::Reverse(score.points));
     ranked.into_iter().map(|(_, lab)| lab).collect()
 }
 

@@ -256,14 +256,14 @@ impl Spans {
 /// Sorts bands by start and assigns their lanes.
 fn with_lanes(mut bands: Vec<Band>) -> Vec<Band> {
     // The sort is stable, so a span follows the candidacy that ended with the same step.
-    view::order::by_key(&mut bands, |band| band.from_step);
+    bands.sort_by_key(|band| band.from_step);
     timeline::assign_lanes(&mut bands);
     bands
 }
 
 /// Sorts marks by time.
 pub fn in_order(mut marks: Vec<Mark>) -> Vec<Mark> {
-    view::order::by_key(&mut marks, |mark| mark.at_us);
+    marks.sort_by_key(|mark| mark.at_us);
     marks
 }
 

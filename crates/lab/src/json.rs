@@ -11,8 +11,6 @@ use crate::text::line_breaks;
 
 /// Parses JSON. `otherwise` prefixes the message of a syntax error. A duplicate field is rejected
 /// by name, because either value could be the intended one.
-///
-/// All input goes through this parser: a second one would add 7 KB to the page.
 pub fn parse(text: &[u8], otherwise: &str) -> Result<Value, InputError> {
     let Strict(value) = serde_json::from_slice(text).map_err(|error| {
         let problem = if error.is_data() { error.to_string() } else { format!("{otherwise}: {error}") };
@@ -213,22 +211,10 @@ pub fn check_depth(value: &Value) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Parses a decimal number such as `-1.5`, `.25` or `1e-3`.
-///
-/// The result is correctly rounded for up to 15 digits and 22 decimal places. The standard parser
-/// always rounds correctly, but costs 15 KB of tables and code.
+/// Parses a finite decimal number such as `-1.5`, `.25` or `1e-3`.
 #[must_use]
 pub fn number(text: &str) -> Option<f64> {
-    let text = text.trim().to_ascii_lowercase();
-    let (sign, text) = text.strip_prefix('-').map_or((1.0, &*text), |rest| (-1.0, rest));
-    let (digits, exponent) = text.split_once('e').unwrap_or((text, "0"));
-    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
-    let add = |sum: f64, digit: char| Some(sum * 10.0 + f64::from(digit.to_digit(10)?));
-    let value = sign * whole.chars().chain(fraction.chars()).try_fold(0.0, add)?;
-    let exponent = exponent.parse::<i32>().ok()?.checked_sub(fraction.len().try_into().ok()?)?;
-    let scale = 10_f64.powi(exponent.checked_abs()?);
-    let value = if exponent < 0 { value / scale } else { value * scale };
-    (value.is_finite() && !digits.is_empty() && !digits.ends_with('.')).then_some(value)
+    text.trim().parse().ok().filter(|number: &f64| number.is_finite())
 }
 
 /// Reads an unsigned integer of at most `max`.
@@ -288,15 +274,10 @@ mod tests {
     }
 
     #[test]
-    fn number_agrees_with_the_standard_parser() {
-        let fractions = (0..20_000).map(|n| format!("{}.{:04}", n / 77, n % 9_973));
-        for text in fractions.chain(["0", "-1.5", ".25", "1e-3", "2.5E+4", "123456789.012345"].map(String::from)) {
-            assert_eq!(super::number(&text), text.parse().ok(), "{text}");
-        }
-        for text in
-            ["", "-", ".", "1.", "e3", "1e", "1.2.3", "--1", "1,5", "inf", "NaN", "1e999", "1e-2147483648", "0x1"]
-        {
-            assert_eq!(super::number(text), None, "{text}");
+    fn number_accepts_only_finite_decimals() {
+        assert_eq!([" -1.5 ", ".25", "2.5E+4"].map(number), [-1.5, 0.25, 25_000.0].map(Some));
+        for text in ["", "-", "1e", "1,5", "inf", "NaN", "1e999", "0x1"] {
+            assert_eq!(number(text), None, "{text}");
         }
     }
 }

@@ -72,7 +72,7 @@ impl Session {
             *rank = CITED + 1;
         }
         // Among equals, the latest step is closest to the violation.
-        view::order::by_key(&mut ranked, |(rank, record)| Reverse((*rank, record.step)));
+        ranked.sort_by_key(|(rank, record)| Reverse((*rank, record.step)));
         ranked.insert(0, (u8::MAX, last));
         let mut causes: Vec<PlainRecord> = Vec::new();
         for (_, record) in ranked {
@@ -81,7 +81,7 @@ impl Session {
                 causes.push(record);
             }
         }
-        view::order::by_key(&mut causes, |record| record.step);
+        causes.sort_by_key(|record| record.step);
         causes.into_iter().filter_map(|cause| self.sentence(cause.step)).collect()
     }
 

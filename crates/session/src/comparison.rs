@@ -127,10 +127,10 @@ fn components(processes: &[String], a: &Stamp, b: &Stamp, in_line_order: bool) -
             }
         }
     }
-    view::order::by(&mut all, |a, b| a.process.len().cmp(&b.process.len()).then_with(|| a.process.cmp(&b.process)));
+    all.sort_by(|a, b| a.process.len().cmp(&b.process.len()).then_with(|| a.process.cmp(&b.process)));
     // A process's own vectors read as they do beside its events, in the order of the diagram's lines.
     if in_line_order {
-        view::order::by_key(&mut all, |it| processes.iter().position(|name| *name == it.process).unwrap_or(usize::MAX));
+        all.sort_by_key(|it| processes.iter().position(|name| *name == it.process).unwrap_or(usize::MAX));
     }
     all
 }

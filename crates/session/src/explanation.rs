@@ -119,7 +119,7 @@ fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set
         };
         ranked.extend(rank.map(|rank| (rank, record)));
     }
-    view::order::by_key(&mut ranked, |(rank, record)| Reverse((*rank, record.step)));
+    ranked.sort_by_key(|(rank, record)| Reverse((*rank, record.step)));
     ranked
 }
 

@@ -77,7 +77,7 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
         }
     }
     timed.extend(moved.map(|command| (at_us, command)));
-    view::order::by_key(&mut timed, |(timed_us, _)| *timed_us);
+    timed.sort_by_key(|(timed_us, _)| *timed_us);
     let mut failed = 0;
     for (timed_us, command) in timed {
         if timed_us > session.time_us() {

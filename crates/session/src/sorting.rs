@@ -53,9 +53,7 @@ pub fn sortings(diagram: &SpaceTime, index: &Index, step: u64, count: usize) -> 
 fn sort(entries: &[Entry<'_>], clock: Clock) -> Sorting {
     let mut sorted: Vec<&Entry<'_>> = entries.iter().collect();
     // An event that is concurrent with all others goes last, so that it splits no chain.
-    view::order::by_key(&mut sorted, |it| {
-        (entries.iter().all(|other| it.is_concurrent(other, clock)), it.key(clock), it.event)
-    });
+    sorted.sort_by_key(|it| (entries.iter().all(|other| it.is_concurrent(other, clock)), it.key(clock), it.event));
     let listed = |(place, it): (usize, &&Entry<'_>)| SortedEvent {
         event: it.event,
         concurrent_with: sorted[..place].iter().rev().take_while(|other| it.is_concurrent(other, clock)).count(),

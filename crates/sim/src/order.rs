@@ -1,14 +1,11 @@
-//! Sorts pairs of integers by packing each into one integer.
-//!
-//! The standard sort for pairs is no faster, and adds 9 KB to the wasm bundle on top of the 3 KB for integers.
+//! Sorts pairs of integers.
 
 /// Returns the pairs in lexicographic order.
 #[must_use]
 pub fn sorted_pairs(pairs: impl IntoIterator<Item = (u32, u32)>) -> Vec<(u32, u32)> {
-    let mut numbers: Vec<u64> =
-        pairs.into_iter().map(|(first, second)| u64::from(first) << 32 | u64::from(second)).collect();
-    numbers.sort_unstable();
-    numbers.into_iter().map(|number| ((number >> 32) as u32, number as u32)).collect()
+    let mut pairs = Vec::from_iter(pairs);
+    pairs.sort_unstable();
+    pairs
 }
 
 #[cfg(test)]

@@ -181,7 +181,7 @@ fn add_commands(
         run.commands.push(Stamped::<Value>::at(at_us, planned.command.clone()));
     }
     // The sort is stable, so simultaneous commands keep their order.
-    view::order::by_key(&mut run.commands, |stamped| stamped.at_us);
+    run.commands.sort_by_key(|stamped| stamped.at_us);
     Ok(())
 }
 

@@ -10,7 +10,6 @@ pub mod hand;
 pub mod layout;
 pub mod lens;
 pub mod narration;
-pub mod order;
 pub mod pane;
 pub mod placement;
 pub mod renames;

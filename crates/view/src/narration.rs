@@ -3,8 +3,6 @@
 
 use serde::Serialize;
 
-use crate::order;
-
 /// The parts of a sentence: `n1` `votes for n5`: `its log is up to date`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Statement {
@@ -226,7 +224,7 @@ impl Group<'_> {
         if self.sentences.len() == 1 {
             return Line::single(first);
         }
-        order::by_key(&mut self.nodes, |node| *node);
+        self.nodes.sort();
         let text = together(&self.nodes, &first.statement, names);
         Line { told: first.summary(text), parts: self.sentences.into_iter().map(Line::single).collect() }
     }

@@ -46,7 +46,7 @@ impl Theme {
 /// The fonts of texts: the page brings the first one, and whoever looks at a picture has one of the others.
 pub const FONTS: &str = "Inter, system-ui, \"Segoe UI\", Roboto, sans-serif";
 
-/// Name, light, dark. The names are those of `render::pane::Paint`, two for links, and two for what somebody has picked.
+/// Name, light, dark. The names are those of the page's CSS variables.
 const COLOURS: [(&str, &str, &str); 17] = [
     ("ink", "#1d2433", "#e8ebf4"),
     ("mute", "#5c6579", "#99a3bd"),

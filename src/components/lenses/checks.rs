@@ -27,7 +27,7 @@ pub fn Checks() -> impl IntoView {
         playground.revision.track();
         playground.verdicts.with_untracked(|verdicts| {
             let mut order: Vec<_> = verdicts.iter().map(|verdict| (rank(verdict), verdict.property)).collect();
-            view::order::by_key(&mut order, |(rank, _)| *rank);
+            order.sort_by_key(|(rank, _)| *rank);
             order.into_iter().map(|(_, property)| property).collect::<Vec<_>>()
         })
     };

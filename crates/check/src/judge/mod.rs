@@ -73,10 +73,8 @@ fn end(call: &Call) -> At {
 }
 
 fn in_order<'a>(calls: &[&'a Call], at: fn(&Call) -> At) -> Vec<&'a Call> {
-    let mut sorted: Vec<&Call> = Vec::new();
-    for call in calls {
-        sorted.insert(sorted.partition_point(|other| at(other).step <= at(call).step), call);
-    }
+    let mut sorted = calls.to_vec();
+    sorted.sort_by_key(|call| at(call).step);
     sorted
 }
 

@@ -62,7 +62,7 @@ impl<'a> Reader<'a> {
         } else if self.eat("#{") {
             let mut members: Vec<_> =
                 self.items("}", depth)?.into_iter().map(|member| (member.to_string(), member)).collect();
-            view::order::by(&mut members, |a, b| a.0.cmp(&b.0));
+            members.sort_by(|a, b| a.0.cmp(&b.0));
             Ok(members.into_iter().map(|(_, member)| member).collect())
         } else if self.eat("#_") {
             Err(at_line(self.line, "#_ is not supported"))

@@ -310,7 +310,7 @@ impl Reader {
                 (expected, before) = (own.saturating_add(1), Some(&event.clock));
             }
         }
-        view::order::by_key(&mut self.malformed, |bad| (bad.file, bad.line));
+        self.malformed.sort_by_key(|bad| (bad.file, bad.line));
         Imported { hosts: self.hosts.names, events: kept, malformed: self.malformed }
     }
 }
@@ -411,7 +411,7 @@ impl Imported {
         let known = |event: &ImportedEvent| event.clock.entries().map(|(_, count)| u128::from(count)).sum::<u128>();
         let known: Vec<u128> = self.events.iter().map(known).collect();
         let mut order: Vec<u32> = (0..known.len() as u32).collect();
-        view::order::by_key(&mut order, |&number| known[number as usize]);
+        order.sort_by_key(|&number| known[number as usize]);
         let mut position_of = vec![0u32; order.len()];
         for (place, &number) in (0u32..).zip(&order) {
             position_of[number as usize] = place;

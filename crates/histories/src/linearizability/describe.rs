@@ -66,7 +66,7 @@ pub(super) enum State {
     Value(Value),
     Mutex(bool),
     Queue(VecDeque<String>),
-    Set(BTreeSet<Box<str>>),
+    Set(BTreeSet<String>),
 }
 
 impl State {
@@ -93,7 +93,7 @@ impl State {
             (Self::Mutex(held), f) => *held = f == "acquire",
             (Self::Queue(queue), "enqueue") => queue.push_back(payload.to_string()),
             (Self::Queue(queue), _) => _ = queue.pop_front(),
-            (Self::Set(set), "add") => _ = set.insert(payload.to_string().into()),
+            (Self::Set(set), "add") => _ = set.insert(payload.to_string()),
             (Self::Set(_), _) => {}
         }
     }
@@ -114,18 +114,12 @@ impl State {
             Self::Value(held) => describer.value(held),
             Self::Mutex(held) => if *held { "held" } else { "free" }.to_owned(),
             Self::Queue(queue) => format!("[{}]", describer.list(queue.iter().cloned())),
-            Self::Set(set) => format!("{{{}}}", describer.list(set.iter().map(|member| String::from(&**member)))),
+            Self::Set(set) => format!("{{{}}}", describer.list(set.iter().cloned())),
         }
     }
 }
 
 /// Returns the items of a list as a set of JSON texts.
-///
-/// The elements are `Box<str>` because a lab uses a set of `String`, and code shared with a lab
-/// would move into the page's main chunk.
-pub(super) fn members(list: &Value) -> BTreeSet<Box<str>> {
-    // `collect` would compile a sort into the page.
-    let mut members = BTreeSet::new();
-    members.extend(items(list).unwrap_or_default().iter().map(|item| item.to_string().into_boxed_str()));
-    members
+pub(super) fn members(list: &Value) -> BTreeSet<String> {
+    items(list).unwrap_or_default().iter().map(Value::to_string).collect()
 }

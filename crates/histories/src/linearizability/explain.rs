@@ -199,9 +199,7 @@ impl<'a> Explainer<'a> {
             _ => return None,
         };
         let writes = |it: &Operation| !it.is_query() && it.call.order != operation.call.order;
-        written.extend(
-            prefix.iter().filter(|it| writes(it) && it.may_write()).map(|it| it.payload().to_string().into_boxed_str()),
-        );
+        written.extend(prefix.iter().filter(|it| writes(it) && it.may_write()).map(|it| it.payload().to_string()));
         let stray = seen.iter().find(|seen| !written.contains(seen.to_string().as_str()))?;
         let attempt = prefix.iter().rposition(|it| writes(it) && it.payload() == stray);
         let more = match attempt {

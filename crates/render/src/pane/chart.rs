@@ -137,7 +137,7 @@ fn ends(plot: &Plot, visible: &[(Pieces, Pieces)]) -> Vec<Option<((f64, f64), f6
     let [_, top, _, bottom] = plot.area;
     let names = ends.iter().enumerate().filter_map(|(place, end)| Some((place, (*end)?.1)));
     let mut names: Vec<(usize, f64)> = names.collect();
-    view::order::by(&mut names, |a, b| a.1.total_cmp(&b.1));
+    names.sort_by(|a, b| a.1.total_cmp(&b.1));
     let mut least = top + LABEL_PITCH / 2.0;
     for (_, y) in &mut names {
         *y = y.max(least);

@@ -150,7 +150,7 @@ fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
 /// The row of each span, so that none covers another, and how many rows there are: at least one.
 fn stack_spans(spans: &[Span]) -> (Vec<usize>, usize) {
     let mut order: Vec<usize> = (0..spans.len()).collect();
-    view::order::by_key(&mut order, |&place| spans[place].from);
+    order.sort_by_key(|&place| spans[place].from);
     let (mut rows, mut ends) = (vec![0; spans.len()], Vec::<u64>::new());
     for place in order {
         let span = &spans[place];

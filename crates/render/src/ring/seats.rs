@@ -47,7 +47,7 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
     let (mut on_ring, mut beside): (Vec<usize>, Vec<usize>) =
         (0..seats.len()).partition(|&it| seats[it].position.is_some());
     // Clients keep their corners when a server leaves.
-    view::order::by_key(&mut beside, |&index| !stage.nodes[index].small);
+    beside.sort_by_key(|&index| !stage.nodes[index].small);
     let mut taken: Vec<Rect> = frame.field.into_iter().collect();
     for (&index, body) in beside.iter().zip(corners(frame, beside.len()).into_iter().cycle()) {
         seats[index].body = body;
@@ -59,7 +59,7 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
             || circle.of.moved.iter().any(|&(member, index, _)| index == 0 && circle.name(member) == id)
     };
     let has_left = |index: usize| circle.member(&stage.nodes[index].id).is_none();
-    view::order::by_key(&mut on_ring, |&index| (has_left(index), !is_placed(&stage.nodes[index].id)));
+    on_ring.sort_by_key(|&index| (has_left(index), !is_placed(&stage.nodes[index].id)));
     for index in on_ring {
         let seat = &mut seats[index];
         let lanes = if has_left(index) { &LANES_OFF_BAND[..] } else { &LANES };
@@ -104,7 +104,7 @@ fn corners(frame: &Frame, count: usize) -> Vec<Rect> {
     };
     let mut offsets: Vec<Spot> =
         steps(room.width, width).flat_map(|dx| steps(room.height, height).map(move |dy| (dx, dy))).collect();
-    view::order::by_key(&mut offsets, |(dx, dy)| -(dx * dx + dy * dy) as i64);
+    offsets.sort_by_key(|(dx, dy)| -(dx * dx + dy * dy) as i64);
     let mirrored = offsets.into_iter().flat_map(|(dx, dy)| [(-dx, -dy), (-dx, dy), (dx, dy), (dx, -dy)]);
     let body =
         |(dx, dy): Spot| Rect::around(((frame.center.0 + dx).round(), (frame.center.1 + dy).round()), width, height);

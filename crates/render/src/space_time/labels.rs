@@ -96,7 +96,7 @@ impl<'a> Labeler<'a> {
                 process(next) == process(kept) && next.rank >= kept.rank && next.at - kept.at < CROWDED_PITCH
             });
         }
-        view::order::by(&mut requests, |a, b| a.rank.cmp(&b.rank).then(a.at.total_cmp(&b.at)));
+        requests.sort_by(|a, b| a.rank.cmp(&b.rank).then(a.at.total_cmp(&b.at)));
 
         // In a conversation, the bubbles and their timestamps get their room before any other text.
         let bubbles = requests.iter().take_while(|it| self.has_bubble(it)).count();

@@ -74,7 +74,7 @@ impl Plot<'_> {
     /// The positions of an outage's barriers: between neighbors whose link is cut, or else across the first cut link.
     fn barriers(&self, outage: &Outage) -> Vec<f64> {
         let mut order: Vec<u32> = (0..self.lanes.len() as u32).collect();
-        view::order::by(&mut order, |a, b| self.lane(*a).total_cmp(&self.lane(*b)));
+        order.sort_by(|a, b| self.lane(*a).total_cmp(&self.lane(*b)));
         let middle = |pair: &[u32]| f64::midpoint(self.lane(pair[0]), self.lane(pair[1]));
         let is_cut = |pair: &&[u32]| outage.cuts(pair[0], pair[1]) || outage.cuts(pair[1], pair[0]);
         let mut barriers: Vec<f64> = order.windows(2).filter(is_cut).map(middle).collect();

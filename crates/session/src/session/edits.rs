@@ -195,7 +195,7 @@ impl Session {
             }
         };
         listed.extend(muted.iter().map(|stamped| (stamped.clone(), true)));
-        view::order::by_key(&mut listed, |(stamped, _)| stamped.at_us);
+        listed.sort_by_key(|(stamped, _)| stamped.at_us);
         listed
     }
 

@@ -1,8 +1,6 @@
 //! Everything of a world that does not depend on its protocol: time, machines, links, messages on their way, the queue.
 //! It is compiled once and not for each protocol; what machines remember and what messages say is the world's.
 
-use std::collections::BinaryHeap;
-
 use crate::clock::Clock;
 use crate::command::Command;
 use crate::disk::DiskManners;
@@ -736,9 +734,9 @@ impl Net {
 }
 
 /// Slots in the order of the messages' ids.
-fn by_id(slots: BinaryHeap<(MessageId, u32)>) -> Vec<u32> {
-    // Links are short, so a heap is quick enough. It takes less code than a sort.
-    slots.into_sorted_vec().into_iter().map(|(_, slot)| slot).collect()
+fn by_id(mut slots: Vec<(MessageId, u32)>) -> Vec<u32> {
+    slots.sort_unstable();
+    slots.into_iter().map(|(_, slot)| slot).collect()
 }
 
 /// Every direction between nodes of different groups.

@@ -401,7 +401,7 @@ impl SpaceTime {
                 None => counts.push((topic, 1)),
             }
         }
-        crate::order::by_key(&mut counts, |&(_, count)| std::cmp::Reverse(count));
+        counts.sort_by_key(|&(_, count)| std::cmp::Reverse(count));
         let said =
             counts.into_iter().map(|((one, many), count)| format!("{count} {}", if count == 1 { one } else { many }));
         said.collect::<Vec<_>>().join(", ")

@@ -124,7 +124,7 @@ impl Lanes {
             // In the order in which things begin, as somebody reads the picture.
             let mut told: Vec<(u64, String)> = lane.spans.iter().map(|it| (it.from, span(it))).collect();
             told.extend(lane.points.iter().map(|it| (it.at, point(it))));
-            crate::order::by_key(&mut told, |(at, _)| *at);
+            told.sort_by_key(|(at, _)| *at);
             let told: Vec<String> = told.into_iter().map(|(_, told)| told).collect();
             let told = if told.is_empty() { "nothing".to_owned() } else { told.join("; ") };
             sentences.push(sentence(&format!("{}: {told}", lane.head.spoken())));

@@ -46,7 +46,7 @@ fn choices(playground: Playground, of: Option<&str>) -> Vec<(&'static OpInfo, Ve
         };
         let mut targets: Vec<&Node> = nodes.iter().filter(accepts).collect();
         // A crashed node takes no request. A client retries and finds the right server, so it comes before the servers.
-        view::order::by_key(&mut targets, |node| (is_down(node), !node.small));
+        targets.sort_by_key(|node| (is_down(node), !node.small));
         targets.into_iter().map(|node| node.id.clone()).collect()
     };
     let ops = playground.lab.get_untracked().ops.iter();

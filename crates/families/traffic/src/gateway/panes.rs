@@ -43,7 +43,7 @@ pub(super) fn trace(look: LabContext<'_, GatewayLab>) -> Pane {
     // With a large fan-out, only the slowest parts fit.
     let shown = parts.len().min(LANES);
     if parts.len() > LANES {
-        view::order::by_key(&mut parts, |(_, back_us)| std::cmp::Reverse(back_us.unwrap_or(u64::MAX)));
+        parts.sort_by_key(|(_, back_us)| std::cmp::Reverse(back_us.unwrap_or(u64::MAX)));
     }
     let lanes = std::iter::once(Lane { head: Item::new("page"), spans: vec![page], ..Lane::default() });
     let last_us = parts.iter().filter_map(|(_, back_us)| *back_us).fold(ended_us, u64::max);

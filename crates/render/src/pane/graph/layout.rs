@@ -118,7 +118,7 @@ pub(super) fn layered(widths: &[f64], edges: &[(usize, usize)]) -> (Vec<Spot>, V
                 let (above, below) = &neighbors[node];
                 mean(if round % 2 == 0 { above } else { below }, &place, place[node])
             };
-            view::order::by(&mut rows[at], |&a, &b| pull(a).total_cmp(&pull(b)));
+            rows[at].sort_by(|&a, &b| pull(a).total_cmp(&pull(b)));
             number(&rows, &mut place);
         }
     }

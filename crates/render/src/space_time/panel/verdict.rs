@@ -72,9 +72,7 @@ fn entries(all: &[Component], count: usize) -> Vec<&Component> {
     let deciding =
         [Ordering::Less, Ordering::Greater].map(|order| all.iter().position(|it| it.first.cmp(&it.second) == order));
     let mut indices: Vec<usize> = (0..all.len()).collect();
-    view::order::by_key(&mut indices, |&index| {
-        (!deciding.contains(&Some(index)), all[index].first == all[index].second)
-    });
+    indices.sort_by_key(|&index| (!deciding.contains(&Some(index)), all[index].first == all[index].second));
     indices.truncate(count);
     all.iter().enumerate().filter(|(index, _)| indices.contains(index)).map(|(_, entry)| entry).collect()
 }

@@ -24,7 +24,7 @@ const DIAGNOSES: [Diagnosis; 6] = [saturation, refusal, protection, failing_call
 pub(super) fn bottleneck(views: &[MachineView<'_>], world: &World<Node>) -> Option<Callout> {
     let mut deepest_first: Vec<MachineView<'_>> =
         views.iter().copied().filter(|view| !world.is_paused(view.node)).collect();
-    view::order::by_key(&mut deepest_first, |view| u64::MAX - view.component.depth as u64);
+    deepest_first.sort_by_key(|view| std::cmp::Reverse(view.component.depth));
     DIAGNOSES.iter().find_map(|diagnose| {
         deepest_first.iter().find_map(|&view| {
             let (title, text) = diagnose(view, views)?;

@@ -86,7 +86,7 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
         || {
             let used = config.key_names().chain(others.iter().map(|&name| name.to_owned()));
             let mut keys: Vec<Key> = used.take(KEYS_MAX).map(|name| key(&name)).collect();
-            view::order::by(&mut keys, |a, b| (a.position, &a.name).cmp(&(b.position, &b.name)));
+            keys.sort_by(|a, b| (a.position, &a.name).cmp(&(b.position, &b.name)));
             Arc::new(keys)
         },
         |known| known.keys.clone(),

@@ -85,7 +85,7 @@ fn declarations<'a>(root: &Table<'a>) -> Result<Vec<(Kind, &'a str, Value<'a>)>>
             declared.push((kind, name, value));
         }
     }
-    view::order::by_key(&mut declared, |(_, _, value)| value.offset as u64);
+    declared.sort_by_key(|(_, _, value)| value.offset);
     if let Some((_, _, value)) = declared.get(COMPONENTS_MAX) {
         return Err(value.error(format!("the system has {} components; the limit is {COMPONENTS_MAX}", declared.len())));
     }

@@ -109,7 +109,7 @@ impl<'a> Value<'a> {
             let path = if self.path.is_empty() { name.to_owned() } else { format!("{}.{name}", self.path) };
             entries.push((name, Self { offset: key.span().start, ..self.child(path, value) }));
         }
-        view::order::by_key(&mut entries, |(_, value)| value.offset as u64);
+        entries.sort_by_key(|(_, value)| value.offset);
         Ok(entries)
     }
 
