@@ -124,6 +124,12 @@ fn PageItems() -> impl IntoView {
                 <Glyph icon=Icon::Code />
                 <span>"Embed"</span>
             </button>
+            {(!router.embedded).then(|| view! {
+                <button data-addon="offline" aria-haspopup="dialog">
+                    <Glyph icon=Icon::Disk />
+                    <span>"Save for offline use"</span>
+                </button>
+            })}
             <button on:click=switch_theme>
                 <Glyph icon />
                 <span>{name}</span>
