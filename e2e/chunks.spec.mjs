@@ -165,17 +165,15 @@ test("the player works without the workbench, which comes after Try again", asyn
   complaints.allow(/Failed to load resource/);
   const workbench = new RegExp(chunk("workbench"));
   await page.route(workbench, (route) => route.fulfill({ status: 503, body: "later" }));
-  await open(page, `${QUERY}&t=1s`);
+  await open(page, `${QUERY}&t=1s&lens=inspector`);
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
   expect((await state(page)).nodes[0].detail).toHaveProperty("term");
   await page.getByRole("button", { name: /^n1,/ }).press("Enter");
   await expect(page.getByRole("button", { name: "Deselect n1" })).toBeFocused();
-  await page.evaluate((tour) => window.netsplit.loadTour(tour), TOUR);
-  await expect(page.getByRole("region", { name: "Tour" })).toContainText("Step 1 of");
   await letThrough(page, workbench);
   await alert.getByRole("button", { name: "Try again" }).click();
-  await expect(page.getByRole("tab", { name: "Checks" })).toBeVisible();
+  await expect(page.getByRole("region", { name: "Inspector" })).toContainText(/voted for/i);
   await expect(alert).toHaveCount(0);
 });
 
@@ -238,7 +236,7 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
   await open(page, QUERY);
   const ofLabs = ["raft", ...systems.map((system) => system.id)].filter((name) => asked.includes(chunk(name)));
   expect(ofLabs).toEqual(["raft", "raft-election"]);
-  expect(asked).not.toContain(chunk("tools"));
+  expect(asked).not.toContain(chunk("workbench"));
   // Another lab of the same family needs what is its own.
   asked.length = 0;
   await choose(page, "raft-log");
@@ -250,7 +248,7 @@ test("opening a lab takes its own chunk, what its family shares, and no other la
   await expect.poll(async () => (await state(page)).lab).toBe("hash-ring");
   await expect(page.locator(".ring-base")).toBeVisible();
   await settled(page);
-  expect(asked.sort()).toEqual([chunk("hash-ring"), chunk("partitioning")].sort());
+  expect(asked.sort()).toEqual([chunk("hash-ring"), chunk("partitioning"), chunk("kit")].sort());
 });
 
 test("without its lab's chunk the home page says so, can be searched, and plays after Try again", async ({ page, complaints }) => {

@@ -53,9 +53,7 @@ test("the first screen of the home page and of every lab keeps to its budget", a
     "home, without its hero": await visit(page, "", searches, (file) => hero.includes(file)),
     home: await visit(page, "", plays),
   };
-  // A lab plays before its panel arrives, unless it builds on that.
-  const workbench = builtFile("workbench", "wasm");
-  for (const { id } of systems) screens[id] = await visit(page, `?lab=${id}`, plays, (file) => file === workbench && !WITH_EDITOR.includes(id));
+  for (const { id } of systems) screens[id] = await visit(page, `?lab=${id}`, plays);
 
   const bytes = (files) => files.reduce((sum, file) => sum + weight(file), 0);
   for (const [screen, files] of Object.entries(screens)) {
@@ -65,7 +63,7 @@ test("the first screen of the home page and of every lab keeps to its budget", a
 });
 
 for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {
-  test(`switching to ${id} takes three requests at most, and more only for an editor`, PER_LAB, async ({ page }) => {
+  test(`switching to ${id} takes four requests at most, and more only for an editor`, PER_LAB, async ({ page }) => {
     await open(page, "?lab=raft-election&paused=1");
     const asked = [];
     const note = (request) => !request.url().includes("/icon-") && asked.push(request.url());
@@ -74,8 +72,8 @@ for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {
     await expect.poll(() => page.evaluate(() => window.netsplit.getState().lab)).toBe(id);
     await settled(page);
     page.off("request", note);
-    const forEditor = WITH_EDITOR.includes(id) ? asked.filter((url) => /\/(sandbox|script|system|tools)-/.test(url)).length : 0;
-    expect.soft(asked.length - forEditor, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(3);
+    const forEditor = WITH_EDITOR.includes(id) ? asked.filter((url) => /\/(sandbox|script|system|diagram|workbench|tools)-/.test(url)).length : 0;
+    expect.soft(asked.length - forEditor, `${id}: ${asked.join(" ")}`).toBeLessThanOrEqual(4);
     expect(asked.length, id).toBeGreaterThanOrEqual(1);
   });
 }

@@ -4,7 +4,6 @@ use catalog::address::Chrome;
 use leptos::prelude::*;
 
 use crate::app::{progress, use_app, use_router};
-use crate::loader::split_point;
 use crate::platform::{dom, focus};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
@@ -13,16 +12,13 @@ use super::comparison_bar::ComparisonBar;
 use super::first_visit::FirstVisit;
 use super::home::HeroBar;
 use super::icons::{Glyph, Icon};
-use super::lazy::lazy;
-use super::panel::Panel;
+use super::panel::{Panel, prefetch_workbench};
 use super::play::PlayButtons;
 use super::ring::RingState;
 use super::second_stage::SecondStage;
 use super::space_time;
 use super::stage::StageView;
 use super::timeline::Timeline;
-
-split_point!(workbench: fn panel() -> fn(()) -> AnyView = |()| view! { <Panel /> }.into_any());
 
 /// The stage, the playback row and the panel.
 #[component]
@@ -79,8 +75,8 @@ pub fn LabPage() -> impl IntoView {
                 </footer>
             }
         })}
-        <aside class="panel" aria-label="What is going on" on:focusin=move |_| visit.end()>
-            {lazy(panel(), ())}
+        <aside class="panel" aria-label="What is going on" on:pointerenter=|_| prefetch_workbench() on:focusin=move |_| visit.end()>
+            <Panel />
         </aside>
     }
     .into_any()

@@ -1,5 +1,6 @@
 //! The panel: tabs with the lenses, and a summary of the checks. On a phone it is below the playback row, and opens on demand.
 
+mod sections;
 mod state;
 mod summary;
 
@@ -15,21 +16,12 @@ use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
 use super::icons::{Glyph, Icon};
-use super::lenses::checks::Checks;
-use super::lenses::code::CodeLens;
-use super::lenses::differences::Differences;
-use super::lenses::explanation::ExplanationLens;
-use super::lenses::inspector::InspectorLens;
-use super::lenses::metrics::Metrics;
-use super::lenses::script::ScriptLens;
 use super::lenses::story::Story;
-use super::lenses::system::SystemLens;
 use super::lenses::wire::Wire;
-use super::pane::PaneLens;
-use super::space_time::SpaceTimeLens;
-use super::space_time::comparison::ComparisonLens;
 use super::story_mode::use_story_mode;
 use super::timeline::latest_sentence;
+use sections::Section;
+pub use sections::prefetch_workbench;
 pub use state::use_panel;
 use state::{PanelState, Tab};
 use summary::ChecksSummary;
@@ -81,7 +73,7 @@ pub fn Panel() -> impl IntoView {
             // Screen readers always have the story and the list of messages, which stand in for the animation.
             LensKind::Story => view! { <Story shown=shown /> }.into_any(),
             LensKind::Wire => (move || (!panel.one_machine.get()).then(|| view! { <Wire shown=shown /> })).into_any(),
-            kind => (move || shown.get().then(|| lens_view(kind))).into_any(),
+            kind => (move || shown.get().then(|| Section::Lens(kind).show())).into_any(),
         }
     };
     let inspecting = Memo::new(move |_| panel.is_open() && panel.tab() == Tab::Inspect);
@@ -97,8 +89,8 @@ pub fn Panel() -> impl IntoView {
             {move || (!panel.is_open()).then(|| view! { <p class="latest">{move || latest_sentence(playground)}</p> })}
             // Focusable, so that the keyboard can scroll it.
             <div class="lens-list" tabindex="0">
-                {move || explained.get().then(|| view! { <ExplanationLens /> })}
-                {move || paired.get().then(|| view! { <Differences /> })}
+                {move || explained.get().then(|| Section::Explanation.show())}
+                {move || paired.get().then(|| Section::Differences.show())}
                 <For each=kinds key=|kind| *kind let:kind>{lens(kind)}</For>
             </div>
         </div>
@@ -170,19 +162,4 @@ fn LensButtons() -> impl IntoView {
         <div class="lens-bar" role="group" aria-label="Lenses">{move || offered.get().into_iter().map(button).collect_view()}</div>
     }
     .into_any()
-}
-
-fn lens_view(kind: LensKind) -> AnyView {
-    match kind {
-        LensKind::Checks => view! { <Checks /> }.into_any(),
-        LensKind::Metrics => view! { <Metrics /> }.into_any(),
-        LensKind::Inspector => view! { <InspectorLens /> }.into_any(),
-        LensKind::Code => view! { <CodeLens /> }.into_any(),
-        LensKind::Script => view! { <ScriptLens /> }.into_any(),
-        LensKind::System => view! { <SystemLens /> }.into_any(),
-        LensKind::SpaceTime => view! { <SpaceTimeLens /> }.into_any(),
-        LensKind::Comparison => view! { <ComparisonLens /> }.into_any(),
-        LensKind::Pane(info) => view! { <PaneLens info /> }.into_any(),
-        LensKind::Wire | LensKind::Story => ().into_any(),
-    }
 }
