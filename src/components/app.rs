@@ -6,10 +6,10 @@ use leptos::prelude::*;
 use crate::app::{AppState, Router, use_app};
 use crate::platform::{api, dom, keyboard, location, theme};
 use crate::playground::{Event, Playground};
-use crate::reactive::{Memo, RwSignal};
+use crate::reactive::{Effect, Memo, RwSignal};
 
 use super::debug::Debug;
-use super::dialogs::{Dialog, HelpOpen};
+use super::dialogs::{Dialog, HelpOpen, prefetch_workbench};
 use super::header::Header;
 use super::home::{Catalog, Introduction};
 use super::lazy::{LazyLoadNotice, LazyLoads};
@@ -38,6 +38,12 @@ pub fn App() -> impl IntoView {
         let fragment = location::fragment();
         if !fragment.is_empty() && !tours.open_fragment(&fragment) {
             app.open_link(&fragment, move || router.home.set(false));
+        }
+    });
+    // A talk's panes must not depend on the network, even where the page cannot be saved for offline use.
+    Effect::new(move |_| {
+        if router.present.get() {
+            prefetch_workbench();
         }
     });
     let help = RwSignal::new(false);

@@ -1,6 +1,7 @@
 //! The dialogs of the header and the More menu. They load with the workbench.
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use super::help::Help;
 use super::lazy::lazy;
@@ -13,6 +14,11 @@ use crate::loader::split_point;
 use crate::reactive::RwSignal;
 
 split_point!(workbench: fn dialogs() -> fn(Dialog) -> AnyView = Dialog::content);
+
+/// Starts to fetch the workbench, because the user is about to need it. A failure is reported only when it is needed.
+pub fn prefetch_workbench() {
+    spawn_local(async { _ = dialogs().load().await });
+}
 
 /// Whether the help sheet is open, as context.
 #[derive(Clone, Copy)]

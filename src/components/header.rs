@@ -7,7 +7,6 @@ use crate::platform::events;
 
 use super::lab_picker::LabPicker;
 use super::more::More;
-use super::panel::prefetch_workbench;
 use super::share::Share;
 use super::tour::menu::TourMenu;
 use super::variant_menu::VariantMenu;
@@ -17,7 +16,7 @@ use super::variant_menu::VariantMenu;
 pub fn Header() -> impl IntoView {
     let router = use_router();
     view! {
-        <header on:pointerenter=|_| prefetch_workbench()>
+        <header>
             <a
                 class="logo"
                 href=move || {

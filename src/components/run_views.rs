@@ -12,7 +12,7 @@ use super::comparison_bar::ComparisonBar;
 use super::first_visit::FirstVisit;
 use super::home::HeroBar;
 use super::icons::{Glyph, Icon};
-use super::panel::{Panel, prefetch_workbench};
+use super::panel::Panel;
 use super::play::PlayButtons;
 use super::ring::RingState;
 use super::second_stage::SecondStage;
@@ -75,7 +75,7 @@ pub fn LabPage() -> impl IntoView {
                 </footer>
             }
         })}
-        <aside class="panel" aria-label="What is going on" on:pointerenter=|_| prefetch_workbench() on:focusin=move |_| visit.end()>
+        <aside class="panel" aria-label="What is going on" on:focusin=move |_| visit.end()>
             <Panel />
         </aside>
     }

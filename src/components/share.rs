@@ -7,14 +7,14 @@ use crate::platform::{clipboard, events, files};
 use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, RwSignal};
 
-use super::dialogs::Dialog;
+use super::dialogs::{Dialog, prefetch_workbench};
 use super::popover::{Closer, Popover};
 
 /// A button that copies the link, and shows it to be copied by hand.
 #[component]
 pub fn Share() -> impl IntoView {
     view! {
-        <div class="if-wide" data-control="share">
+        <div class="if-wide" data-control="share" on:pointerenter=|_| prefetch_workbench()>
             <Popover name="Share" below=true>
                 {Dialog::Share.show()}
             </Popover>

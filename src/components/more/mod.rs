@@ -5,7 +5,7 @@ mod items;
 use leptos::html;
 use leptos::prelude::*;
 
-use super::dialogs::Dialog;
+use super::dialogs::{Dialog, prefetch_workbench};
 use crate::platform::focus;
 use crate::reactive::{Effect, RwSignal};
 
@@ -28,6 +28,7 @@ pub fn More(in_header: bool) -> impl IntoView {
 /// The items, or the form that one of them has opened.
 #[component]
 fn Content(form: RwSignal<Option<Dialog>>) -> impl IntoView {
+    prefetch_workbench();
     on_cleanup(move || form.set(None));
     let holder = NodeRef::<html::Div>::new();
     Effect::new(move |_| {

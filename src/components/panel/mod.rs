@@ -15,13 +15,13 @@ use crate::platform::{focus, hooks};
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
+use super::dialogs::prefetch_workbench;
 use super::icons::{Glyph, Icon};
 use super::lenses::story::Story;
 use super::lenses::wire::Wire;
 use super::story_mode::use_story_mode;
 use super::timeline::latest_sentence;
 use sections::Section;
-pub use sections::prefetch_workbench;
 pub use state::use_panel;
 use state::{PanelState, Tab};
 use summary::ChecksSummary;
@@ -140,7 +140,7 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
         }
     };
     view! {
-        <div class="tabs" role="tablist" aria-label="Panel" on:keydown=move |event| focus::rove(&event)>
+        <div class="tabs" role="tablist" aria-label="Panel" on:pointerenter=|_| prefetch_workbench() on:keydown=move |event| focus::rove(&event)>
             {move || editor.get().map(button)}
             {Tab::COMMON.map(button)}
         </div>

@@ -1,7 +1,6 @@
 //! The panel's sections that load with the workbench: all but the story and the list of messages, which screen readers always need.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use view::lens::LensKind;
 
 use crate::components::lazy::lazy;
@@ -19,11 +18,6 @@ use crate::components::space_time::comparison::ComparisonLens;
 use crate::loader::split_point;
 
 split_point!(workbench: fn sections() -> fn(Section) -> AnyView = Section::content);
-
-/// Starts to fetch the workbench, because the pointer is near a control that needs it. A failure is reported when that is used.
-pub fn prefetch_workbench() {
-    spawn_local(async { _ = sections().load().await });
-}
 
 #[derive(Clone, Copy)]
 pub(super) enum Section {
