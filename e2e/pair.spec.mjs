@@ -165,3 +165,13 @@ test("a comparison keeps the guide, states the difference, and can be closed", a
   await expect(page.getByRole("region", { name: "Second stage" })).toHaveCount(0);
   await expect(bar).toHaveCount(0);
 });
+
+test("opening a comparison leaves nothing of the single stage behind", async ({ page }) => {
+  await open(page, "?lab=raft-election&t=1s");
+  await use(page, /^Cut off n/);
+  await use(page, "Compare");
+  await page.getByRole("button", { name: "Show side by side" }).click();
+  await expect(stages(page)[1].locator(".sides")).toContainText("Minority");
+  await page.getByRole("button", { name: "Heal all" }).click();
+  await expect(page.locator(".sides > *")).toHaveCount(0);
+});

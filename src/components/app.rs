@@ -66,7 +66,7 @@ pub fn App() -> impl IntoView {
             {move || (open.get() && app.from_link.get()).then(|| view! { <Sent /> })}
         </div>
         // Whatever belongs to one place is made anew in another, and what it held on to is let go.
-        {move || if router.home.get() { view! { <Home open /> }.into_any() } else { open.get().then(|| view! { <LabPage /> }).into_any() }}
+        {move || if router.home.get() { view! { <Home open /> }.into_any() } else { view! { <Lab open /> }.into_any() }}
         {move || (open.get() && router.debug).then(|| view! { <Debug /> })}
         <p class="unseen" role="status" aria-live="polite">{announcement}</p>
         {move || help_wanted.get().then(|| Dialog::Help.show())}
@@ -106,6 +106,12 @@ fn key_of_run(playground: Playground, key: &str) -> bool {
         _ => return false,
     }
     true
+}
+
+/// A lab's page, once its run is open. The closure makes Leptos create new elements, where it would otherwise reuse the last lab's.
+#[component]
+fn Lab(open: Memo<bool>) -> impl IntoView {
+    move || open.get().then(|| view! { <LabPage /> })
 }
 
 /// The home page: a live lab, and all the others below.

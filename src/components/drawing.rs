@@ -13,6 +13,10 @@ pub fn drawing(class: &'static str, draw: Box<dyn Fn() -> Vec<Figure>>) -> AnyVi
     let group = NodeRef::<G>::new();
     Effect::new(move |old: Option<Vec<Figure>>| {
         let Some(group) = group.get() else { return Vec::new() };
+        // Leptos reuses the element when it rebuilds a view of the same type.
+        if old.is_none() {
+            group.set_inner_html("");
+        }
         let new = draw();
         for splice in splices(&old.unwrap_or_default(), &new) {
             dom::replace_children(&group, splice.old, &svg::markup(&new[splice.new]));
