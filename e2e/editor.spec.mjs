@@ -311,3 +311,13 @@ test("a report carries the run, and prefills an issue where the page names a tra
   await open(page, /#v1\.\S+/.exec(text)[0]);
   await expect.poll(() => act(page)).toEqual(end);
 });
+
+test("beside the editor, a tour's panel stays clear of the picture", async ({ page }) => {
+  await open(page, "?tour=one-server-leaves&edit=1");
+  await expect(page.locator(".editor")).toBeVisible();
+  const overlap = async () => {
+    const [panel, picture] = [await page.locator("aside.panel").boundingBox(), await page.locator(".viewport").boundingBox()];
+    return panel.x + panel.width - picture.x;
+  };
+  await expect.poll(overlap).toBeLessThanOrEqual(1);
+});
