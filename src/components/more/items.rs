@@ -124,12 +124,6 @@ fn PageItems() -> impl IntoView {
                 <Glyph icon=Icon::Code />
                 <span>"Embed"</span>
             </button>
-            {(!router.embedded).then(|| view! {
-                <button data-addon="offline" aria-haspopup="dialog">
-                    <Glyph icon=Icon::Disk />
-                    <span>"Save for offline use"</span>
-                </button>
-            })}
             <button on:click=switch_theme>
                 <Glyph icon />
                 <span>{name}</span>
@@ -138,6 +132,12 @@ fn PageItems() -> impl IntoView {
                 <Glyph icon=Icon::Help />
                 <span>"Help"</span>
             </button>
+            {(!router.embedded).then(|| view! {
+                <button class="wide" data-addon="offline" aria-haspopup="dialog">
+                    <Glyph icon=Icon::Disk />
+                    <span>"Save for offline use"</span>
+                </button>
+            })}
         </div>
     }
     .into_any()

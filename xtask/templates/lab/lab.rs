@@ -15,7 +15,6 @@ use super::{Bugs, Config, Op, Replica, Timer, words};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<CounterLab>(&INFO);
 
-
 const NODES: ParamInfo = servers(3, (2, 9));
 
 static INFO: LabInfo = LabInfo {
