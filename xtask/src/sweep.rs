@@ -58,10 +58,7 @@ impl Options {
 pub fn command(args: &[String]) -> Result<bool, String> {
     let Options { seeds, first_seed, guided_steps, correct_only } = Options::parse(args)?;
     crate::sandbox::build()?;
-    proc::show(
-        proc::cargo(&["build", "--profile", "sweeps", "--package", "netsplit-cli"]),
-        "building the command line",
-    )?;
+    proc::show(proc::cargo(&["build", "--release", "--package", "netsplit-cli"]), "building the command line")?;
     let labs = proc::quiet(netsplit(&["list", "--json"])).ok_or("netsplit list failed")?;
     let mut sound = true;
     for lab in objects(&labs) {
@@ -183,7 +180,7 @@ fn add(total: &mut Total, line: &str) {
 }
 
 fn netsplit(args: &[&str]) -> Command {
-    let mut command = proc::command(paths::cli("sweeps"));
+    let mut command = proc::command(paths::cli("release"));
     command.args(args);
     command
 }

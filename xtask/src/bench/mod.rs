@@ -72,7 +72,7 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
         _ => {
             let inputs = paths::target().join(format!("bench/{part}.json"));
             files::write(&inputs, b"")?;
-            let mut native = proc::cargo(&["bench", "--profile", "sweeps", "--package", "netsplit-cli"]);
+            let mut native = proc::cargo(&["bench", "--package", "netsplit-cli"]);
             native.args(["--bench", "labs", "--", part]).arg(&inputs);
             table.read(&output(native, "the labs' benchmark")?)?;
             match part {
