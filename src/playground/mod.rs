@@ -74,6 +74,7 @@ pub struct Playground {
     pub lenses: Published<Vec<LensKind>>,
     pub requested_lenses: Published<Vec<LensKind>>,
     pub branch_preview: Published<Option<Stage>>,
+    /// Always `None` for the second side.
     pub explanation: Published<Option<Explanation>>,
     pub contrast: Published<Option<Contrast>>,
     pub differing: Published<Vec<String>>,

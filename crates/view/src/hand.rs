@@ -1,15 +1,14 @@
-//! What a hand near a message means: which message it reaches for, and how play slows meanwhile.
+//! Hit testing for moving messages, and the slowdown of playback near one.
 //!
-//! People are late: what they press at has been there a fifth of a second ago. So a message is looked for along the way
-//! that it went meanwhile.
+//! A click lags by the user's reaction time, so a message is searched for along its recent path.
 
 use crate::geometry::Spot;
 use crate::shapes::{hits, message_position, on_way};
 use crate::stage::{Message, Stage};
 
-/// Play goes no faster than this while a hand is near a message, in simulated seconds per real second.
+/// The top speed while the pointer is near a message, in simulated seconds per real second.
 pub const SLOWEST: f64 = 1.0 / 200.0;
-/// How long play takes to slow down, and to get back to its speed, in ms.
+/// The time that playback takes to slow down or to recover, in ms.
 pub const EASE_MS: f64 = 150.0;
 /// The radius around a link's midpoint that belongs to the link, in stage units.
 const MIDPOINT_REACH: f64 = 7.0;
@@ -17,7 +16,7 @@ const MIDPOINT_REACH: f64 = 7.0;
 /// A message that passed a spot.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Passing<'a> {
-    /// Which.
+    /// The message.
     pub message: &'a Message,
     /// When it was nearest, in simulated µs.
     pub at_us: f64,
@@ -52,7 +51,7 @@ pub fn passing(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], within:
     best.map(|(_, passing)| passing)
 }
 
-/// Whether a spot is on a node: there a hand means the node.
+/// Whether a spot is on a node, which takes precedence over messages.
 #[must_use]
 pub fn on_node(stage: &Stage, spot: Spot) -> bool {
     stage.nodes.iter().any(|node| hits(node, spot))
@@ -67,22 +66,21 @@ pub fn on_link_midpoint(stage: &Stage, (x, y): Spot) -> bool {
     })
 }
 
-/// How far play is slowed after `elapsed_ms` more, from 0 to 1.
+/// The slowdown after another `elapsed_ms`, from 0 to 1.
 #[must_use]
 pub fn ease(slowed: f64, near: bool, elapsed_ms: f64) -> f64 {
     let step = elapsed_ms / EASE_MS;
     (if near { slowed + step } else { slowed - step }).clamp(0.0, 1.0)
 }
 
-/// How fast play goes that was set to `speed` and is slowed so far. It brakes early and speeds up late, so that little
-/// gets by.
+/// Applies a slowdown to a speed. It brakes early and recovers late, so that few messages slip past.
 #[must_use]
 pub fn pace(speed: f64, slowed: f64) -> f64 {
     let (set, slowest) = (1.0 / speed, 1.0 / speed.min(SLOWEST));
     1.0 / (set + (slowest - set) * slowed)
 }
 
-/// What is said of a message under a hand at `time_us`: `n2 → n3 · vote granted · lands in 4 ms`.
+/// The tooltip of a message at `time_us`: `n2 → n3 · vote granted · lands in 4 ms`.
 #[must_use]
 pub fn words(stage: &Stage, message: &Message, time_us: f64) -> String {
     let (from, to) = (stage.nodes[message.from].short_name(), stage.nodes[message.to].short_name());
