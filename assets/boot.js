@@ -127,7 +127,7 @@
   window.netsplit = {
     version,
     get ready() {
-      // A scripted page has no first visitor to prompt; see style/guide.css.
+      // A scripted page has no first visitor to prompt; see style/caption.css.
       document.documentElement.setAttribute("data-scripted", "");
       return (ready ??= opened.then(methods));
     },

@@ -46,6 +46,16 @@
   mark("data-chrome", chrome === "full" ? undefined : chrome);
   mark("data-home", home ? "" : undefined);
   mark("data-present", present ? "" : undefined);
+  mark("data-mode", home ? undefined : "lab");
+  const isPanelRemembered = () => {
+    try {
+      return !embedded && localStorage.getItem("netsplit-panel") === "open";
+    } catch {
+      return false;
+    }
+  };
+  const hasPanel = lab && !home && !present && !narrow && (value("lens") || lab.editor || isPanelRemembered());
+  mark("data-panel", hasPanel ? "tabs" : undefined);
 
   const isDark = theme ? theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
   /** The file of a lab's picture: `opening` or `card`. */
@@ -122,10 +132,10 @@
     return make("nav", { class: "start-here", "aria-label": "Tours to start with" }, heading, make("div", {}, ...STARTING_POINTS.map(link)));
   };
 
-  /** The guide's card with a lab's opening prompt, without its buttons. */
+  /** The caption with a lab's opening prompt, without its buttons. */
   const hint = (heading, words) => {
-    const text = make("div", { class: "now" }, make("h1", {}, heading), make("p", {}, words));
-    return make("div", { class: "guide-card" }, make("div", { class: "invitation" }, text));
+    const text = make("div", { class: "caption-words" }, make("h1", {}, heading), make("p", {}, words));
+    return make("div", { class: "caption" }, text);
   };
 
   /** Placeholders for a scene's headlines and live controls, which take room from the picture. */
@@ -172,7 +182,6 @@
         { class: stage ? `stage ${lab.stage}` : "stage" },
         make("div", { class: "stage-head" }, make("div", { class: "guide" }, heading && hint(heading, words)), headlines(lab?.headlines)),
         make("div", { class: "opening" }, stage),
-        lab?.headlines > 0 && lab.stage === "space-time" && make("div", { class: "callout-strip" }),
         make("div", { class: "stage-foot" }, liveControls(lab?.controls), boot),
       ),
     );

@@ -3,7 +3,7 @@
 import { shownProblem, tourOpened } from "./bridge/watch.js";
 import { readOptions } from "./figure/options.js";
 import { Playback } from "./figure/playback.js";
-import { addRow, addViolationLine } from "./figure/row.js";
+import { addRow } from "./figure/row.js";
 import { holdStep } from "./figure/step.js";
 import { make } from "./kit/dom.js";
 
@@ -24,7 +24,6 @@ async function open() {
   const playback = new Playback(options);
   await playback.open();
   addRow(options, playback);
-  if (!options.guide) addViolationLine();
   const isOneStep = options.embedded && netsplit.getTour() && (options.step || !options.guide);
   addEventListener("click", playback.cancelAutoplay, true);
   const pausing = ["pause", "seek", "step", "load", "loadTour", "explain"].map((name) => {

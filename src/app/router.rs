@@ -21,6 +21,8 @@ pub struct Router {
     pub chrome: Chrome,
     /// Whether the page is embedded in another one.
     pub embedded: bool,
+    /// False for a figure that hides the guide and a tour's words.
+    pub has_guide: bool,
     /// Whether to show engine statistics.
     pub debug: bool,
 }
@@ -36,6 +38,11 @@ impl Router {
             present,
             chrome: opening.chrome,
             embedded: opening.embedded,
+            // The figure add-on validates the value.
+            has_guide: !location::query()
+                .iter()
+                .rfind(|(key, _)| key == "guide")
+                .is_some_and(|(_, value)| value == "0" || value == "false"),
             debug: opening.debug,
         };
         location::on_history_change(move || {
@@ -101,6 +108,16 @@ impl Router {
         location::push_query(&address::query_for_lab(Some(lab), &location::query()));
         self.home.set(false);
         dom::scroll_to_top();
+    }
+
+    /// Whether a tour or a challenge supplies the page's words. Tracked.
+    pub fn in_lesson(self) -> bool {
+        self.has_guide && (self.tours.has_card() || self.app.in_challenge())
+    }
+
+    /// Whether the reader can open the panel, which embeds and talks lack. Tracked.
+    pub fn has_panel(self) -> bool {
+        self.chrome == Chrome::Full && !self.present.get()
     }
 
     /// The page's tour state.

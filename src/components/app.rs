@@ -16,7 +16,6 @@ use super::lazy::{LazyLoadNotice, LazyLoads};
 use super::run_views::{Hero, LabPage};
 use super::sent::Sent;
 use super::sound::{Sound, Tones};
-use super::story_mode::provide_story_mode;
 
 /// Reads the address, opens its run, and shows it.
 #[component]
@@ -48,7 +47,6 @@ pub fn App() -> impl IntoView {
     });
     let help = RwSignal::new(false);
     provide_context(HelpOpen(help));
-    provide_story_mode();
     let sound = Sound::kept();
     provide_context(sound);
     let help_wanted = Memo::new(move |before| before.is_some_and(|before: &bool| *before) || help.get());

@@ -6,7 +6,7 @@ use session::contrast::{Contender, describe_difference};
 use crate::playground::{Playground, use_playground};
 use crate::reactive::Memo;
 
-use super::guide::Hint;
+use super::guide::Guide;
 
 /// The bar. It needs the first run as its context.
 #[component]
@@ -23,8 +23,8 @@ pub fn ComparisonBar() -> impl IntoView {
         Some(describe_difference(&contender(first), &contender(second)))
     });
     view! {
-        <section class="comparison-bar" aria-label="Comparison">
-            <div class="guide"><div class="guide-card"><Hint /></div></div>
+        <section class="stage-head comparison-bar" aria-label="Comparison">
+            <Guide />
             <p class="difference"><b>"Difference"</b>" "{move || difference.get()}</p>
         </section>
     }

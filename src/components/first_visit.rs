@@ -1,4 +1,4 @@
-//! The browser's record of earlier visits. On a first visit, `style/guide.css` draws attention to the hint's button.
+//! The browser's record of earlier visits. On a first visit, `style/caption.css` draws attention to the caption's button.
 
 use leptos::prelude::*;
 use session::Session;

@@ -37,7 +37,6 @@ pub fn Header() -> impl IntoView {
             <VariantMenu />
             <span class="space"></span>
             <TourMenu />
-            <button class="if-wide" data-addon="search" aria-haspopup="dialog">"Find a bug"</button>
             <Share />
             <More in_header=true />
             // Presenter mode hides the header. Its toolbar leaves through this button, which keeps a tour open.

@@ -30,7 +30,6 @@ mod share;
 mod sound;
 mod space_time;
 mod stage;
-mod story_mode;
 mod timeline;
 mod tour;
 mod variant_menu;

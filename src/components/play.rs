@@ -6,37 +6,18 @@ use view::seconds;
 use super::icons::{Glyph, Icon};
 use crate::playground::{Event, use_playground};
 
-/// The buttons, and the time.
+/// Play, and the time. Reset and the steps are in menus, unless a tour highlights them.
 #[component]
-pub fn PlayButtons(
-    /// Leaves Reset and Step back to the speed menu, unless a tour highlights them.
-    #[prop(optional)]
-    compact: bool,
-) -> impl IntoView {
+pub fn PlayButtons() -> impl IntoView {
     let playground = use_playground();
     let playing = playground.playing;
-    let shows = move |control: &str| !compact || playground.is_highlighted(control);
-    let reset = move || {
-        shows("reset").then(|| {
-            view! {
-                <button class="square" aria-label="Reset" title="Reset: the same run from the start" on:click=move |_| playground.send(Event::Reset)>
-                    <Glyph icon=Icon::Reset />
-                </button>
-            }
-        })
-    };
-    let step_back = move || {
-        shows("step-back").then(|| {
-            view! {
-                <button class="square" aria-label="Step back" title="Step back (←)" on:click=move |_| playground.send(Event::StepBack)>
-                    <Glyph icon=Icon::StepBack />
-                </button>
-            }
-        })
+    let if_highlighted = move |control: &'static str, name: &'static str, icon: Icon, event: fn() -> Event| {
+        let button = move || view! { <button class="square" aria-label=name title=name on:click=move |_| playground.send(event())><Glyph icon /></button> };
+        move || playground.is_highlighted(control).then(button)
     };
     view! {
-        {reset}
-        {step_back}
+        {if_highlighted("reset", "Reset", Icon::Reset, || Event::Reset)}
+        {if_highlighted("step-back", "Step back", Icon::StepBack, || Event::StepBack)}
         <button
             class="primary round"
             aria-label=move || if playing.get() { "Pause" } else { "Play" }
@@ -45,9 +26,7 @@ pub fn PlayButtons(
         >
             {move || if playing.get() { view! { <Glyph icon=Icon::Pause /> } } else { view! { <Glyph icon=Icon::Play /> } }}
         </button>
-        <button class="square" aria-label="Step" title="Step (→)" on:click=move |_| playground.send(Event::Step(1))>
-            <Glyph icon=Icon::Step />
-        </button>
+        {if_highlighted("step", "Step", Icon::Step, || Event::Step(1))}
         <output class="time">{move || seconds(playground.time_us.get())}</output>
     }
     .into_any()

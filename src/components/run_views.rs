@@ -3,16 +3,15 @@
 use catalog::address::Chrome;
 use leptos::prelude::*;
 
-use crate::app::{progress, use_app, use_router};
-use crate::platform::{dom, focus};
+use crate::app::{progress, use_router};
+use crate::platform::dom;
 use crate::playground::use_playground;
 use crate::reactive::{Effect, Memo};
 
 use super::comparison_bar::ComparisonBar;
 use super::first_visit::FirstVisit;
 use super::home::HeroBar;
-use super::icons::{Glyph, Icon};
-use super::panel::Panel;
+use super::panel::{Panel, PanelState, StatusChip};
 use super::play::PlayButtons;
 use super::ring::RingState;
 use super::second_stage::SecondStage;
@@ -33,21 +32,13 @@ pub fn LabPage() -> impl IntoView {
     Effect::new(move |_| progress::add(progress::LABS, playground.lab.get().id));
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
     // Style sheets could find this out with `:has` on the body, but every redraw would then restyle the whole page.
-    let (app, tours) = (use_app(), router.tours());
-    let step_shows_pane = move || tours.step.with(|step| step.as_ref().map(|step| step.shows_pane));
-    // A challenge has the layout of a tour.
-    let mode = Memo::new(move |_| match step_shows_pane().or(app.in_challenge().then_some(false)) {
-        _ if paired.get() || space_time.is_logged() => None,
-        None => Some("lab"),
-        Some(false) if playground.explanation.with(Option::is_none) => Some("tour"),
-        Some(_) => Some("tour pane"),
+    let mode = Memo::new(move |_| {
+        let has_one_run = !paired.get() && !space_time.is_logged();
+        has_one_run.then(|| if router.in_lesson() { "tour" } else { "lab" })
     });
-    // An embed, a talk, a tour and a challenge each have their own text beside two runs.
-    let has_comparison_bar = Memo::new(move |_| {
-        paired.get()
-            && router.chrome == Chrome::Full
-            && !(router.present.get() || tours.has_card() || app.in_challenge())
-    });
+    // An embed and a talk have their own text beside two runs.
+    let has_comparison_bar = Memo::new(move |_| paired.get() && (router.has_panel() || router.in_lesson()));
+    provide_context(PanelState::new(playground, router));
     Effect::new(move |_| dom::set_root_attribute("data-mode", mode.get()));
     on_cleanup(|| dom::set_root_attribute("data-mode", None));
     view! {
@@ -66,12 +57,10 @@ pub fn LabPage() -> impl IntoView {
                     on:focusin=move |_| visit.end()
                 >
                     <div class="transport">
-                        <PlayButtons compact=true />
+                        <PlayButtons />
                     </div>
                     <Timeline />
-                    <button class="square to-panel" aria-label="Go to the story and the checks" on:click=|_| focus::by_id("tab-checks")>
-                        <Glyph icon=Icon::Down />
-                    </button>
+                    <StatusChip />
                 </footer>
             }
         })}

@@ -67,7 +67,7 @@ pub fn Tones() -> impl IntoView {
     Effect::new(move |before: Option<Option<(u32, u64, bool)>>| {
         let playground = app.playground.get()?;
         let loads = app.script_loads.get();
-        let step = playground.caption.with(|told| told.as_ref().map_or(0, |told| told.step));
+        let step = playground.turning_point.with(|told| told.as_ref().map_or(0, |told| told.step));
         let broken = playground.verdicts.with(|all| all.iter().any(|verdict| verdict.status == "violated"));
         // Another run begins in silence, and so does an earlier moment.
         if let Some((_, before_step, was_broken)) = before.flatten().filter(|(before, ..)| *before == loads) {

@@ -8,6 +8,7 @@ use session::Session;
 use tours::StepStatus;
 
 use crate::app::tour::Tours;
+use crate::platform::hooks;
 use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
@@ -39,7 +40,7 @@ fn is_sound(session: &Session) -> bool {
     (run.entry.is_sound)(RunConfig::new(run.entry.info, run.variant, &settings))
 }
 
-/// Chooses the variant.
+/// Chooses the variant. Its last entry opens *Find a bug*.
 #[component]
 pub fn VariantMenu() -> impl IntoView {
     let playground = use_playground();
@@ -68,6 +69,16 @@ pub fn VariantMenu() -> impl IntoView {
         };
         playground.lab.get().variants.iter().map(option).collect_view()
     };
+    let select = NodeRef::<leptos::html::Select>::new();
+    let choose = move |_| {
+        let Some(select) = select.get_untracked() else { return };
+        if select.value().is_empty() {
+            select.set_value(playground.variant.get_untracked().id);
+            hooks::start_addon("search");
+        } else {
+            playground.send(Event::ChooseVariant(select.value()));
+        }
+    };
     let look = move || match playground.variant.get().kind {
         _ if is_edited.get() => ("cost", Icon::Code),
         VariantKind::Correct if weakened.get() => ("weakened", Icon::Warning),
@@ -80,7 +91,10 @@ pub fn VariantMenu() -> impl IntoView {
         <label class="choice variant" data-kind=move || look().0>
             <span>"Variant"</span>
             {move || view! { <Glyph icon=look().1 /> }}
-            <select on:change=move |event| playground.send(Event::ChooseVariant(event_target_value(&event)))>{options}</select>
+            <select node_ref=select on:change=choose>
+                {options}
+                <option class="find-a-bug" value="">"Find a bug…"</option>
+            </select>
         </label>
     }
     .into_any()

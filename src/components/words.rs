@@ -7,7 +7,7 @@ use catalog::address::SPEED_RANGE;
 /// What the arc around a node is.
 pub const TIMER: &str = "time left on its timer";
 
-/// The caption before the first sentence of the story.
+/// The text before the first sentence of the story.
 pub const NOTHING_YET: &str = "Nothing unusual has happened yet.";
 
 /// A sentence with its headline in bold and its reason in plain text.

@@ -11,9 +11,9 @@ use std::panic::RefUnwindSafe;
 
 use lab::info::{LabInfo, VariantInfo};
 use lab::state::VerdictState;
-use lab::{InputError, Map};
+use lab::{InputError, Map, Violation};
 use leptos::prelude::expect_context;
-use player::{HoveredMessage, Player, Side};
+use player::{Caption, GuideStep, HoveredMessage, Player, Side};
 use session::explanation::Explanation;
 use session::{Contrast, Session};
 use view::lens::LensKind;
@@ -41,13 +41,16 @@ pub struct Playground {
 
     // This side's run.
     pub stage: Published<Stage>,
-    /// Notifies when only the board or the callout's target has changed.
+    /// Notifies when only the board has changed.
     pub board_revision: Published<()>,
     /// Grows when labels and lenses should read the session again: at most ten times a second during playback.
     pub revision: Published<u64>,
     pub variant: Published<&'static VariantInfo>,
     pub verdicts: Published<Vec<VerdictState>>,
-    pub caption: Published<Option<Sentence>>,
+    pub caption: Published<Caption>,
+    pub guide_step: Published<GuideStep>,
+    pub violation: Published<Option<Violation>>,
+    pub turning_point: Published<Option<Sentence>>,
     pub log: Published<Vec<Sentence>>,
     /// Counts the rebuilds of the story. After one, a step number may mean another event.
     pub story_version: Published<u32>,

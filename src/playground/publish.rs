@@ -24,6 +24,9 @@ impl Playground {
             variant: Published::new(run.variant),
             verdicts: Published::empty(),
             caption: Published::empty(),
+            guide_step: Published::empty(),
+            violation: Published::empty(),
+            turning_point: Published::empty(),
             log: Published::empty(),
             story_version: Published::empty(),
             scrubbing: Published::empty(),
@@ -59,6 +62,9 @@ impl Playground {
             variant: Published::new(run.variant),
             verdicts: Published::empty(),
             caption: Published::empty(),
+            guide_step: Published::empty(),
+            violation: Published::empty(),
+            turning_point: Published::empty(),
             log: Published::empty(),
             story_version: Published::empty(),
             scrubbing: Published::empty(),
@@ -90,7 +96,10 @@ fn publish_run(views: Playground, run: &RunView, changes: Changes) {
     if views.log.share(run.log()) {
         views.log.notify();
     }
-    views.caption.sync_option(run.caption());
+    views.caption.sync(run.caption());
+    views.guide_step.sync(run.guide_step());
+    views.violation.sync_option(run.violation());
+    views.turning_point.sync_option(run.turning_point());
     views.scrubbing.sync(&run.is_scrubbing());
     views.stage.share(run.stage());
     match changes.stage {

@@ -3,10 +3,11 @@
 use lab::InputError;
 use lab::command::NamedCommand;
 use lab::params::{ParamInfo, Setting};
+use lab::summary::SummaryLine;
 use player::{Player, Side};
 use render::{Layout, Rect, Viewport};
-use view::Stage;
 use view::scene::Scene;
+use view::{Sentence, Stage};
 
 use super::Playground;
 use crate::platform::location;
@@ -75,6 +76,23 @@ impl Playground {
     /// Whether a tour highlights the control with this id.
     pub fn is_highlighted(self, control: &str) -> bool {
         self.highlight.with(|names| names.iter().any(|name| name == control))
+    }
+
+    /// The events that led to the violation, in order.
+    pub fn causes(self) -> Vec<Sentence> {
+        self.violation.get().map(|violation| self.read(|session| session.causes(&violation))).unwrap_or_default()
+    }
+
+    /// Whether a node is at fault for the violation.
+    pub fn is_blamed(self, node: &str) -> bool {
+        let blames = |violation| self.read(|session| session.blamed(&violation)).iter().any(|id| id == node);
+        self.violation.get().is_some_and(blames)
+    }
+
+    /// The most severe line of the checks' summary.
+    pub fn status(self) -> Option<SummaryLine> {
+        self.revision.track();
+        self.read(|session| session::contrast::worst_line(&session.checks_summary()))
     }
 
     /// Whether a command is valid and would change anything now.

@@ -1,4 +1,4 @@
-// What a figure shows besides its picture: the row below it, and a violation, which is otherwise in the guide.
+// The row below a figure: its caption, Play, Replay and a link.
 import { make } from "../kit/dom.js";
 
 /** @type {(element: HTMLElement, text: string) => void} */
@@ -33,15 +33,5 @@ export function addRow({ slim, caption }, playback) {
   row.append(link);
   // The API has no event for pausing, but the page's own, hidden Play button changes its name.
   new MutationObserver(update).observe(document.querySelector(".transport") ?? document.body, { subtree: true, attributeFilter: ["aria-label"] });
-  update();
-}
-
-export function addViolationLine() {
-  const line = make("p", { class: "figure-violation", role: "status" });
-  document.querySelector("main")?.append(line);
-  const update = () => setText(line, Object.values(netsplit.getState().summary).find((part) => part?.severity === "violated")?.text ?? "");
-  netsplit.on("verdict", (/** @type {{ status: string }[]} */ verdicts) => {
-    if (line.textContent || verdicts.some(({ status }) => status === "violated")) update();
-  });
   update();
 }

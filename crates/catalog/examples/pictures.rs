@@ -16,6 +16,7 @@ use lab::params::Shape;
 use serde_json::json;
 use session::{Run, picture};
 use view::Theme;
+use view::lens::LensKind;
 use view::scene::Scene;
 
 /// The lab's scene at its opening time, or an empty one if the lab has none.
@@ -66,6 +67,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             "stage": info.picture.id(),
             "headlines": scene.headlines.len(),
             "controls": controls,
+            "editor": info.lenses.iter().any(|lens| matches!(lens, LensKind::Script | LensKind::System)),
         }));
     }
     fs::write(out.join("labs.json"), serde_json::to_string(&listing)?)?;

@@ -6,6 +6,9 @@ use serde::Serialize;
 use crate::clients::{CLIENTS_SERVED, ServiceReport};
 use crate::verdict::VerdictState;
 
+/// The gist of every green line.
+const CHECKS_HOLD: &str = "Checks hold";
+
 /// The severity of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -23,6 +26,9 @@ pub enum Severity {
 pub struct SummaryLine {
     pub severity: Severity,
     pub text: String,
+    /// The gist in a few words.
+    #[serde(skip)]
+    pub brief: String,
 }
 
 /// The summary of a run's checks at one moment.
@@ -71,7 +77,7 @@ impl Summary {
 }
 
 fn safety_line(verdicts: &[&VerdictState], damage: &Damage) -> Option<SummaryLine> {
-    let line = |severity, text| Some(SummaryLine { severity, text });
+    let line = |severity, brief: &str, text| Some(SummaryLine { severity, text, brief: brief.to_owned() });
     let mut violated = verdicts.iter().filter(|verdict| verdict.status == "violated");
     if let Some(first) = violated.next() {
         let more = match violated.count() {
@@ -79,20 +85,25 @@ fn safety_line(verdicts: &[&VerdictState], damage: &Damage) -> Option<SummaryLin
             count => format!(" and {count} more"),
         };
         let damage = damage.describe().map(|damage| format!(" ({damage})")).unwrap_or_default();
-        return line(Severity::Violated, format!("Violated: {}{more}{damage}", first.name));
+        return line(
+            Severity::Violated,
+            &format!("Violated: {}", first.name),
+            format!("Violated: {}{more}{damage}", first.name),
+        );
     }
     if let Some(damage) = damage.describe() {
-        return line(Severity::Warning, format!("{}, which this design allows", crate::command_text::capital(&damage)));
+        let damage = crate::command_text::capital(&damage);
+        return line(Severity::Warning, &damage, format!("{damage}, which this design allows"));
     }
     let always = || verdicts.iter().filter(|verdict| verdict.kind == "always");
     if let Some((name, why)) = always().find_map(|verdict| Some((verdict.name, verdict.suspended?))) {
-        return line(Severity::Warning, format!("“{name}” is not guaranteed: {why}"));
+        return line(Severity::Warning, "A guarantee is suspended", format!("“{name}” is not guaranteed: {why}"));
     }
     match always().count() {
         0 => None,
-        1 => line(Severity::Ok, "The safety check holds".to_owned()),
-        2 => line(Severity::Ok, "Both safety checks hold".to_owned()),
-        count => line(Severity::Ok, format!("All {count} safety checks hold")),
+        1 => line(Severity::Ok, CHECKS_HOLD, "The safety check holds".to_owned()),
+        2 => line(Severity::Ok, CHECKS_HOLD, "Both safety checks hold".to_owned()),
+        count => line(Severity::Ok, CHECKS_HOLD, format!("All {count} safety checks hold")),
     }
 }
 
@@ -102,7 +113,7 @@ fn service_line(
     damage: &Damage,
     names: &Names,
 ) -> Option<SummaryLine> {
-    let line = |severity, text| Some(SummaryLine { severity, text });
+    let line = |severity, brief: &str, text| Some(SummaryLine { severity, text, brief: brief.to_owned() });
     let eventually = || verdicts.iter().filter(|verdict| verdict.kind == "eventually");
     // Once clients have work, their results say more than a suspended check does.
     let held_up = match eventually().find_map(|it| Some((it.name, it.suspended?))) {
@@ -115,15 +126,19 @@ fn service_line(
     };
     match (service, held_up) {
         (Some(service), _) if service.is_violated() && service.is_outage() => {
-            line(Severity::Violated, service.describe(names))
+            line(Severity::Violated, &service.brief(names), service.describe(names))
         }
-        (Some(service), _) if service.is_violated() => {
-            line(Severity::Violated, format!("An outage lasted too long. {}", service.describe(names)))
+        (Some(service), _) if service.is_violated() => line(
+            Severity::Violated,
+            "An outage lasted too long",
+            format!("An outage lasted too long. {}", service.describe(names)),
+        ),
+        (Some(service), _) if !service.is_normal() => {
+            line(Severity::Warning, &service.brief(names), service.describe(names))
         }
-        (Some(service), _) if !service.is_normal() => line(Severity::Warning, service.describe(names)),
-        (_, Some(text)) => line(Severity::Warning, text),
-        (Some(service), None) => line(Severity::Ok, service.describe(names)),
+        (_, Some(text)) => line(Severity::Warning, "Progress is on hold", text),
+        (Some(service), None) => line(Severity::Ok, CHECKS_HOLD, service.describe(names)),
         (None, None) if eventually().count() == 0 || eventually().any(|verdict| verdict.status == "violated") => None,
-        (None, None) => line(Severity::Ok, "No progress check is overdue".to_owned()),
+        (None, None) => line(Severity::Ok, CHECKS_HOLD, "No progress check is overdue".to_owned()),
     }
 }

@@ -13,6 +13,7 @@ use view::lens::LensKind;
 use view::pane::Id;
 use view::zoom::Zoom;
 
+use crate::caption::CaptionMode;
 use crate::catch_up::CatchUp;
 use crate::comparison::Side;
 use crate::display::Selection;
@@ -59,6 +60,9 @@ pub enum Event {
     LookAhead(u64),
     /// Removes a callout that is only lingering, which would never expire during a pause.
     ReleaseCallout,
+    /// Shows the present moment for a while before playback moves on. Pausing ends the wait.
+    Linger,
+    SetCaptionMode(CaptionMode),
 
     // Changes to the run. Each is one step for `Undo`.
     Execute(NamedCommand),

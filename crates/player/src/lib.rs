@@ -5,6 +5,7 @@
 //! update. [`gesture::Gesture`] turns pointer input on a stage into events.
 
 mod branch_preview;
+mod caption;
 mod catch_up;
 mod comparison;
 mod display;
@@ -19,6 +20,7 @@ mod stage;
 mod story;
 
 pub use branch_preview::node_difference;
+pub use caption::{Caption, CaptionMode, CaptionSource, GuideStep};
 pub use comparison::{Comparison, Side};
 pub use display::{Display, Selection};
 pub use event::{Event, Host, Output, Timer, Update};

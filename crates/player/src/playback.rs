@@ -9,6 +9,8 @@ pub(crate) const STEPS_PER_FRAME: u32 = 3_000;
 const FRAME_MS_MAX: f64 = 100.0;
 /// The length of a brief playback, in real seconds.
 const BRIEF_S: f64 = 1.5;
+/// The time for which a tour's step shows its starting state.
+const LINGER_MS: f64 = 1_200.0;
 /// From this multiple of a lab's own speed on, events are too fast to follow one by one.
 const FAST_FORWARD_FACTOR: f64 = 2.5;
 
@@ -31,6 +33,7 @@ pub struct Playback {
     shown_us: f64,
     stop_us: Option<u64>,
     last_frame_ms: Option<f64>,
+    linger_ms: f64,
 }
 
 impl Playback {
@@ -43,6 +46,7 @@ impl Playback {
             shown_us: 0.0,
             stop_us: None,
             last_frame_ms: None,
+            linger_ms: 0.0,
         }
     }
 
@@ -86,7 +90,15 @@ impl Playback {
     }
 
     pub(crate) fn pause(&mut self) {
-        self.state = State::Paused;
+        (self.state, self.linger_ms) = (State::Paused, 0.0);
+    }
+
+    pub(crate) const fn linger(&mut self) {
+        self.linger_ms = LINGER_MS;
+    }
+
+    pub(crate) fn is_lingering(&self) -> bool {
+        self.linger_ms > 0.0
     }
 
     pub(crate) fn set_speed(&mut self, speed: Option<f64>, lab_speed: f64) {
@@ -113,7 +125,10 @@ impl Playback {
 
     /// Starts a frame, and returns the real time that it covers.
     pub(crate) fn begin_frame(&mut self, now_ms: f64) -> f64 {
-        self.last_frame_ms.replace(now_ms).map_or(0.0, |last_ms| (now_ms - last_ms).clamp(0.0, FRAME_MS_MAX))
+        let elapsed_ms =
+            self.last_frame_ms.replace(now_ms).map_or(0.0, |last_ms| (now_ms - last_ms).clamp(0.0, FRAME_MS_MAX));
+        self.linger_ms = (self.linger_ms - elapsed_ms).max(0.0);
+        elapsed_ms
     }
 
     /// The factor on the speed in this frame: above 1 in dead time, and below 1 at key events.

@@ -1,18 +1,19 @@
-//! One session and the views derived from it: the stage, the story and the verdicts.
+//! One session and the views derived from it: the stage, the caption, the story and the verdicts.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::InputError;
 use lab::state::VerdictState;
+use lab::{InputError, Violation};
 use render::emphasis::Emphasis;
 use render::hit::Messages;
 use render::{Layout, Viewport, svg};
 use session::{Run, Session, picture};
-use view::scene::{BoardPart, Target};
+use view::scene::BoardPart;
 use view::stage::Change;
 use view::{Sentence, Stage, Theme};
 
+use crate::caption::{Caption, CaptionSelector, GuideStep};
 use crate::stage::Surface;
 use crate::story::Story;
 
@@ -26,7 +27,7 @@ pub enum StageChange {
     Nothing,
     /// The canvas, with messages and timers.
     Motion,
-    /// The board and the callout, which must keep up with the canvas.
+    /// The board, which must keep up with the canvas.
     Board,
     Everything,
 }
@@ -41,6 +42,8 @@ pub struct Changes {
     pub labels: bool,
     /// The story was rebuilt, so a step number may now mean another event.
     pub story_rebuilt: bool,
+    /// The caption is another one, and not just the same with new figures.
+    pub caption: bool,
     pub verdicts: bool,
     pub branch: bool,
 }
@@ -50,6 +53,7 @@ pub struct RunView {
     pub(crate) session: Session,
     pub(crate) story: Story,
     pub(crate) emphasis: Emphasis,
+    pub(crate) captions: CaptionSelector,
     stage: Arc<Stage>,
     layout: Option<Rc<Layout>>,
     verdicts: Vec<VerdictState>,
@@ -69,6 +73,7 @@ impl RunView {
             session,
             story: Story::default(),
             emphasis: Emphasis::default(),
+            captions: CaptionSelector::default(),
             stage: Arc::default(),
             layout: None,
             verdicts: Vec::new(),
@@ -101,9 +106,23 @@ impl RunView {
         self.story.log()
     }
 
-    /// The latest turning point.
-    pub const fn caption(&self) -> Option<&Sentence> {
-        self.story.caption()
+    pub const fn caption(&self) -> &Caption {
+        self.captions.caption()
+    }
+
+    /// The guide's step. Its buttons stay while the caption shows a callout.
+    pub const fn guide_step(&self) -> &GuideStep {
+        self.captions.step()
+    }
+
+    /// The violation that the caption is about.
+    pub const fn violation(&self) -> Option<&Violation> {
+        self.captions.violation()
+    }
+
+    /// The latest turning point of the story.
+    pub const fn turning_point(&self) -> Option<&Sentence> {
+        self.story.turning_point()
     }
 
     /// Whether the story is waiting for a scrub to end.
@@ -135,6 +154,7 @@ impl RunView {
     /// Swaps in another session, and returns the previous one.
     pub(crate) fn replace_session(&mut self, session: Session) -> Session {
         self.story.invalidate();
+        self.captions.restart();
         self.changes.run = true;
         std::mem::replace(&mut self.session, session)
     }
@@ -168,6 +188,10 @@ impl RunView {
         }
         let before = Arc::clone(&self.stage);
         self.rebuild_stage(surface);
+        if self.changes.caption {
+            // The figures must describe the same instant as a new caption.
+            return self.update_labels(surface, now_ms);
+        }
         self.changes.stage = if is_fast_forward { StageChange::Motion } else { stage_change(&before, &self.stage) };
     }
 
@@ -175,6 +199,11 @@ impl RunView {
         let (stage, layout) = surface.build(&self.session, Some(&mut self.emphasis));
         (self.stage, self.layout, self.shown_step) = (Arc::new(stage), layout, self.session.step_count());
         self.changes.stage = StageChange::Everything;
+        self.update_caption(surface);
+    }
+
+    pub(crate) fn update_caption(&mut self, surface: &Surface) {
+        self.changes.caption |= self.captions.update(&self.session, &self.stage, surface.shown_ring().as_deref());
     }
 
     pub(crate) fn update_story(&mut self, now_ms: f64) {
@@ -202,14 +231,13 @@ impl RunView {
 fn stage_change(before: &Stage, after: &Stage) -> StageChange {
     if before.change(after) == Change::Looks {
         StageChange::Everything
-    } else if board_and_target(before) != board_and_target(after) {
+    } else if board(before) != board(after) {
         StageChange::Board
     } else {
         StageChange::Motion
     }
 }
 
-fn board_and_target(stage: &Stage) -> Option<(&[BoardPart], Option<Target>)> {
-    let scene = stage.scene.as_ref()?;
-    Some((&scene.board, scene.callout.as_ref().map(|callout| callout.target)))
+fn board(stage: &Stage) -> Option<&[BoardPart]> {
+    Some(&stage.scene.as_ref()?.board)
 }

@@ -1,6 +1,7 @@
 //! Prepares a session's stage for display: the dragged node, emphasis and the layout.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use render::emphasis::Emphasis;
 use render::ring::{self, RingArranger};
@@ -8,7 +9,7 @@ use render::{Arranger, Layout, Viewport};
 use session::Session;
 use view::Stage;
 use view::layout::{HEIGHT, Point, WIDTH};
-use view::lens::ring::Ask;
+use view::lens::ring::{Ask, Ring};
 
 /// A node that is being dragged.
 pub(crate) struct DraggedNode {
@@ -56,6 +57,11 @@ impl Surface {
         let layout =
             self.arrange_ring(session, &mut stage).or_else(|| self.arranger.arrange(&mut stage, self.viewport));
         (stage, layout)
+    }
+
+    /// The ring that the stage shows, if it shows one.
+    pub fn shown_ring(&self) -> Option<Arc<Ring>> {
+        self.ring.as_ref().and(self.ring_arranger.ring())
     }
 
     /// Moves the dragged node to the pointer, and returns its index.

@@ -1,4 +1,4 @@
-//! Keeps the story's log and caption in step with the run.
+//! Keeps the story's log in step with the run.
 
 use std::sync::Arc;
 
@@ -13,8 +13,6 @@ const UPDATE_MS: f64 = 110.0;
 pub(crate) const SCRUB_MS: f64 = 150.0;
 /// A move by more steps than this is a jump.
 const JUMP_STEPS: u64 = 40;
-/// Announcements for screen readers come at most this often.
-const ANNOUNCE_MS: f64 = 1_000.0;
 /// The steps that a rebuild reads first. They are within the timeline's `RECENT_STEPS`, which are cheap to read.
 const NEAR_STEPS: u64 = 750;
 /// If those have fewer sentences than this, it reads [`LOOKBACK_STEPS`].
@@ -24,14 +22,12 @@ const SENTENCES_MIN: usize = 40;
 #[derive(Default)]
 pub(crate) struct Story {
     log: Arc<Vec<Sentence>>,
-    caption: Option<Sentence>,
+    turning_point: Option<Sentence>,
     /// The log is complete from this step.
     first_step: u64,
     /// The last step that was read, or `None` if the log has to be rebuilt.
     last_step: Option<u64>,
     updated_ms: f64,
-    announced_ms: Option<f64>,
-    announcement: Option<String>,
     /// The time of the latest move, if that was a jump.
     jumped_ms: Option<f64>,
     is_scrubbing: bool,
@@ -42,16 +38,12 @@ impl Story {
         &self.log
     }
 
-    pub const fn caption(&self) -> Option<&Sentence> {
-        self.caption.as_ref()
+    pub const fn turning_point(&self) -> Option<&Sentence> {
+        self.turning_point.as_ref()
     }
 
     pub const fn is_scrubbing(&self) -> bool {
         self.is_scrubbing
-    }
-
-    pub fn take_announcement(&mut self) -> Option<String> {
-        self.announcement.take()
     }
 
     /// Makes the next update rebuild the log, because the run itself has changed.
@@ -88,7 +80,6 @@ impl Story {
     pub fn update(&mut self, session: &Session, now_ms: f64) {
         let step = session.step_count();
         let sentences = if self.covers(step) { self.read_new(session) } else { self.start_over(session) };
-        self.announce(&sentences, now_ms);
         let mut violations = session.violations();
         violations.retain(|violation| violation.step <= step && !self.log.contains(violation));
         if !sentences.is_empty() || !violations.is_empty() {
@@ -99,7 +90,7 @@ impl Story {
             }
             self.first_step = trim(log).unwrap_or(self.first_step);
         }
-        self.caption = caption_at(&self.log, step).cloned();
+        self.turning_point = caption_at(&self.log, step).cloned();
         (self.updated_ms, self.is_scrubbing) = (now_ms, false);
     }
 
@@ -123,14 +114,6 @@ impl Story {
             sentences.splice(..0, milestones_before(session, self.first_step));
         }
         sentences
-    }
-
-    fn announce(&mut self, sentences: &[Sentence], now_ms: f64) {
-        if let Some(milestone) = sentences.iter().rfind(|sentence| sentence.weight == Weight::Milestone)
-            && self.announced_ms.is_none_or(|then_ms| now_ms - then_ms >= ANNOUNCE_MS)
-        {
-            (self.announcement, self.announced_ms) = (Some(milestone.text.clone()), Some(now_ms));
-        }
     }
 }
 

@@ -138,8 +138,13 @@ impl Step {
     /// also appears on the stage.
     #[must_use]
     pub fn shows_pane(&self) -> bool {
-        let is_pane = |name: &&String| !["stage", "story", "checks", "comparison"].contains(&name.as_str());
-        self.lenses.iter().chain(&self.highlight).filter(is_pane).any(|name| self.base.entry.info.lens(name).is_some())
+        self.lenses.iter().chain(&self.highlight).any(|name| self.base.entry.info.lens(name).is_some())
+    }
+
+    /// Whether the reader may need the lab's settings for the step's task.
+    #[must_use]
+    pub fn uses_settings(&self) -> bool {
+        !self.goals.is_empty() || self.attempt.iter().flat_map(|attempt| &attempt.commands).any(|it| it.word == "set")
     }
 }
 

@@ -67,7 +67,7 @@ impl Tours {
                 index: player.index(),
                 count: player.tour().steps.len(),
                 is_new_run: step.anew && player.index() > 0,
-                shows_pane: step.shows_pane(),
+                uses_settings: step.uses_settings(),
                 zoom: step.zoom.clone(),
                 words: step.words.clone(),
                 prediction: step.prediction.clone(),
@@ -112,12 +112,8 @@ impl Tours {
             Some((standing, player.step().go_on, player.progress().clone()))
         });
         let Some((standing, goes_on, progress)) = found.flatten() else { return };
-        let came_true = progress.came_true.is_some();
         if self.progress.with_untracked(|before| *before != progress) {
             self.progress.set(progress);
-            if came_true {
-                dom::scroll_within(ids::TASK, true);
-            }
         }
         if standing == self.standing.get_untracked() {
             return;
@@ -199,6 +195,12 @@ impl Tours {
 
     pub(super) fn enter(self, index: usize) {
         self.show(|player| player.enter(index).into(), true);
+        // The reader sees the step's starting state before it changes.
+        if let Some(playground) = self.app.current_run()
+            && playground.playing.get_untracked()
+        {
+            playground.send(Event::Linger);
+        }
     }
 
     /// Ends the tour and keeps the run.

@@ -72,8 +72,8 @@ pub struct StepContent {
     pub count: usize,
     /// Whether the step replaces the previous step's run, which its text may still refer to.
     pub is_new_run: bool,
-    /// Whether the step names a pane, which then gets a column of its own.
-    pub shows_pane: bool,
+    /// Whether the reader may need the lab's settings.
+    pub uses_settings: bool,
     /// The nodes that the stage zooms to.
     pub zoom: Vec<String>,
     /// The step's text.

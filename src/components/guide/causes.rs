@@ -4,25 +4,21 @@ use lab::VariantKind;
 use leptos::prelude::*;
 use view::{Sentence, seconds};
 
-use crate::app::{use_app, use_router};
-use crate::components::lenses::explanation::{EXPLAIN_ID, EXPLANATION_ID};
-use crate::components::popover::Popover;
-use crate::components::stage::causes::Broken;
+use crate::app::use_router;
+use crate::components::lenses::explanation::EXPLANATION_ID;
+use crate::components::popover::{Closer, Popover};
 use crate::platform::focus;
 use crate::playground::{Event, use_playground};
-use crate::reactive::Effect;
 
-/// The buttons.
+/// Opens the list of causes.
 #[component]
 pub fn Causes() -> impl IntoView {
-    let playground = use_playground();
+    let (playground, router) = (use_playground(), use_router());
     view! {
-        <div class="acts">
-            <Popover name="Causes" below=true>
-                <CauseList />
-            </Popover>
-            {(!playground.is_second()).then(|| view! { <ExplainButton /><CompareButton /> })}
-        </div>
+        <Popover name="Causes" class="causes-menu" below=true>
+            <CauseList />
+            {(!playground.is_second() && router.has_panel()).then(|| view! { <ExplainButton /> })}
+        </Popover>
     }
     .into_any()
 }
@@ -31,7 +27,14 @@ pub fn Causes() -> impl IntoView {
 #[component]
 fn CauseList() -> impl IntoView {
     let playground = use_playground();
-    let Broken(broken) = expect_context();
+    let go_to_violation = move |_| {
+        let Some(violation) = playground.violation.get_untracked() else { return };
+        playground.send(Event::SeekStep(violation.step));
+        // A deadline passes between steps.
+        if playground.read(session::Session::time_us) < violation.time_us {
+            playground.send(Event::Seek(violation.time_us));
+        }
+    };
     let flaw = move || {
         let variant = playground.variant.get();
         (variant.kind != VariantKind::Correct).then(|| view! { <p class="flaw">{variant.summary}</p> })
@@ -54,9 +57,11 @@ fn CauseList() -> impl IntoView {
     view! {
         {flaw}
         <ol class="causes" aria-label="How it came about">
-            {move || Broken(broken).causes(playground).into_iter().enumerate().map(item).collect_view()}
+            {move || playground.causes().into_iter().enumerate().map(item).collect_view()}
         </ol>
-        <p class="outcome"><b>"Result: "</b>{move || broken.get().map(|violation| violation.reason)}</p>
+        <button class="outcome" on:click=go_to_violation>
+            <b>"Result: "</b>{move || playground.violation.get().map(|violation| violation.reason)}
+        </button>
     }
     .into_any()
 }
@@ -65,38 +70,37 @@ fn CauseList() -> impl IntoView {
 #[component]
 fn ExplainButton() -> impl IntoView {
     let (playground, router) = (use_playground(), use_router());
-    // The home page has no panel.
-    Effect::new(move |_| {
-        if playground.explanation.with(Option::is_some) && router.home.get_untracked() {
+    let closer = expect_context::<Closer>();
+    let explain = move |_| {
+        closer.close();
+        // The home page has no panel.
+        if router.home.get_untracked() {
             router.home.set(false);
         }
-    });
-    let explain = move |_| match playground.try_send(Event::Explain) {
-        Ok(()) => focus::when_rendered(EXPLANATION_ID),
-        Err(error) => playground.report(error.to_string()),
+        match playground.try_send(Event::Explain) {
+            Ok(()) => focus::when_rendered(EXPLANATION_ID),
+            Err(error) => playground.report(error.to_string()),
+        }
     };
-    view! { <button id=EXPLAIN_ID on:click=explain>"Explain"</button> }
+    view! { <button class="explain primary" on:click=explain>"Explain"</button> }
 }
 
-/// Opens the same run under the correct variant beside this one. A tour makes that comparison in its own steps.
+/// Opens the same run under the correct variant beside this one.
 #[component]
-fn CompareButton() -> impl IntoView {
-    let (app, playground, router) = (use_app(), use_playground(), use_router());
-    let tours = router.tours();
+pub fn CompareButton() -> impl IntoView {
+    let (playground, router) = (use_playground(), use_router());
     move || {
         let lab = playground.lab.get();
         let is_faulty = matches!(playground.variant.get().kind, VariantKind::Bug | VariantKind::Cost);
-        (is_faulty && playground.contrast.with(Option::is_none) && !tours.has_card() && !app.in_challenge()).then(
-            || {
-                let open = move |_| {
-                    // The home page has room for one stage only.
-                    router.home.set(false);
-                    playground.send(Event::CompareWith(lab.variants[0].id.to_owned()));
-                };
-                view! {
-                    <button class="primary" on:click=open>"Same run, correct variant"</button>
-                }
-            },
-        )
+        is_faulty.then(|| {
+            let open = move |_| {
+                // The home page has room for one stage only.
+                router.home.set(false);
+                playground.send(Event::CompareWith(lab.variants[0].id.to_owned()));
+            };
+            view! {
+                <button class="primary" on:click=open>"Same run, correct variant"</button>
+            }
+        })
     }
 }

@@ -4,8 +4,8 @@ use catalog::address;
 use leptos::prelude::*;
 use tours::challenge::{Challenge, GoalState, Judge, Score, Status};
 
+use super::caption::ViolationLine;
 use super::tour::paragraph;
-use super::violation::ViolationNotice;
 use crate::app::challenge::ids;
 use crate::app::{progress, use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
@@ -70,7 +70,6 @@ impl CardState {
             if playground.playing.get_untracked() {
                 playground.send(Event::Pause);
             }
-            playground.send(Event::ReleaseCallout);
             dom::scroll_within(ids::TEXT, false);
             if !self.is_replay.get_untracked() {
                 progress::add(progress::CHALLENGES, &self.challenge.id);
@@ -162,9 +161,7 @@ impl Action {
 }
 
 fn card(state: CardState) -> AnyView {
-    let (app, playground, challenge) = (use_app(), use_playground(), state.challenge);
-    let alone = Memo::new(move |_| playground.contrast.with(Option::is_none));
-    let kind = if challenge.outage.is_some() { "Keep it up" } else { "Break it" };
+    let (app, challenge) = (use_app(), state.challenge);
     let start_over = move |_| {
         app.begin_attempt(challenge, &[]);
     };
@@ -172,22 +169,21 @@ fn card(state: CardState) -> AnyView {
         <section class="tour challenge" class:solved=move || state.status.get() == Status::Solved aria-label="Challenge">
             <div class="tour-head">
                 <h1>{challenge.title.as_str()}</h1>
-                <p class="tour-place">{format!("Challenge: {kind}")}</p>
+                <p class="tour-place budget">
+                    <span>{move || state.budget()}</span>
+                    <button class="link" on:click=start_over>"Start over"</button>
+                </p>
             </div>
-            <div class="tour-body">
-                <div id=ids::TEXT class="tour-words" tabindex="0" aria-live="polite">{text(state)}</div>
-                <div class="tour-task">
-                    {goals(state)}
-                    <p class="budget">
-                        <span>{move || state.budget()}</span>
-                        <button class="link" on:click=start_over>"Start over"</button>
-                    </p>
+            <div class="tour-text">
+                <div class="tour-notes">
+                    <p class="tour-status" role="status">{move || state.result()}</p>
+                    {move || (state.status.get() != Status::Solved).then(|| view! { <ViolationLine /> })}
+                </div>
+                <div id=ids::TEXT class="tour-body" tabindex="0">
+                    <div class="tour-words" aria-live="polite">{text(state)}</div>
                 </div>
             </div>
-            <div class="tour-notes">
-                <p class="tour-status" role="status">{move || state.result()}</p>
-                {move || (alone.get() && state.status.get() != Status::Solved).then(|| view! { <ViolationNotice /> })}
-            </div>
+            <div class="tour-task">{goals(state)}</div>
             {buttons(state)}
         </section>
     }
@@ -274,8 +270,8 @@ fn buttons(state: CardState) -> AnyView {
     };
     let is_solved = Memo::new(move |_| state.status.get() == Status::Solved);
     view! {
+        <button id=ids::ACTION class="tour-offer primary" on:click=act>{move || action.get().label()}</button>
         <div class="tour-way">
-            <button id=ids::ACTION class="tour-offer primary" on:click=act>{move || action.get().label()}</button>
             {move || if is_solved.get() { copy_link_button(challenge) } else { hint_button(state) }}
             <button class="show-solution" on:click=show_solution>"Show solution"</button>
             <button class="square bare" aria-label="Leave the challenge" title="Leave the challenge" on:click=leave>

@@ -1,46 +1,40 @@
-//! The guide: one card at the head of the stage that shows a hint, a violation, a tour step or a challenge. `style/guide.css` fixes its
-//! height for each mode, so the scene below it does not move between hints or steps.
+//! The words at the head of the stage: the caption, a tour's step or a challenge. Their height depends on the window and never on
+//! their text, so the picture stays in place.
 
-pub mod causes;
-pub mod challenge;
-mod hint;
-pub mod tour;
-mod violation;
+mod actions;
+mod caption;
+mod causes;
+mod challenge;
+mod tour;
 
+use catalog::address::Chrome;
 use leptos::prelude::*;
+use player::CaptionMode;
 
-use super::stage::side::Side;
-use crate::app::tour::Tours;
-use crate::app::use_app;
-use crate::playground::use_playground;
-use crate::reactive::Memo;
+use crate::app::{use_app, use_router};
+use crate::playground::{Event, use_playground};
+use crate::reactive::{Effect, Memo};
 
-pub use hint::{HINT_ID, Hint};
+pub use caption::CAPTION_ID;
+pub use causes::Causes;
 
-/// The guide of one stage. In a side-by-side comparison, each run's name takes the place of the hint.
+/// The page's one place for words.
 #[component]
 pub fn Guide() -> impl IntoView {
-    let (app, playground, tours) = (use_app(), use_playground(), expect_context::<Tours>());
-    let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
+    let (app, router, playground) = (use_app(), use_router(), use_playground());
+    let mode = Memo::new(move |_| match router.chrome {
+        _ if router.in_lesson() => CaptionMode::Lesson,
+        _ if !router.has_guide => CaptionMode::Callouts,
+        Chrome::None => CaptionMode::Callouts,
+        Chrome::Minimal => CaptionMode::Embed,
+        Chrome::Full => CaptionMode::Guide,
+    });
+    Effect::new(move |_| playground.send(Event::SetCaptionMode(mode.get())));
     let in_challenge = Memo::new(move |_| app.in_challenge());
-    let on_tour = Memo::new(move |_| !playground.is_second() && (tours.has_card() || in_challenge.get()));
-    let tour_card = move || {
-        on_tour.get().then(|| {
-            let card = if in_challenge.get() {
-                view! { <challenge::ChallengeCard /> }.into_any()
-            } else {
-                view! { <tour::TourCard /> }.into_any()
-            };
-            view! { <div class="guide-card" class:step=move || tours.is_running() || in_challenge.get()>{card}</div> }
-        })
+    let content = move || match mode.get() {
+        CaptionMode::Lesson if in_challenge.get() => view! { <challenge::ChallengeCard /> }.into_any(),
+        CaptionMode::Lesson => view! { <tour::TourCard /> }.into_any(),
+        mode => view! { <caption::CaptionView has_actions={mode != CaptionMode::Callouts} /> }.into_any(),
     };
-    let run_card = move || {
-        let heading = match (paired.get(), on_tour.get()) {
-            (true, _) => view! { <Side /> }.into_any(),
-            (false, false) => view! { <Hint /> }.into_any(),
-            (false, true) => return None,
-        };
-        Some(view! { <div class="guide-card">{heading}<violation::ViolationNotice /></div> })
-    };
-    view! { <div class="guide">{tour_card}{run_card}</div> }.into_any()
+    view! { <div class="guide">{content}</div> }.into_any()
 }

@@ -4,11 +4,9 @@ use leptos::prelude::*;
 use tours::words::{Link, Paragraph, Span, split_link};
 use tours::{Prediction, Progress, StepStatus};
 
-use super::violation::ViolationNotice;
+use super::caption::ViolationLine;
 use crate::app::tour::{Ending, StepAction, StepContent, Tours, ids};
 use crate::components::icons::{Glyph, Icon};
-use crate::components::stage::framing::Framing;
-use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal};
 
 /// The id of a step's question, which labels its group of answers.
@@ -18,7 +16,6 @@ const QUESTION: &str = "tour-question";
 #[component]
 pub fn TourCard() -> impl IntoView {
     let tours = expect_context::<Tours>();
-    expect_context::<Framing>().follow_tour(use_playground());
     // The card is not rebuilt between steps, so that it keeps the focus.
     let on = Memo::new(move |_| tours.step.with(Option::is_some));
     move || if on.get() { card(tours) } else { tours.ending.get().map(|ending| last_card(tours, &ending)).into_any() }
@@ -30,9 +27,9 @@ fn last_card(tours: Tours, ending: &Ending) -> AnyView {
         view! { <button on:click=move |_| tours.choose(next.id)>{format!("Next: {}", next.title)}</button> }
     });
     view! {
-        <section class="tour ending" aria-label="What next">
-            <h1>{format!("You saw {}.", ending.saw)}</h1>
-            <div class="tour-way acts">
+        <section class="caption ending" aria-label="What next">
+            <div class="caption-words"><h1>{format!("You saw {}.", ending.saw)}</h1></div>
+            <div class="acts">
                 {next}
                 <button id=ids::PLAY_ON class="primary" on:click=move |_| tours.play_on()>"Play with this run"</button>
             </div>
@@ -42,9 +39,7 @@ fn last_card(tours: Tours, ending: &Ending) -> AnyView {
 }
 
 fn card(tours: Tours) -> AnyView {
-    let (step, playground) = (tours.step, use_playground());
-    // Beside a second run, each stage has its own notice.
-    let alone = Memo::new(move |_| playground.contrast.with(Option::is_none));
+    let step = tours.step;
     let is_new_run = move || step.with(|step| step.as_ref().is_some_and(|step| step.is_new_run));
     let field = move |read: fn(&StepContent) -> usize| move || step.with(|step| step.as_ref().map_or(0, read));
     let (index, count) = (field(|step| step.index), field(|step| step.count));
@@ -52,14 +47,13 @@ fn card(tours: Tours) -> AnyView {
     let words = move || step.with(|step| step.iter().flat_map(|step| &step.words).map(paragraph).collect_view());
     let prediction = move || step.with(|step| step.as_ref().and_then(|step| step.prediction.clone()));
     let question = move || prediction().map(|asked| view! { <p id=QUESTION class="question">{asked.question}</p> });
-    let answers = move || prediction().map(|asked| answers(tours, asked));
+    let answers = move || prediction().map(|asked| answers(tours, &asked));
+    let outcome = move || {
+        prediction().map(|asked| tours.progress.with(|progress| reveal(&asked, progress))).filter(|it| !it.is_empty())
+    };
     let goals = move || {
         let goals = step.with(|step| step.as_ref().map_or_else(Vec::new, |step| step.goals.clone()));
         (!goals.is_empty()).then(|| goal_list(tours.progress, goals))
-    };
-    let dots = move || {
-        let now = index();
-        (0..count()).map(|dot| view! { <i class:done={dot <= now}></i> }).collect_view()
     };
     let action = Memo::new(move |_| tours.action());
     let action_label = move || match action.get() {
@@ -68,6 +62,15 @@ fn card(tours: Tours) -> AnyView {
         Some(StepAction::Again) => Some("Restart this step".to_owned()),
         Some(StepAction::Return) => Some("Return to the tour".to_owned()),
         None => None,
+    };
+    let perform = move |_| {
+        if let Some(action) = action.get_untracked() {
+            tours.perform(action);
+        }
+    };
+    let action_button = move || {
+        action_label()
+            .map(|label| view! { <button id=ids::ACTION class="tour-offer primary" on:click=perform>{label}</button> })
     };
     let status = move || match tours.standing.get() {
         StepStatus::Away => "You have left the tour.",
@@ -85,36 +88,29 @@ fn card(tours: Tours) -> AnyView {
             <div class="tour-head">
                 <h1>{title}</h1>
                 <p class="tour-place">
-                    <span>{move || format!("Step {} of {}", index() + 1, count())}</span>
+                    <span class="unseen">{move || format!("Step {} of {}", index() + 1, count())}</span>
+                    <progress aria-hidden="true" max=count value=move || index() + 1></progress>
                     {move || is_new_run().then(|| view! { <span class="new-run">"New run"</span> })}
-                    <span class="dots" aria-hidden="true">{dots}</span>
                 </p>
             </div>
-            <div class="tour-body">
-                // Both columns scroll if their text is too long, so the keyboard must reach the one without buttons.
-                <div id=ids::TEXT class="tour-words" tabindex="0" aria-live="polite">{words}</div>
-                <div id=ids::TASK class="tour-task">
-                    <div aria-live="polite">{question}</div>
-                    {answers}
-                    {goals}
+            <div class="tour-text">
+                <div class="tour-notes">
+                    <p class="tour-status" class:unseen=move || !is_off_track() role="status">{status}</p>
+                    <ViolationLine />
+                </div>
+                // It scrolls if the text is too long, so the keyboard must reach it.
+                <div id=ids::TEXT class="tour-body" tabindex="0">
+                    <div class="tour-words" aria-live="polite">{words}</div>
+                    <p class="reveal" role="status">{outcome}</p>
                 </div>
             </div>
-            <div class="tour-notes">
-                <p class="tour-status" class:unseen=move || !is_off_track() role="status">{status}</p>
-                {move || alone.get().then(|| view! { <ViolationNotice /> })}
+            <div id=ids::TASK class="tour-task">
+                <div aria-live="polite">{question}</div>
+                {answers}
+                {goals}
             </div>
+            {action_button}
             <div class="tour-way">
-                {move || {
-                    action_label().map(|label| {
-                        view! {
-                            <button id=ids::ACTION class="tour-offer primary" on:click=move |_| {
-                                if let Some(action) = action.get_untracked() {
-                                    tours.perform(action);
-                                }
-                            }>{label}</button>
-                        }
-                    })
-                }}
                 <button
                     aria-disabled=move || (index() == 0).to_string()
                     title="Previous step (P)"
@@ -130,8 +126,8 @@ fn card(tours: Tours) -> AnyView {
     .into_any()
 }
 
-/// The answer buttons of a step's question, and later the outcome.
-fn answers(tours: Tours, asked: Prediction) -> AnyView {
+/// The answer buttons of a step's question.
+fn answers(tours: Tours, asked: &Prediction) -> AnyView {
     let progress = tours.progress;
     let known = Memo::new(move |_| progress.with(|progress| progress.came_true.is_some()));
     let one = |(place, says): (usize, String)| {
@@ -150,11 +146,7 @@ fn answers(tours: Tours, asked: Prediction) -> AnyView {
         }
     };
     let buttons = asked.answers.iter().map(|answer| answer.says.clone()).enumerate().map(one).collect_view();
-    view! {
-        <div class="answers" role="group" aria-labelledby=QUESTION>{buttons}</div>
-        <p class="reveal" role="status">{move || progress.with(|progress| reveal(&asked, progress))}</p>
-    }
-    .into_any()
+    view! { <div class="answers" role="group" aria-labelledby=QUESTION>{buttons}</div> }.into_any()
 }
 
 /// Compares the outcome with the prediction. Empty until the outcome is known.

@@ -16,7 +16,7 @@ const HEARD_MAX: usize = 60;
 /// The time slider grows in steps of this many µs.
 const SLIDER_US: u64 = 2_000_000;
 
-/// Playback controls, the latest caption, and a link to the full lab.
+/// Playback controls and a link to the full lab.
 #[component]
 pub fn HeroBar() -> impl IntoView {
     let (playground, router) = (use_playground(), use_router());
@@ -33,7 +33,6 @@ pub fn HeroBar() -> impl IntoView {
             playground.send(Event::Seek(time_us));
         }
     };
-    let newest = move || playground.caption.get().map(|told| told.text);
     view! {
         <footer class="hero-bar">
             <div class="transport">
@@ -47,7 +46,6 @@ pub fn HeroBar() -> impl IntoView {
                 aria-valuetext=move || seconds(playground.time_us.get())
                 on:input=seek
             />
-            <p class="caption">{newest}</p>
             <a
                 class="open-lab"
                 title="The same run, with its timeline, checks and story"
@@ -86,7 +84,7 @@ fn Heard() -> impl IntoView {
     };
     view! {
         <div class="unseen">
-            <div role="log" aria-label="What happened">
+            <div role="log" aria-live="off" aria-label="What happened">
                 <ul>{told}</ul>
             </div>
             <ul aria-label="Messages in flight">{flying}</ul>

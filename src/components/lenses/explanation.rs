@@ -6,6 +6,7 @@ use session::explanation::Explanation;
 use view::narration::Statement;
 use view::{Sentence, seconds};
 
+use crate::components::guide::CAPTION_ID;
 use crate::components::icons::{Glyph, Icon};
 use crate::components::space_time::use_space_time;
 use crate::components::words::told;
@@ -15,8 +16,6 @@ use crate::reactive::Effect;
 
 use super::differences::DIFFERENCES_ID;
 
-/// The button that opens the explanation.
-pub const EXPLAIN_ID: &str = "explain";
 /// Its heading, where the focus goes then.
 pub const EXPLANATION_ID: &str = "explanation";
 
@@ -43,7 +42,7 @@ pub fn ExplanationLens() -> impl IntoView {
     });
     let close = move |_| {
         playground.send(Event::CloseExplanation);
-        focus::when_rendered(EXPLAIN_ID);
+        focus::when_rendered(CAPTION_ID);
     };
     let line = move |(place, Sentence { step, time_us, statement, .. }): (usize, Sentence)| {
         let current = move || {

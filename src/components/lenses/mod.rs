@@ -9,6 +9,7 @@ pub mod inspector;
 pub mod metrics;
 pub mod script;
 pub mod story;
+mod story_mode;
 pub mod system;
 pub mod wire;
 

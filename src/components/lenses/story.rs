@@ -9,8 +9,8 @@ use view::seconds;
 use view::timeline::MarkKind;
 
 use super::commands::CommandList;
+use super::story_mode::{StoryMode, StoryModeSwitch};
 use crate::components::list::For;
-use crate::components::story_mode::{StoryMode, StoryModeSwitch, use_story_mode};
 use crate::components::words::{NOTHING_YET, told};
 use crate::platform::{focus, timers};
 use crate::playground::{Event, use_playground};
@@ -65,7 +65,7 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
             _ => playground.read(|session| session.step_count()),
         }
     });
-    let mode = use_story_mode();
+    let mode = RwSignal::new(StoryMode::DEFAULT);
     let listed = Memo::new(move |_| mode.get() == StoryMode::Commands);
     let detail = Memo::new(move |_| match mode.get() {
         StoryMode::Sentences(detail) => detail,
@@ -157,15 +157,13 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
             view! { <p class="routine since">{summary}</p> }
         })
     };
-    // The switch is in the More menu, and stays at hand here once it has been used.
-    let is_customized = Memo::new(move |before| before == Some(&true) || mode.get() != StoryMode::DEFAULT);
-    let tools = move || (shown.get() && is_customized.get()).then(|| view! { <StoryModeSwitch /> });
+    let tools = move || shown.get().then(|| view! { <StoryModeSwitch current=mode /> });
     let is_empty = Memo::new(move |_| lines.with(Vec::is_empty));
     view! {
         <div class="story" class:unseen=move || !shown.get()>
             <Frame kind=LensKind::Story tools=tools.into_any()>
                 {move || (shown.get() && listed.get()).then(|| view! { <CommandList /> })}
-                // It may be read at leisure; announcements go through the status line, which is limited in rate.
+                // It may be read at leisure; only the caption is announced.
                 <div
                     class="lines"
                     class:away=move || listed.get()

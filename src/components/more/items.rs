@@ -12,9 +12,8 @@ use crate::components::stage::picture::PictureSwitch;
 use crate::components::stage::tools::distance::{self, DistanceSwitch};
 use crate::components::stage::tools::{CutOffLeader, Reseed, ask, settings};
 use crate::components::stage::zoom::ZoomButtons;
-use crate::components::story_mode::StoryModeSwitch;
 use crate::platform::{events, theme};
-use crate::playground::use_playground;
+use crate::playground::{Event, use_playground};
 use crate::reactive::RwSignal;
 
 /// The items, in groups. A click on one closes the menu, unless it opens a form or is worth repeating.
@@ -26,12 +25,22 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     let has_header = router.chrome == Chrome::Full && !router.present.get_untracked();
     let has_settings = lab.params.iter().any(|param| settings::is_offered(playground, param));
     let in_cluster = !untrack(|| playground.is_one_machine());
-    let has_distance = in_cluster && lab.params.iter().any(|param| param.key == DISTANCE.key);
-    let subject = if in_cluster { "Cluster" } else { "Machine" };
+    let has_distance = lab.params.iter().any(|param| param.key == DISTANCE.key);
     let close = move |event: leptos::ev::MouseEvent| {
         if events::target_matches(&event, "button") && !events::target_matches(&event, ".opens-form, .zoom") {
             closer.close();
         }
+    };
+    let network_group = move || {
+        view! {
+            <div role="group" aria-label="Network options">
+                <h2>"Network"</h2>
+                <FormItem form opens=Dialog::Split icon=Icon::Split />
+                {(!lab.actions.is_empty()).then(|| view! { <CutOffLeader /> })}
+                {(has_distance && !untrack(|| distance::is_offered(playground))).then(|| view! { <DistanceSwitch /> })}
+            </div>
+        }
+        .into_any()
     };
     let view_group = move || {
         view! {
@@ -41,7 +50,6 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
                     {in_cluster.then(|| view! { <PictureSwitch /> })}
                     <ZoomButtons />
                 </div>
-                {has_header.then(|| view! { <h2>"Story"</h2><div class="menu-row"><StoryModeSwitch /></div> })}
             </div>
         }
         .into_any()
@@ -49,16 +57,18 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     view! {
         <div class="menu" on:click=close>
             {has_header.then(|| view! { <HeaderItems form /> })}
-            <div role="group" aria-label=subject>
-                <h2>{subject}</h2>
-                {(in_cluster && !lab.actions.is_empty()).then(|| view! { <CutOffLeader /> })}
-                {in_cluster.then(|| view! { <FormItem form opens=Dialog::Split icon=Icon::Split /> })}
-                {ask::any_request(playground).then(|| view! { <FormItem form opens=Dialog::Request icon=Icon::Ask /> })}
-                {has_settings.then(|| view! { <FormItem form opens=Dialog::Settings icon=Icon::Sliders /> })}
-                <FormItem form opens=Dialog::Compare icon=Icon::Beside />
+            <div role="group" aria-label="Run">
+                <h2>"Run"</h2>
+                <button title="The same run from the start" on:click=move |_| playground.send(Event::Reset)>
+                    <Glyph icon=Icon::Reset />
+                    <span>"Reset"</span>
+                </button>
                 <Reseed />
-                {(has_distance && !untrack(|| distance::is_offered(playground))).then(|| view! { <DistanceSwitch /> })}
+                {has_settings.then(|| view! { <FormItem form opens=Dialog::Settings icon=Icon::Sliders /> })}
+                {ask::any_request(playground).then(|| view! { <FormItem form opens=Dialog::Request icon=Icon::Ask /> })}
+                <FormItem form opens=Dialog::Compare icon=Icon::Beside />
             </div>
+            {in_cluster.then(network_group)}
             {(!at_home).then(view_group)}
             {has_header.then(|| view! { <PageItems /> })}
         </div>
@@ -78,7 +88,7 @@ fn FormItem(form: RwSignal<Option<Dialog>>, opens: Dialog, icon: Icon) -> impl I
     .into_any()
 }
 
-/// The header's buttons, for windows in which the header has no room for them.
+/// The header's buttons, for when the header does not show them.
 #[component]
 fn HeaderItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     let tours = use_router().tours();
@@ -93,10 +103,6 @@ fn HeaderItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     view! {
         <div class="unless-wide">
             {catalog::catalog().tours_of(use_playground().lab.get_untracked().id).map(tour).collect_view()}
-            <button data-addon="search" aria-haspopup="dialog">
-                <Glyph icon=Icon::Bug />
-                <span>"Find a bug"</span>
-            </button>
             <FormItem form opens=Dialog::Share icon=Icon::Heal />
         </div>
     }

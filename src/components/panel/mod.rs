@@ -1,7 +1,8 @@
-//! The panel: tabs with the lenses, and a summary of the checks. On a phone it is below the playback row, and opens on demand.
+//! The panel: tabs with the lenses, and a summary of the checks. It is closed until something asks for it.
 
 mod sections;
 mod state;
+mod status;
 mod summary;
 
 use catalog::address::Chrome;
@@ -19,11 +20,11 @@ use super::dialogs::prefetch_workbench;
 use super::icons::{Glyph, Icon};
 use super::lenses::story::Story;
 use super::lenses::wire::Wire;
-use super::story_mode::use_story_mode;
-use super::timeline::latest_sentence;
 use sections::Section;
-pub use state::use_panel;
-use state::{PanelState, Tab};
+use state::Tab;
+pub use state::{PanelState, use_panel};
+use status::STATUS_ID;
+pub use status::StatusChip;
 use summary::ChecksSummary;
 
 const CONTENT_ID: &str = "tab-content";
@@ -32,38 +33,23 @@ const CONTENT_ID: &str = "tab-content";
 #[component]
 pub fn Panel() -> impl IntoView {
     let playground = use_playground();
-    let violated = Memo::new(move |_| {
-        playground.verdicts.with(|verdicts| verdicts.iter().any(|verdict| verdict.status == "violated"))
-    });
-    let panel = PanelState::new(playground, violated);
-    provide_context(panel);
-    // Choosing a level of detail in the More menu shows the story.
-    let story_mode = use_story_mode();
-    Effect::new(move |before: Option<()>| {
-        story_mode.track();
-        if before.is_some() {
-            panel.open(Tab::Story);
+    let (panel, router) = (use_panel(), use_router());
+    // The system is also edited on the stage, while the panel is closed.
+    Effect::new(move |_| {
+        if router.chrome == Chrome::Full && Tab::editor_of(playground.lab.get()) == Some(Tab::System) {
+            hooks::start_addon("system");
         }
     });
-    let expanded = Memo::new(move |_| panel.narrow.get() && panel.is_open());
+    let has_tabs = Memo::new(move |_| panel.has_tabs());
     let close = move || {
-        panel.collapse();
-        focus::by_id(untrack(|| panel.tab()).element_id());
+        panel.set_open(false);
+        focus::by_id(STATUS_ID);
     };
     let escape = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && expanded.get_untracked() && !event.default_prevented() {
+        if event.key() == "Escape" && panel.narrow.get_untracked() && !event.default_prevented() {
             event.prevent_default();
             close();
         }
-    };
-    let close_button = move || {
-        expanded.get().then(|| {
-            view! {
-                <button class="square plain" aria-label="Close the panel" on:click=move |_| close()>
-                    <Glyph icon=Icon::Down />
-                </button>
-            }
-        })
     };
     // Each lens comes and goes by itself, so that the others keep their focus.
     let kinds = move || playground.lab.get().lenses.to_vec();
@@ -76,25 +62,32 @@ pub fn Panel() -> impl IntoView {
             kind => (move || shown.get().then(|| Section::Lens(kind).show())).into_any(),
         }
     };
-    let inspecting = Memo::new(move |_| panel.is_open() && panel.tab() == Tab::Inspect);
+    let inspecting = Memo::new(move |_| has_tabs.get() && panel.tab() == Tab::Inspect);
     let explained = Memo::new(move |_| playground.explanation.with(Option::is_some));
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
     view! {
-        <div class="panel-head" class:expanded=move || expanded.get() class:opened=move || panel.is_opened.get() on:keydown=escape>
-            <Tabs violated />
-            {close_button}
+        <div class="panel-head" hidden=move || !has_tabs.get() on:keydown=escape>
+            <Tabs violated=panel.violated />
+            <button class="square plain" aria-label="Close the panel" on:click=move |_| close()>
+                <Glyph icon=Icon::Cross />
+            </button>
         </div>
-        <div id=CONTENT_ID class="tab-content" role="tabpanel" aria-labelledby=move || panel.tab().element_id() on:keydown=escape>
+        <div
+            id=CONTENT_ID
+            class="tab-content"
+            role=move || has_tabs.get().then_some("tabpanel")
+            aria-labelledby=move || has_tabs.get().then(|| panel.tab().element_id())
+            on:keydown=escape
+        >
             {move || inspecting.get().then(|| view! { <LensButtons /> })}
-            {move || (!panel.is_open()).then(|| view! { <p class="latest">{move || latest_sentence(playground)}</p> })}
             // Focusable, so that the keyboard can scroll it.
-            <div class="lens-list" tabindex="0">
+            <div class="lens-list" tabindex=move || panel.is_open().then_some("0")>
                 {move || explained.get().then(|| Section::Explanation.show())}
                 {move || paired.get().then(|| Section::Differences.show())}
                 <For each=kinds key=|kind| *kind let:kind>{lens(kind)}</For>
             </div>
         </div>
-        {move || (!panel.logged.get()).then(|| view! { <ChecksSummary /> })}
+        {move || (has_tabs.get() && !panel.logged.get()).then(|| view! { <ChecksSummary /> })}
     }
     .into_any()
 }
@@ -107,13 +100,6 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
         playground.verdicts.with(|verdicts| verdicts.iter().filter(|verdict| verdict.suspended.is_some()).count())
     });
     let editor = Memo::new(move |_| Tab::editor_of(playground.lab.get()));
-    // The system is also edited on the stage, while a phone's panel is folded.
-    let has_panel = use_router().chrome == Chrome::Full;
-    Effect::new(move |_| {
-        if has_panel && editor.get() == Some(Tab::System) {
-            hooks::start_addon("system");
-        }
-    });
     let button = move |tab: Tab| {
         let alarm = move || {
             (tab == Tab::Checks && violated.get())
@@ -132,7 +118,7 @@ fn Tabs(violated: Memo<bool>) -> impl IntoView {
                 disabled=move || tab != Tab::Inspect && panel.logged.get()
                 aria-selected=move || (panel.tab() == tab).to_string()
                 aria-controls=CONTENT_ID
-                on:click=move |_| panel.select(tab)
+                on:click=move |_| panel.open(tab)
             >
                 {tab.title()}
                 {alarm}

@@ -1,14 +1,18 @@
-//! The panel's state: the selected tab, the lenses that it shows, and on a phone whether it is expanded.
+//! The panel's state: the selected tab, the lenses that it shows, and whether it is open.
 
+use catalog::address::Chrome;
 use lab::LabInfo;
 use leptos::prelude::*;
 use view::lens::LensKind;
 
-use crate::app::tour::Tours;
+use crate::app::Router;
 use crate::components::space_time::Place;
-use crate::platform::media;
+use crate::platform::{dom, focus, media, storage};
 use crate::playground::{Event, Playground};
 use crate::reactive::{Effect, Memo, RwSignal};
+
+/// The key in local storage of the reader's choice: `open` or `closed`.
+const STORAGE_KEY: &str = "netsplit-panel";
 
 /// The built-in lenses of the Inspect tab. The lab's own panes come before them.
 const INSPECT: [LensKind; 6] =
@@ -73,24 +77,31 @@ impl Tab {
 #[derive(Clone, Copy)]
 pub struct PanelState {
     playground: Playground,
+    router: Router,
     /// Whether the window has the phone layout.
     pub narrow: RwSignal<bool>,
     /// Whether the stage shows an imported log. Only the comparison of two events applies to one.
     pub logged: Memo<bool>,
     /// Whether the lab runs on one machine, which has no messages to show.
     pub one_machine: Memo<bool>,
+    pub violated: Memo<bool>,
     tab: RwSignal<Tab>,
     /// Lenses that the selected tab shows besides its own, because they were requested together.
     extra: RwSignal<Vec<LensKind>>,
-    /// Whether the tab's content is open in the phone layout, which otherwise shows only the tabs and the latest sentence.
-    expanded: RwSignal<bool>,
-    /// Whether the reader has opened a tab, which then gets more of the column that it shares with a tour's words.
-    pub is_opened: RwSignal<bool>,
+    visibility: RwSignal<Visibility>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Visibility {
+    Closed,
+    /// Only the requested lenses, beside the picture of a tour or a figure.
+    Lenses,
+    Tabs,
 }
 
 impl PanelState {
     /// Creates the state, and makes it follow addresses, tours, violations and comparisons.
-    pub fn new(playground: Playground, violated: Memo<bool>) -> Self {
+    pub fn new(playground: Playground, router: Router) -> Self {
         let narrow = RwSignal::new(media::is_narrow());
         if let Some(guard) = media::on_narrow_change(move |now| narrow.set(now)) {
             guard.keep();
@@ -99,24 +110,18 @@ impl PanelState {
         let (tab, extra) = (RwSignal::new(Tab::Story), RwSignal::new(Vec::new()));
         let logged = Memo::new(move |_| place.is_logged());
         let one_machine = Memo::new(move |_| playground.is_one_machine());
-        let this = Self {
-            playground,
-            narrow,
-            logged,
-            one_machine,
-            tab,
-            extra,
-            expanded: RwSignal::new(false),
-            is_opened: RwSignal::new(false),
-        };
-        let tours = expect_context::<Tours>();
-        let on_tour = Memo::new(move |_| tours.is_running());
+        let violated = Memo::new(move |_| {
+            playground.verdicts.with(|verdicts| verdicts.iter().any(|verdict| verdict.status == "violated"))
+        });
+        let visibility = RwSignal::new(Visibility::Closed);
+        let this = Self { playground, router, narrow, logged, one_machine, violated, tab, extra, visibility };
+        let on_tour = Memo::new(move |_| router.tours().is_running());
         Effect::new(move |_| {
             let requested = playground.requested_lenses.get();
             if on_tour.get() {
                 this.show_for_tour(requested, &playground.highlight.get());
             } else {
-                this.show(requested);
+                untrack(|| this.show_for_lab(requested));
             }
         });
         Effect::new(move |_| {
@@ -130,13 +135,19 @@ impl PanelState {
                 this.add(LensKind::Metrics);
             }
         });
-        // On a phone an explanation appears below the tabs, and needs their content's room.
-        let explained = Memo::new(move |_| playground.explanation.with(Option::is_some));
+        let is_needed = Memo::new(move |_| logged.get() || playground.explanation.with(Option::is_some));
         Effect::new(move |_| {
-            if explained.get() {
-                this.collapse();
+            if is_needed.get() {
+                visibility.set(Visibility::Tabs);
             }
         });
+        Effect::new(move |_| {
+            dom::set_root_attribute(
+                "data-panel",
+                this.is_open().then(|| if this.has_tabs() { "tabs" } else { "lenses" }),
+            )
+        });
+        on_cleanup(|| dom::set_root_attribute("data-panel", None));
         this
     }
 
@@ -145,9 +156,26 @@ impl PanelState {
         if self.logged.get() { Tab::Inspect } else { self.tab.get() }
     }
 
-    /// Whether the selected tab's content is visible.
+    /// Whether the panel is on screen. An embed or a talk shows it only without its tabs.
     pub fn is_open(self) -> bool {
-        !self.narrow.get() || self.expanded.get()
+        self.visibility.get() == Visibility::Lenses || self.has_tabs()
+    }
+
+    pub fn has_tabs(self) -> bool {
+        self.visibility.get() == Visibility::Tabs && self.router.has_panel()
+    }
+
+    /// Opens or closes the panel at the reader's request, and remembers that choice.
+    pub fn set_open(self, is_open: bool) {
+        self.visibility.set(if is_open { Visibility::Tabs } else { Visibility::Closed });
+        if !self.router.embedded {
+            storage::set(STORAGE_KEY, if is_open { "open" } else { "closed" });
+        }
+        if is_open {
+            focus::when_rendered(untrack(|| self.tab()).element_id());
+        } else if self.playground.explanation.with_untracked(Option::is_some) {
+            self.playground.send(Event::CloseExplanation);
+        }
     }
 
     /// Whether a lens is visible.
@@ -167,21 +195,11 @@ impl PanelState {
         panes.chain(INSPECT).filter(|&kind| self.offers(kind)).collect()
     }
 
-    /// Selects a tab. On a phone, selecting the open tab again closes it.
-    pub fn select(self, tab: Tab) {
-        let was_open = self.expanded.get_untracked() && self.tab.get_untracked() == tab;
-        self.open(tab);
-        if was_open && self.narrow.get_untracked() {
-            self.collapse();
-        }
-    }
-
     /// Opens a tab with only its own lenses. Inspect never opens empty.
     pub fn open(self, tab: Tab) {
         self.tab.set(tab);
         self.extra.set(Vec::new());
-        self.expanded.set(true);
-        self.is_opened.set(true);
+        self.visibility.set(Visibility::Tabs);
         if tab == Tab::Inspect {
             let offered = untrack(|| self.inspect_lenses());
             if let Some(&first) = offered.first()
@@ -205,11 +223,6 @@ impl PanelState {
         }
     }
 
-    /// Closes the tab's content in the phone layout.
-    pub fn collapse(self) {
-        self.expanded.set(false);
-    }
-
     fn offers(self, kind: LensKind) -> bool {
         self.playground.lab.with(|lab| lab.lenses.contains(&kind))
             && (kind == LensKind::Comparison || !self.logged.get())
@@ -224,32 +237,43 @@ impl PanelState {
     fn show(self, lenses: Vec<LensKind>) {
         let usual = Tab::editor_of(self.playground.lab.get_untracked()).unwrap_or(Tab::Story);
         self.tab.set(lenses.first().map_or(usual, |&first| Tab::of(first)));
-        self.expanded.set(!lenses.is_empty());
-        self.is_opened.set(false);
         self.extra.set(lenses);
     }
 
-    /// Shows the lenses that a tour's step names or highlights. A step that names none refers to the lab's default lenses.
-    fn show_for_tour(self, requested: Vec<LensKind>, highlighted: &[String]) {
+    /// Opens for requested lenses. Where there is room, it also opens for an editor, and for a reader who left it open.
+    fn show_for_lab(self, requested: Vec<LensKind>) {
+        let is_remembered = !self.router.embedded && storage::get(STORAGE_KEY).is_some_and(|it| it == "open");
+        let is_wanted =
+            Tab::editor_of(self.playground.lab.get()).is_some() || is_remembered && !self.router.in_lesson();
+        self.visibility.set(if !requested.is_empty() && self.router.chrome != Chrome::Full {
+            Visibility::Lenses
+        } else if !requested.is_empty() || is_wanted && !self.narrow.get() {
+            Visibility::Tabs
+        } else {
+            Visibility::Closed
+        });
+        self.show(requested);
+    }
+
+    /// Shows the lenses that a tour's step names or highlights. Without any, the closed panel holds the lab's default lenses.
+    fn show_for_tour(self, mut lenses: Vec<LensKind>, highlighted: &[String]) {
         let lab = self.playground.lab.get_untracked();
-        let is_default = requested.is_empty();
-        let mut lenses = if is_default { lab.opening_lenses.to_vec() } else { requested };
-        let highlighted: Vec<_> = highlighted.iter().filter_map(|name| lab.lens(name)).collect();
-        for &kind in &highlighted {
+        for kind in highlighted.iter().filter_map(|name| lab.lens(name)) {
             if !lenses.contains(&kind) {
                 lenses.push(kind);
             }
         }
-        self.show(lenses);
-        // On a phone the default story and checks are not worth the stage's room.
-        if is_default && highlighted.is_empty() && self.tab.get_untracked() != Tab::Inspect {
-            self.collapse();
-        }
+        let is_named = !lenses.is_empty();
+        self.show(if is_named { lenses } else { lab.opening_lenses.to_vec() });
+        self.visibility.set(if is_named { Visibility::Lenses } else { Visibility::Closed });
     }
 
     /// Brings up a lens because of an event in the run. It replaces the story, leaves the editor its room, and joins anything
     /// else that the user has chosen.
     fn add(self, kind: LensKind) {
+        if self.visibility.get_untracked() == Visibility::Lenses {
+            return;
+        }
         self.playground.send(Event::OpenLens(kind));
         match self.tab.get_untracked() {
             Tab::Script | Tab::System => {}

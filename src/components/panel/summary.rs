@@ -20,6 +20,7 @@ pub fn ChecksSummary() -> impl IntoView {
         <div class="checks-summary">
             {line(summary, |summary| summary.safety.as_ref())}
             {line(summary, |summary| summary.service.as_ref())}
+            <button data-addon="search" aria-haspopup="dialog"><Glyph icon=Icon::Bug />"Find a bug"</button>
         </div>
     }
     .into_any()
@@ -30,14 +31,19 @@ fn line(summary: Memo<Summary>, select: fn(&Summary) -> Option<&SummaryLine>) ->
     let severity = Memo::new(move |_| summary.with(|summary| select(summary).map(|line| line.severity)));
     let text = move || summary.with(|summary| select(summary).map(|line| line.text.replace(" ms", "\u{a0}ms")));
     let line = move || {
-        let (class, icon) = match severity.get()? {
-            Severity::Ok => ("holds", Icon::Check),
-            Severity::Warning => ("warning", Icon::Warning),
-            Severity::Violated => ("violated", Icon::Cross),
-        };
+        let (class, icon) = severity_look(severity.get()?);
         Some(
             view! { <p class=class><span class="mark" aria-hidden="true"><Glyph icon /></span><span>{text}</span></p> },
         )
     };
     line.into_any()
+}
+
+/// The class and the icon of a severity.
+pub const fn severity_look(severity: Severity) -> (&'static str, Icon) {
+    match severity {
+        Severity::Ok => ("holds", Icon::Check),
+        Severity::Warning => ("warning", Icon::Warning),
+        Severity::Violated => ("violated", Icon::Cross),
+    }
 }

@@ -90,7 +90,7 @@ impl Framing {
             }
             let center = |stage: &Stage, layout: &Layout| {
                 let scene = stage.scene.as_ref()?;
-                Some(layout.target_box(stage, scene, scene.callout.as_ref()?).center().1 * layout.scale)
+                Some(layout.target_box(stage, scene, scene.callout.as_ref()?.target).center().1 * layout.scale)
             };
             playground.with_layout(center).flatten()
         });
@@ -102,10 +102,10 @@ impl Framing {
     }
 }
 
-/// Frames some nodes, and the callout if there is one.
+/// Frames some nodes.
 fn zoom_to(nodes: &[String], stage: &Stage, layout: &Layout) -> Option<Zoom> {
     let indices = (0..stage.nodes.len()).filter(|&index| nodes.contains(&stage.nodes[index].id));
-    let areas = indices.map(|index| layout.extent(index)).chain(layout.callout_area());
+    let areas = indices.map(|index| layout.extent(index));
     let area: Rect = areas.reduce(|all, area| all.union(&area))?.grown(ZOOM_MARGIN);
     let ((width, height), (x, y)) = (stage.size(), area.center());
     Some(Zoom::framing((x / width, y / height), (area.width / width, area.height / height)))

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use view::Picture;
 use view::scene::Control;
 
-use crate::app::use_app;
+use crate::app::{use_app, use_router};
 use crate::components::ring::fields::VnodeSlider;
 use crate::platform::timers;
 use crate::playground::{Event, use_playground};
@@ -15,10 +15,10 @@ use crate::reactive::{Memo, RwSignal, StoredValue};
 /// A slider's value is applied when it is released, or after it has rested for this long, in ms.
 const REST_MS: f64 = 400.0;
 
-/// The controls that the scene lists, or those that a challenge allows.
+/// The controls that the scene lists, or those that a challenge allows. A tour's step has them only if its task needs them.
 #[component]
 pub fn LiveControls() -> impl IntoView {
-    let (app, playground) = (use_app(), use_playground());
+    let (app, playground, tours) = (use_app(), use_playground(), use_router().tours());
     let has_ring = Memo::new(move |_| playground.lab.get().picture == Picture::Ring && !app.in_challenge());
     let controls = Memo::new(move |_| {
         let params = playground.lab.get().params;
@@ -26,6 +26,7 @@ pub fn LiveControls() -> impl IntoView {
         let with_params = |controls: &[Control]| controls.iter().filter_map(with_param).collect::<Vec<_>>();
         match app.attempt.get() {
             Some(attempt) => with_params(&attempt.challenge.controls),
+            None if tours.step.with(|step| step.as_ref().is_some_and(|step| !step.uses_settings)) => Vec::new(),
             None => playground.with_scene(|scene| with_params(&scene.controls)).unwrap_or_default(),
         }
     });

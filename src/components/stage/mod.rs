@@ -2,7 +2,6 @@
 //! serves them all.
 
 pub mod board;
-pub mod causes;
 pub mod framing;
 mod gesture;
 pub mod ghost;
@@ -26,8 +25,7 @@ use render::Rect;
 use view::Stage;
 use view::placement::Placement;
 
-use crate::app::tour::Tours;
-use crate::app::use_app;
+use crate::app::use_router;
 use crate::loader::split_point;
 use crate::platform::canvas::Painter;
 use crate::platform::{events, measure, media};
@@ -74,7 +72,6 @@ pub fn StageView() -> impl IntoView {
     if let Some(guard) = media::on_narrow_change(move |now| narrow.set(now)) {
         guard.keep();
     }
-    provide_context(causes::Broken::new(playground));
     let gestures = gesture::Gestures::new(playground, ring, layers);
     provide_context(gestures);
     let has_preview = Memo::new(move |_| !second && playground.branch_preview.with(Option::is_some));
@@ -100,7 +97,14 @@ pub fn StageView() -> impl IntoView {
     });
     let framing = framing::Framing::new(playground);
     provide_context(framing);
-    let (app, tours) = (use_app(), expect_context::<Tours>());
+    if !second {
+        framing.follow_tour(playground);
+    }
+    let router = use_router();
+    let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
+    let words = move || if paired.get() { view! { <side::Side /> }.into_any() } else { view! { <Guide /> }.into_any() };
+    // A lesson's words take the whole head.
+    let in_lesson = Memo::new(move |_| router.in_lesson() && !paired.get());
     let zooming = zoom::Zooming::new(playground, layers);
     let zoomed = Memo::new(move |_| playground.zoom.get().scale > 1.0);
     Effect::new(move |_| {
@@ -128,11 +132,10 @@ pub fn StageView() -> impl IntoView {
     });
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
     view! {
-        <section class="stage" class:touring=move || tours.is_running() || app.in_challenge() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
+        <section class="stage" class:touring=move || in_lesson.get() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
             <div class="stage-head">
-                <Guide />
-                <headlines::Headlines />
-                <scene::CalloutLine />
+                {words}
+                {move || (!in_lesson.get()).then(headlines::Headlines)}
             </div>
             {(!second).then(|| view! { <picture::PictureBar /> })}
             {move || space_time.shown.get().then(|| lazy(diagram(), narrow))}
@@ -193,9 +196,11 @@ pub fn StageView() -> impl IntoView {
                 </div>
                 {framing.more_button()}
             </div>
-            <scene::CalloutStrip />
             <scene::Description />
-            <div class="stage-foot">{(!second).then(|| view! { <live_controls::LiveControls /> })}{(!second).then(|| view! { <tools::Tools /> })}</div>
+            <div class="stage-foot">
+                {move || in_lesson.get().then(headlines::Headlines)}
+                {(!second).then(|| view! { <live_controls::LiveControls /><tools::Tools /> })}
+            </div>
         </section>
     }
     .into_any()

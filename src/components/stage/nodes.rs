@@ -15,7 +15,6 @@ use crate::reactive::Memo;
 
 use super::super::ring::use_ring;
 use super::PICKED_ID;
-use super::causes::Broken;
 use super::gesture::Gestures;
 
 /// How far an arrow key moves a node, in units of the stage.
@@ -81,9 +80,8 @@ fn NodeView(index: usize) -> impl IntoView {
         let elsewhere = || playground.pointed.with(|pointed| matches!(pointed, Some(Id::Node(name)) if *name == id));
         playground.highlight.with(|names| names.contains(&id)) || gestures.pointed.get().is_none() && elsewhere()
     });
-    let broken = expect_context::<Broken>();
     let blamed = Memo::new(move |_| {
-        let is_blamed = |node: &Node| broken.blames(playground, &node.id);
+        let is_blamed = |node: &Node| playground.is_blamed(&node.id);
         node.with(|node| node.as_ref().is_some_and(is_blamed))
     });
     // Beside another run the eye goes to what is not as it is there.

@@ -1,9 +1,9 @@
-//! The SVG parts of a scene: groups and shelves, cards, gates and the callout. `render` draws them.
+//! The SVG parts of a scene: groups and shelves, cards, gates and the halo. `render` draws them.
 
 use leptos::prelude::*;
 use render::{Figure, Layout, details, draw};
+use view::Stage;
 use view::scene::Scene;
-use view::{Picture, Stage};
 
 use crate::components::drawing::drawing;
 use crate::components::list::For;
@@ -32,7 +32,7 @@ pub fn Backdrop() -> impl IntoView {
     (figures("sides", unless_custom(draw::sides)), figures("backdrop", unless_custom(draw::backdrop)))
 }
 
-/// Makes a part follow each step that changes the board or the callout's target.
+/// Makes a part follow each step that changes the board.
 fn in_step_with_board(draw: fn(&Stage, &Layout) -> Vec<Figure>) -> Box<Draw> {
     let playground = use_playground();
     Box::new(move |stage, layout| {
@@ -59,11 +59,16 @@ pub fn Cards() -> impl IntoView {
     .into_any()
 }
 
-/// The callout, and above it the details that the layout dropped from the node that is pointed at, focused or selected.
+/// The halo of the caption's subject, and above it the details that the layout dropped from the node that is pointed at, focused or selected.
 #[component]
 pub fn Annotations() -> impl IntoView {
     let playground = use_playground();
     let gestures = expect_context::<Gestures>();
+    let subject = Memo::new(move |_| playground.caption.with(|caption| caption.subject));
+    let halo = move |stage: &Stage, layout: &Layout| {
+        playground.board_revision.track();
+        subject.get().map(|subject| draw::halo(stage, layout, subject)).unwrap_or_default()
+    };
     let plate = move |stage: &Stage, layout: &Layout| {
         let selected = playground.selected.with(|selected| match selected {
             Some(Selection::Node(id)) => stage.nodes.iter().position(|node| node.id == *id),
@@ -77,69 +82,23 @@ pub fn Annotations() -> impl IntoView {
         }
     };
     view! {
-        {figures("scene-callout", in_step_with_board(draw::callout))}
-        {figures("node-details", Box::new(plate))}
-    }
+            {figures("halo", Box::new(halo))}
+            {figures("node-details", Box::new(plate))}
+        }
     .into_any()
 }
 
-/// The callout as a strip below a lab's own diagram. The strip keeps its height while it is empty, so the picture
-/// stays in place. [`Description`] announces the same text.
-#[component]
-pub fn CalloutStrip() -> impl IntoView {
-    let playground = use_playground();
-    let shown = Memo::new(move |_| {
-        let is_special =
-            playground.lab.get().picture != Picture::Network && playground.picture.get() == Picture::SpaceTime;
-        is_special && playground.with_scene(|_| ()).is_some()
-    });
-    let words = Memo::new(move |_| {
-        playground.with_scene(|scene| scene.callout.clone()).flatten().map(|callout| (callout.title, callout.text))
-    });
-    let callout = move || {
-        let (title, text) = words.get()?;
-        // The text follows on the same line.
-        let stop = if title.ends_with(['.', '!', '?']) { "" } else { "." };
-        Some(view! { <p><b>{title + stop}</b>" "<span>{text}</span></p> })
-    };
-    move || shown.get().then(|| view! { <div class="callout-strip" aria-hidden="true">{callout}</div> })
-}
-
-/// The title of a callout that has no room in the picture. It covers the headlines meanwhile.
-#[component]
-pub fn CalloutLine() -> impl IntoView {
-    let playground = use_playground();
-    let title = Memo::new(move |_| {
-        let title = |stage: &Stage, layout: &Layout| {
-            let has_no_room = layout.custom.is_none() && layout.callout_area().is_none();
-            let callout = stage.scene.as_ref()?.callout.as_ref()?;
-            has_no_room.then(|| callout.title.clone())
-        };
-        playground.with_layout(title).flatten()
-    });
-    move || title.get().map(|title| view! { <p class="callout-line" aria-hidden="true">{title}</p> })
-}
-
-/// The text for screen readers about the parts that have no button: the partition and the callout, which are announced, and the gates.
+/// The text for screen readers about the parts that have no button: the partition and the gates.
 #[component]
 pub fn Description() -> impl IntoView {
     let playground = use_playground();
-    // The text may have running figures, so only a new title is announced.
-    let callout = Memo::new(move |before: Option<&(String, String)>| {
-        match (playground.with_scene(|scene| scene.callout.clone()).flatten(), before) {
-            (Some(callout), Some(before)) if callout.title == before.0 => before.clone(),
-            (Some(callout), _) => (callout.title.clone(), format!("{} {}", callout.title, callout.text)),
-            (None, _) => Default::default(),
-        }
-    });
     let parts = Memo::new(move |_| {
         let describe = |it: &Scene| Scene { wires: it.wires.clone(), ..Scene::default() }.spoken();
         playground.stage.with(|stage| stage.scene.as_ref().map(describe).unwrap_or_default().join(". "))
     });
     let sides = Memo::new(move |_| playground.stage.with(view::side_summary::spoken));
     view! {
-        <p class="unseen sides-text" aria-live="polite">{move || sides.get()}</p>
-        <p class="unseen callout-text" aria-live="polite">{move || callout.get().1}</p>
+        <p class="unseen sides-text">{move || sides.get()}</p>
         <p class="unseen">{move || parts.get()}</p>
     }
     .into_any()

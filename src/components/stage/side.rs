@@ -3,23 +3,26 @@
 use leptos::prelude::*;
 
 use crate::app::use_router;
+use crate::components::guide::{CAPTION_ID, Causes};
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::focus;
 use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
-/// The run's name and the most severe line of its summary. The second run also has the button that closes it.
+/// The run's name and its state in one line. The second run also has the button that closes it.
 #[component]
 pub fn Side() -> impl IntoView {
     let (playground, tours) = (use_playground(), use_router().tours());
     let name = move || playground.side_label();
+    // The caption, or else the status.
     let summary = Memo::new(move |_| {
-        playground.revision.track();
-        playground.read(|session| session::contrast::worst_line(&session.checks_summary())).map(|line| line.text)
+        let title = playground.caption.with(|caption| caption.title.clone());
+        if title.is_empty() { playground.status().map(|line| line.text) } else { Some(title) }
     });
+    let is_violated = Memo::new(move |_| playground.violation.with(Option::is_some));
     let close = move |_| {
         playground.send(Event::Compare(None));
-        focus::when_rendered(crate::components::guide::HINT_ID);
+        focus::when_rendered(CAPTION_ID);
     };
     let close_button = move || {
         (playground.is_second() && !tours.is_running()).then(|| {
@@ -32,10 +35,13 @@ pub fn Side() -> impl IntoView {
         })
     };
     view! {
-        {close_button}
-        <div class="side">
-            <h1>{name}</h1>
-            <p>{move || summary.get()}</p>
+        <div class="side" class:is-violated=move || is_violated.get()>
+            <div>
+                <h1>{name}</h1>
+                <p>{move || summary.get()}</p>
+            </div>
+            {move || is_violated.get().then(Causes)}
+            {close_button}
         </div>
     }
 }

@@ -6,7 +6,6 @@ use render::time_axis::spread;
 use view::Sentence;
 
 use crate::app::{use_app, use_router};
-use crate::components::stage::causes::Broken;
 use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
@@ -17,11 +16,11 @@ use super::{Axis, TRACK_Y};
 pub fn CauseMarks(axis: Axis) -> impl IntoView {
     let playground = use_playground();
     let sizes = Memo::new(move |_| axis.sizes());
-    let (app, tours, broken) = (use_app(), use_router().tours(), Broken::new(playground));
+    let (app, tours) = (use_app(), use_router().tours());
     // The numbers refer to the violation's notice, which the card of a tour or a challenge replaces.
     let causes = Memo::new(move |_| {
         let is_replaced = (tours.has_card() || app.in_challenge()) && playground.contrast.with(Option::is_none);
-        if is_replaced { Vec::new() } else { broken.causes(playground) }
+        if is_replaced { Vec::new() } else { playground.causes() }
     });
     let marks = move || {
         let (window, sizes) = (axis.window.get(), sizes.get());

@@ -1,4 +1,4 @@
-//! The playback row, after the play buttons: the time axis, the branches, the speed menu and the caption.
+//! The playback row, after the play buttons: the time axis, the branches, the speed menu and a tooltip.
 
 mod axis;
 pub mod causes;
@@ -11,14 +11,12 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use render::time_axis::{Sizes, Window};
-use view::seconds;
 use view::timeline::Strip;
 
 use crate::platform::keyboard;
-use crate::playground::{Playground, use_playground};
+use crate::playground::use_playground;
 use crate::reactive::{Memo, RwSignal};
 
-use super::words::{NOTHING_YET, told};
 use jumps::Jumper;
 
 /// A lab that plays slower than this, in simulated seconds per second, gets a shorter time axis.
@@ -37,7 +35,7 @@ pub struct Axis {
     width: RwSignal<f64>,
     /// Somebody holds the slider, so nothing may move under the hand.
     held: RwSignal<bool>,
-    /// What the thing under the pointer or in focus is, in place of the newest sentence.
+    /// What the thing under the pointer or in focus is.
     hint: RwSignal<Option<String>>,
     /// What came of a jump, and the time at which it is worth saying.
     notice: RwSignal<Option<(u64, String)>>,
@@ -54,7 +52,7 @@ impl Axis {
 /// The middle of the axis's track, in pixels from its top. The style sheet has it, too.
 const TRACK_Y: f64 = 35.0;
 
-/// The time axis, the branches, the speed menu and the caption.
+/// The time axis, the branches, the speed menu and a tooltip.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let playground = use_playground();
@@ -86,29 +84,17 @@ pub fn Timeline() -> impl IntoView {
         <axis::AxisView axis jumper />
         <lanes::Branches axis />
         <speed::SpeedMenu axis jumper />
-        <Caption axis />
+        <Tooltip axis />
     }
 }
 
-/// Describes the part of the timeline under the pointer, or the result of a jump. Otherwise it has the latest sentence, which
-/// the style sheet shows only where there is no panel.
+/// Describes the part of the timeline under the pointer, or the result of a jump.
 #[component]
-fn Caption(axis: Axis) -> impl IntoView {
+fn Tooltip(axis: Axis) -> impl IntoView {
     let playground = use_playground();
     let hint = Memo::new(move |_| {
         let notice = || axis.notice.get().filter(|(at_us, _)| *at_us == playground.time_us.get());
         axis.hint.get().or_else(|| notice().map(|(_, notice)| notice))
     });
-    let content = move || hint.get().map_or_else(|| latest_sentence(playground), IntoAny::into_any);
-    view! { <p class="caption" class:is-hint=move || hint.with(Option::is_some)>{content}</p> }.into_any()
-}
-
-/// The latest turning point, with its time.
-pub fn latest_sentence(playground: Playground) -> AnyView {
-    match playground.caption.get() {
-        Some(sentence) => {
-            view! { <b>{format!("{} ", seconds(sentence.time_us))}</b>{told(&sentence.statement)} }.into_any()
-        }
-        None => NOTHING_YET.into_any(),
-    }
+    move || hint.get().map(|hint| view! { <p class="timeline-tip">{hint}</p> })
 }

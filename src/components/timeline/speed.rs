@@ -46,13 +46,13 @@ pub fn SpeedMenu(axis: Axis, jumper: Jumper) -> impl IntoView {
         <Popover name label title class="speed-menu menu-button">
             <Speeds />
             <div class="row even">
-                <button title="The same run from the start" on:click=move |_| playground.send(Event::Reset)>
-                    <Glyph icon=Icon::Reset />
-                    "Reset"
-                </button>
                 <button title="Step back (←)" on:click=move |_| playground.send(Event::StepBack)>
                     <Glyph icon=Icon::StepBack />
                     "Step back"
+                </button>
+                <button title="Step (→)" on:click=move |_| playground.send(Event::Step(1))>
+                    <Glyph icon=Icon::Step />
+                    "Step"
                 </button>
             </div>
             <Jumps axis jumper />

@@ -54,7 +54,7 @@ pub fn TourMenu() -> impl IntoView {
             }
         >
             <button id=ids::MENU aria-expanded=move || (count() > 1).then(|| open.get().to_string()) on:click=press>
-                "Take the tour"
+                "Tour"
             </button>
             {move || {
                 open.get().then(|| {

@@ -114,6 +114,26 @@ impl ServiceReport {
         Verdict { property: CLIENTS_SERVED, status, evidence: self.miss.map(|miss| miss.evidence(names)), basis }
     }
 
+    /// The service in a few words: "No service for Bob".
+    #[must_use]
+    pub fn brief(&self, names: &Names) -> String {
+        let kind = self.kind;
+        match &self.condition {
+            Condition::Outage { clients, .. } => match clients.len() {
+                0 => format!("No {kind} succeeds"),
+                1 => format!("No service for {}", names.list(clients)),
+                count => format!("No service for {count} clients"),
+            },
+            Condition::Stuck { count: 1 } => format!("1 {kind} is stuck"),
+            Condition::Stuck { .. } => format!("Some {kind}s are stuck"),
+            Condition::Incident { failed: 0, .. } => "Degraded service".to_owned(),
+            Condition::Incident { failed: 1, .. } => format!("1 {kind} failed"),
+            Condition::Incident { .. } => format!("Some {kind}s failed"),
+            Condition::Unavailable => format!("New {kind}s may fail"),
+            Condition::Unused | Condition::Normal { .. } => "Serving".to_owned(),
+        }
+    }
+
     /// Describes the service and its cause: "No write has succeeded for 12 s: all servers are down".
     #[must_use]
     pub fn describe(&self, names: &Names) -> String {

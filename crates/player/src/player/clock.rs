@@ -14,10 +14,13 @@ use crate::story::SCRUB_MS;
 
 /// The most notes that one event reports. The oldest are dropped.
 const NOTES_MAX: usize = 1_000;
+/// The most that automatic pacing speeds up while the guide waits for the reader, so that an idle run does not race ahead.
+const IDLE_FACTOR_MAX: f64 = 2.0;
 
 impl Player {
     pub(super) fn pause(&mut self) {
         self.halt();
+        self.first.captions.on_pause();
         self.refresh_keeping_emphasis();
     }
 
@@ -124,6 +127,7 @@ impl Player {
         self.report_notes(from_step);
         for (run, _) in self.sides_mut() {
             run.emphasis.advance(elapsed_ms);
+            run.captions.advance(elapsed_ms);
         }
         if !self.playback.is_playing() {
             return self.pause();
@@ -144,8 +148,7 @@ impl Player {
         let is_motion_reduced = self.host.prefers_reduced_motion;
         self.pointer.on_frame(&self.first.messages(is_motion_reduced), shown_us, speed, self.host.now_ms);
         // Of two runs side by side, neither may hurry the other.
-        let factor =
-            if self.comparison.is_some() { 1.0 } else { self.playback.pace_factor(self.first.stage(), elapsed_ms) };
+        let factor = if self.comparison.is_some() { 1.0 } else { self.pace_factor(elapsed_ms) };
         let length_us = elapsed_ms * 1_000.0 * self.pointer.slow_down(speed * factor, elapsed_ms, is_motion_reduced);
         if factor > 1.0
             && let Some(next_us) = self.first.session.next_event_us()
@@ -156,15 +159,30 @@ impl Player {
         length_us
     }
 
+    fn pace_factor(&mut self, elapsed_ms: f64) -> f64 {
+        let captions = &self.first.captions;
+        if self.playback.is_lingering() || self.playback.is_auto_paced() && captions.holds_playback() {
+            return 0.0;
+        }
+        let factor_max = match self.first.session.next_event_us() {
+            None => 1.0,
+            Some(_) if captions.awaits_reader() => IDLE_FACTOR_MAX,
+            Some(_) => f64::INFINITY,
+        };
+        self.playback.pace_factor(self.first.stage(), elapsed_ms).min(factor_max)
+    }
+
     pub(super) fn release_callout(&mut self) {
-        self.first.emphasis.release_callout();
+        self.first.captions.interrupt();
         self.refresh_keeping_emphasis();
     }
 
     /// Refreshes all views. While the run is paused, as after a seek, no emphasis carries over from earlier moments.
     pub(super) fn refresh(&mut self) {
-        if !self.playback.is_playing() {
-            for (run, _) in self.sides_mut() {
+        let is_paused = !self.playback.is_playing();
+        for (run, _) in self.sides_mut() {
+            run.captions.interrupt();
+            if is_paused {
                 run.emphasis = Emphasis::default();
             }
         }

@@ -1,5 +1,6 @@
 //! The [`Player`]: it routes each event to the state that it concerns. The other files hold the events that span several.
 
+mod caption;
 mod clock;
 mod commands;
 mod compare;
@@ -13,6 +14,7 @@ use session::retime::retime;
 use session::{Catalog, Contrast, Run};
 
 use crate::branch_preview::BranchPreview;
+use crate::caption::CaptionMode;
 use crate::comparison::{Comparison, Side};
 use crate::display::Display;
 use crate::event::{Event, Host, Output, Update};
@@ -30,6 +32,7 @@ pub struct Player {
     /// One for each [`Side`].
     surfaces: [Surface; 2],
     playback: Playback,
+    caption_mode: CaptionMode,
     display: Display,
     history: History,
     pointer: Pointer,
@@ -52,6 +55,7 @@ impl Player {
             surfaces: Default::default(),
             playback: Playback::new(run.entry.info.speed),
             display: Display::new(run.entry.info),
+            caption_mode: CaptionMode::default(),
             history: History::default(),
             pointer: Pointer::default(),
             aimed: None,
@@ -67,10 +71,14 @@ impl Player {
     pub fn handle(&mut self, side: Side, event: Event, host: Host) -> Update {
         self.host = host;
         let result = self.dispatch(side, event);
-        self.outputs.extend(self.first.story.take_announcement().map(Output::Announce));
+        self.sync_caption_modes();
+        let first = self.first.take_changes();
+        if first.caption {
+            self.announce_caption();
+        }
         Update {
             result,
-            first: self.first.take_changes(),
+            first,
             second: self.comparison.as_mut().map(|it| it.second.take_changes()).unwrap_or_default(),
             has_lens_request: self.display.take_lens_request(),
             outputs: std::mem::take(&mut self.outputs),
@@ -94,6 +102,8 @@ impl Player {
             Event::SeekStep(step) => self.seek_step(side, step),
             Event::LookAhead(until_us) => _ = self.first.session.advance(until_us, STEPS_PER_FRAME),
             Event::ReleaseCallout => self.release_callout(),
+            Event::Linger => self.playback.linger(),
+            Event::SetCaptionMode(mode) => self.caption_mode = mode,
 
             Event::Execute(command) | Event::ExecuteAt { command, at_us: None } => self.execute(&command)?,
             Event::ExecuteAll(commands) => self.execute_all(&commands)?,

@@ -1,7 +1,7 @@
 //! The room for a scene, and the scales at which it may be drawn there.
 
-/// The smallest stage of a slide, in pixels: that of a 720p projector, beside the words and a pane.
-const SLIDE_MIN: (f64, f64) = (620.0, 675.0);
+/// The smallest stage of a slide, in pixels: that of a 720p projector, below the words and beside a pane.
+const SLIDE_MIN: (f64, f64) = (880.0, 504.0);
 
 /// The room for a scene, in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]

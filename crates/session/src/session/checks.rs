@@ -13,12 +13,14 @@ impl Session {
         let mut summary = self.summarize(self.sentence_names());
         for line in [&mut summary.safety, &mut summary.service].into_iter().flatten() {
             self.renames.edit(&mut line.text);
+            self.renames.edit(&mut line.brief);
         }
         if summary.lines().all(|line| line.severity != Severity::Violated)
             && let Some(ahead) = self.violation()
         {
             let text = format!("About to be violated: {}", ahead.property.name);
-            summary.safety = Some(SummaryLine { severity: Severity::Warning, text });
+            summary.safety =
+                Some(SummaryLine { severity: Severity::Warning, text, brief: "Violation ahead".to_owned() });
         }
         summary
     }

@@ -97,7 +97,7 @@ pub fn print(session: &Session, out: &mut impl Write) -> io::Result<()> {
         };
         writeln!(out, "  {status:<10} {} ({}){why}", verdict.claim, verdict.property)?;
     }
-    for SummaryLine { severity, text } in session.checks_summary().lines() {
+    for SummaryLine { severity, text, .. } in session.checks_summary().lines() {
         let text = match severity {
             Severity::Ok => style(text).green(),
             Severity::Warning => style(text).yellow(),

@@ -18,20 +18,9 @@ impl StoryMode {
     pub const DEFAULT: Self = Self::Sentences(Detail::TurningPoints);
 }
 
-/// Makes [`use_story_mode`] work below the current component.
-pub fn provide_story_mode() {
-    provide_context(RwSignal::new(StoryMode::DEFAULT));
-}
-
-/// The page's story mode.
-pub fn use_story_mode() -> RwSignal<StoryMode> {
-    expect_context::<RwSignal<StoryMode>>()
-}
-
 /// A button for each mode.
 #[component]
-pub fn StoryModeSwitch() -> impl IntoView {
-    let current = use_story_mode();
+pub fn StoryModeSwitch(current: RwSignal<StoryMode>) -> impl IntoView {
     let button = move |(name, mode): (&'static str, StoryMode)| {
         view! { <button aria-pressed=move || (current.get() == mode).to_string() on:click=move |_| current.set(mode)>{name}</button> }
     };

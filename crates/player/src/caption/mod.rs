@@ -1,0 +1,109 @@
+//! The caption: the one place on screen that describes the run in words.
+
+mod selector;
+mod step;
+
+use std::ops::Range;
+
+use view::scene::Target;
+use view::{Node, Stage};
+
+pub(crate) use selector::CaptionSelector;
+pub use step::GuideStep;
+
+/// The sources that a caption may use, after a violation.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum CaptionMode {
+    /// The guide's steps and the scene's callouts.
+    #[default]
+    Guide,
+    /// The guide's opening prompt and the callouts.
+    Embed,
+    /// The callouts, or else the faults: for a figure without a guide, and for each side of a comparison.
+    Callouts,
+    /// None, because a tour or a challenge supplies the words.
+    Lesson,
+}
+
+/// The origin of a caption's words.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum CaptionSource {
+    #[default]
+    Guide,
+    Callout,
+    Violation,
+    /// A violation that the reader has rewound from.
+    ViolationAhead,
+}
+
+/// A sentence, an optional smaller line, and the part of the picture that they are about.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Caption {
+    pub source: CaptionSource,
+    pub title: String,
+    pub text: String,
+    pub subject: Option<Target>,
+}
+
+impl Caption {
+    /// A caption about the first node that its title names, if it names one.
+    fn of_guide(title: &str, text: &str, stage: &Stage) -> Self {
+        let mentions = stage.nodes.iter().enumerate().filter_map(|(index, node)| {
+            let range = find_name(title, node)?;
+            let is_unique = stage.nodes.iter().filter(|it| find_name(title, it).as_ref() == Some(&range)).count() == 1;
+            is_unique.then_some((index, range))
+        });
+        let first = mentions.min_by_key(|(_, range)| (range.start, std::cmp::Reverse(range.end)));
+        let subject = first.map(|(index, _)| Target::Node(index));
+        Self { source: CaptionSource::Guide, title: title.into(), text: text.into(), subject }
+    }
+
+    /// The index of the node that it is about.
+    pub const fn node(&self) -> Option<usize> {
+        match self.subject {
+            Some(Target::Node(node) | Target::Shelf(node)) => Some(node),
+            _ => None,
+        }
+    }
+
+    /// The bytes of the title that are its subject's name.
+    pub fn name_range(&self, stage: &Stage) -> Option<Range<usize>> {
+        find_name(&self.title, stage.nodes.get(self.node()?)?)
+    }
+}
+
+/// Finds a node's name as whole words. "The cache" names the node Cache, but "a" does not name the node A.
+fn find_name(text: &str, node: &Node) -> Option<Range<usize>> {
+    let name = if node.identity.name.is_empty() { &node.id } else { &node.identity.name };
+    text.char_indices().map(|(start, _)| start..start + name.len()).find(|range| {
+        let Some(found) = text.get(range.clone()) else { return false };
+        let (before, after) = (&text[..range.start], &text[range.end..]);
+        let has_article = before.ends_with("the ") || before.ends_with("The ");
+        (found == name || has_article && found.eq_ignore_ascii_case(name))
+            && !before.ends_with(char::is_alphanumeric)
+            && !after.starts_with(char::is_alphanumeric)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use view::scene::Identity;
+
+    use super::*;
+
+    #[test]
+    fn a_step_is_about_the_first_node_that_it_names_unambiguously() {
+        let node =
+            |name: &str| Node { identity: Identity { name: name.into(), ..Identity::default() }, ..Node::default() };
+        let names = ["Cache", "Bob", "Bob’s bank", "Worker", "Worker", "n1", "A", "東京"];
+        let stage = Stage { nodes: names.map(node).into(), ..Stage::default() };
+        for (title, name) in [
+            ("What if the cache goes down?", Some("cache")),
+            ("Bob’s bank pays Bob.", Some("Bob’s bank")),
+            ("Worker asks 東京.", Some("東京")),
+            ("n12 and Bobby cache a value.", None),
+        ] {
+            assert_eq!(Caption::of_guide(title, "", &stage).name_range(&stage).map(|range| &title[range]), name);
+        }
+    }
+}

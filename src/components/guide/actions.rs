@@ -1,0 +1,118 @@
+//! The buttons beside the caption. They belong to the guide's step, and stay while the caption shows a callout.
+
+use lab::command::NamedCommand;
+use lab::{Goal, VariantKind};
+use leptos::prelude::*;
+use session::Session;
+
+use super::CAPTION_ID;
+use crate::app::{AppState, Router, use_app, use_router};
+use crate::components::list::For;
+use crate::platform::focus;
+use crate::playground::{Event, Playground, use_playground};
+use crate::reactive::Memo;
+
+const BUTTONS_MAX: usize = 2;
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Action {
+    /// Restarts the run once the next hint is overdue.
+    TryAgain,
+    /// Applies the commands of the step's action with this label.
+    Step(&'static str),
+    Tour(&'static str),
+    /// Plays a bug variant's recorded failure.
+    ShowBug,
+    BackToGuide,
+}
+
+/// A button keeps its element for as long as it is offered, so it loses neither the focus nor a press.
+#[component]
+pub fn Actions() -> impl IntoView {
+    let playground = use_playground();
+    let offered = Memo::new(move |_| offered(playground));
+    view! { <For each=move || offered.get() key=|action| *action children=move |action| button(action, offered) /> }
+}
+
+fn button(action: Action, offered: Memo<Vec<Action>>) -> AnyView {
+    let (app, router, playground) = (use_app(), use_router(), use_playground());
+    let label = move || match action {
+        Action::TryAgain => "Try again".to_owned(),
+        Action::Step(label) => playground.renamed(label),
+        Action::Tour(_) => "Take the tour".to_owned(),
+        Action::ShowBug => "Watch it break".to_owned(),
+        Action::BackToGuide => "Back to the guide".to_owned(),
+    };
+    let leads_on = move |action: &Action| match action {
+        Action::Step(_) => playground.guide_step.with(|step| step.goal.pressed.is_empty()),
+        Action::BackToGuide => false,
+        Action::TryAgain | Action::Tour(_) | Action::ShowBug => true,
+    };
+    view! {
+        <button
+            class:primary=move || offered.get().into_iter().find(leads_on) == Some(action)
+            class:demonstrate=action == Action::ShowBug
+            disabled=move || matches!(action, Action::Step(label) if !has_effect(playground, &commands(playground, label)))
+            on:click=move |_| untrack(|| perform(action, app, router, playground))
+        >
+            {label}
+        </button>
+    }
+    .into_any()
+}
+
+fn offered(playground: Playground) -> Vec<Action> {
+    let step = playground.guide_step.get();
+    let is_missed = playground.time_us.get() >= playground.read(Session::goal_deadline_us)
+        && step.goal.can_stall(|commands| has_effect(playground, commands));
+    let mut actions = Vec::from_iter(is_missed.then_some(Action::TryAgain));
+    for (label, commands) in &step.goal.actions {
+        // A disabled button is worth its room only while it is the next thing to do.
+        if step.is_pending && !is_missed || has_effect(playground, commands) {
+            actions.push(Action::Step(label));
+        }
+    }
+    actions.extend(tour_after(&step.goal, playground.lab.get().id).map(Action::Tour));
+    actions.extend((playground.variant.get().kind == VariantKind::Bug).then_some(Action::ShowBug));
+    actions.extend(step.is_free_play.then_some(Action::BackToGuide));
+    actions.truncate(BUTTONS_MAX);
+    actions
+}
+
+fn perform(action: Action, app: AppState, router: Router, playground: Playground) {
+    let lab = playground.lab.get().id;
+    match action {
+        // Without a command to take back, the run's settings are in the way.
+        Action::TryAgain if playground.read(Session::applied) == 0 => app.open_lab(lab),
+        Action::TryAgain => playground.send(Event::Reset),
+        Action::Step(label) => playground.send(Event::ExecuteAll(commands(playground, label))),
+        Action::Tour(id) => router.tours().choose(id),
+        Action::ShowBug => app.show_bug(lab, playground.variant.get().id, || {}),
+        Action::BackToGuide => playground.send(Event::ReturnToGuide),
+    }
+    if action == Action::TryAgain || !offered(playground).contains(&action) {
+        focus::by_id(CAPTION_ID);
+    }
+}
+
+fn commands(playground: Playground, label: &str) -> Vec<NamedCommand> {
+    playground.guide_step.with(|step| {
+        let action = step.goal.actions.iter().find(|(offered, _)| *offered == label);
+        action.map(|(_, commands)| commands.clone()).unwrap_or_default()
+    })
+}
+
+fn has_effect(playground: Playground, commands: &[NamedCommand]) -> bool {
+    commands.iter().any(|command| playground.has_effect(command))
+}
+
+/// The tour to offer at a step: the one that the hint names, or at the last hint the lab's first tour.
+fn tour_after(goal: &Goal, lab: &str) -> Option<&'static str> {
+    if !goal.tour.is_empty() {
+        return Some(goal.tour);
+    }
+    if goal.done.is_empty() || goal.done.len() + 1 < goal.count {
+        return None;
+    }
+    catalog::catalog().tours_of(lab).next().map(|tour| tour.id)
+}
