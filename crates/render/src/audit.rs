@@ -4,7 +4,6 @@ use view::Stage;
 
 use crate::draw;
 use crate::figure::Figure;
-use crate::layout::callout::line_crosses;
 use crate::layout::essentials::{self, Missing};
 use crate::layout::spec::Spec;
 use crate::layout::{Layout, Viewport};
@@ -20,10 +19,6 @@ pub const VIEWPORTS: [Viewport; 5] = [
     Viewport::page(390.0, 412.0),
 ];
 
-/// The smallest stage that must have room for every callout, in stage units. On a smaller one, the page shows a callout that has no
-/// room above the picture.
-const CALLOUT_STAGE_MIN: (f64, f64) = (800.0, 560.0);
-
 /// The smallest text, in pixels.
 const TEXT_MIN: f64 = 12.0;
 
@@ -38,7 +33,7 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     for index in 0..seats.len() {
         texts.extend(draw::node(stage, layout, index).into_iter().map(|figure| (Some(index), figure)));
     }
-    let others = [draw::sides, draw::backdrop, draw::gates, draw::callout].map(|layer| layer(stage, layout));
+    let others = [draw::sides, draw::backdrop, draw::gates].map(|layer| layer(stage, layout));
     texts.extend(others.into_iter().flatten().map(|figure| (None, figure)));
     let mut boxes: Vec<(String, Rect)> = Vec::new();
     for (owner, figure) in &texts {
@@ -66,7 +61,6 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     if layout.custom.is_none() {
         problems
             .extend(essentials::missing(&Spec::of(stage, scene), &layout.plan).iter().map(|it| describe(*it, stage)));
-        problems.extend(callout_problems(stage, layout, &boxes));
     }
     for headline in &scene.headlines {
         let is_shortened = |figure: &Figure| matches!(figure, Figure::Text { text, .. } if text.ends_with('…'));
@@ -84,19 +78,6 @@ fn describe(missing: Missing, stage: &Stage) -> String {
         Missing::Shelf(node) => format!("the shelf of {} is missing", stage.nodes[node].id),
         Missing::Part(part) => format!("part {part} of the board is missing"),
     }
-}
-
-fn callout_problems(stage: &Stage, layout: &Layout, texts: &[(String, Rect)]) -> Vec<String> {
-    let Some(scene) = &stage.scene else { return Vec::new() };
-    let (Some(callout), bounds) = (&scene.callout, layout.plan.bounds) else { return Vec::new() };
-    if layout.callout.is_none() && bounds.width >= CALLOUT_STAGE_MIN.0 && bounds.height >= CALLOUT_STAGE_MIN.1 {
-        return vec![format!("there is no room for the callout \"{}\"", callout.title)];
-    }
-    let Some((rect, target)) = draw::callout_line(scene, layout, &draw::backdrop(stage, layout)) else {
-        return Vec::new();
-    };
-    let crossed = texts.iter().filter(|(_, text)| line_crosses(rect, target, &[text.grown(-2.0)]));
-    crossed.map(|(text, _)| format!("the callout's line crosses \"{text}\"")).collect()
 }
 
 /// Returns one sentence for each link that passes behind a node, whether or not the link is in use now.

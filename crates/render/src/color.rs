@@ -36,6 +36,8 @@ pub enum Color {
     WaitGround,
     /// A control.
     Accent,
+    /// The translucent inside of a halo.
+    Glow,
     /// Text on a hue, which is dark in both themes.
     OnHue,
     /// Diagonal stripes on a pane's item that is down. It is an SVG pattern, so it has no variable and is not in the palette.
@@ -62,7 +64,8 @@ const HUE_NAMES: [[&str; 3]; HUES as usize] = [
 const ALPHAS: [&str; 2] = ["61", "21"];
 
 /// The name, light value and dark value of the colors that [`Theme`] lacks.
-const SCENE_COLORS: [(&str, &str, &str); 6] = [
+const SCENE_COLORS: [(&str, &str, &str); 7] = [
+    ("glow", "#3b4cca26", "#a3adff38"),
     ("frame", "#434b5e", "#99a3bd"),
     ("chip", "#ededf0", "#2a3044"),
     ("violation-ground", "#fdecea", "#3a1d20"),
@@ -91,6 +94,7 @@ impl Color {
             Self::OkGround => "ok-ground",
             Self::WaitGround => "wait-ground",
             Self::Accent => "accent",
+            Self::Glow => "glow",
             Self::OnHue => "on-hue",
             Self::Hatch => "hatch",
             Self::Hue(hue) => HUE_NAMES[(hue % HUES) as usize][0],

@@ -30,7 +30,8 @@ pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
     let phrases = card.token.iter().map(|token| &token.label).chain(card.status.iter().map(|status| &status.text));
     let phrases = phrases.chain(card.tally.iter().map(|tally| &tally.text));
     lines.extend(phrases.filter(|phrase| !is_drawn(phrase)).cloned());
-    if lines.is_empty() && is_drawn(&node.identity.name) && (node.is_renamed || is_drawn(&node.id)) {
+    lines.extend(node.title.map(str::to_owned));
+    if lines.is_empty() && is_drawn(&node.identity.name) && is_drawn(stage.name(index)) {
         return Vec::new();
     }
     let title = format!("{} {}", node.identity.name, node.id);
@@ -64,8 +65,8 @@ mod tests {
 
     /// The plate's lines for the first of `count` banks in a row.
     fn lines(count: usize, viewport: Viewport) -> Vec<String> {
-        let identity = Identity::new("Alice’s bank", NodeKind::Database);
-        let node = |index| Node { id: format!("n{}", index + 1), identity: identity.clone(), ..Node::default() };
+        let identity = |index| Identity::new(format!("Bank {index}"), NodeKind::Database);
+        let node = |index| Node { id: format!("n{}", index + 1), identity: identity(index + 1), ..Node::default() };
         let rows = vec![Row::new("Balance", "$120"), Row::new("Pending", "−$20"), Row::new("Voted", "yes")];
         let cards = (0..count).map(|index| Card { rows: rows.clone(), ..Card::new(index, 0) }).collect();
         let scene = Some(Scene { flow: Flow::Down, cards, ..Scene::default() });
@@ -82,7 +83,7 @@ mod tests {
     #[test]
     fn a_plate_appears_only_when_detail_is_dropped() {
         assert_eq!(lines(2, Viewport::new(960.0, 560.0)), [""; 0]);
-        let all = ["Alice’s bank n1", "Balance: $120", "Pending: −$20", "Voted: yes"];
+        let all = ["Bank 1 n1", "Balance: $120", "Pending: −$20", "Voted: yes"];
         assert_eq!(lines(12, Viewport::new(390.0, 300.0)), all);
     }
 }

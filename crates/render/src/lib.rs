@@ -11,6 +11,7 @@ pub mod details;
 mod dial;
 pub mod draw;
 pub mod emphasis;
+mod export_header;
 mod figure;
 pub mod hit;
 mod icons;

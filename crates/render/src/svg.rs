@@ -7,16 +7,15 @@ use view::shapes::Anchor;
 use view::{Stage, Theme};
 
 use crate::color::Color;
-use crate::draw::{self, HEADLINE_HEIGHT};
+use crate::draw;
+pub use crate::export_header::Caption;
+use crate::export_header::Header;
 use crate::figure::{Figure, StyleClass, push_number};
 use crate::layout::{Arranger, Layout, Viewport};
 use crate::text::Font;
 
 /// The style of text in a file. The fallback fonts are close to Inter in width.
 const TEXT_STYLE: &str = "font-family:Inter,Helvetica,Arial,sans-serif;text-rendering:geometricPrecision";
-
-/// The width of a headline in a picture.
-const HEADLINE_WIDTH: f64 = 176.0;
 
 /// Returns the figures as SVG elements. Colors are classes, and lines take their caps and joins from an ancestor.
 #[must_use]
@@ -106,50 +105,61 @@ fn attribute(out: &mut String, before: &str, numbers: &[f64], after: &str) {
     out.push_str(after);
 }
 
-/// Lays out a stage and returns it as a standalone picture of the viewport's size, with its headlines at the top.
+/// Lays out a stage and returns it as a standalone picture of the viewport's size, with its caption and headlines at the top.
 #[must_use]
-pub fn picture(mut stage: Stage, viewport: Viewport, time_us: f64, theme: Theme, title: &str) -> String {
+pub fn picture(
+    mut stage: Stage,
+    viewport: Viewport,
+    caption: Caption,
+    time_us: f64,
+    theme: Theme,
+    title: &str,
+) -> String {
     let headlines = stage.scene.as_ref().map(|scene| scene.headlines.clone()).unwrap_or_default();
-    let below_headlines = Viewport { height: viewport.height - headlines_height(&headlines), ..viewport };
-    let layout = Arranger::default().arrange(&mut stage, below_headlines).expect("every lab's stage has a scene");
-    let viewport = Viewport { height: layout.height_px() + headlines_height(&headlines), ..viewport };
-    document(&stage, &layout, &headlines, viewport, time_us, theme, title)
+    let height = viewport.height - Header::new(viewport.width.round(), headlines.len(), caption).height;
+    let layout = Arranger::default().arrange(&mut stage, Viewport { height, ..viewport });
+    document(&stage, &layout.expect("every lab's stage has a scene"), &headlines, caption, time_us, theme, title)
 }
 
-/// Returns a stage that is already laid out as a standalone picture, without headlines.
+/// Returns a stage that is already laid out as a standalone picture, without headlines. A caption adds to its height.
 #[must_use]
-pub fn laid_out(stage: &Stage, layout: &Layout, time_us: f64, theme: Theme, title: &str) -> String {
-    let (width, height) = stage.size();
-    document(stage, layout, &[], Viewport::new(width * layout.scale, height * layout.scale), time_us, theme, title)
-}
-
-fn headlines_height(headlines: &[Headline]) -> f64 {
-    if headlines.is_empty() { 0.0 } else { HEADLINE_HEIGHT + 10.0 }
+pub fn laid_out(stage: &Stage, layout: &Layout, caption: Caption, time_us: f64, theme: Theme, title: &str) -> String {
+    document(stage, layout, &[], caption, time_us, theme, title)
 }
 
 fn document(
     stage: &Stage,
     layout: &Layout,
     headlines: &[Headline],
-    viewport: Viewport,
+    caption: Caption,
     time_us: f64,
     theme: Theme,
     title: &str,
 ) -> String {
     let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
     let description = custom.unwrap_or_default() + &view::description::describe(stage);
-    let (width, height) = (viewport.width.round(), viewport.height.round());
+    let width = (stage.size().0 * layout.scale).round();
+    let header = Header::new(width, headlines.len(), caption);
+    let height = (header.height + layout.height_px()).round();
     let mut out = open_document((width, height), theme, title, &description, &[]);
     let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
         let place = format!("translate({x} {y}) scale({scale:.3})");
         let round = "stroke-linecap=\"round\" stroke-linejoin=\"round\"";
         let _ = writeln!(out, "<g transform=\"{place}\" {round}>{}</g>", portable_markup(figures));
     };
-    let pitch = (HEADLINE_WIDTH + 16.0).min(((width - 8.0) / headlines.len().max(1) as f64).floor());
+    let pitch = header.headline_pitch;
     for (index, headline) in headlines.iter().enumerate() {
-        group(width - pitch * (headlines.len() - index) as f64, 8.0, 1.0, &draw::headline(headline, pitch - 10.0));
+        let x = width - pitch * (headlines.len() - index) as f64;
+        group(x, header.headlines_top, 1.0, &draw::headline(headline, pitch - 10.0));
     }
-    group(0.0, headlines_height(headlines), layout.scale, &draw::all(stage, layout, time_us));
+    let mut figures = draw::all(stage, layout, time_us);
+    if caption == Caption::Shown
+        && let Some(callout) = stage.scene.as_ref().and_then(|scene| scene.callout.as_ref())
+    {
+        group(0.0, 0.0, 1.0, &header.caption(callout));
+        figures.extend(draw::halo_over(stage, layout, callout.target, &figures));
+    }
+    group(0.0, header.height, layout.scale, &figures);
     out + "</svg>\n"
 }
 

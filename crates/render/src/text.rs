@@ -27,9 +27,9 @@ impl Font {
     pub const SMALL: Self = Self { size: 12.0, bold: false };
     /// Labels on messages, tokens and strips.
     pub const SMALL_BOLD: Self = Self { size: 12.0, bold: true };
-    /// Row labels and callout text.
+    /// Row labels.
     pub const BODY: Self = Self { size: 13.0, bold: false };
-    /// Values and callout titles.
+    /// Values.
     pub const BODY_BOLD: Self = Self { size: 13.0, bold: true };
     /// Node names.
     pub const NAME: Self = Self { size: 14.0, bold: true };

@@ -2,6 +2,7 @@
 
 use render::Viewport;
 use render::ring::{Input, RingArranger};
+use render::svg::{self, Caption};
 use view::lens::ring;
 use view::{Pane, PaneInfo, Picture, Theme};
 
@@ -35,26 +36,32 @@ pub fn stage(session: &Session, time_us: f64, theme: Theme) -> String {
 /// Like [`stage()`], but renders the given view.
 #[must_use]
 pub fn of(stage: Picture, session: &Session, time_us: f64, theme: Theme, size: Size) -> String {
-    match stage {
-        Picture::Network => network(session, time_us, theme, size),
-        Picture::Ring => ring(session, time_us, theme, size),
-        Picture::SpaceTime => diagram(session, time_us, theme, size),
-    }
+    draw(stage, session, time_us, theme, size, Caption::Shown)
+}
+
+fn draw(view: Picture, session: &Session, time_us: f64, theme: Theme, size: Size, caption: Caption) -> String {
+    let ring = match view {
+        Picture::Network => None,
+        Picture::Ring => session.ask(&ring::Ask::default()),
+        Picture::SpaceTime => return diagram(session, time_us, theme, size),
+    };
+    let (mut stage, mut viewport, title) = (session.stage(), viewport(size), title(session, time_us));
+    let Some(ring) = ring else { return svg::picture(stage, viewport, caption, time_us, theme, &title) };
+    viewport.height -= caption.height(viewport.width);
+    let layout = RingArranger::default().arrange(&mut stage, ring, &Input::default(), viewport);
+    svg::laid_out(&stage, &layout, caption, time_us, theme, &title)
 }
 
 /// Renders the network view: nodes, links and messages.
 #[must_use]
 pub fn network(session: &Session, time_us: f64, theme: Theme, size: Size) -> String {
-    render::svg::picture(session.stage(), viewport(size), time_us, theme, &title(session, time_us))
+    of(Picture::Network, session, time_us, theme, size)
 }
 
 /// Renders the ring view, or the network view if the lab has no ring.
 #[must_use]
 pub fn ring(session: &Session, time_us: f64, theme: Theme, size: Size) -> String {
-    let Some(ring) = session.ask(&ring::Ask::default()) else { return network(session, time_us, theme, size) };
-    let mut stage = session.stage();
-    let layout = RingArranger::default().arrange(&mut stage, ring, &Input::default(), viewport(size));
-    render::svg::laid_out(&stage, &layout, time_us, theme, &title(session, time_us))
+    of(Picture::Ring, session, time_us, theme, size)
 }
 
 /// Renders a new run of the lab at its opening time.
@@ -62,14 +69,14 @@ pub fn opening(entry: &'static Entry, theme: Theme) -> Result<String, InputError
     let mut session = Run::of_opening(entry)?.open()?;
     let opening_us = session.opening_us();
     session.seek(opening_us);
-    Ok(stage(&session, opening_us as f64, theme))
+    Ok(draw(entry.info.picture, &session, opening_us as f64, theme, None, Caption::Hidden))
 }
 
 /// Renders the still image on a lab's card, taken from its showcase run.
 pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
     let mut session = Run::of_showcase(entry)?.open()?;
     session.seek(entry.info.showcase.still_us);
-    Ok(stage(&session, entry.info.showcase.still_us as f64, theme))
+    Ok(draw(entry.info.picture, &session, entry.info.showcase.still_us as f64, theme, None, Caption::Hidden))
 }
 
 /// Renders the run so far as a space-time diagram. A long run shows only its latest steps.

@@ -1,5 +1,6 @@
 //! The faults on a stage, in words.
 
+use crate::side_summary::SideSummary;
 use crate::stage::{Condition, Stage};
 
 /// Describes the nodes that are down or paused and the links that do not work, if there are any.
@@ -13,31 +14,36 @@ pub fn describe(stage: &Stage) -> Option<String> {
     sentences.into_iter().flatten().reduce(|all, next| format!("{all} {next}"))
 }
 
-fn name(stage: &Stage, node: usize) -> &str {
-    let node = &stage.nodes[node];
-    let is_unique = stage.nodes.iter().filter(|other| other.identity.name == node.identity.name).count() == 1;
-    if is_unique { &node.identity.name } else { &node.id }
-}
-
 fn nodes_are(stage: &Stage, nodes: impl Iterator<Item = usize>, state: &str) -> Option<String> {
     let nodes: Vec<usize> = nodes.collect();
     Some(match nodes[..] {
         [] => return None,
-        [only] => format!("{} is {state}.", name(stage, only)),
-        [first, second] => format!("{} and {} are {state}.", name(stage, first), name(stage, second)),
+        [only] => format!("{} is {state}.", stage.name(only)),
+        [first, second] => format!("{} and {} are {state}.", stage.name(first), stage.name(second)),
         _ => format!("{} nodes are {state}.", nodes.len()),
     })
 }
 
 fn network(stage: &Stage) -> Option<String> {
-    match stage.sides.count() {
-        0 => links(stage),
+    let split = match stage.sides.count() {
+        0 => return links(stage),
         2 if stage.sides.bridges().next().is_none() => {
-            let smaller = (0..2).min_by_key(|&side| stage.sides.members(side).count())?;
-            nodes_are(stage, stage.sides.members(smaller), "cut off from the rest")
+            // A side with a quorum is "the rest", however many clients the other one has.
+            let weight = |&side: &usize| (has_quorum(stage, side), stage.sides.members(side).count());
+            nodes_are(stage, stage.sides.members((0..2).min_by_key(weight)?), "cut off from the rest")?
         }
-        count => Some(format!("The network is split into {count} sides.")),
-    }
+        count => format!("The network is split into {count} sides."),
+    };
+    Some(match stage.scene.as_ref().and_then(|scene| scene.quorum.as_ref()) {
+        Some(quorum) if !(0..stage.sides.count()).any(|side| has_quorum(stage, side)) => {
+            format!("{split} No side has a {}.", if quorum.is_majority() { "majority" } else { "quorum" })
+        }
+        _ => split,
+    })
+}
+
+fn has_quorum(stage: &Stage, side: usize) -> bool {
+    SideSummary::of(stage, side).has_quorum == Some(true)
 }
 
 fn links(stage: &Stage) -> Option<String> {
@@ -51,7 +57,7 @@ fn links(stage: &Stage) -> Option<String> {
         [] => return None,
         [only] => {
             let way = if only.forward == only.backward { "" } else { " one way" };
-            format!("The link between {} and {} is {state}{way}.", name(stage, only.a), name(stage, only.b))
+            format!("The link between {} and {} is {state}{way}.", stage.name(only.a), stage.name(only.b))
         }
         _ => format!("{} links are {state}.", broken.len()),
     })

@@ -11,6 +11,24 @@ pub const NODE_RADIUS: f64 = 38.0;
 pub const SMALL_RADIUS: f64 = 24.0;
 /// Hues repeat after this many terms: the Okabe–Ito palette without black and grey.
 pub const HUES: u32 = 7;
+/// The number of further colors, which only [`distinct_hue`] gives out.
+pub const EXTRA_HUES: u32 = 6;
+/// The first of them. Labs use counters as hues, and none gets this far.
+const FIRST_EXTRA_HUE: u32 = u32::MAX - EXTRA_HUES + 1;
+
+/// The hue of one of up to twelve things that are seen side by side. It skips the last ordinary hue, which is a second blue.
+#[must_use]
+pub const fn distinct_hue(index: u32) -> u32 {
+    let ordinary = HUES - 1;
+    let index = index % (ordinary + EXTRA_HUES);
+    if index < ordinary { index } else { FIRST_EXTRA_HUE + (index - ordinary) }
+}
+
+/// The position of a hue's color in the palette.
+#[must_use]
+pub const fn palette_index(hue: u32) -> usize {
+    (if hue < FIRST_EXTRA_HUE { hue % HUES } else { HUES + (hue - FIRST_EXTRA_HUE) }) as usize
+}
 
 /// Where a text stands against its point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,7 +10,7 @@ pub struct SideSummary {
     pub name: String,
     /// "3 of 5", or "4 nodes".
     pub size: String,
-    /// The consequence for this side.
+    /// The consequence for this side, in a lab with quorums.
     pub text: &'static str,
     /// Whether it has a quorum, in a lab with quorums.
     pub has_quorum: Option<bool>,
@@ -27,7 +27,7 @@ impl SideSummary {
         Self {
             name: format!("Side {}", side + 1),
             size: format!("{count} {}", if count == 1 { "node" } else { "nodes" }),
-            text: "Cut off from the rest",
+            text: "",
             has_quorum: None,
         }
     }
@@ -42,7 +42,8 @@ impl SideSummary {
         let connected = running.iter().map(|&node| reach(node)).max().unwrap_or(0);
         let (present, total) = (voters().count(), quorum.voters.len());
         let has_quorum = connected >= quorum.needed;
-        let name = match (has_quorum, quorum.needed == total / 2 + 1) {
+        let name = match (has_quorum, quorum.is_majority()) {
+            _ if present == 0 => "Cut off",
             (true, true) => "Majority",
             (true, false) => "Quorum",
             (false, true) if 2 * present < total => "Minority",
@@ -69,12 +70,18 @@ impl SideSummary {
 pub fn spoken(stage: &Stage) -> String {
     let mut sentences = Vec::new();
     for side in 0..stage.sides.count() {
-        let ids: Vec<&str> = stage.sides.members(side).map(|node| stage.nodes[node].short_name()).collect();
-        sentences.push(format!("{} ({}).", SideSummary::of(stage, side).title(), ids.join(", ")));
+        let names: Vec<&str> = stage.sides.members(side).map(|node| stage.name(node)).collect();
+        sentences.push(format!("{} ({}).", SideSummary::of(stage, side).title(), names.join(", ")));
     }
-    sentences.extend(
-        stage.sides.bridges().map(|node| format!("{} reaches more than one side.", stage.nodes[node].short_name())),
-    );
+    sentences.extend(stage.sides.bridges().map(|node| format!("{} reaches more than one side.", stage.name(node))));
+    let mut consequences: Vec<String> = Vec::new();
+    for SideSummary { name, text, .. } in (0..stage.sides.count()).map(|side| SideSummary::of(stage, side)) {
+        let sentence = format!("{name}: {text}.");
+        if !text.is_empty() && !consequences.contains(&sentence) {
+            consequences.push(sentence);
+        }
+    }
+    sentences.extend(consequences);
     if sentences.is_empty() { String::new() } else { format!("The network is partitioned. {}", sentences.join(" ")) }
 }
 

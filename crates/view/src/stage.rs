@@ -102,11 +102,24 @@ impl Stage {
         (0..self.sides.count()).map(ids).collect()
     }
 
-    /// Whether a link is drawn: it is in use, it is held, or it has a cut that no partition's border shows.
+    /// A node's one name, in the picture and in sentences. It is the id if the node has no name of its own.
+    #[must_use]
+    pub fn name(&self, index: usize) -> &str {
+        let node = &self.nodes[index];
+        let name = &node.identity.name;
+        let is_shared = || self.nodes.iter().filter(|other| other.identity.name == *name).nth(1).is_some();
+        if name.is_empty() || !node.is_renamed && is_shared() { &node.id } else { name }
+    }
+
+    /// Whether a link is drawn: it is in use, held or cut. Across a partition, only a link with a gate is.
     #[must_use]
     pub fn shows_link(&self, link: &Link) -> bool {
-        let is_used = self.scene.as_ref().is_none_or(|scene| scene.wire(link.a, link.b).is_some());
-        is_used || (link.held || !link.up()) && !self.sides.separate(link.a, link.b)
+        let Some(scene) = &self.scene else { return true };
+        let wire = scene.wire(link.a, link.b);
+        if self.sides.separate(link.a, link.b) {
+            return wire.is_some_and(|wire| wire.gate.is_some());
+        }
+        wire.is_some() || link.held || !link.up()
     }
 
     /// Describes a node for a screen reader, with everything that the scene shows about it.
@@ -266,12 +279,6 @@ impl Node {
     #[must_use]
     pub fn short_name(&self) -> &str {
         if self.is_renamed { &self.identity.name } else { &self.id }
-    }
-
-    /// The id that is shown beside its name. A custom name stands alone.
-    #[must_use]
-    pub fn shown_id(&self) -> &str {
-        if self.is_renamed { "" } else { &self.id }
     }
 
     /// What a screen reader says: "n1, leader, term 2".

@@ -192,7 +192,7 @@ fn the_audit_fails_when_an_essential_part_is_missing() {
 #[test]
 fn the_audit_fails_when_a_ring_or_a_diagram_lacks_an_essential_part() {
     let ring = ring_problems(&opened(crate::systems::entry("hash-ring")), Viewport::page(300.0, 160.0)).join("\n");
-    for part in ["the key count of n1", "the key's owner", "the count of moved keys", "the callout"] {
+    for part in ["the key count of n1", "the key's owner", "the count of moved keys"] {
         assert!(ring.contains(&format!("{part} is missing")), "{part}: {ring}");
     }
     let diagram = diagram_sheet::audit(&opened(crate::systems::entry("clocks")), (390.0, 120.0)).join("\n");

@@ -7,17 +7,17 @@ use view::shapes::Anchor;
 
 use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
-use crate::layout::detail::{COMPACT_TITLE_HEIGHT, Detail, ROW_HEIGHT, ROW_PADDING, TITLE_HEIGHT};
+use crate::layout::detail::{Detail, ROW_HEIGHT, ROW_PADDING, TITLE_HEIGHT};
 use crate::layout::plan::Seat;
 use crate::marks::{self, TOKEN_RADIUS};
 use crate::rect::Rect;
 use crate::text::Font;
 
-const RADIUS: f64 = 9.0;
+pub const RADIUS: f64 = 9.0;
 /// The space between a card's edge and its content.
 const INSET: f64 = 10.0;
 
-pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
+pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat) {
     let body = seat.body;
     let kind = card.status.as_ref().map(|status| status.kind);
     let strip = Rect::new(body.x, body.bottom(), body.width, seat.detail.status_height());
@@ -33,14 +33,14 @@ pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
     let ink = if crashed { Color::Mute } else { Color::Ink };
     let rows = &card.rows[..seat.detail.rows(card.rows.len())];
     match seat.detail {
-        Detail::Compact(_) => compact_title(out, node, body, ink),
-        Detail::Line => title(out, node, (body.x, body.center().1), ink),
-        _ => title(out, node, (body.x, body.y + TITLE_HEIGHT / 2.0 + 0.5), ink),
+        Detail::Compact(_) => compact_title(out, node, name, body, ink),
+        Detail::Line => title(out, node, name, (body.x, body.center().1), ink),
+        _ => title(out, node, name, (body.x, body.y + TITLE_HEIGHT / 2.0 + 0.5), ink),
     }
     if seat.detail == Detail::Line {
         if let Some(row) = rows.first() {
-            let room = body.width - 50.0 - Font::NAME.width(&node.identity.name) - Font::SMALL.width(node.shown_id());
-            marks::value(out, row, (body.right() - 7.0, body.center().1), Anchor::End, room);
+            let left = body.x + 44.0 + Font::NAME.width(name);
+            labeled_value(out, row, Rect { x: left, width: body.right() - 9.0 - left, ..body }, Font::SMALL);
         }
     } else {
         lines(out, card, rows, seat);
@@ -70,58 +70,54 @@ pub fn value_center(seat: &Seat, row: usize) -> Option<Spot> {
 
 /// The box of a line below the title.
 fn line_box(seat: &Seat, index: usize) -> Rect {
-    let (title, inset) =
-        if matches!(seat.detail, Detail::Compact(_)) { (COMPACT_TITLE_HEIGHT, 3.0) } else { (TITLE_HEIGHT, INSET) };
-    let top = seat.body.y + title + ROW_PADDING + index as f64 * ROW_HEIGHT;
+    let inset = if matches!(seat.detail, Detail::Compact(_)) { 3.0 } else { INSET };
+    let (title, label) = (seat.detail.title_height(), seat.detail.label_height());
+    let top = seat.body.y + title + ROW_PADDING + index as f64 * (label + ROW_HEIGHT) + label;
     Rect::new(seat.body.x + inset, top, seat.body.width - 2.0 * inset, ROW_HEIGHT)
 }
 
-fn title(out: &mut Drawing, node: &Node, (left, y): Spot, ink: Color) {
+fn title(out: &mut Drawing, node: &Node, name: &str, (left, y): Spot, ink: Color) {
     out.icon(node.identity.kind.icon(), (left + INSET + 10.0, y), 20.0, ink);
-    let (name, x) = (&node.identity.name, left + INSET + 26.0);
-    if name.is_empty() {
-        out.text((x, y), &node.id, Font::NAME, Anchor::Start, ink);
-    } else {
-        out.text((x, y), name, Font::NAME, Anchor::Start, ink);
-        out.text((x + Font::NAME.width(name) + 5.0, y + 0.7), node.shown_id(), Font::SMALL, Anchor::Start, Color::Mute);
-    }
+    out.text((left + INSET + 26.0, y), name, Font::NAME, Anchor::Start, ink);
 }
 
-/// The icon and id above the name. The right corner stays free for a token.
-fn compact_title(out: &mut Drawing, node: &Node, body: Rect, ink: Color) {
-    let (x, top) = (body.center().0, body.y + 14.0);
-    let custom = node.is_renamed.then(|| Font::SMALL_BOLD.shorten(&node.identity.name, body.width - 4.0));
-    let name = custom.as_deref().or(Font::SMALL_BOLD.whole_or_first_word(&node.identity.name, body.width - 4.0));
-    let name = name.filter(|name| !name.is_empty());
-    let id_width = if name.is_some() { Font::SMALL.width(node.shown_id()) + 2.0 } else { 0.0 };
-    let left = (x - (18.0 + id_width) / 2.0).min(body.right() - 2.0 * TOKEN_RADIUS - 18.0 - id_width).max(body.x + 4.0);
-    out.icon(node.identity.kind.icon(), (left + 9.0, top), 17.0, ink);
-    if name.is_some() {
-        out.text((left + 20.0, top), node.shown_id(), Font::SMALL, Anchor::Start, Color::Mute);
+/// The name, after the icon if both fit. It stands low, clear of a token.
+fn compact_title(out: &mut Drawing, node: &Node, name: &str, body: Rect, ink: Color) {
+    const ICON_WIDTH: f64 = 19.0;
+    let name = Font::SMALL_BOLD.shorten(name, body.width - 4.0);
+    let (mut x, y, width) = (body.center().0, body.y + 18.0, Font::SMALL_BOLD.width(&name));
+    if width + ICON_WIDTH + 10.0 <= body.width {
+        out.icon(node.identity.kind.icon(), (x - width / 2.0 - 2.0, y), 16.0, ink);
+        x += ICON_WIDTH / 2.0;
     }
-    out.text((x, body.y + 32.0), name.unwrap_or(&node.id), Font::SMALL_BOLD, Anchor::Middle, ink);
+    out.text((x, y), &name, Font::SMALL_BOLD, Anchor::Middle, ink);
+}
+
+/// A label at the left of a line, and its value at the right.
+fn labeled_value(out: &mut Drawing, row: &Row, line: Rect, font: Font) {
+    let (y, room) = (line.center().1, (line.width - font.width(&row.label) - 2.0).max(line.width / 2.0));
+    let width = marks::value(out, row, (line.right() + 2.0, y), Anchor::End, room);
+    out.text((line.x, y), &font.shorten(&row.label, line.width - width), font, Anchor::Start, Color::Mute);
 }
 
 /// The rows and outcomes below the title.
 fn lines(out: &mut Drawing, card: &Card, rows: &[Row], seat: &Seat) {
     let outcomes = card.outcomes.as_ref().filter(|_| seat.detail.shows_outcomes());
     if !rows.is_empty() || outcomes.is_some() {
-        let y = line_box(seat, 0).y - ROW_PADDING;
+        let y = seat.body.y + seat.detail.title_height();
         out.line(&[(seat.body.x + 1.0, y), (seat.body.right() - 1.0, y)], stroke(Color::Line, 1.0));
     }
     for (index, row) in rows.iter().enumerate() {
         let line = line_box(seat, index);
-        let y = line.center().1;
         if matches!(seat.detail, Detail::Compact(_)) {
             marks::value(out, row, line.center(), Anchor::Middle, line.width);
+            let label = Font::SMALL.shorten(&row.label, line.width + 4.0);
+            out.text((line.center().0, line.y - 5.5), &label, Font::SMALL, Anchor::Middle, Color::Mute);
         } else {
-            let room = (line.width - Font::BODY.width(&row.label) - 2.0).max(line.width / 2.0);
-            let width = marks::value(out, row, (line.right() + 2.0, y), Anchor::End, room);
-            let label = Font::BODY.shorten(&row.label, line.width - width);
-            out.text((line.x, y), &label, Font::BODY, Anchor::Start, Color::Mute);
+            labeled_value(out, row, line, Font::BODY);
         }
     }
     if let Some(outcomes) = outcomes {
-        marks::outcomes(out, outcomes, line_box(seat, rows.len()).grown(1.0));
+        marks::outcomes(out, outcomes, line_box(seat, rows.len()).moved((0.0, -seat.detail.label_height())).grown(1.0));
     }
 }

@@ -1,8 +1,8 @@
 //! Turns a laid-out stage into figures. The functions are listed from the bottom layer to the top.
 
-mod callout;
 mod card;
 mod group;
+mod halo;
 mod headline;
 mod legend;
 mod link;
@@ -12,13 +12,12 @@ mod round;
 mod shelf;
 mod sides;
 
+use view::scene::Target;
 use view::{Link, Stage};
 
 pub use headline::{HEADLINE_HEIGHT, headline};
 pub use legend::{NodeSign, message_legend, message_sign, node_sign, outcome_legend};
 pub(crate) use motion::{label_boxes, message_places};
-
-pub(crate) use callout::line as callout_line;
 
 use crate::board::Surroundings;
 use crate::figure::{Drawing, Figure};
@@ -72,7 +71,7 @@ pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
         match seat.detail {
             Detail::Round if node.title.is_some() => peer::draw(out, node, card, seat),
             Detail::Round | Detail::Dot => round::draw(out, node, card, seat),
-            _ => card::draw(out, node, card, seat),
+            _ => card::draw(out, node, stage.name(index), card, seat),
         }
     })
 }
@@ -100,26 +99,32 @@ pub fn motion(stage: &Stage, layout: &Layout, time_us: f64, still: bool) -> Vec<
     })
 }
 
-/// The callout.
+/// The halo around the caption's subject. It leaves a gap wherever it would cross text.
 #[must_use]
-pub fn callout(stage: &Stage, layout: &Layout) -> Vec<Figure> {
-    layer(stage, layout, &|out, scene| {
-        if let Some(placed) = &layout.callout {
-            callout::draw(out, placed, scene, layout, &backdrop(stage, layout));
-        }
-    })
+pub fn halo(stage: &Stage, layout: &Layout, target: Target) -> Vec<Figure> {
+    halo_over(stage, layout, target, &resting(stage, layout))
 }
 
-/// All layers.
+/// Like [`halo()`], over figures that are already drawn.
+pub(crate) fn halo_over(stage: &Stage, layout: &Layout, target: Target, below: &[Figure]) -> Vec<Figure> {
+    layer(stage, layout, &|out, scene| halo::draw(out, stage, scene, layout, target, below))
+}
+
+/// All layers but the halo.
 #[must_use]
 pub fn all(stage: &Stage, layout: &Layout, time_us: f64) -> Vec<Figure> {
+    let mut figures = resting(stage, layout);
+    figures.extend(motion(stage, layout, time_us, false));
+    figures
+}
+
+/// The layers that stay the same between steps.
+fn resting(stage: &Stage, layout: &Layout) -> Vec<Figure> {
     let mut figures = sides(stage, layout);
     figures.extend(backdrop(stage, layout));
     figures.extend(stage.links.iter().flat_map(|it| link(stage, layout, it)));
     figures.extend((0..stage.nodes.len()).flat_map(|index| node(stage, layout, index)));
     figures.extend(gates(stage, layout));
-    figures.extend(motion(stage, layout, time_us, false));
-    figures.extend(callout(stage, layout));
     figures
 }
 

@@ -132,7 +132,6 @@ fn flights<'a>(stage: &'a Stage, scene: &'a Scene, layout: &Layout, time_us: f64
     let mut taken = layout.taken();
     taken.extend(groups::place(&layout.plan, scene).iter().map(|group| group.label));
     taken.extend(layout.headings.iter().map(|heading| heading.rect));
-    taken.extend(layout.callout.as_ref().map(|callout| callout.rect));
     let subject = match scene.callout.as_ref().map(|callout| callout.target) {
         Some(Target::Link(a, b)) => Some((a, b)),
         _ => None,

@@ -8,7 +8,7 @@ use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
 use crate::icons;
 use crate::layout::Layout;
-use crate::layout::log_table::{FLAG_HEIGHT, ID_WIDTH};
+use crate::layout::log_table::FLAG_HEIGHT;
 use crate::layout::plan::{ShelfSeat, ShelfStyle};
 use crate::layout::shelf_window::ShelfWindow;
 use crate::marks;
@@ -29,11 +29,8 @@ pub fn draw_all(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout
             if heading.is_none() {
                 table_head(out, shelf, seat, &window, flags);
             }
-            let owner = &stage.nodes[card.node];
             let room = seat.cells.x - seat.room.x;
-            let is_unique = stage.nodes.iter().filter(|other| other.identity.name == owner.identity.name).count() == 1;
-            let name = if room > ID_WIDTH + 1.0 && is_unique { &owner.identity.name } else { owner.short_name() };
-            let label = &Font::SMALL_BOLD.shorten(name, room);
+            let label = &Font::SMALL_BOLD.shorten(stage.name(card.node), room);
             out.text((seat.room.x, seat.cells.center().1), label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         } else if heading != Some(shelf.label) {
             out.text((seat.room.x + 1.0, seat.room.y + 7.0), shelf.label, Font::SMALL_BOLD, Anchor::Start, Color::Mute);

@@ -34,8 +34,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     for border in &regions.borders {
         out.line(&zigzag(border), stroke(Color::Fault, 2.4));
     }
-    let is_covered = |heading: &Heading| layout.callout.as_ref().is_some_and(|it| it.rect.intersects(&heading.rect));
-    for heading in layout.headings.iter().filter(|heading| !is_covered(heading)) {
+    for heading in &layout.headings {
         draw_heading(out, heading);
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use view::Stage;
 use view::layout::Point;
 use view::placement::Outline;
-use view::scene::{Callout, Flow, Scene};
+use view::scene::{Flow, Scene};
 use view::side_summary::SideSummary;
 use view::sides::Sides;
 
@@ -28,8 +28,6 @@ pub struct Arranger {
     sides: Sides,
     /// The summaries and the obstacles for which the regions' headings were placed.
     headings: (Vec<SideSummary>, Vec<Rect>),
-    /// The callout and the groups' members for which the callout was placed.
-    callout: Option<(Callout, Vec<Vec<usize>>)>,
     layout: Option<Rc<Layout>>,
 }
 
@@ -56,7 +54,6 @@ impl Arranger {
         stage.placement = Some(Arc::clone(&layout.placement));
         let scene = stage.scene.as_ref()?;
         self.update_regions(&mut layout, stage, scene);
-        self.update_callout(&mut layout, stage, scene);
         self.layout = Some(Rc::clone(&layout));
         Some(layout)
     }
@@ -83,7 +80,7 @@ impl Arranger {
             }
             _ => self.sides = Sides::default(),
         }
-        (self.wishes, self.callout) = (wishes, None);
+        self.wishes = wishes;
         Some(Rc::new(layout))
     }
 
@@ -94,7 +91,7 @@ impl Arranger {
             layout.regions = None;
             layout.set_headings(Vec::new());
             layout.regions = (stage.sides.count() > 0).then(|| Rc::new(Regions::new(&layout.plan, &stage.sides)));
-            (self.sides, self.callout) = (stage.sides.clone(), None);
+            self.sides = stage.sides.clone();
         }
         let Some(regions) = &layout.regions else { return };
         let summaries = (0..stage.sides.count()).map(|side| SideSummary::of(stage, side)).collect();
@@ -102,23 +99,7 @@ impl Arranger {
         if is_new || input != self.headings && self.held.is_none() {
             let headings = headings::place(stage, &layout.plan, regions, input.1.clone());
             Rc::make_mut(layout).set_headings(headings);
-            (self.headings, self.callout) = (input, None);
-        }
-    }
-
-    fn update_callout(&mut self, layout: &mut Rc<Layout>, stage: &Stage, scene: &Scene) {
-        let members = || scene.groups.iter().map(|group| group.members.clone()).collect();
-        let callout = scene.callout.clone().map(|callout| (callout, members()));
-        if callout != self.callout || callout.is_none() && layout.callout.is_some() {
-            let placed = scene.callout.as_ref().and_then(|callout| layout.place_callout(stage, scene, callout));
-            (Rc::make_mut(layout).callout, self.callout) = (placed, callout);
-        }
-        // The end of a log moves. The callout stays, and its tail follows.
-        let target = scene.callout.as_ref().map(|callout| layout.target_box(stage, scene, callout));
-        if let Some(target) = target.filter(|&target| layout.callout.as_ref().is_some_and(|it| it.target != target))
-            && let Some(placed) = &mut Rc::make_mut(layout).callout
-        {
-            placed.target = target;
+            self.headings = input;
         }
     }
 }

@@ -16,8 +16,6 @@ const STRETCH: f64 = 1.6;
 const STRETCH_FIXED: f64 = 1.3;
 /// The most that a chart is made taller to fill the stage.
 const GROWTH: f64 = 1.35;
-/// The height that charts leave free when they grow, so that a callout can stand near its target.
-const FREE_HEIGHT: f64 = 70.0;
 /// The score for showing a part at all.
 const PART_SCORE: f64 = 260.0;
 
@@ -127,7 +125,7 @@ fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, fill: boo
     }
     let height = |rows: &[Vec<Sized>]| rows.iter().map(|row| row_height(row) + GAP).sum::<f64>() - GAP;
     if fill {
-        let growth = ((area.height - FREE_HEIGHT) / height(&rows)).clamp(1.0, GROWTH);
+        let growth = (area.height / height(&rows)).clamp(1.0, GROWTH);
         for (_, (_, height)) in rows.iter_mut().flatten().filter(|(index, _)| parts[*index].grows) {
             *height = (*height * growth).floor();
         }

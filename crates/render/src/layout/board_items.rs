@@ -1,11 +1,11 @@
-//! Finds the board's controls, texts and items in a layout.
+//! Finds the board's controls and items in a layout.
 
-use view::scene::{Place, Scene, Target};
+use view::scene::{Place, Scene};
 
 use super::Layout;
 use super::plan::Plan;
 use crate::board::{Hotspot, Surroundings};
-use crate::figure::{Drawing, Figure};
+use crate::figure::Drawing;
 use crate::rect::Rect;
 
 /// The controls of a laid-out scene, in reading order.
@@ -15,18 +15,9 @@ pub fn hotspots(scene: &Scene, layout: &Layout) -> Vec<Hotspot> {
 }
 
 impl Layout {
-    /// The rectangles of the board's texts, if the callout points at the board.
-    pub(crate) fn board_texts(&self, scene: &Scene) -> Vec<Rect> {
-        let mut drawing = Drawing::default();
-        if !scene.board.is_empty() && scene.callout.as_ref().is_some_and(|it| matches!(it.target, Target::Board(_))) {
-            crate::board::draw(&mut drawing, scene, &self.plan.surroundings());
-        }
-        drawing.0.iter().filter_map(Figure::text_box).collect()
-    }
-
     /// The rectangle of an item on the board, or `None` if there is no board or its part has no room.
     pub(crate) fn find_on_board(&self, scene: &Scene, place: Place) -> Option<Rect> {
-        if scene.board.is_empty() { None } else { crate::board::locate(scene, &self.plan.surroundings(), place) }
+        if self.shows_part(place.part) { crate::board::locate(scene, &self.plan.surroundings(), place) } else { None }
     }
 }
 

@@ -5,7 +5,7 @@ use super::spec::NodeSpec;
 /// The height of a full card's title.
 pub const TITLE_HEIGHT: f64 = 36.0;
 /// The height of a compact card's icon and name.
-pub const COMPACT_TITLE_HEIGHT: f64 = 43.0;
+const COMPACT_TITLE_HEIGHT: f64 = 30.0;
 /// The height of a row, and of the outcomes.
 pub const ROW_HEIGHT: f64 = 24.0;
 /// The space above the first row and below the last.
@@ -18,11 +18,11 @@ pub const QUEUE_COLUMN_WIDTH: f64 = 57.0;
 /// The amount of a node that is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Detail {
-    /// Icon, name and id on one line, with up to this many labeled rows below.
+    /// Icon and name on one line, with up to this many labeled rows below.
     Full(usize),
-    /// The icon above the name, with up to this many values below.
+    /// A narrow card with up to this many values, each below its label.
     Compact(usize),
-    /// One line that ends in the first value.
+    /// One line that ends in the first row.
     Line,
     /// An icon in a small circle.
     Dot,
@@ -79,14 +79,26 @@ impl Detail {
     pub fn size(self, node: &NodeSpec) -> (f64, f64) {
         let lines = self.rows(node.rows) + usize::from(node.outcomes && self.shows_outcomes());
         let below = if lines == 0 { 0.0 } else { lines as f64 * ROW_HEIGHT + 2.0 * ROW_PADDING };
+        let below = below + self.rows(node.rows) as f64 * self.label_height();
         let (title, chars) = (node.title_width + 48.0, node.chars as f64);
         let compact_width_min = if node.queue { QUEUE_COLUMN_WIDTH } else { 68.0 };
+        let compact_width_min = (node.label_width + 5.0).ceil().clamp(compact_width_min, COMPACT_WIDTH_MAX);
         match self {
             Self::Full(_) => (title.max(chars * 7.0 + 48.0).max(148.0), TITLE_HEIGHT + below),
             Self::Compact(_) => ((chars * 4.0 + 4.0).max(compact_width_min), COMPACT_TITLE_HEIGHT + below),
-            Self::Line => ((title + if node.rows > 0 { chars * 4.5 + 10.0 } else { 0.0 }).max(148.0), 32.0),
+            Self::Line => ((title + if node.rows > 0 { chars * 6.6 + 18.0 } else { 0.0 }).max(148.0), 32.0),
             Self::Dot | Self::Round => (28.0, 28.0),
         }
+    }
+
+    /// The height of the part above the rows.
+    pub const fn title_height(self) -> f64 {
+        if matches!(self, Self::Compact(_)) { COMPACT_TITLE_HEIGHT } else { TITLE_HEIGHT }
+    }
+
+    /// The room above each value for its label.
+    pub const fn label_height(self) -> f64 {
+        if matches!(self, Self::Compact(_)) { 13.0 } else { 0.0 }
     }
 
     /// The room above a node for its token.

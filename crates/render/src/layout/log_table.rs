@@ -9,10 +9,8 @@ use crate::rect::Rect;
 
 /// The height of the heading and the line of positions.
 pub const HEAD_HEIGHT: f64 = 38.0;
-/// The width of the column with the owners' ids.
-pub const ID_WIDTH: f64 = 30.0;
-/// The fewest cells that must remain for rows to be labeled with names instead.
-const CELLS_BESIDE_NAMES_MIN: f64 = 7.0;
+/// The least width of the column with the owners' names.
+const NAME_WIDTH_MIN: f64 = 30.0;
 const CELL_PITCH: f64 = 32.0;
 /// A mesh leaves more room than tiers do, so its cells hold five characters.
 const MESH_CELL_PITCH: f64 = 42.0;
@@ -50,15 +48,10 @@ impl LogTable {
         let height = HEAD_HEIGHT + pitch * spec.log_owners().count() as f64;
         let room = if beside { area.width * 0.45 } else { area.width };
         let cell_pitch = if spec.flow == Flow::Mesh { MESH_CELL_PITCH } else { CELL_PITCH };
-        let names_width = spec.log_owners().try_fold(ID_WIDTH, |widest, node| Some(widest.max(node.label_width?)));
-        let owner_width = match names_width {
-            Some(width) if room - width - 8.0 >= CELLS_BESIDE_NAMES_MIN * cell_pitch => width.ceil() + 8.0,
-            // A custom name has no id to fall back on.
-            Some(width) if spec.log_owners().any(|node| node.is_renamed) => {
-                (width.ceil() + 8.0).min((room - 6.0 * cell_pitch - 1.0).floor()).max(ID_WIDTH)
-            }
-            _ => ID_WIDTH,
-        };
+        let names_width = spec.log_owners().map(|node| node.label_width).fold(0.0, f64::max);
+        let owner_width = (names_width.ceil() + 8.0).max(NAME_WIDTH_MIN);
+        // Names are shortened only if the whole width of the stage is not enough.
+        let owner_width = owner_width.min((area.width - 6.0 * cell_pitch - 1.0).floor().max(NAME_WIDTH_MIN));
         let count = (((room - owner_width) / cell_pitch) as usize).min(view::scene::Shelf::CELLS_MAX);
         if count < 6 || height > if beside { area.height } else { area.height * 0.5 } {
             return None;

@@ -1,12 +1,11 @@
 //! Computes where everything in a scene goes.
 //!
-//! There are four steps: a [`Plan`] from the scene's [`Spec`] and the viewport; the seats and routes, once dragged nodes are taken
-//! into account; the regions of a partition; and the callout's place. An [`Arranger`] caches each.
+//! There are three steps: a [`Plan`] from the scene's [`Spec`] and the viewport; the seats and routes, once dragged nodes are taken
+//! into account; and the regions of a partition. An [`Arranger`] caches each.
 
 mod arranger;
 pub(crate) mod board;
 pub(crate) mod board_items;
-pub(crate) mod callout;
 pub(crate) mod custom;
 pub(crate) mod detail;
 pub(crate) mod essentials;
@@ -31,12 +30,11 @@ use std::sync::Arc;
 
 use view::geometry::Spot;
 use view::placement::Placement;
-use view::scene::{Callout, Flow, Scene, Target};
+use view::scene::{Flow, Scene, Target};
 use view::{Stage, shapes};
 
 use crate::rect::Rect;
 pub use arranger::Arranger;
-use callout::PlacedCallout;
 use nudge::Wish;
 use plan::{Plan, Seat, ShelfStyle};
 use regions::Regions;
@@ -55,7 +53,6 @@ pub struct Layout {
     pub custom: Option<custom::CustomPicture>,
     pub(crate) plan: Plan,
     pub(crate) gates: Vec<GateSeat>,
-    pub(crate) callout: Option<PlacedCallout>,
     pub(crate) regions: Option<Rc<Regions>>,
     pub(crate) headings: Vec<Heading>,
     placement: Arc<Placement>,
@@ -72,12 +69,6 @@ impl Layout {
     #[must_use]
     pub fn shows_part(&self, part: usize) -> bool {
         matches!(self.plan.board.get(part), Some(Some(_)))
-    }
-
-    /// The rectangle around the callout and its target, if the callout has room.
-    #[must_use]
-    pub fn callout_area(&self) -> Option<Rect> {
-        self.callout.as_ref().map(|callout| callout.rect.union(&callout.target))
     }
 
     /// The height of the picture, in pixels. It may exceed that of a viewport that scrolls.
@@ -137,7 +128,7 @@ impl Layout {
         self.headings = headings;
     }
 
-    /// The rectangles of everything that a label or callout must not cover, except groups.
+    /// The rectangles of everything that a label must not cover, except groups.
     pub(crate) fn taken(&self) -> Vec<Rect> {
         let mut taken: Vec<Rect> = self.plan.seats.iter().flat_map(Seat::rooms).collect();
         taken.extend(self.custom.iter().flat_map(|custom| &custom.taken));
@@ -162,34 +153,23 @@ impl Layout {
         if plan.has_roles {
             peers::place_notes(&mut plan.seats, plan.nodes_area.grown(-2.0), &[]);
         } else if plan.flow == Flow::Mesh {
-            let below_band = Rect { y: plan.band_height, height: plan.bounds.height - plan.band_height, ..plan.bounds };
-            mesh::size_badges(&mut plan.seats, below_band);
+            mesh::size_badges(&mut plan.seats, plan.bounds);
         }
         let gates = routes::gates(&plan, &spec.gates);
         let placement = Arc::new(Placement { routes: routes::all(&plan, &gates), ..plan.placement() });
-        Self { scale, custom: None, plan, gates, callout: None, regions: None, headings: Vec::new(), placement }
+        Self { scale, custom: None, plan, gates, regions: None, headings: Vec::new(), placement }
     }
 
-    /// The rectangle that a callout points at.
+    /// The rectangle of a target. A shelf or a part of the board that is not shown is represented by its owner.
     #[must_use]
-    pub fn target_box(&self, stage: &Stage, scene: &Scene, callout: &Callout) -> Rect {
-        match callout.target {
-            Target::Node(node) => {
-                let seat = &self.plan.seats[node];
-                // The tail stops at a round node's token, so that it does not cross the label.
-                if seat.badge_width > 0.0 && scene.card(node).is_some_and(|card| card.token.is_some()) {
-                    seat.body.union(&Rect { y: seat.slot().y, ..seat.body })
-                } else {
-                    seat.body
-                }
-            }
+    pub fn target_box(&self, stage: &Stage, scene: &Scene, target: Target) -> Rect {
+        match target {
+            Target::Node(node) => self.plan.seats[node].body,
             Target::Shelf(node) => match self.plan.seats[node].shelf {
                 Some(shelf) if shelf.style == ShelfStyle::Queue => shelf.cells,
                 Some(seat) => {
                     let end = scene.shelves.iter().find(|shelf| shelf.owner == node).map_or(0, |shelf| shelf.end());
-                    let cell = ShelfWindow::new(scene, &seat).cell(end.saturating_sub(1));
-                    // In a table, the tail stops above the title and the positions.
-                    if seat.style == ShelfStyle::Beside { cell } else { cell.union(&Rect { y: seat.room.y, ..cell }) }
+                    ShelfWindow::new(scene, &seat).cell(end.saturating_sub(1))
                 }
                 None => self.plan.seats[node].body,
             },
@@ -202,33 +182,5 @@ impl Layout {
                 None => Rect::around(shapes::on_way(stage, (a, b), 0.5), 24.0, 24.0),
             },
         }
-    }
-
-    fn place_callout(&self, stage: &Stage, scene: &Scene, callout: &Callout) -> Option<PlacedCallout> {
-        let mut taken = self.taken();
-        for group in groups::place(&self.plan, scene) {
-            taken.extend(group.outlines.into_iter().chain([group.label]));
-        }
-        let mut links: Vec<Spot> = Vec::new();
-        for wire in scene.wires.iter().filter(|wire| !stage.sides.separate(wire.from, wire.to)) {
-            links.extend((0..=12).map(|step| shapes::on_way(stage, (wire.from, wire.to), f64::from(step) / 12.0)));
-        }
-        // Messages die at the border, so it should stay in sight too.
-        links.extend(self.regions.iter().flat_map(|regions| regions.borders.iter().flatten().step_by(4)));
-        let target = self.target_box(stage, scene, callout);
-        taken.push(target);
-        // The tail ends at the edge of a part of the board, so it needs room outside it.
-        if let Target::Board(place) = callout.target {
-            taken.extend(self.plan.board.get(place.part).copied().flatten().map(|part| part.grown(6.0)));
-        }
-        let essential = taken.len();
-        taken.extend(self.headings.iter().map(|heading| heading.rect));
-        let mut obstacles = callout::Obstacles { taken, links, texts: self.board_texts(scene) };
-        let place =
-            |obstacles: &_| callout::place((&callout.title, &callout.text), target, self.plan.bounds, obstacles);
-        place(&obstacles).or_else(|| {
-            obstacles.taken.truncate(essential);
-            place(&obstacles)
-        })
     }
 }

@@ -22,8 +22,6 @@ pub const NOTE_LINE_WIDTH: f64 = 116.0;
 pub struct Plan {
     /// The whole stage.
     pub bounds: Rect,
-    /// The height reserved at the top for callouts.
-    pub band_height: f64,
     /// The actual direction, which may differ from the lab's.
     pub flow: Flow,
     /// Whether it is a mesh of peers with roles.

@@ -1,4 +1,4 @@
-//! Chooses the best plan for a viewport: its scale, its direction, the place of logs, and whether to reserve room for callouts.
+//! Chooses the best plan for a viewport: its scale, its direction and the place of logs.
 
 use view::scene::Flow;
 
@@ -7,15 +7,13 @@ use super::log_table::LogTable;
 use super::plan::Plan;
 use super::spec::Spec;
 use super::tiers::Tiers;
-use super::{Viewport, callout, essentials, mesh, peers};
+use super::{Viewport, essentials, mesh, peers};
 use crate::rect::Rect;
 
 /// Below this width, in stage units, margins are slim.
 const NARROW_WIDTH: f64 = 560.0;
 /// A stage that is narrower than this is scaled down.
 const AREA_WIDTH_MIN: f64 = 220.0;
-/// On a lower stage, a band for callouts would leave peers too small to name their roles.
-const PEERS_BAND_HEIGHT_MIN: f64 = 310.0;
 /// The score that keeping the lab's own direction is worth.
 const DIRECTION_SCORE: f64 = 45.0;
 /// The score that doubling the scale is worth.
@@ -42,7 +40,7 @@ pub fn best_plan(spec: &Spec, viewport: Viewport) -> (Plan, f64) {
     let mut best: Option<(Plan, f64)> = None;
     for step in 0..=steps_to(viewport.scale_max) {
         let zoom = 1.0 + SCALE_STEP * f64::from(step);
-        let Some(mut plan) = plan_with_callout(spec, bounds(zoom)) else { break };
+        let Some(mut plan) = plan_stage(spec, bounds(zoom)) else { break };
         let steps_too_small = steps_to(viewport.scale_wanted).saturating_sub(step);
         plan.score += SCALE_SCORE * (zoom - 1.0) - SMALL_TEXT_COST * f64::from(steps_too_small);
         if best.as_ref().is_none_or(|(best, _)| plan.score > best.score) {
@@ -62,14 +60,14 @@ pub fn best_plan(spec: &Spec, viewport: Viewport) -> (Plan, f64) {
             return best;
         }
         zoom *= 0.8;
-        best = plan_with_callout(spec, bounds(zoom)).map(|plan| (plan, unit * zoom));
+        best = plan_stage(spec, bounds(zoom)).map(|plan| (plan, unit * zoom));
     }
 }
 
 /// The lowest plan that lacks as few essential parts as any does, if that is fewer than `lacking`.
 fn taller_plan(spec: &Spec, bounds: Rect, lacking: usize) -> Option<Plan> {
     let plan_at = |steps: u32| {
-        let plan = plan_with_callout(spec, Rect { height: bounds.height + SCROLL_STEP * f64::from(steps), ..bounds })?;
+        let plan = plan_stage(spec, Rect { height: bounds.height + SCROLL_STEP * f64::from(steps), ..bounds })?;
         Some((essentials::missing(spec, &plan).len(), plan))
     };
     let (fewest, mut best) = plan_at(SCROLL_STEPS_MAX).filter(|(fewest, _)| *fewest < lacking)?;
@@ -84,39 +82,20 @@ fn taller_plan(spec: &Spec, bounds: Rect, lacking: usize) -> Option<Plan> {
     Some(best)
 }
 
-/// Plans with and without a band for callouts.
-fn plan_with_callout(spec: &Spec, bounds: Rect) -> Option<Plan> {
-    if spec.is_one_machine() {
-        let plan = super::machine::plan(spec, bounds, usable(bounds, 0.0))?;
-        return Some(Plan { nodes_area: bounds, ..plan });
-    }
-    // Every owned part adds to a plan's score, so in a cluster with many of them a callout must be worth more too.
-    let owned_parts = spec.board.iter().filter(|part| part.owner.is_some()).count();
-    let callout_score = callout::ROOM_SCORE * (owned_parts / 3).max(1) as f64;
-    let mut whole = plan(spec, bounds, 0.0)?;
-    if !spec.has_free_parts() && callout::has_room(&whole) {
-        whole.score += callout_score;
-        return Some(whole);
-    }
-    if whole.has_roles && bounds.height < PEERS_BAND_HEIGHT_MIN {
-        return Some(whole);
-    }
-    let banded = plan(spec, bounds, callout::band_height(bounds.width));
-    let banded = banded.map(|plan| Plan { score: plan.score + callout_score, ..plan });
-    Some(banded.filter(|banded| banded.score > whole.score).unwrap_or(whole))
-}
-
-/// The stage without its margins and the band for callouts.
-fn usable(bounds: Rect, band_height: f64) -> Rect {
+/// The stage without its margins.
+fn usable(bounds: Rect) -> Rect {
     let margin = if bounds.width < NARROW_WIDTH { 7.0 } else { 18.0 };
-    Rect::new(margin, band_height + 3.0, bounds.width - 2.0 * margin, bounds.height - band_height - 8.0)
+    Rect::new(margin, 3.0, bounds.width - 2.0 * margin, bounds.height - 8.0)
 }
 
-/// Divides the stage between the nodes and the board. The band for callouts is between the two, or at the top without a board.
-fn plan(spec: &Spec, bounds: Rect, band_height: f64) -> Option<Plan> {
+/// Divides the stage between the nodes and the board.
+fn plan_stage(spec: &Spec, bounds: Rect) -> Option<Plan> {
+    let area = usable(bounds);
+    if spec.is_one_machine() {
+        return Some(Plan { nodes_area: bounds, ..super::machine::plan(spec, bounds, area)? });
+    }
     let mut best: Option<Plan> = None;
-    let (band_height, between) = if spec.has_free_parts() { (0.0, band_height + 8.0) } else { (band_height, 0.0) };
-    let area = usable(bounds, band_height);
+    let between = if spec.has_free_parts() { 8.0 } else { 0.0 };
     let choices = if spec.board.is_empty() {
         vec![Rows::none(&[], area)]
     } else {
@@ -127,7 +106,7 @@ fn plan(spec: &Spec, bounds: Rect, band_height: f64) -> Option<Plan> {
             && best.as_ref().is_none_or(|best| plan.score + rows.score > best.score)
         {
             let map = if plan.flow == Flow::Mesh { plan.map } else { bounds };
-            best = Some(Plan { bounds, band_height, map, board: rows.parts, score: plan.score + rows.score, ..plan });
+            best = Some(Plan { bounds, map, board: rows.parts, score: plan.score + rows.score, ..plan });
         }
     }
     best

@@ -29,12 +29,10 @@ pub struct Spec {
 pub struct NodeSpec {
     pub node: usize,
     pub tier: usize,
-    /// The width of its name and id on one line.
+    /// The width of its name on a full card.
     pub title_width: f64,
-    /// The width of its name as a row label, if no other node has that name.
-    pub label_width: Option<f64>,
-    /// Whether its name is a custom one.
-    pub is_renamed: bool,
+    /// The width of its name on a compact card or in a table.
+    pub label_width: f64,
     pub chars: usize,
     pub rows: usize,
     pub outcomes: bool,
@@ -69,14 +67,11 @@ impl Spec {
         let nodes = scene.cards.iter().map(|card| {
             let node = &stage.nodes[card.node];
             let shelf = scene.shelves.iter().find(|shelf| shelf.owner == card.node);
-            let namesakes = stage.nodes.iter().filter(|other| other.identity.name == node.identity.name).take(2);
             NodeSpec {
                 node: card.node,
                 tier: card.tier,
-                title_width: Font::NAME.width(&node.identity.name) + 6.0 + Font::NAME.width(node.shown_id()),
-                label_width: (namesakes.count() == 1 || !stage.renames.is_empty())
-                    .then(|| Font::SMALL_BOLD.width(&node.identity.name)),
-                is_renamed: node.is_renamed,
+                title_width: Font::NAME.width(stage.name(card.node)),
+                label_width: Font::SMALL_BOLD.width(stage.name(card.node)),
                 chars: card.chars,
                 rows: card.rows.len().min(3),
                 outcomes: card.outcomes.is_some(),

@@ -13,8 +13,8 @@ const DIAMETER_MIN: f64 = 0.55;
 /// With more servers, one is part of a crowd, and needs neither its name nor its count.
 const NAMED_MAX: usize = 8;
 
-/// Returns one sentence for each essential part that is missing: the names, the lookup, the keys per server, the keys that
-/// moved, and the callout. `layout` must be that of `ring` without any input.
+/// Returns one sentence for each essential part that is missing: the names, the lookup, the keys per server and the keys that
+/// moved. `layout` must be that of `ring` without any input.
 #[must_use]
 pub fn missing(stage: &Stage, ring: &Ring, layout: &Layout, viewport: Viewport) -> Vec<String> {
     let Some(picture) = &layout.custom else { return vec!["the ring is missing".to_owned()] };
@@ -55,10 +55,6 @@ pub fn missing(stage: &Stage, ring: &Ring, layout: &Layout, viewport: Viewport) 
     let figure = if tally.heading(ring).is_some() { tally.fraction(moved) } else { "–".to_owned() };
     let card = layer("ring-moves");
     need(card.windows(2).any(|pair| !pair[0].is_empty() && pair[1] == figure), "the count of moved keys");
-
-    if let Some(callout) = stage.scene.as_ref().and_then(|scene| scene.callout.as_ref()) {
-        need(layer("ring-callout").join(" ").starts_with(&callout.title), "the callout");
-    }
     missing
 }
 

@@ -1,10 +1,8 @@
-//! Draws the cards beside the ring: the keys per server, the keys that moved, and the callout.
+//! Draws the cards beside the ring: the keys per server and the keys that moved.
 
 use view::lens::ring::{Scheme, grouped};
-use view::scene::Callout;
 use view::shapes::Anchor;
 
-use super::frame::Frame;
 use super::paths::merged;
 use super::tally::Load;
 use super::{Model, keys};
@@ -185,24 +183,4 @@ fn move_row(
         dots.circle((room.x + (column + 0.5) * pitch, room.y + (row + 0.5) * pitch), 0.39 * pitch, style);
     }
     out.0.extend(merged(dots));
-}
-
-/// The scene's callout, without its text if there is room for only the title.
-pub fn callout(frame: &Frame, callout: Option<&Callout>) -> Drawing {
-    const PITCH: f64 = 17.0;
-    let mut out = Drawing::default();
-    let (Some(room), Some(callout)) = (frame.callout, callout) else { return out };
-    let wrap = |text: &str, font: Font| font.wrap(text, room.width - 24.0).into_iter().map(move |line| (line, font));
-    let mut lines: Vec<_> = wrap(&callout.title, Font::BODY_BOLD).chain(wrap(&callout.text, Font::BODY)).collect();
-    if lines.len() as f64 * PITCH + 6.0 > room.height {
-        lines = wrap(&callout.title, Font::SMALL_BOLD).collect();
-    }
-    let height = lines.len() as f64 * PITCH;
-    let plate = Rect { height: (height + 20.0).min(room.height), ..room };
-    out.rect(plate, 10.0, fill(Color::Ink));
-    for (index, (line, font)) in lines.iter().enumerate() {
-        let y = plate.center().1 - height / 2.0 + (index as f64 + 0.5) * PITCH;
-        out.text((plate.x + 12.0, y), line, *font, Anchor::Start, Color::Panel);
-    }
-    out
 }

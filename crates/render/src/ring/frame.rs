@@ -13,8 +13,6 @@ pub const POSITIONS: f64 = 4_294_967_296.0;
 const FULL_SIZE: Spot = (972.0, 600.0);
 /// The space between cards.
 const GAP: f64 = 8.0;
-/// The height of a callout with its text, beside the ring.
-const CALLOUT_HEIGHT: f64 = 84.0;
 /// The smallest ring that has room for the lookup field.
 const FIELD_RADIUS_MIN: f64 = 66.0;
 
@@ -36,7 +34,6 @@ pub struct Frame {
     pub(super) area: Rect,
     pub(super) loads: Option<Rect>,
     pub(super) moves: Option<Rect>,
-    pub(super) callout: Option<Rect>,
 }
 
 impl Frame {
@@ -80,12 +77,10 @@ impl Frame {
         let mut right = column(rest.right() - side);
         rest.width -= side + GAP;
         if columns > 1.0 {
-            let mut left = column(rest.x);
+            let left = column(rest.x);
             (rest.x, rest.width) = (rest.x + side + GAP, rest.width - side - GAP);
-            self.callout = Some(take_bottom(&mut left, CALLOUT_HEIGHT));
             self.moves = Some(left);
         } else {
-            self.callout = Some(take_bottom(&mut right, if height < 380.0 { 42.0 } else { CALLOUT_HEIGHT }));
             let moves_height = (0.47 * right.height).floor();
             self.moves = Some(take_bottom(&mut right, moves_height));
         }
@@ -95,10 +90,7 @@ impl Frame {
     /// Puts the cards in a narrow column on the right, for a small phone.
     fn put_cards_in_margin(&mut self) {
         const WIDTH: f64 = 104.0;
-        let mut rest = Rect::new(4.0, 0.0, self.bounds.width - 8.0, self.bounds.height - 2.0);
-        if rest.height >= 260.0 {
-            self.callout = Some(take_bottom(&mut rest, 24.0));
-        }
+        let rest = Rect::new(4.0, 0.0, self.bounds.width - 8.0, self.bounds.height - 2.0);
         let mut column = Rect::new(rest.right() - WIDTH, 4.0, WIDTH, rest.height - 4.0);
         let moves_height = (0.45 * column.height).floor();
         self.moves = Some(take_bottom(&mut column, moves_height));
@@ -109,7 +101,6 @@ impl Frame {
     fn put_cards_below(&mut self) {
         let Rect { width, height, .. } = self.bounds;
         let mut rest = Rect::new(GAP, 0.0, width - 2.0 * GAP, height - 2.0);
-        self.callout = Some(take_bottom(&mut rest, if height < 460.0 { 24.0 } else { 60.0 }));
         let row = take_bottom(&mut rest, if height < 580.0 { 62.0 } else { 140.0 });
         let half = Rect { width: (row.width - GAP) / 2.0, ..row };
         (self.loads, self.moves) = (Some(half), Some(half.moved((half.width + GAP, 0.0))));

@@ -20,7 +20,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use view::lens::ring::{Circle, Ring};
-use view::scene::Callout;
 use view::sides::Sides;
 use view::{Condition, Stage};
 
@@ -39,17 +38,8 @@ pub const BASE_LAYER: &str = "ring-base";
 /// The name of the layer with the lookup's way to its owner. Its first figure is the line.
 pub const WALK_LAYER: &str = "ring-walk";
 /// The names of the layers above the base, from the bottom up.
-pub const LAYERS: [&str; 9] = [
-    "ring-drag",
-    WALK_LAYER,
-    "ring-transfers",
-    "ring-keys",
-    "ring-names",
-    "ring-hub",
-    "ring-loads",
-    "ring-moves",
-    "ring-callout",
-];
+pub const LAYERS: [&str; 8] =
+    ["ring-drag", WALK_LAYER, "ring-transfers", "ring-keys", "ring-names", "ring-hub", "ring-loads", "ring-moves"];
 
 /// The user's input that is not part of the run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -114,7 +104,6 @@ struct CacheKey {
     ring: Arc<Ring>,
     nodes: Vec<(String, Condition)>,
     sides: Sides,
-    callout: Option<Callout>,
 }
 
 /// Lays out rings, reusing its last result as far as it can.
@@ -139,7 +128,6 @@ impl RingArranger {
             ring: Arc::new(ring),
             nodes: stage.nodes.iter().map(|node| (node.short_name().to_owned(), node.condition)).collect(),
             sides: stage.sides.clone(),
-            callout: stage.scene.as_ref().and_then(|scene| scene.callout.clone()),
         };
         let layout = match self.layout.take() {
             Some((known, layout)) if known == key => layout,
@@ -150,7 +138,7 @@ impl RingArranger {
         layout
     }
 
-    fn lay_out(&mut self, stage: &Stage, CacheKey { viewport, input, ring, callout, .. }: &CacheKey) -> Layout {
+    fn lay_out(&mut self, stage: &Stage, CacheKey { viewport, input, ring, .. }: &CacheKey) -> Layout {
         let frame = Frame::new(*viewport);
         let resting = input.trial.as_ref().unwrap_or(ring.planned());
         let drag = |held: &HeldToken| resting.with_token(resting.member(&held.server)?, held.index, held.position);
@@ -178,10 +166,8 @@ impl RingArranger {
         taken.extend((0..bodies.len()).filter(is_island).map(|node| bodies[node].grown(ISLAND_MARGIN)));
         keys::draw_names(&mut names, &model, &dots, &mut taken);
         let transfers = transfers::draw(&model, &bodies, &mut taken);
-        taken.extend([frame.loads, frame.moves, frame.callout].into_iter().flatten());
+        taken.extend([frame.loads, frame.moves].into_iter().flatten());
 
-        // The callout describes the run, which a preview contradicts.
-        let callout = if dragged.is_some() || input.trial.is_some() { None } else { callout.as_ref() };
         let drawings: [Drawing; LAYERS.len()] = [
             drag,
             lookup::draw_walk(&model, &bodies),
@@ -191,7 +177,6 @@ impl RingArranger {
             hub,
             cards::loads(&model),
             cards::moves(&model),
-            cards::callout(&frame, callout),
         ];
         let mut layers = vec![(BASE_LAYER, base)];
         layers.extend(LAYERS.into_iter().zip(drawings.map(|drawing| drawing.0.into())));

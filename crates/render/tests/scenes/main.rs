@@ -6,7 +6,7 @@ mod examples;
 
 use netsplit_render::{Arranger, Figure, Viewport, audit, draw, svg};
 use view::layout::Point;
-use view::scene::{MessageLabel, Row, Slot};
+use view::scene::{MessageLabel, Row, Slot, Target};
 use view::{MessageShape, Stage, Theme, shapes};
 
 const DESKTOP: Viewport = Viewport::new(972.0, 560.0);
@@ -49,14 +49,15 @@ fn any_window_gets_a_layout_with_every_node_in_it() {
 }
 
 #[test]
-fn a_phone_drops_labels_and_keeps_values() {
+fn a_phone_drops_rows_and_keeps_labels() {
     let bank = |viewport| {
         let mut stage = examples::commit(4);
+        stage.nodes[1].is_renamed = true;
         let layout = Arranger::default().arrange(&mut stage, viewport).unwrap();
         texts(&draw::node(&stage, &layout, 1)).join("|")
     };
-    assert_eq!(bank(DESKTOP), "Blocked for 1.2 s|Alice’s bank|n2|$120|Balance|−$20|Pending|yes|Voted|locked: T9");
-    assert_eq!(bank(PHONE), "Blocked|n2|Alice’s bank|$120|−$20");
+    assert_eq!(bank(DESKTOP), "Blocked for 1.2 s|Alice’s bank|$120|Balance|−$20|Pending|yes|Voted|locked: T9");
+    assert_eq!(bank(PHONE), "Blocked|Alice’s bank|$120|Balance|−$20|Pending");
 }
 
 #[test]
@@ -66,7 +67,7 @@ fn a_phone_names_six_servers_below_their_queues() {
         (card.chars, card.rows) = (12, vec![Row::new("Gets", "18/s")]);
     }
     let layout = Arranger::default().arrange(&mut stage, PHONE).unwrap();
-    assert_eq!(texts(&draw::node(&stage, &layout, 2)), ["n3", "Server", "18/s"]);
+    assert_eq!(texts(&draw::node(&stage, &layout, 2)), ["n3", "18/s", "Gets"]);
     assert!(texts(&draw::backdrop(&stage, &layout)).iter().any(|text| text.starts_with("+48")));
     assert_eq!(audit::problems(&stage, &layout), [""; 0]);
 }
@@ -133,32 +134,46 @@ fn a_value_lands_in_its_cell() {
 }
 
 #[test]
-fn a_callout_stays_while_its_tail_follows_the_end_of_a_log() {
-    let mut arranger = Arranger::default();
-    let [before, after] = [3, 9].map(|cells| {
-        let (_, mut stage) = examples::all(3).into_iter().find(|(name, _)| *name == "logs").unwrap();
-        stage.scene.as_mut().unwrap().shelves[0].cells.truncate(cells);
-        let layout = arranger.arrange(&mut stage, DESKTOP).unwrap();
-        draw::callout(&stage, &layout)
-    });
-    assert_ne!(before, after);
-    assert_eq!(before.last(), after.last(), "the text does not move");
+fn every_target_has_a_halo_that_touches_no_text() {
+    for (name, stage) in examples::all(4).into_iter().chain(board_examples::all()) {
+        for viewport in [DESKTOP, PHONE, Viewport::new(320.0, 160.0)] {
+            let mut stage = Stage { messages: Vec::new(), ..stage.clone() };
+            let layout = Arranger::default().arrange(&mut stage, viewport).unwrap();
+            let nodes = 0..stage.nodes.len();
+            let figures = nodes.clone().flat_map(|it| draw::node(&stage, &layout, it));
+            let boxes: Vec<_> = figures.chain(draw::backdrop(&stage, &layout)).filter_map(|it| it.text_box()).collect();
+            let mut targets: Vec<_> = nodes.flat_map(|node| [Target::Node(node), Target::Shelf(node)]).collect();
+            targets.extend(stage.links.iter().map(|link| Target::Link(link.a, link.b)));
+            targets.extend(stage.scene.as_ref().unwrap().callout.as_ref().map(|callout| callout.target));
+            for target in targets {
+                let halo = draw::halo(&stage, &layout, target);
+                assert!(!halo.is_empty(), "{name}: {target:?}");
+                for figure in halo {
+                    let Figure::Path { d, width, .. } = figure else { panic!("{figure:?}") };
+                    for (x, y) in d[1..].split('L').map(|point| point.split_once(' ').unwrap()) {
+                        let point = (x.parse().unwrap(), y.parse().unwrap());
+                        assert!(boxes.iter().all(|text| text.distance(point) > width / 2.0), "{name}: {target:?}");
+                    }
+                }
+            }
+        }
+    }
 }
 
 #[test]
-fn an_item_deep_inside_the_board_is_pointed_at_without_crossing_text() {
-    let (_, mut stage) = board_examples::all().into_iter().find(|(name, _)| *name == "partitions").unwrap();
-    assert_eq!(problems(stage.clone(), DESKTOP), [""; 0]);
-    let layout = Arranger::default().arrange(&mut stage, DESKTOP).unwrap();
-    let scene = stage.scene.as_ref().unwrap();
-    let target = layout.target_box(&stage, scene, scene.callout.as_ref().unwrap()).grown(10.0);
-    let start = |figure: &Figure| {
-        let Figure::Path { d, .. } = figure else { return None };
-        let (x, y) = d[1..].split(char::is_alphabetic).next()?.split_once(' ')?;
-        Some((x.parse().ok()?, y.parse().ok()?))
-    };
-    let at_target = draw::callout(&stage, &layout).iter().filter_map(start).filter(|&at| target.contains(at)).count();
-    assert!(at_target >= 2, "an outline, and a pin or the end of a line");
+fn an_export_has_a_caption_that_moves_nothing() {
+    let mut silent = examples::commit(4);
+    silent.scene.as_mut().unwrap().callout = None;
+    for viewport in [DESKTOP, PHONE] {
+        let export = |stage, caption| svg::picture(stage, viewport, caption, 500.0, Theme::Light, "");
+        let [with, without] = [examples::commit(4), silent.clone()].map(|stage| export(stage, svg::Caption::Shown));
+        let thumbnail = export(examples::commit(4), svg::Caption::Hidden);
+        for part in [">It crashed after all three voted yes.</text>", "stroke-glow\""] {
+            assert!(with.contains(part) && !without.contains(part) && !thumbnail.contains(part), "{part}");
+        }
+        assert_eq!(with.lines().next(), without.lines().next());
+        assert!(with.contains(without.lines().nth_back(1).unwrap().trim_end_matches("</g>")));
+    }
 }
 
 #[test]
@@ -189,7 +204,7 @@ fn the_audit_finds_shortened_text_and_overlapping_cards() {
 
 #[test]
 fn a_picture_stands_alone() {
-    let picture = svg::picture(examples::commit(4), DESKTOP, 500.0, Theme::Dark, "Commit");
+    let picture = svg::picture(examples::commit(4), DESKTOP, svg::Caption::Shown, 500.0, Theme::Dark, "Commit");
     let (style, body) = picture.split_once("<style>\n").unwrap().1.split_once("</style>").unwrap();
     for class in body.split("class=\"").skip(1).flat_map(|rest| rest.split('"').next().unwrap().split(' ')) {
         assert!(style.contains(&format!(".netsplit-dark .{class}{{")), "{class} has no style");
@@ -204,20 +219,20 @@ fn a_picture_stands_alone() {
 fn pictures_escape_text_and_describe_the_scene() {
     let mut stage = examples::commit(4);
     stage.scene.as_mut().unwrap().cards[1].rows[0] = Row::new("Balance", "<b>&");
-    let picture = svg::picture(stage, DESKTOP, 500.0, Theme::Light, "<i>");
+    let picture = svg::picture(stage, DESKTOP, svg::Caption::Shown, 500.0, Theme::Light, "<i>");
     assert!(picture.contains(">&lt;b&gt;&amp;</text>") && !picture.contains("<b>") && !picture.contains("<i>"));
     assert!(picture.contains("<desc>It crashed after all three voted yes. No bank may"));
     let Some(folder) = std::env::var_os("NETSPLIT_SCENES").map(std::path::PathBuf::from) else { return };
     for (name, stage) in examples::all(4).into_iter().chain(board_examples::all()) {
         for (size, viewport) in [("desktop", Viewport::new(972.0, 600.0)), ("phone", Viewport::new(390.0, 520.0))] {
-            let picture = svg::picture(stage.clone(), viewport, 500.0, Theme::Light, name);
+            let picture = svg::picture(stage.clone(), viewport, svg::Caption::Shown, 500.0, Theme::Light, name);
             std::fs::write(folder.join(format!("{name}.{size}.svg")), picture).unwrap();
         }
     }
 }
 
 #[test]
-fn a_table_of_logs_names_its_rows_if_the_names_differ_and_fit() {
+fn a_table_of_logs_names_its_rows_if_the_names_differ() {
     let labels = |names: [&'static str; 3], viewport| {
         let (_, mut stage) = examples::all(3).into_iter().find(|(name, _)| *name == "mesh").unwrap();
         for (node, name) in stage.nodes[1..].iter_mut().zip(names) {
@@ -230,5 +245,5 @@ fn a_table_of_logs_names_its_rows_if_the_names_differ_and_fit() {
     };
     assert_eq!(labels(["Alice", "Bob", "Carol"], DESKTOP), [true, false]);
     assert_eq!(labels(["Alice", "Bob", "Bob"], DESKTOP), [false, true]);
-    assert_eq!(labels(["Alice", "Bob", "Second follower"], PHONE), [false, true]);
+    assert_eq!(labels(["Alice", "Bob", "Second follower"], PHONE), [true, false]);
 }

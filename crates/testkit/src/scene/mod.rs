@@ -70,7 +70,8 @@ pub fn save(session: &Session, name: &str) {
     for (suffix, viewport, theme) in
         [("desktop", desktop, Theme::Light), ("phone", phone, Theme::Light), ("dark", desktop, Theme::Dark)]
     {
-        let text = svg::picture(session.stage(), viewport, time_us, theme, &picture::title(session, time_us));
+        let title = picture::title(session, time_us);
+        let text = svg::picture(session.stage(), viewport, svg::Caption::Shown, time_us, theme, &title);
         std::fs::write(folder.join(format!("{name}.{suffix}.svg")), text).expect("a scene can be written");
     }
 }

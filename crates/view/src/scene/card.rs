@@ -82,7 +82,7 @@ pub struct Card {
     /// The number of characters to reserve for a row's label and value together. The default is 16, the limit 22.
     #[serde(skip)]
     pub chars: usize,
-    /// At most three rows, the most important first. A compact card shows the first two values without labels.
+    /// At most three rows, the most important first. A compact card shows one or two, each below its label.
     pub rows: Vec<Row>,
     /// The strip at the foot. A crashed or paused node gets one automatically.
     pub status: Option<Status>,
@@ -90,8 +90,8 @@ pub struct Card {
     pub token: Option<Token>,
     /// A client's latest calls, oldest first. The last seven are shown.
     pub outcomes: Option<Vec<CallOutcome>>,
-    /// The role as it is written on a peer in a mesh, in at most 10 characters: "Old leader". It makes the node large, so set it
-    /// even while the node is down.
+    /// The role of a peer in a mesh: "Old leader". The picture shows it by marks, and writes it only under the pointer. It makes the
+    /// node large, so set it even while the node is down.
     #[serde(rename = "role", skip_serializing_if = "Option::is_none")]
     pub title: Option<&'static str>,
     /// The votes or acknowledgments that a peer with a title has collected. It is shown in place of the status and rows.
@@ -121,7 +121,7 @@ pub struct Card {
     /// Its radius in a mesh with too many nodes for labels.
     #[serde(skip)]
     pub crowd: Option<u32>,
-    /// Whether its name is shown without its id.
+    /// Whether it goes by its name everywhere, as a node with a custom name does.
     #[serde(skip)]
     pub hides_id: bool,
     /// The start and end of a running timer, in simulated µs.

@@ -21,6 +21,12 @@ impl Quorum {
     pub const fn majority(voters: Vec<usize>, with: &'static str, without: &'static str) -> Self {
         Self { needed: voters.len() / 2 + 1, voters, with, without }
     }
+
+    /// Whether a quorum is a simple majority.
+    #[must_use]
+    pub const fn is_majority(&self) -> bool {
+        self.needed == self.voters.len() / 2 + 1
+    }
 }
 
 /// Votes or acknowledgments, drawn as a row of dots with a line at the quorum.

@@ -201,7 +201,7 @@ fn count(config: &Config, members: &Members, of: Membership) -> Circle {
 
 /// The hue of a server.
 pub(super) const fn hue(config: &Config, id: NodeId) -> u32 {
-    (config.number(id) + view::shapes::HUES - 1) % view::shapes::HUES
+    view::shapes::distinct_hue(config.number(id).saturating_sub(1))
 }
 
 fn server(world: &World<HashRing>, view: &View, id: NodeId, names: &Names) -> Server {
