@@ -82,9 +82,9 @@ pub fn Annotations() -> impl IntoView {
         }
     };
     view! {
-            {figures("halo", Box::new(halo))}
-            {figures("node-details", Box::new(plate))}
-        }
+        {figures("halo", Box::new(halo))}
+        {figures("node-details", Box::new(plate))}
+    }
     .into_any()
 }
 

@@ -2,6 +2,7 @@
 
 extern crate netsplit_catalog as catalog;
 
+mod caption;
 mod cases;
 mod challenges;
 mod chaos;
@@ -47,4 +48,5 @@ mod systems;
 mod tour_assertions;
 mod tours;
 mod vector_clocks;
+mod viewer;
 mod views;

@@ -147,7 +147,12 @@ impl Player {
         let (shown_us, speed) = (self.playback.shown_us(), self.playback.speed());
         let is_motion_reduced = self.host.prefers_reduced_motion;
         self.pointer.on_frame(&self.first.messages(is_motion_reduced), shown_us, speed, self.host.now_ms);
-        // Of two runs side by side, neither may hurry the other.
+        // Of two runs side by side, neither may hold or hurry the other.
+        let is_held =
+            self.comparison.is_none() && self.playback.is_auto_paced() && self.first.captions.holds_playback();
+        if is_held || self.playback.is_lingering() {
+            return 0.0;
+        }
         let factor = if self.comparison.is_some() { 1.0 } else { self.pace_factor(elapsed_ms) };
         let length_us = elapsed_ms * 1_000.0 * self.pointer.slow_down(speed * factor, elapsed_ms, is_motion_reduced);
         if factor > 1.0
@@ -160,13 +165,9 @@ impl Player {
     }
 
     fn pace_factor(&mut self, elapsed_ms: f64) -> f64 {
-        let captions = &self.first.captions;
-        if self.playback.is_lingering() || self.playback.is_auto_paced() && captions.holds_playback() {
-            return 0.0;
-        }
         let factor_max = match self.first.session.next_event_us() {
             None => 1.0,
-            Some(_) if captions.awaits_reader() => IDLE_FACTOR_MAX,
+            Some(_) if self.first.captions.awaits_reader() => IDLE_FACTOR_MAX,
             Some(_) => f64::INFINITY,
         };
         self.playback.pace_factor(self.first.stage(), elapsed_ms).min(factor_max)

@@ -1,5 +1,6 @@
 //! The player's behavior, driven as the page drives it but with a virtual clock.
 
+mod caption;
 mod commands;
 mod comparison;
 mod gestures;
