@@ -6,7 +6,7 @@ use view::seconds;
 use super::icons::{Glyph, Icon};
 use crate::playground::{Event, use_playground};
 
-/// Play, and the time. Reset and the steps are in menus, unless a tour highlights them.
+/// Play, Step and the time. Reset and Step back are in menus, unless a tour highlights them.
 #[component]
 pub fn PlayButtons() -> impl IntoView {
     let playground = use_playground();
@@ -26,7 +26,9 @@ pub fn PlayButtons() -> impl IntoView {
         >
             {move || if playing.get() { view! { <Glyph icon=Icon::Pause /> } } else { view! { <Glyph icon=Icon::Play /> } }}
         </button>
-        {if_highlighted("step", "Step", Icon::Step, || Event::Step(1))}
+        <button class="square step" aria-label="Step" title="Step (→)" on:click=move |_| playground.send(Event::Step(1))>
+            <Glyph icon=Icon::Step />
+        </button>
         <output class="time">{move || seconds(playground.time_us.get())}</output>
     }
     .into_any()

@@ -50,7 +50,7 @@ pub fn SpeedMenu(axis: Axis, jumper: Jumper) -> impl IntoView {
                     <Glyph icon=Icon::StepBack />
                     "Step back"
                 </button>
-                <button title="Step (→)" on:click=move |_| playground.send(Event::Step(1))>
+                <button class="step" title="Step (→)" on:click=move |_| playground.send(Event::Step(1))>
                     <Glyph icon=Icon::Step />
                     "Step"
                 </button>
