@@ -78,7 +78,7 @@ function finishStep(api, index) {
   const words = stepParagraphs(steps[index]);
   const { lenses } = steps[index];
   const { safety, service } = api.getState().summary;
-  for (const check of lenses.includes("checks") ? [safety, service?.severity === "violated" && service] : []) {
+  for (const check of [(lenses.includes("checks") || safety?.severity === "violated") && safety, service?.severity === "violated" && service]) {
     if (check) words.push(paragraph(check.text, check.severity === "violated" ? "fault" : "mute"));
   }
   return { words, lenses };

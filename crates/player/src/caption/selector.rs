@@ -11,7 +11,7 @@ use super::{Caption, CaptionMode, CaptionSource, GuideStep};
 
 /// The shortest time before a caption gives way to a newer one.
 const READING_MS: f64 = 2_500.0;
-/// The shortest time before a callout that has ended gives way to an older step.
+/// The same for a step before a callout, and for a callout that has ended before an older step.
 const LINGER_MS: f64 = 4_000.0;
 /// The time for which a key moment stands still.
 const HOLD_MS: f64 = 1_200.0;
@@ -184,6 +184,9 @@ impl CaptionSelector {
             _ if self.caption.title.is_empty() => 0.0,
             CaptionSource::Violation | CaptionSource::ViolationAhead => 0.0,
             CaptionSource::Guide if !self.is_step_waiting => LINGER_MS,
+            CaptionSource::Callout if self.caption.source == CaptionSource::Guide && !self.step.is_free_play => {
+                LINGER_MS
+            }
             CaptionSource::Guide | CaptionSource::Callout => READING_MS,
         }
     }

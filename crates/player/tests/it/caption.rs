@@ -73,12 +73,12 @@ fn pausing_shows_a_step_that_was_waiting_for_its_turn() {
 
 #[test]
 fn a_newer_callout_replaces_the_step_and_keeps_its_buttons() {
-    let mut page = partitioned(None);
-    play_to_two_leaders(&mut page);
-    press(&mut page);
+    let mut page = Page::raft();
+    page.send(Event::SetSpeed(None)).play().send(crash("n3"));
+    let step = page.player.run(Side::First).guide_step().clone();
     next_caption(&mut page);
     assert_eq!(caption(&page).source, CaptionSource::Callout);
-    assert!(page.player.run(Side::First).guide_step().goal.actions.iter().any(|(label, _)| label.starts_with("Heal")));
+    assert_eq!(page.player.run(Side::First).guide_step(), &step);
 }
 
 /// A figure in which the callout about the first election has just ended.
