@@ -8,7 +8,7 @@ use super::use_panel;
 use crate::app::use_router;
 use crate::components::dialogs::prefetch_workbench;
 use crate::components::icons::Glyph;
-use crate::playground::use_playground;
+use crate::playground::{Playground, use_playground};
 use crate::reactive::Memo;
 
 pub const STATUS_ID: &str = "status";
@@ -17,7 +17,11 @@ pub const STATUS_ID: &str = "status";
 #[component]
 pub fn StatusChip() -> impl IntoView {
     let (playground, router, panel) = (use_playground(), use_router(), use_panel());
-    let status = Memo::new(move |_| playground.status().map(|line| (line.severity, line.brief)));
+    let status = Memo::new(move |_| {
+        // Beside a second run, green must be true of both.
+        let lines = playground.second().into_iter().chain([playground]).filter_map(Playground::status);
+        lines.max_by_key(|line| line.severity).map(|line| (line.severity, line.brief))
+    });
     let severity = Memo::new(move |_| status.get().map_or(Severity::Ok, |(severity, _)| severity));
     let class = move || format!("status {}", severity_look(severity.get()).0);
     let content = move || {
