@@ -32,7 +32,7 @@ static INFO: LabInfo = LabInfo {
     summary: "A pre-commit phase lets the banks finish a transfer after the coordinator crashes. A partition can split their decision.",
     prompt: (
         "Can the banks finish without a coordinator?",
-        "A bank that votes yes locks its account. In two-phase commit, a crash then blocks it.",
+        "They vote, pre-commit, then commit. Without the middle phase, a crash would block them.",
     ),
     actions: &[action("Crash the coordinator", || vec![cmd::crash("n1")])],
     hints: &[
@@ -44,7 +44,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Note("aborted"),
             "{who} aborts instead of blocking.",
-            "That is safe if the coordinator really crashed. What if it is only unreachable?",
+            "No bank had a pre-commit, so that is safe. What if the coordinator is only unreachable?",
         )
         .with_actions(&[action("Restart and pay again", || {
             vec![cmd::set(Config::TRANSFER_EVERY_MS, 0), cmd::restart("n1"), alice_pays(5)]

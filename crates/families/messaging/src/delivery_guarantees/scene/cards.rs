@@ -42,7 +42,6 @@ fn processor(world: &World<Node>) -> Card {
     let workers = world.node(PROCESSOR).and_then(Node::processor).into_iter().flat_map(|it| &it.workers);
     let jobs: Vec<u64> = workers.filter_map(|worker| Some(worker.job?.event.id)).collect();
     let is_restarting = world.timers(PROCESSOR).any(|running| matches!(running.timer, Timer::Restart(_)));
-    // A compact card drops the label, so the value has to make sense alone.
     let row = match jobs[..] {
         [] if is_restarting || !world.is_up(PROCESSOR) => Row::new("Job", ""),
         [] => Row::new("Job", "idle"),

@@ -80,7 +80,7 @@ fn moving(router: &RouterState, world: &World<Node>, names: &Names) -> Callout {
             || (id != ROUTER && !(world.link_up(ROUTER, id) && world.link_up(id, ROUTER)))
     };
     if let Some(id) = (0..=world.config().servers).map(NodeId).find(is_missing) {
-        let title = format!("The move needs {}.", names.of(id));
+        let title = format!("The move needs {}.", if id == ROUTER { "the router" } else { names.of(id) });
         return at_router(title, "It resumes when that node is back. Nothing is deleted before the switch.");
     }
     if router.plan.step == Step::Copy {

@@ -12,7 +12,7 @@ use algorithms::shard_map::Shard;
 
 pub(super) fn router(plan: &Plan) -> Card {
     Card {
-        rows: vec![Row::new("Map epoch", plan.routing.epoch.to_string())],
+        rows: vec![Row::new("Epoch", plan.routing.epoch.to_string())],
         label: format!("epoch {}", plan.routing.epoch),
         ..Card::new(ROUTER.index(), 0).role("router")
     }

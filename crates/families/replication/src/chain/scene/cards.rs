@@ -9,9 +9,10 @@ use super::with_value;
 use crate::chain::lab::version;
 use crate::chain::{Node, Op, Server, View};
 
-const SERVER_TIER: usize = 1;
+/// With a third tier, a low window would turn the chain on its side.
+const SERVER_TIER: usize = 0;
 /// The row of a server's newest version.
-pub const NEWEST: Slot = Slot::Row(1);
+pub const NEWEST: Slot = Slot::Row(0);
 /// The row of the version that a client saw last.
 pub const SEEN: Slot = Slot::Row(0);
 
@@ -19,11 +20,16 @@ pub const SEEN: Slot = Slot::Row(0);
 pub fn service(node: NodeId, epoch: u64, letters: &[String], world: &World<Node>) -> Card {
     let chain = match letters {
         [head, .., tail] if letters.len() > 6 => format!("{head}→…→{tail}"),
+        _ if letters.len() > 4 => letters.join(" "),
         _ => letters.join("→"),
     };
     let rows = vec![Row::new("Chain", chain), Row::new("Epoch", epoch.to_string())];
     let label = world.node(node).and_then(Node::service).map(|it| format!("epoch {}", it.view.epoch));
-    Card { rows, chars: 22, ..Card::new(node.index(), 0).role("configuration service").small().label(label) }
+    Card {
+        rows,
+        chars: 22,
+        ..Card::new(node.index(), SERVER_TIER + 1).role("configuration service").small().label(label)
+    }
 }
 
 /// Returns a client's current request.
@@ -51,8 +57,8 @@ pub fn client(node: NodeId, outcomes: Option<&LastN<CallOutcome, 7>>, world: &Wo
 
 /// A server's card. Its role is the one that the config service has assigned, which it may not know yet.
 pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
-    let Position { text, duty, .. } = Position::of(node, view);
-    let rows = vec![Row::new("Role", text), Row::new("Newest", ""), Row::new("Clean", "")];
+    let Position { label, duty, .. } = Position::of(node, view);
+    let rows = vec![Row::new(label, ""), Row::new("Clean", "")];
     let mut card = Card { rows, ..Card::new(node.index(), SERVER_TIER) };
     let Some(server) = super::server(world, node) else { return card };
 
@@ -60,11 +66,11 @@ pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
     let is_dirty = !history.dirty.is_empty();
     if let Some(newest) = history.newest() {
         let text = format!("v{} {}", newest.version, if is_dirty { "dirty" } else { "clean" });
-        card.rows[1] = Row::new("Newest", text).hue(hue(newest.version)).mark_if(!is_member, Mark::Stale);
+        card.rows[0] = Row::new(label, text).hue(hue(newest.version)).mark_if(!is_member, Mark::Stale);
     }
     if let Some(clean) = history.clean {
         let text = with_value(&version(clean.version), clean.value);
-        card.rows[2] = Row::new("Clean", text).hue(hue(clean.version)).mark_if(!is_member, Mark::Stale);
+        card.rows[1] = Row::new("Clean", text).hue(hue(clean.version)).mark_if(!is_member, Mark::Stale);
     }
     let valid = is_serving(node, server, world);
     card.token = duty.map(|duty| Token { kind: TokenKind::Crown, label: duty.into(), hue: None, valid });
@@ -83,7 +89,6 @@ pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
         (!server.joined, StatusKind::Blocked, "Joining"),
         (!valid, StatusKind::Trouble, "Expired lease"),
         (!is_member, StatusKind::Trouble, "Unfenced"),
-        (is_dirty, StatusKind::Blocked, "Dirty until acked"),
     ];
     if !world.is_paused(node) {
         card.status = statuses.into_iter().find(|status| status.0).map(|(_, kind, text)| Status::new(kind, text));
@@ -99,19 +104,19 @@ pub fn is_serving(node: NodeId, server: &Server, world: &World<Node>) -> bool {
 /// The words for a server's place in the chain.
 struct Position {
     role: &'static str,
-    text: &'static str,
+    label: &'static str,
     duty: Option<&'static str>,
 }
 
 impl Position {
     fn of(node: NodeId, view: &View) -> Self {
-        let (role, text, duty) = match (view.head() == Some(node), view.tail() == Some(node)) {
-            (true, true) => ("head and tail", "head+tail", Some("serves all")),
-            (true, false) => ("head", "head →", Some("takes writes")),
-            (false, true) => ("tail", "→ tail", Some("serves reads")),
-            (false, false) if view.place(node).is_some() => ("middle", "middle →", None),
-            (false, false) => ("outside", "outside", None),
+        let (role, label, duty) = match (view.head() == Some(node), view.tail() == Some(node)) {
+            (true, true) => ("head and tail", "Alone", Some("serves all")),
+            (true, false) => ("head", "Head", Some("takes writes")),
+            (false, true) => ("tail", "Tail", Some("serves reads")),
+            (false, false) if view.place(node).is_some() => ("middle", "Middle", None),
+            (false, false) => ("outside", "Out", None),
         };
-        Self { role, text, duty }
+        Self { role, label, duty }
     }
 }

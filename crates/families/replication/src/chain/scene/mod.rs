@@ -1,4 +1,4 @@
-//! The lab's scene: the servers in a row, with the config service above them and the clients below.
+//! The lab's scene: the servers in a row, from head to tail, above the clients and the config service.
 
 mod callout;
 mod cards;

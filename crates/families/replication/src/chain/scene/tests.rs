@@ -23,13 +23,13 @@ fn ten_seconds_us() -> u64 {
 fn a_version_is_dirty_until_the_ack_comes_back() {
     let quiet = Scenario::<ChainLab>::new(&ENTRY).set("request-every-ms=0 latency-ms=10 disk-sync-ms=0");
     let mut session = quiet.at_ms(100, cmd::request("c1", Op::Write(7))).session_at_ms(125);
-    assert_eq!(values(&card(&session, "n1")), ["head →", "v1 dirty", ""]);
-    assert_eq!(values(&card(&session, "n4")), ["→ tail", "", ""]);
+    assert_eq!(values(&card(&session, "n1")), ["v1 dirty", ""]);
+    assert_eq!(values(&card(&session, "n4")), ["", ""]);
     assert_eq!(message_labels(&session), ["v1 x=7"]);
     assert_eq!(headline_values(&session), ["25 ms", "–"]);
     session.seek(155_000);
-    assert_eq!(values(&card(&session, "n2")), ["middle →", "v1 dirty", ""]);
-    assert_eq!(values(&card(&session, "n3")), ["middle →", "v1 clean", "v1 x=7"]);
+    assert_eq!(values(&card(&session, "n2")), ["v1 dirty", ""]);
+    assert_eq!(values(&card(&session, "n3")), ["v1 clean", "v1 x=7"]);
     assert_eq!(headline_values(&session), ["50 ms", "–"]);
 }
 
@@ -38,7 +38,7 @@ fn the_lab_opens_with_dirty_versions_on_their_way() {
     let mut session = opening().session_at_ms(0);
     session.seek(session.opening_us());
     save(&session, "opening");
-    assert!(values(&card(&session, "n1"))[1].ends_with("dirty"));
+    assert!(values(&card(&session, "n1"))[0].ends_with("dirty"));
     let limit_us = session.time_us() + ten_seconds_us();
     assert!(step_until(&mut session, limit_us, |session| callout_title(session).contains(", not v")));
     save(&session, "read");
@@ -51,8 +51,8 @@ fn the_showcase_ends_with_a_new_tail() {
     save(&session, "key");
     assert_eq!(callout_title(&session), "Server C is the new tail.");
     assert_eq!(values(&card(&session, "cfg")), ["A→B→C", "2"]);
-    assert_eq!(values(&card(&session, "n4"))[0], "outside");
-    assert_eq!(values(&card(&session, "n2"))[1], "v6 dirty");
+    assert_eq!(card(&session, "n4").rows[0].label, "Out");
+    assert_eq!(values(&card(&session, "n2"))[0], "v6 dirty");
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::three_phase_commit::lab::PACE;
 
 #[derive(Clone)]
 struct Incident {
+    tx: Tx,
     callout: Callout,
     at_us: u64,
 }
@@ -27,7 +28,7 @@ struct Split {
 
 #[derive(Clone, Default)]
 pub(super) struct Callouts {
-    /// The latest decision that was made with a node missing.
+    /// The latest decision that was made with a node missing. It stays for as long as the stage shows its transfer.
     forced_decision: Option<Incident>,
     /// The latest abort during a vote.
     failed_vote: Option<Incident>,
@@ -48,9 +49,9 @@ impl Callouts {
                 Note::Decided { tx, ref why, .. } => {
                     may_have_split = true;
                     if let Some(cause) = AbortCause::of(why) {
-                        self.failed_vote = Some(Incident { callout: cause.callout(node, tx), at_us });
+                        self.failed_vote = Some(Incident { tx, callout: cause.callout(node, tx), at_us });
                     } else if let Some(callout) = forced_decision(node, tx, why) {
-                        self.forced_decision = Some(Incident { callout, at_us });
+                        self.forced_decision = Some(Incident { tx, callout, at_us });
                     }
                 }
                 _ => {}
@@ -105,6 +106,7 @@ impl Callouts {
             .or_else(|| banks(world).find_map(|bank| waiting(bank, world)))
             .or_else(|| stalled(world))
             .or_else(|| recent(&self.failed_vote))
+            .or_else(|| self.forced_decision.as_ref().filter(|it| Some(it.tx) == in_focus).map(|it| it.callout.clone()))
     }
 }
 

@@ -14,7 +14,9 @@ use crate::commitment::scene::{BANK_TIER, COORDINATOR_TIER, TransferState, histo
 use crate::commitment::{Account, COORDINATOR, Cell, Tx};
 
 /// The row with a node's phase.
-pub(super) const PHASE: Slot = Slot::Row(1);
+pub(super) const PHASE: Slot = Slot::Row(0);
+/// The coordinator's row on which votes land.
+pub(super) const VOTES: Slot = Slot::Row(1);
 
 /// A node's progress through the three phases of a transfer.
 #[derive(Clone, Copy)]
@@ -26,6 +28,15 @@ struct Progress {
 }
 
 impl Progress {
+    const fn label(self) -> &'static str {
+        match self.decision {
+            None if self.pre_committed => "Phase 2/3",
+            None => "Phase 1/3",
+            Some(true) => "Phase 3/3",
+            Some(false) => "Result",
+        }
+    }
+
     /// An abort ends the track early. A node that learns of a commit from others may have missed the pre-commit.
     fn track(self) -> Vec<CallOutcome> {
         use CallOutcome::{Failed, Ok, TimedOut, Waiting};
@@ -43,7 +54,7 @@ impl Progress {
 /// Shows the votes on the transfer in focus, and the phase that the coordinator has reached.
 pub(super) fn coordinator(in_focus: Option<&TransferState>, context: Context<'_>) -> Card {
     let mut card = Card {
-        rows: vec![Row::new("Votes", ""), Row::new("Phase", "")],
+        rows: vec![Row::new("Phase", ""), Row::new("Votes", "")],
         chars: 20,
         status: stalled_on(context.world).map(|_| Status::new(StatusKind::Paused, "Stalled")),
         outcomes: Some(Vec::new()),
@@ -58,11 +69,12 @@ pub(super) fn coordinator(in_focus: Option<&TransferState>, context: Context<'_>
         None if pre_committed => "pre-commit",
         None => "prepare",
     };
-    let phase = Row::new("Phase", text)
+    let progress = Progress { voted_yes, pre_committed, decision };
+    let phase = Row::new(progress.label(), text)
         .mark_if(decision.is_none() && transfer.votes_lost, Mark::Stale)
         .mark_if(decision == Some(false) && is_committed_anywhere(tx, context), Mark::Wrong);
-    card.rows = vec![votes(transfer), phase];
-    card.outcomes = Some(Progress { voted_yes, pre_committed, decision }.track());
+    card.rows = vec![phase, votes(transfer)];
+    card.outcomes = Some(progress.track());
     card
 }
 
@@ -73,14 +85,14 @@ pub(super) fn bank(bank: NodeId, in_focus: Option<&TransferState>, context: Cont
     let mut track = Vec::new();
     if let Some(tx) = shown_tx(bank, account, in_focus) {
         let progress = progress(bank, account, tx, context);
-        phase = Row { label: "Phase".into(), ..state(bank, tx, context) };
+        phase = Row { label: progress.label().into(), ..state(bank, tx, context) };
         if progress.pre_committed && progress.decision.is_none() {
             phase.value = "pre-commit".into();
         }
         track = progress.track();
     }
     Card {
-        rows: vec![balance(account), phase],
+        rows: vec![phase, balance(account)],
         token: account.and_then(Account::locked_by).map(|tx| token(bank, tx, context.world)),
         status: status(bank, context.world),
         chars: 20,

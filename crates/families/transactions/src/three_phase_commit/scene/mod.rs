@@ -96,7 +96,7 @@ impl SceneModel<CommitLab<Node>> for PhaseScene {
             Msg::Elect { .. } => MessageLabel::new("take over"),
             Msg::StateRequest { .. } => MessageLabel::new("which phase?"),
             Msg::Recovered { .. } => MessageLabel::new("restarted too"),
-            Msg::Heartbeat { .. } => MessageLabel::new("heartbeat"),
+            Msg::Vote { yes: true, .. } => MessageLabel::new("yes").lands(cards::VOTES),
             _ => return scene::label(msg, cards::PHASE, cards::PHASE),
         })
     }

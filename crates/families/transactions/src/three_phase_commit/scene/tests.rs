@@ -33,12 +33,13 @@ fn track(card: &Card) -> &[CallOutcome] {
 #[test]
 fn the_track_follows_the_three_phases() {
     for (time_ms, name, rows, marks, is_locked) in [
-        (17, "voted", ["$100", "voted yes"], [Ok, Waiting, Waiting], true),
-        (38, "pre-committed", ["$100", "pre-commit"], [Ok, Ok, Waiting], true),
-        (70, "committed", ["$80", "committed"], [Ok, Ok, Ok], false),
+        (17, "voted", ["voted yes", "$100"], [Ok, Waiting, Waiting], true),
+        (38, "pre-committed", ["pre-commit", "$100"], [Ok, Ok, Waiting], true),
+        (70, "committed", ["committed", "$80"], [Ok, Ok, Ok], false),
     ] {
         let scene = scene_at(&one_transfer(), time_ms, name);
         let alice = &scene.cards[1];
+        assert_eq!(alice.rows[0].label, format!("Phase {}/3", marks.iter().filter(|&&mark| mark == Ok).count()));
         assert_eq!((values(alice), track(alice), alice.token.is_some()), (rows.to_vec(), &marks[..], is_locked));
         assert_eq!((scene.headlines[0].value.as_str(), title(&scene)), ("$300", ""));
     }
@@ -56,13 +57,15 @@ fn after_a_crash_before_the_pre_commit_a_bank_takes_over_and_aborts() {
     let done = scene_at(&scenario, 230, "aborted");
     assert_eq!(title(&done), "Alice’s bank aborts without the coordinator.");
     assert_eq!((track(&done.cards[3]), done.headlines[1].value.as_str()), (&[Ok, Failed][..], "0 of 3"));
+    let later = scenario.session_at_ms(5_000).stage().scene.unwrap();
+    assert!(later.callout.unwrap().text.contains("pre-commit"));
 }
 
 #[test]
 fn after_a_crash_that_follows_the_pre_commit_the_banks_commit() {
     let scene = scene_at(&one_transfer().at_ms(35, cmd::crash("n1")), 230, "commits-alone");
     assert_eq!(title(&scene), "Alice’s bank commits without the coordinator.");
-    assert_eq!((values(&scene.cards[3]), scene.cards[0].rows[1].mark), (vec!["$110", "committed"], Mark::Stale));
+    assert_eq!((values(&scene.cards[3]), scene.cards[0].rows[0].mark), (vec!["committed", "$110"], Mark::Stale));
 }
 
 #[test]
@@ -82,10 +85,10 @@ fn the_showcase_shows_a_split_decision() {
     let scene = session.stage().scene.unwrap();
     assert_eq!(title(&scene), SPLIT);
     assert_eq!(
-        scene.cards[1..4].iter().map(|it| values(it)[1]).collect::<Vec<_>>(),
+        scene.cards[1..4].iter().map(|it| values(it)[0]).collect::<Vec<_>>(),
         ["aborted", "aborted", "committed"]
     );
-    assert_eq!([1, 2, 3].map(|bank| values(&scene.cards[bank])[0]), ["$100", "$100", "$110"]);
+    assert_eq!([1, 2, 3].map(|bank| values(&scene.cards[bank])[1]), ["$100", "$100", "$110"]);
     assert!(scene.headlines[0].warning);
     assert_eq!(scene.callout.unwrap().text, "The partition looked like a crash, so $10 has appeared from nowhere.");
 }
@@ -142,7 +145,7 @@ fn nodes_can_be_added_and_removed() {
         Banks::opening(&ENTRY).set("stall=off").at_ms(10, cmd::add_node("n5")).at_ms(10, cmd::remove_node("n3"));
     let mut session = scenario.clone().session_at_ms(20);
     check(&mut session, 600_000);
-    assert_eq!(values(&session.stage().scene.unwrap().cards[3]), ["$100", ""]);
+    assert_eq!(values(&session.stage().scene.unwrap().cards[3]), ["", "$100"]);
     let headless = scenario.at_ms(300, cmd::remove_node("n1")).session_at_ms(600);
     assert_eq!(headless.stage().scene.unwrap().cards.len(), 3);
 }
