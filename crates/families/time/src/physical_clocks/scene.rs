@@ -1,4 +1,4 @@
-//! The stage: each clock's true error next to its own estimate, and the latency in each direction.
+//! The stage: each client's estimate and the latency in each direction, above a ruler with the true errors.
 
 mod ruler;
 #[cfg(test)]
@@ -18,7 +18,7 @@ const WRONG_US: u64 = 10_000;
 /// A clock with less than this left to slew counts as settled, so that jitter does not change the callout.
 const SETTLED_US: u64 = 4_000;
 /// The row of a client's card that holds its estimate.
-const ESTIMATE_ROW: usize = 1;
+const ESTIMATE_ROW: usize = 0;
 
 /// A running client's clock, compared with true time and with the server's clock.
 #[derive(Clone, Copy)]
@@ -220,23 +220,9 @@ fn latency(world: &World<Node>, to_server: bool) -> String {
     }
 }
 
-/// A row whose value changes all the time.
-fn running(label: &'static str, value: Option<String>) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, value.unwrap_or_default()) }
-}
-
-fn error_row(error_us: Option<i64>) -> Row {
-    let is_wrong = error_us.is_some_and(|us| us.unsigned_abs() >= WRONG_US);
-    running("true error", error_us.map(short_ms)).mark_if(is_wrong, Mark::Wrong)
-}
-
 fn server_card(world: &World<Node>) -> Card {
     let error_us = error_and_estimate(world, SERVER).map(|(error_us, _)| error_us);
-    let rows = vec![
-        error_row(error_us),
-        Row::new("delay in", latency(world, true)),
-        Row::new("delay out", latency(world, false)),
-    ];
+    let rows = vec![Row::new("delay in", latency(world, true)), Row::new("delay out", latency(world, false))];
     let role = match world.config().scheme {
         Scheme::Berkeley => "coordinator",
         Scheme::Ptp => "master",
@@ -254,11 +240,8 @@ fn server_card(world: &World<Node>) -> Card {
 
 fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
     let claim = reading.and_then(|reading| reading.claim);
-    let rows = vec![
-        error_row(reading.map(|reading| reading.error_us)),
-        running("estimate", claim.map(|claim| short_ms(claim.error_us))),
-        running("bound", claim.map(|claim| format!("± {}", plain_ms(claim.bound_us)))),
-    ];
+    let estimate = claim.map(|claim| short_ms(claim.error_us)).unwrap_or_default();
+    let rows = vec![Row { mark: Mark::Running, ..Row::new("estimate", estimate) }];
     let status = match reading {
         Some(reading) if reading.is_wrong_and_unaware() => Some(Status::new(StatusKind::Trouble, "Wrong but unaware")),
         Some(reading) if reading.is_slewing() => Some(Status::new(StatusKind::Blocked, "Slewing")),
@@ -350,7 +333,7 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(match *msg {
-            Msg::Ask { .. } => MessageLabel::new("What time is it?"),
+            Msg::Ask { .. } => MessageLabel::new("Time?"),
             Msg::Answer { sent_us, added, .. } => MessageLabel::new(corrected(sent_us, added)),
             Msg::Adjust { total_us, .. } => {
                 MessageLabel::new(format!("Offset {}", short_ms(total_us))).lands(Slot::Row(ESTIMATE_ROW))

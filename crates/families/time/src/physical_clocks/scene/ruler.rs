@@ -6,7 +6,7 @@ use lab::scene::*;
 use super::super::Node;
 use super::super::lab::error_and_estimate;
 use super::super::words::{plain_ms, short_ms};
-use super::{SERVER, WRONG_US, name};
+use super::{WRONG_US, name};
 
 /// The distance from the middle of the ruler to its ends. It grows in large steps, so that the scale rarely changes.
 fn reach_ms(world: &World<Node>) -> u64 {
@@ -24,11 +24,7 @@ fn row(world: &World<Node>, node: NodeId, reach_ms: u64) -> RulerRow {
         return RulerRow { label, text: "down".to_owned(), ..RulerRow::default() };
     };
     let text = short_ms(error_us);
-    let note = match claim {
-        Some(claim) => format!("believes {} ± {}", short_ms(claim.error_us), plain_ms(claim.bound_us)),
-        None if node == SERVER => String::new(),
-        None => "has no estimate yet".to_owned(),
-    };
+    let note = claim.map(|claim| format!("bound ±{}", plain_ms(claim.bound_us))).unwrap_or_default();
     let bounds_us = claim.map(|claim| {
         let middle_us = error_us.saturating_sub(claim.error_us);
         (middle_us.saturating_sub_unsigned(claim.bound_us), middle_us.saturating_add_unsigned(claim.bound_us))

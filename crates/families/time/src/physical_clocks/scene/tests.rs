@@ -26,7 +26,7 @@ fn the_opening_shows_errors_that_the_clients_cannot_see() {
     assert_eq!(callout_title(&session), "A clock cannot see its own error");
     assert_eq!(headline_values(&session), ["60.0 ms", "unknown"]);
     session.seek(session.time_us() + 50_000);
-    assert!(message_labels(&session).contains(&"What time is it?".to_owned()));
+    assert!(message_labels(&session).contains(&"Time?".to_owned()));
     save(&session, "opening");
     check(&mut session, 1_500_000);
 }
@@ -51,8 +51,10 @@ fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
     assert_eq!(callout_title(&scenario.session_at_ms(2_400)), "");
     assert_eq!(callout_title(&scenario.session_at_ms(3_000)), "The path to the server is slower");
     let session = scenario.session_at_ms(8_000);
-    assert_eq!(values(&card(&session, "n1")), ["0.0 ms", "60 ms", "10 ms"]);
-    assert_eq!(values(&card(&session, "n2")), ["+25 ms", "0.0 ms", "± 35.0 ms"]);
+    assert_eq!(values(&card(&session, "n1")), ["60 ms", "10 ms"]);
+    assert_eq!(values(&card(&session, "n2")), ["0.0 ms"]);
+    let row = ruler_of(&session).rows.remove(1);
+    assert_eq!([row.text, row.note], ["+25 ms", "bound ±35.0 ms"]);
     assert_eq!(headline_values(&session), ["25.0 ms", "0.0 ms"]);
     let mut session = still(&ENTRY);
     assert_eq!(callout_title(&session), "Synchronized, and still wrong");
@@ -64,7 +66,7 @@ fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
 fn berkeley_moves_the_server_away_from_true_time() {
     let session = exact().set("scheme=berkeley").session_at_ms(4_400);
     assert_eq!(callout_title(&session), "The average is not the true time");
-    assert_eq!(values(&card(&session, "n1"))[0], "+7.5 ms");
+    assert_eq!(ruler_of(&session).rows[0].text, "+7.5 ms");
 }
 
 #[test]

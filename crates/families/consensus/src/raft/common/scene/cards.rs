@@ -37,7 +37,7 @@ impl RaftScene {
                         hue: None,
                         valid: !self.is_deposed(server),
                     }),
-                    rows: vec![self.follower_row(node, server, world.time_us(), names)],
+                    rows: vec![self.follower_row(node, server, world, names)],
                     ..card
                 }
             }
@@ -54,17 +54,20 @@ impl RaftScene {
         }
     }
 
-    /// A follower's vote during an election. Otherwise its newest write, or its leader.
-    fn follower_row(&self, node: NodeId, server: &Server, time_us: u64, names: &Names) -> Row {
+    /// A follower's vote while its candidate is still campaigning. Otherwise its newest write.
+    fn follower_row(&self, node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Row {
         let plain = |text| Row { mark: Mark::Running, ..Row::new("", text) };
-        match (&server.role, server.voted_for) {
-            (Role::Follower { leader: Some(leader) }, _) => {
-                let write = self.writes.row(node, server, time_us);
-                write.unwrap_or_else(|| plain(format!("follows {}", names.of(*leader))))
+        let campaigns = |peer| {
+            server(world, peer).is_some_and(|it| it.term == own.term && matches!(it.role, Role::Candidate { .. }))
+        };
+        let row = match (&own.role, own.voted_for) {
+            (Role::Follower { leader: None }, Some(vote)) if campaigns(vote) => {
+                Some(plain(format!("voted for {}", names.of(vote))))
             }
-            (Role::Follower { .. }, Some(vote)) if vote != node => plain(format!("voted for {}", names.of(vote))),
-            _ => plain(String::new()),
-        }
+            (Role::Follower { .. }, _) => self.writes.row(node, own, world.time_us()),
+            _ => None,
+        };
+        row.unwrap_or_else(|| plain(String::new()))
     }
 
     fn status(&self, node: NodeId, own: &Server, world: &World<Raft>) -> Option<Status> {

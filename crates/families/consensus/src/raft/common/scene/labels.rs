@@ -9,7 +9,7 @@ use crate::raft::{AppendOutcome, KvOp, KvRet, Msg, Payload};
 const LABEL_CHARS: usize = 18;
 
 impl RaftScene {
-    /// Returns a message's label. Replies to heartbeats have none, and in the log lab neither have heartbeats.
+    /// Returns a message's label. Heartbeats and their replies have none.
     pub(super) fn message_text(&self, msg: &Msg, names: &Names) -> Option<String> {
         let text = match msg {
             Msg::PreVote { .. } => "pre-vote?",
@@ -17,8 +17,7 @@ impl RaftScene {
             Msg::PreVoteReply { granted: true, .. } | Msg::RequestVoteReply { granted: true, .. } => "yes",
             Msg::PreVoteReply { .. } | Msg::RequestVoteReply { .. } => "no",
             Msg::AppendEntries { entries, .. } => match entries.as_slice() {
-                [] if self.shows_logs => return None,
-                [] => "heartbeat",
+                [] => return None,
                 [entry] => match &entry.payload {
                     Payload::Noop => "no-op",
                     Payload::Command { op, .. } => return Some(operation(op)),

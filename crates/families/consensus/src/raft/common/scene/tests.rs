@@ -62,11 +62,14 @@ fn an_election_shows_its_votes_in_slow_motion() {
     assert!(scene(&session).key_moment);
 
     session.seek(245_000);
-    assert_eq!((title(&session), state(&session, 0)), ("n3 won the election for term 1.".into(), "follows n3".into()));
+    assert_eq!((title(&session), state(&session, 0)), ("n3 won the election for term 1.".into(), String::new()));
     assert_eq!(crowns(&session), [(2, "term 1".into(), true)]);
     assert!(!scene(&session).key_moment);
     assert_eq!(state(&session, 2), "Won with 3 votes");
-    assert!(labels(&session).iter().all(|label| label == "heartbeat"));
+    for time_us in (245_000..400_000).step_by(5_000) {
+        session.seek(time_us);
+        assert_eq!(labels(&session), [""; 0], "heartbeats are dots");
+    }
 }
 
 #[test]
@@ -245,4 +248,13 @@ fn no_side_is_called_the_majority_while_the_members_disagree_about_the_configura
     assert_eq!(scene(&session).quorum.map(|quorum| quorum.needed), Some(3));
     session.seek(240_000);
     assert_eq!(scene(&session).quorum, None);
+}
+
+#[test]
+fn a_vote_is_shown_only_while_its_candidate_campaigns() {
+    let mut session = election().set("clients=0").session_at_ms(165);
+    let votes = |session: &Session| (0..5).filter(|&node| state(session, node) == "voted for n3").count();
+    assert!(testkit::scene::step_until(&mut session, 245_000, |it| votes(it) > 0));
+    session.apply(&json!({"do": "crash", "node": "n3"})).unwrap();
+    assert_eq!(votes(&session), 0);
 }
