@@ -354,7 +354,7 @@ fn marks_by_action(commands: &[Stamped<Value>], steps: &[u64], words: impl Fn(&C
             let (at_us, step, (_, done), kind) = group.last().expect("groups are not empty");
             let subjects: Vec<&str> = group.iter().map(|(_, _, (subject, _), _)| &**subject).collect();
             let text = format!("{} {done}", list(&subjects));
-            // "Set to 16" or "sent to c1" would not say what happened.
+            // "Set to 16" or "requested at c1" would not say what happened.
             let keeps_subject = *kind == MarkKind::Request || text.chars().count() <= SHORT_MAX;
             let short = if keeps_subject { text.clone() } else { done.clone() };
             Mark { kind: *kind, short, text, step: *step, at_us: *at_us }

@@ -58,8 +58,7 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
         Command::Cut { from, to, both } => link(from, to, both, &format!("is cut{losses}")),
         Command::Heal { from, to, both } => link(from, to, both, "is healed"),
         Command::Partition(groups) => {
-            let groups: Vec<String> = groups.iter().map(|group| list_side(group, names, ", ")).collect();
-            milestone("The network splits").no_subject().because(groups.join(" | ") + &losses)
+            milestone("The network splits").no_subject().because(list_sides(groups, names) + &losses)
         }
         Command::HealAll => milestone("All links are healed").no_subject(),
         Command::Link { from, to, both, change } => link(from, to, both, &describe_link_change(change)),
@@ -156,9 +155,10 @@ impl Words {
                 "fails" => (name(node), ["break", "broken"], Fault),
                 "slow" => (name(node), ["slow", "slowed"], Fault),
                 "works" => (name(node), ["repair", "repaired"], Repair),
-                other => {
-                    rest = format!(" to {}", names.of(*node));
-                    (other.to_owned(), ["send", "sent"], Request)
+                id => {
+                    let title = info.ops.iter().find(|op| op.id == id).map_or(id, |op| op.title);
+                    rest = format!(" at {}", names.of(*node));
+                    (format!("“{title}”"), ["request", "requested"], Request)
                 }
             },
             Command::Crash(node) => (name(node), ["crash", "crashed"], Fault),
@@ -264,6 +264,12 @@ pub fn first_fault(commands: &[Stamped<Value>], words: impl Fn(&Command<Value>) 
 fn op_name(op: &Value) -> &str {
     let fields = || op.as_object()?.keys().next().map(String::as_str);
     op.as_str().or_else(fields).unwrap_or("a request")
+}
+
+/// Names the sides of a partition: `n1, n2 | n3`.
+#[must_use]
+pub fn list_sides(sides: &[Vec<NodeId>], names: &Names) -> String {
+    sides.iter().map(|side| list_side(side, names, ", ")).collect::<Vec<_>>().join(" | ")
 }
 
 /// Names the nodes on one side of a partition, or counts them if there are many.

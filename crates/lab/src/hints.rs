@@ -4,6 +4,7 @@
 //! restores the hint of that moment. Simulation builds no text: [`Goal`](crate::Goal) fills in the names when a hint is displayed.
 
 use sim::{Net, NodeId};
+use view::sides::Sides;
 
 use crate::cast::Cast;
 use crate::cmd::LabCommand;
@@ -55,7 +56,8 @@ pub enum Trigger {
     Given(&'static str),
     /// This many nodes believe that they are in charge.
     InCharge(usize),
-    /// The node in charge cannot reach a majority of the servers.
+    /// The node in charge cannot reach a majority of the servers. A guide with this trigger is about a majority and a
+    /// minority, so any other partition leads to free play.
     CutOff,
 }
 
@@ -203,6 +205,16 @@ impl Progress {
     fn client_of(&self, net: &Net, server: NodeId, rival: NodeId) -> Option<NodeId> {
         let clients = net.node_ids().filter(|&node| node.0 >= self.servers && net.is_up(node));
         clients.filter(|&client| net.link_up(client, server) && (rival == server || !net.link_up(client, rival))).last()
+    }
+
+    /// Whether the guide is about a majority and a minority, but the servers have no majority or more than two sides.
+    pub(crate) fn is_contradicted_by(&self, net: &Net) -> bool {
+        if self.hints.iter().all(|hint| hint.when != Trigger::CutOff) {
+            return false;
+        }
+        let servers: Vec<NodeId> = net.node_ids().filter(|node| node.0 < self.servers).collect();
+        let sides = Sides::new(&vec![false; servers.len()], &|from, to| net.link_up(servers[from], servers[to]));
+        sides.count() > 2 || servers.iter().all(|&server| self.is_cut_off(net, server))
     }
 
     /// Whether a node lacks two-way links to a majority of the servers, counting itself.

@@ -23,7 +23,7 @@ impl Violation {
     /// The anomaly that a property such as "No Write Skew" forbids, as "Write skew".
     fn anomaly(&self) -> Option<String> {
         let (first, rest) = self.property.name.strip_prefix("No ")?.split_at_checked(1)?;
-        Some(format!("{first}{}", rest.to_ascii_lowercase()))
+        Some(format!("{}{}", first.to_ascii_uppercase(), rest.to_ascii_lowercase()))
     }
 
     /// A short title: "Agreement is violated", or "Write skew".
@@ -48,7 +48,7 @@ impl Violation {
     pub fn mark(&self) -> Mark {
         Mark {
             kind: MarkKind::Violation,
-            short: self.property.name.to_owned(),
+            short: self.anomaly().unwrap_or_else(|| self.property.name.to_owned()),
             text: self.sentence().text,
             step: Some(self.step),
             at_us: self.time_us,
@@ -60,13 +60,15 @@ impl Violation {
 mod tests {
     use super::*;
 
-    fn title(name: &'static str) -> String {
+    fn violation(name: &'static str) -> Violation {
         let property = Property::always("id", name, "");
-        Violation { property, reason: String::new(), citations: Citations::default(), step: 0, time_us: 0 }.title()
+        Violation { property, reason: String::new(), citations: Citations::default(), step: 0, time_us: 0 }
     }
 
     #[test]
     fn a_title_has_no_double_negative() {
+        let title = |name| violation(name).title();
+        assert_eq!(violation("No overselling").mark().short, "Overselling");
         assert_eq!(title("No Write Skew"), "Write skew");
         assert_eq!(title("Agreement"), "Agreement is violated");
         assert_eq!(title("Non-Blocking"), "Non-Blocking is violated");

@@ -146,3 +146,30 @@ fn a_buttons_mark_on_the_timeline_has_its_words() {
         assert_eq!(marks, [(view::timeline::MarkKind::Fault, label.to_string())]);
     }
 }
+
+#[test]
+fn a_third_side_is_free_play_and_the_story_names_it() {
+    let mut session = opened("raft-election");
+    let first = json!({"do": "partition", "groups": [["n2", "n5"], ["n1", "n3", "n4", "c1", "c2"]]});
+    assert_eq!(text_after(&mut session, &first), None);
+    let second = json!({"do": "partition", "groups": [["n3"], ["n1", "n2", "n4", "n5", "c1", "c2"]]});
+    assert!(text_after(&mut session, &second).unwrap().starts_with("The network is split into 3 sides."));
+    let step = session.step_count();
+    session.apply(&json!({"do": "heal-all"})).unwrap();
+    assert!(session.sentence(step).unwrap().text.starts_with("The network splits: n1, n4, c1, c2 | n2, n5 | n3"));
+
+    let mut shop = opened("cap");
+    for groups in [json!([["n1"], ["n2", "n3"]]), json!([["n2"], ["n1", "n3"]])] {
+        shop.apply(&json!({"do": "partition", "groups": groups})).unwrap();
+    }
+    assert!(shop.sentence(shop.step_count()).unwrap().text.starts_with("The network splits: n1 | n2 | n3"));
+}
+
+#[test]
+fn two_equal_halves_are_free_play() {
+    let mut run = opened("raft-election").run();
+    run.settings.set(run.entry.info.params, "nodes", "4").unwrap();
+    let mut session = run.open().unwrap();
+    session.seek(300_000);
+    assert!(text_after(&mut session, &json!({"do": "partition", "groups": [["n1", "n2"], ["n3", "n4"]]})).is_some());
+}

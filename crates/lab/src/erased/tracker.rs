@@ -12,7 +12,7 @@ use crate::cast::Cast;
 use crate::cmd::ErasedOp;
 use crate::command;
 use crate::definition::Lab;
-use crate::hints::{Progress, Trigger};
+use crate::hints::{Departure, Progress, Trigger};
 use crate::info::LabInfo;
 use crate::names::Names;
 
@@ -78,6 +78,9 @@ impl<L: Lab> Tracker<L> {
         let names = names.with_added(net.machine_count().saturating_sub(names.len()) as u32);
         let now = self.progress.cast_of(net, self.spans.in_charge());
         self.adherence.compare(&mut self.progress, &command, At::of(record), now, info, &names);
+        if self.progress.departure.is_none() && self.progress.is_contradicted_by(net) {
+            self.progress.departure = Some(Departure { first_step: record.step, latest_step: record.step });
+        }
     }
 
     /// Records the messages that a step lost.

@@ -4,11 +4,12 @@ use lab::command::NamedCommand;
 use lab::error::InputError;
 use lab::names::Names;
 use serde_json::Value;
-use sim::{Command, NodeId, Stamped};
+use sim::{Command, Stamped};
 use view::Picture;
 use view::lens::space_time::Outage;
 
 use super::Session;
+use super::cuts::Cuts;
 use super::edits::insert_at;
 use crate::moment::{Moment, moment};
 use crate::run::Run;
@@ -35,32 +36,12 @@ impl Session {
     /// The latest periods in which links were cut, up to now.
     pub(crate) fn outages(&self) -> Vec<Outage> {
         let (commands, _) = self.core.course(self.core.position().branch, &self.names);
-        let count = self.names.len();
-        let (mut is_cut, mut outages) = (vec![false; count * count], Vec::<Outage>::new());
+        let (mut cuts, mut outages) = (Cuts::new(self.names.len()), Vec::<Outage>::new());
         for Stamped { at_us, command, .. } in commands.iter().take(self.applied()) {
-            let mut set = |from: NodeId, to: NodeId, both: bool, value: bool| {
-                is_cut[from.index() * count + to.index()] = value;
-                if both {
-                    is_cut[to.index() * count + from.index()] = value;
-                }
-            };
-            match command {
-                Command::Cut { from, to, both } => set(*from, *to, *both, true),
-                Command::Heal { from, to, both } => set(*from, *to, *both, false),
-                Command::Partition(groups) => {
-                    for (index, group) in groups.iter().enumerate() {
-                        for &other in groups[..index].iter().flatten() {
-                            group.iter().for_each(|&node| set(node, other, true, true));
-                        }
-                    }
-                }
-                Command::HealAll => is_cut.fill(false),
-                _ => continue,
+            if !cuts.apply(command) {
+                continue;
             }
-            let links: Vec<_> = (0..is_cut.len())
-                .filter(|&link| is_cut[link])
-                .map(|link| ((link / count) as u32, (link % count) as u32))
-                .collect();
+            let links = cuts.links();
             if let Some(last) = outages.last_mut() {
                 last.until_us.get_or_insert(*at_us);
             }

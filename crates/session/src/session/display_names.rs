@@ -43,7 +43,9 @@ impl Session {
     /// Narrates a step, or returns `None` if this branch has not reached it.
     #[must_use]
     pub fn sentence(&self, step: u64) -> Option<Sentence> {
-        let mut sentence = self.core.look(step, self.sentence_names(), self.run.entry.info)?.into_sentence();
+        let mut record = self.core.look(step, self.sentence_names(), self.run.entry.info)?;
+        self.name_all_sides(&mut record);
+        let mut sentence = record.into_sentence();
         let Sentence { text, statement, .. } = &mut sentence;
         self.renames.edit(text);
         self.renames.edit(&mut statement.action);

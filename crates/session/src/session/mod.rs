@@ -6,6 +6,7 @@
 mod board;
 mod checks;
 pub mod compare;
+mod cuts;
 mod diagram;
 #[cfg(not(target_family = "wasm"))]
 pub mod diff;

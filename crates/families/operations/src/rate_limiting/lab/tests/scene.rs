@@ -150,7 +150,7 @@ fn the_scene_fits_every_window() {
 fn the_first_button_is_marked_and_narrated_as_two_bursts() {
     let mut session = opening().session_at_ms(600);
     session.execute_all(&session.goal().actions[0].1).unwrap();
-    assert_eq!(session.strip().marks[0].short, "straddle sent to c1");
+    assert_eq!(session.strip().marks[0].short, "“Straddle a boundary” requested at c1");
     assert!(step_until(&mut session, 2_000_000, |it| it.goal().done.len() == 1));
     assert_eq!(headline_values(&session)[0], "20/10");
     let text = session.sentence(session.step_count()).unwrap().text;
