@@ -38,6 +38,9 @@
   const narrow = matchMedia("(width < 560px), (width < 760px) and (height >= 520px)").matches;
   const other =
     (narrow && lab?.stage === "space-time") || [...query.keys()].some((key) => key.startsWith("set.") || ["stage", "compare"].includes(key));
+  // Some labs have other names or settings in a plain opening.
+  const plain =
+    lab?.plainUnless && !embedded && !present && chrome === "full" && ![...query.keys()].some((key) => lab.plainUnless.includes(key.split(".")[0]));
   const correct = (value("variant") ?? "correct") === "correct";
 
   const root = document.documentElement;
@@ -48,7 +51,7 @@
   mark("data-present", present ? "" : undefined);
 
   const isDark = theme ? theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
-  /** The file of a lab's picture: `opening` or `card`. */
+  /** The file of a lab's picture: `opening`, `plain` or `card`. */
   const picture = (id, what, isDark) => {
     const name = `${id}-${what}-${isDark ? "dark" : "light"}`;
     const file = `./${name}-${PICTURES_HASH}.svg`;
@@ -71,7 +74,7 @@
   };
 
   // The picture comes while the rest of the document does.
-  const stage = lab && !other && image({ class: "layer", fetchpriority: "high", src: picture(lab.id, "opening", isDark) });
+  const stage = lab && !other && image({ class: "layer", fetchpriority: "high", src: picture(lab.id, plain ? "plain" : "opening", isDark) });
 
   // A browser's own lazy loading fetches what is screens away, ahead of the code.
   const stills = new IntersectionObserver((entries) => {

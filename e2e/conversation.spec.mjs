@@ -140,3 +140,14 @@ test("by keyboard: choose a clock, skew one, delay a message and cut", async ({ 
   await page.getByRole("button", { name: "Cut off", exact: true }).press("Enter");
   await expect(labels(page)).toContainText("Alice cut off");
 });
+
+test("a plain opening lists the wall clock alone, and the others are one click away", async ({ page }) => {
+  await open(page, "?lab=clocks");
+  await expect(labels(page)).toContainText("280 ms");
+  await expect(orders(page)).not.toContainText("Lamport");
+  await expectAccessible(page);
+  const all = page.getByRole("button", { name: "All clocks" });
+  await all.press("Enter");
+  await expect(orders(page)).toContainText("Hybrid order");
+  await expect(all).toBeFocused();
+});

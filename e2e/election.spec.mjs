@@ -40,7 +40,7 @@ test("a visitor watches an election", async ({ page }) => {
   await open(page, "?speed=0.5");
   // It plays by itself, and somebody gets elected.
   await expect(page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
-  await expect(page.getByRole("button", { name: /^n\d, leader, term \d+, holds a crown/ })).toBeVisible();
+  await expect(page.getByRole("button", { name: /^n3, Tokyo, leader, term \d+, holds a crown/ })).toBeVisible();
   await page.getByRole("button", { name: "Pause", exact: true }).click();
   await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
   const log = page.getByRole("log");

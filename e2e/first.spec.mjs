@@ -74,6 +74,16 @@ test("at home the labs are links before the code is there", async ({ page }) => 
   expect(await cards.count()).toBe(await page.evaluate(() => window.netsplit.labs().length));
 });
 
+test("a plain opening has a first picture of its own", async ({ page }) => {
+  const release = await hold(page, MAIN);
+  await page.goto("./?lab=quorum");
+  await expect(page.locator(".opening img")).toHaveAttribute("src", /quorum-plain-/);
+  expect(await isDrawn(page.locator(".opening img"))).toBe(true);
+  release();
+  await ready(page);
+  await expect(page.getByRole("button", { name: /^n1, Paris/ })).toBeVisible();
+});
+
 test("a card that is clicked early opens its lab", async ({ page }) => {
   const release = await hold(page, MAIN);
   await page.goto("./?paused=1");

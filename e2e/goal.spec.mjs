@@ -24,7 +24,7 @@ test("at home one click splits the cluster, and within ten seconds the page says
   const said = await card(page).getByRole("paragraph").textContent();
   expect(said).toContain(`${one} leads term`);
   expect(said).toContain(`${other} leads term`);
-  await expect(done(page)).toHaveText(["Cut the leader off.", /is cut off/]);
+  await expect(done(page)).toHaveText(["These servers elect one leader. Can you get two?", /is cut off/]);
   // Axe needs timers, and a page that stands still.
   await page.evaluate(() => window.netsplit.pause());
   await page.clock.resume();
@@ -47,7 +47,7 @@ test("the card goes on by its buttons, and back with the run", async ({ page }) 
   await seek(page, 300_000);
   await expect(done(page)).toHaveCount(1);
   await seek(page, 290_000);
-  await expect(title).toHaveText("Cut the leader off.");
+  await expect(title).toHaveText("These servers elect one leader. Can you get two?");
   await expect(done(page)).toHaveCount(0);
   await seek(page, 1_500_000);
   await card(page).getByRole("button", { name: "Take the tour" }).click();
@@ -58,7 +58,7 @@ test("an embedded lab keeps its invitation", async ({ page }) => {
   await open(page, "?lab=raft-election&embed=1&paused=1&t=300ms");
   await page.getByRole("button", { name: "Partition" }).click();
   await seek(page, 1_000_000);
-  await expect(card(page).getByRole("heading")).toHaveText("Cut the leader off.");
+  await expect(card(page).getByRole("heading")).toHaveText("These servers elect one leader. Can you get two?");
 });
 
 test("an embedded lab has a button for what it invites to", async ({ page }) => {

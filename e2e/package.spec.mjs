@@ -12,7 +12,7 @@ import { expect, test } from "./fixtures.mjs";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const STALE = "stale-0123456789abcdef.wasm";
-const LEADER = { name: /^n\d, leader, term \d+, holds a crown/ };
+const LEADER = { name: /^n\d, (Tokyo, )?leader, term \d+, holds a crown/ };
 
 const read = (...path) => readFileSync(join(...path), "utf8");
 const filesIn = (folder) => readdirSync(folder, { recursive: true }).filter((path) => statSync(join(folder, path)).isFile()).sort();

@@ -54,6 +54,6 @@ test("it stays on, and silent until somebody does something", async ({ page }) =
   await visit(page, "?lab=raft-election");
   await page.waitForTimeout(1_500);
   expect(await heard(page)).toEqual([]);
-  await use(page, /^Cut off n/);
+  await use(page, /^Cut off Tokyo/);
   await expect.poll(async () => (await heard(page)).length, { timeout: 20_000 }).toBeGreaterThan(0);
 });

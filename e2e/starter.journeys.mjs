@@ -13,7 +13,7 @@ const finishBuild = (page) =>
 
 test("the election, ring and clock labs run", async ({ page }) => {
   await open(page, "?lab=raft-election");
-  await expect(page.getByRole("button", { name: /^n\d, leader/ })).toBeVisible();
+  await expect(page.getByRole("button", { name: /^n3, Tokyo, leader/ })).toBeVisible();
   for (const lab of ["hash-ring", "clocks"]) {
     await openLab(page).selectOption(lab);
     await expect.poll(() => page.evaluate(() => netsplit.getState().lab)).toBe(lab);

@@ -73,12 +73,14 @@ impl AppState {
     }
 
     /// Opens a fresh run of a lab at the lab's speed. It plays if the previous run was playing.
-    pub fn open_lab(self, lab: &str) {
+    /// With `is_plain`, it gets the names and settings of a plain opening.
+    pub fn open_lab(self, lab: &str, is_plain: bool) {
         let listed = match catalog::catalog().find(lab) {
             Ok(listed) => listed,
             Err(error) => return self.notices.report(error.to_string()),
         };
-        let open = move || match listed.entry().and_then(catalog::opening_run) {
+        let prepare = move |run: Run| if is_plain { run.into_plain() } else { Ok(run) };
+        let open = move || match listed.entry().and_then(catalog::opening_run).and_then(prepare) {
             Ok(run) => {
                 let was_playing = self.current_run().is_some_and(|playground| playground.playing.get_untracked());
                 let playground = self.switch_to(&run, None);

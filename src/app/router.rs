@@ -92,7 +92,7 @@ impl Router {
             self.follow_address();
         } else if let Some(lab) = lab {
             // An embed leaves the browser history to its host.
-            self.app.open_lab(lab);
+            self.app.open_lab(lab, false);
         }
     }
 

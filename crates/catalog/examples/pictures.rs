@@ -1,5 +1,5 @@
 //! Writes what the published page shows before its code is there, into the folder that it is given: for each lab its opening
-//! moment and its card, light and dark (`LAB-opening-light.svg`), and the home page's contents in `labs.json`,
+//! moment, its plain opening if that differs, and its card, light and dark (`LAB-opening-light.svg`), and the home page's contents in `labs.json`,
 //! `paths.json` and `starting-points.json`. `cargo xtask build` runs it.
 //!
 //! It is a program of its own because it needs every lab as native code, which a draft of the page does not wait for.
@@ -33,8 +33,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     for lab in catalog::catalog().iter() {
         let entry = lab.entry().map_err(|error| error.to_string())?;
         let info = entry.info;
+        let has_plain = !info.plain_names.is_empty() || !info.plain_settings.is_empty();
         for theme in [Theme::Light, Theme::Dark] {
+            let plain = has_plain.then(|| ("plain", picture::plain_opening(entry, theme)));
             for (what, picture) in [("opening", picture::opening(entry, theme)), ("card", picture::card(entry, theme))]
+                .into_iter()
+                .chain(plain)
             {
                 let picture = picture.map_err(|error| format!("{}: {error}", info.id))?;
                 fs::write(out.join(format!("{}-{what}-{}.svg", info.id, theme.name())), picture)?;
@@ -63,6 +67,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             "summary": info.summary,
             "bugs": info.card().bugs,
             "invitation": [invitation.0, invitation.1],
+            "plainUnless": has_plain.then_some(catalog::address::AUTHORED_PARAMS),
             "stage": info.picture.id(),
             "headlines": scene.headlines.len(),
             "controls": controls,

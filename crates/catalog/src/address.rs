@@ -42,6 +42,8 @@ pub struct StartupOptions {
     /// Whether to show the home page: the URL names no lab, run, tour or challenge, and asks for neither an
     /// embed nor a presentation.
     pub home: bool,
+    /// Whether the lab gets the settings and names of its plain opening.
+    is_plain: bool,
     /// The custom names for the run. A tour takes them from the address itself.
     names: Vec<(String, String)>,
     /// The ids of the lenses to open.
@@ -97,6 +99,9 @@ impl StartupOptions {
     /// Fails if the lab's code has not loaded.
     pub fn read_run(&mut self) -> Result<Run, InputError> {
         let mut run = self.read_unnamed_run()?;
+        if self.is_plain {
+            run = run.into_plain()?;
+        }
         for (id, name) in &self.names {
             if let Err(error) = run.set_name(id, name) {
                 self.problems.push(error.to_string());
@@ -250,6 +255,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         lab,
         request,
         home,
+        is_plain: !is_linked && !is_tour && !embedded && !present && chrome == Chrome::Full && !is_authored(query),
         names: if is_tour { Vec::new() } else { with_prefix(query, "name.") },
         lenses: value("lens").map(list),
         picture,
@@ -269,6 +275,32 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         theme,
         problems,
     }
+}
+
+/// The parameters that set up a run, a moment or a lesson, which an author's prose or script may rely on. An address with one of
+/// them is no plain opening. Only the part of a key before its dot counts.
+pub const AUTHORED_PARAMS: [&str; 17] = [
+    "variant",
+    "seed",
+    "set",
+    "name",
+    "t",
+    "paused",
+    "compare",
+    "challenge",
+    "recording",
+    "experiment",
+    "edit",
+    "at",
+    "until",
+    "loop",
+    "do",
+    "try",
+    "caption",
+];
+
+fn is_authored(query: &[(String, String)]) -> bool {
+    query.iter().filter_map(|(key, _)| key.split('.').next()).any(|key| AUTHORED_PARAMS.contains(&key))
 }
 
 /// The parameters whose keys start with a prefix, without that prefix.

@@ -7,7 +7,7 @@ use crate::names::Names;
 /// The nodes that hold each role. Each field is the placeholder of the same name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cast {
-    /// The node that triggered the hint.
+    /// The node that triggered the hint. In the opening prompt, the node that the user has selected.
     pub who: Option<NodeId>,
     /// The node that has been in charge for longest, with its term or epoch (`{old#}`).
     pub old: Option<(NodeId, u64)>,

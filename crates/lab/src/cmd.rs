@@ -30,6 +30,8 @@ pub enum NodeRef {
     LeaderClient,
     /// See [`OLD_LEADER_CLIENT`].
     OldLeaderClient,
+    /// In the opening prompt, the node that the user has selected, or else the node with this name.
+    SelectedOr(&'static str),
 }
 
 /// The node that took charge most recently: `{new}` in a hint's text.
@@ -86,6 +88,7 @@ impl<'a> Resolver<'a> {
     fn node(&self, node: &NodeRef) -> Result<NodeId, InputError> {
         let holder = match node {
             NodeRef::Name(name) => return self.names.find(name),
+            NodeRef::SelectedOr(name) => return self.cast.who.map_or_else(|| self.names.find(name), Ok),
             NodeRef::Id(id) => Some(*id),
             NodeRef::Leader => self.cast.new.map(|(leader, _)| leader),
             NodeRef::OldLeader => self.cast.old.map(|(leader, _)| leader),

@@ -44,6 +44,11 @@ pub struct LabInfo {
     /// give a better first scene than the defaults. The run stores them explicitly, so existing links and recordings
     /// keep their meaning.
     pub opens_with: &'static [(&'static str, &'static str)],
+    /// Further settings for a *plain opening*: the full page, with an address that describes no run of its own. They hold back
+    /// what the guide is about to show. Embeds, links and tours do not get them, because their authors' prose relies on the run.
+    pub plain_settings: &'static [(&'static str, &'static str)],
+    /// The custom names of n1, n2 and so on in a plain opening, including servers that are added later.
+    pub plain_names: &'static [&'static str],
     /// Former parameters. Recorded runs may still name them, but they have no effect.
     pub retired: &'static [ParamInfo],
     /// The operations that clients can request.
@@ -177,6 +182,8 @@ impl LabInfo {
         variants: &[],
         params: &[],
         opens_with: &[],
+        plain_settings: &[],
+        plain_names: &[],
         retired: &[],
         ops: &[],
         metrics: &[],

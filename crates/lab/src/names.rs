@@ -6,6 +6,12 @@ use sim::NodeId;
 
 use crate::error::{InputError, alternatives};
 
+/// Names for servers without roles, short enough to fit into a circle. See [`LabInfo::plain_names`](crate::info::LabInfo::plain_names).
+pub const CITIES: &[&str] = &[
+    "Paris", "Lima", "Tokyo", "Oslo", "Rome", "Cairo", "Delhi", "Seoul", "Quito", "Perth", "Lagos", "Bern", "Dubai",
+    "Kyiv", "Hanoi", "Riga",
+];
+
 /// The names of the nodes that currently exist: a prefix of the unbounded sequence
 /// [`check::Names`].
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -22,7 +22,7 @@ pub use crate::kit::{
     stage_index,
 };
 pub use crate::link::LinkContext;
-pub use crate::names::Names;
+pub use crate::names::{CITIES, Names};
 pub use crate::narration::{Narration, OTHER, Topic, actor, event, from_notes, milestone, routine};
 pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
 pub use crate::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};

@@ -3,6 +3,7 @@
 use render::space_time::panel::{Content, Panel};
 use render::space_time::{Header, Highlight, Plot, Sheet, TimeScale, Viewport};
 use view::lens::comparison::Clock;
+use view::lens::sorting::CLOCKS;
 
 use crate::comparison::compare;
 use crate::session::Session;
@@ -55,7 +56,9 @@ fn draw(
     let conversation = stage.scene.as_ref().and_then(|scene| scene.conversation.as_ref());
     let is_conversation = conversation.is_some();
     let (width, height) = stage_size.unwrap_or(if is_conversation { CONVERSATION_SIZE } else { SIZE });
-    let panel = conversation.and_then(|_| Panel::within((width, height), diagram.processes.len()));
+    let clocks = conversation.map_or(&CLOCKS[..], |it| it.clocks);
+    let rows = if picked.is_some() { CLOCKS.len() } else { clocks.len() };
+    let panel = conversation.and_then(|_| Panel::within((width, height), diagram.processes.len(), rows));
     let viewport = Viewport::new(
         (width, height - panel.map_or(0.0, |panel| panel.bounds.height)),
         false,
@@ -70,7 +73,7 @@ fn draw(
         columns: &[],
         scale: &scale,
         is_conversation,
-        clock: Clock::Vector,
+        clock: clocks.last().copied().unwrap_or(Clock::Vector),
         folded: Some(&diagram.folded(3)),
         lanes: &viewport.lanes(&aside),
         aside: &aside,
@@ -82,10 +85,10 @@ fn draw(
 
     let content = panel.map(|panel| match picked.and_then(|[first, second]| compare(&diagram, first, second)) {
         Some(comparison) => Content::Comparison(comparison),
-        None => Content::Sortings(sortings(&diagram, plot.index, plot.now.1, panel.capacity())),
+        None => Content::Sortings(sortings(&diagram, plot.index, plot.now.1, clocks, panel.capacity())),
     });
     let highlight = Highlight { picked: picked.map_or([None; 2], |pair| pair.map(Some)), ..Highlight::default() };
-    let headers = Header::all(&diagram.processes, &session.processes(), &stage);
+    let headers = Header::all(&diagram.processes, &session.processes(), &stage, None);
     let viewport = Viewport { from, until: from + span, ..viewport };
     inspect(&plot, &viewport, panel);
     Sheet::new(&plot, &viewport, &highlight, &headers, panel.zip(content.as_ref()))

@@ -57,9 +57,22 @@ pub fn ring(session: &Session, time_us: f64, theme: Theme, size: Size) -> String
     render::svg::laid_out(&stage, &layout, time_us, theme, &title(session, time_us))
 }
 
+/// Renders the lab's plain opening, which the page shows until its code has loaded.
+///
+/// # Errors
+///
+/// Fails if the lab declares an invalid setting or name.
+pub fn plain_opening(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
+    at_opening_time(&Run::of_opening(entry)?.into_plain()?, theme)
+}
+
 /// Renders a new run of the lab at its opening time.
 pub fn opening(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
-    let mut session = Run::of_opening(entry)?.open()?;
+    at_opening_time(&Run::of_opening(entry)?, theme)
+}
+
+fn at_opening_time(run: &Run, theme: Theme) -> Result<String, InputError> {
+    let mut session = run.open()?;
     let opening_us = session.opening_us();
     session.seek(opening_us);
     Ok(stage(&session, opening_us as f64, theme))

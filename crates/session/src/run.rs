@@ -13,7 +13,7 @@ use lab::command::{self, COMMANDS_MAX, FAR, TIME_US_MAX};
 use lab::definition::RunConfig;
 use lab::entry::Entry;
 use lab::error::InputError;
-use lab::info::VariantInfo;
+use lab::info::{VariantInfo, VariantKind};
 use lab::json::{Fields, check_depth, kind_of};
 use lab::names::Names;
 use lab::params::{ParamInfo, Setting, Settings};
@@ -98,6 +98,35 @@ impl Run {
             run.settings.set(entry.info.params, key, value)?;
         }
         Ok(run)
+    }
+
+    /// Adds the settings and names of a [plain opening](lab::info::LabInfo::plain_settings).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the lab declares an invalid setting or name.
+    pub fn into_plain(mut self) -> Result<Self, InputError> {
+        let info = self.entry.info;
+        for (key, value) in info.plain_settings {
+            self.settings.set(info.params, key, value)?;
+        }
+        let ids = self.names();
+        for (index, name) in info.plain_names.iter().enumerate() {
+            self.custom_names.set(&ids, &format!("n{}", index + 1), name)?;
+        }
+        Ok(self)
+    }
+
+    /// Changes the variant. Only the correct one has a guide, so the settings that wait for it return to their defaults.
+    #[must_use]
+    pub fn with_variant(mut self, variant: &'static VariantInfo) -> Self {
+        let info = self.entry.info;
+        for param in info.params.iter().filter(|param| info.plain_settings.iter().any(|(key, _)| *key == param.key)) {
+            if variant.kind != VariantKind::Correct && self.settings.get(&[], param) != param.default {
+                self.settings.put(param, param.default);
+            }
+        }
+        Self { variant, ..self }
     }
 
     /// Creates the showcase run that a lab's card shows. A parameter that is not live can be set by its first commands, at

@@ -4,8 +4,8 @@ use view::lens::comparison::Clock;
 use view::lens::sorting::{SortedEvent, Sorting};
 use view::lens::space_time::{Index, SpaceTime, Stamp};
 
-/// The clocks, in the order of their sortings.
-pub const CLOCKS: [Clock; 4] = [Clock::Wall, Clock::Lamport, Clock::Hybrid, Clock::Vector];
+/// The number of latest events that a verdict covers, however many of them a list has room for.
+const JUDGED: usize = 4;
 
 /// An event to sort.
 struct Entry<'a> {
@@ -39,27 +39,31 @@ impl Entry<'_> {
     }
 }
 
-/// Sorts the last `count` sends and local events up to `step` by the timestamps that their processes gave them.
+/// Sorts the latest sends and local events up to `step` by the timestamps that their processes gave them.
+/// Each list has at most `count` events, and keeps the two that its clock gets wrong.
 #[must_use]
-pub fn sortings(diagram: &SpaceTime, index: &Index, step: u64, count: usize) -> Vec<Sorting> {
+pub fn sortings(diagram: &SpaceTime, index: &Index, step: u64, clocks: &[Clock], count: usize) -> Vec<Sorting> {
     let happened = diagram.events.partition_point(|event| event.step <= step) as u32;
-    let latest = (0..happened).rev().filter(|&event| index.is_authored(diagram, event)).take(count);
+    let latest = (0..happened).rev().filter(|&event| index.is_authored(diagram, event)).take(JUDGED);
     let entries: Vec<_> = latest
         .map(|event| Entry { event, stamp: &diagram.events[event as usize].stamp, future: index.future(event) })
         .collect();
-    CLOCKS.iter().map(|&clock| sort(&entries, clock)).collect()
+    clocks.iter().map(|&clock| sort(&entries, clock, count)).collect()
 }
 
-fn sort(entries: &[Entry<'_>], clock: Clock) -> Sorting {
+fn sort(entries: &[Entry<'_>], clock: Clock, count: usize) -> Sorting {
+    let pairs = entries.iter().flat_map(|a| entries.iter().map(move |b| (a, b)));
+    let mistake = pairs.filter_map(|(a, b)| Some((fault(a, b, clock)?, [a.event, b.event]))).min_by_key(|it| it.0);
     let mut sorted: Vec<&Entry<'_>> = entries.iter().collect();
+    sorted.sort_by_key(|it| mistake.is_none_or(|(_, pair)| !pair.contains(&it.event)));
+    sorted.truncate(count);
     // An event that is concurrent with all others goes last, so that it splits no chain.
     sorted.sort_by_key(|it| (entries.iter().all(|other| it.is_concurrent(other, clock)), it.key(clock), it.event));
     let listed = |(place, it): (usize, &&Entry<'_>)| SortedEvent {
         event: it.event,
         concurrent_with: sorted[..place].iter().rev().take_while(|other| it.is_concurrent(other, clock)).count(),
     };
-    let pairs = entries.iter().flat_map(|a| entries.iter().map(move |b| (a, b)));
-    let fault = pairs.filter_map(|(a, b)| fault(a, b, clock)).min();
+    let fault = mistake.map(|(text, _)| text);
     let verdict = fault.unwrap_or(match clock {
         _ if entries.len() < 2 => "Nothing to sort yet",
         Clock::Wall => "No cause reversed",

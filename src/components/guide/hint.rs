@@ -11,7 +11,7 @@ use crate::app::{use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::ring::use_ring;
 use crate::platform::focus;
-use crate::playground::{Event, use_playground};
+use crate::playground::{Event, Selection, use_playground};
 use crate::reactive::Memo;
 
 /// The id of the hint's title and text, which take the focus after *Try again*.
@@ -36,7 +36,8 @@ pub fn Hint() -> impl IntoView {
         if variant.kind != VariantKind::Correct {
             return words((variant.title, variant.summary));
         }
-        let goal = playground.read(|session| session.goal());
+        let selected = if let Some(Selection::Node(id)) = playground.selected.get() { Some(id) } else { None };
+        let goal = playground.read(|session| session.goal_with_selection(selected.as_deref()));
         if keeps_prompt() {
             return if goal.done.is_empty() { goal } else { words(lab.prompt) };
         }
@@ -100,6 +101,7 @@ fn tour_after(goal: &Goal, lab: &str) -> Option<&'static str> {
 #[component]
 fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
     let (app, playground) = (use_app(), use_playground());
+    let is_plain = !use_router().embedded;
     let missed = Memo::new(move |_| {
         playground.revision.track();
         let is_enabled = |commands: &[NamedCommand]| commands.iter().any(|command| playground.has_effect(command));
@@ -110,7 +112,7 @@ fn TryAgain(goal: Memo<Goal>) -> impl IntoView {
         focus::by_id(HINT_ID);
         // Without a command to take back, the run's settings are in the way.
         if playground.read(Session::applied) == 0 {
-            app.open_lab(playground.lab.get_untracked().id);
+            app.open_lab(playground.lab.get_untracked().id, is_plain);
         } else {
             playground.send(Event::Reset);
         }

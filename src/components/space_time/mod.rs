@@ -15,8 +15,10 @@ use session::comparison::compare;
 use session::space_time::DiagramBuilder;
 use view::Picture;
 use view::lens::comparison::Clock;
+use view::lens::sorting::CLOCKS;
 use view::lens::space_time::{Folded, Index, Relation, SpaceTime};
 use view::lens::{Comparison, LensKind};
+use view::scene::Target;
 
 use crate::app::use_app;
 use crate::playground::{Event, Playground};
@@ -177,6 +179,12 @@ pub struct SpaceTimeState {
     pub is_conversation: Memo<bool>,
     /// The clock whose timestamps a conversation shows.
     pub clock: RwSignal<Clock>,
+    /// The clocks that the lab has introduced so far.
+    pub named_clocks: Memo<&'static [Clock]>,
+    /// Whether the user has asked for the other clocks too.
+    pub shows_all_clocks: RwSignal<bool>,
+    /// The stage index of the node whose header has a halo.
+    pub subject: Memo<Option<usize>>,
     /// Whether routine events are folded.
     pub fold: RwSignal<bool>,
     /// Which processes are put aside, by name.
@@ -260,6 +268,11 @@ impl SpaceTimeState {
             axis: RwSignal::new(Axis::Time),
             is_conversation: Memo::new(move |_| pause_us.get().is_some() && log.with(Option::is_none)),
             clock: RwSignal::new(Clock::Vector),
+            named_clocks: Memo::new(move |_| {
+                playground.with_scene(|scene| Some(scene.conversation.as_ref()?.clocks)).flatten().unwrap_or(&CLOCKS)
+            }),
+            shows_all_clocks: RwSignal::new(false),
+            subject: Memo::new(move |_| subject(playground)),
             fold: RwSignal::new(true),
             aside: RwSignal::new(Vec::new()),
             picked,
@@ -283,8 +296,7 @@ impl SpaceTimeState {
             let pause_us = pause_us.get();
             this.recompute(|cache| cache.pause_us = pause_us);
         });
-        let is_lamport = Memo::new(move |_| playground.is_highlighted("lamport-clock"));
-        Effect::new(move |_| this.clock.set(if is_lamport.get() { Clock::Lamport } else { Clock::Vector }));
+        this.follow_named_clocks();
         // The comparison asks for the diagram as well.
         let wanted = Memo::new(move |_| {
             this.readers.get() > 0
@@ -306,6 +318,22 @@ impl SpaceTimeState {
             now
         });
         this
+    }
+
+    /// Shows the timestamps of the clock that a tour highlights, or else of the one that was introduced last.
+    fn follow_named_clocks(self) {
+        let is_lamport = Memo::new(move |_| self.playground.is_highlighted("lamport-clock"));
+        Effect::new(move |_| {
+            // Hiding the other clocks may hide the chosen one.
+            self.shows_all_clocks.track();
+            let newest = self.named_clocks.get().last().copied().unwrap_or(Clock::Vector);
+            self.clock.set(if is_lamport.get() { Clock::Lamport } else { newest });
+        });
+    }
+
+    /// The clocks that the panel lists.
+    pub fn listed_clocks(self) -> &'static [Clock] {
+        if self.shows_all_clocks.get() { &CLOCKS } else { self.named_clocks.get() }
     }
 
     /// Keeps the diagram up to date for the lifetime of the calling component.
@@ -412,12 +440,6 @@ impl SpaceTimeState {
         self.picked.set([None; 2]);
         self.hovered.set(None);
         self.recompute(|cache| cache.preview = shifted.map(|session| session.displayed_space_time()));
-    }
-
-    /// Whether a dragged clock is being previewed. Tracked.
-    pub fn is_previewing(self) -> bool {
-        self.version.track();
-        self.cache.with_value(|cache| cache.preview.is_some())
     }
 
     /// Changes the diagram's source, and derives the rest again.
@@ -562,6 +584,14 @@ impl SpaceTimeState {
             Some((past, future, cone.past.len().saturating_sub(past + future + 1)))
         })
     }
+}
+
+/// The stage index of the node that the callout is about.
+fn subject(playground: Playground) -> Option<usize> {
+    playground.with_scene(|scene| match scene.callout.as_ref()?.target {
+        Target::Node(node) => Some(node),
+        _ => None,
+    })?
 }
 
 /// The diagram as a lens of the panel.

@@ -58,3 +58,13 @@ fn retry_backoff_shows_its_whole_tree_on_a_phone() {
     let layout = Arranger::default().arrange(&mut session.stage(), phone).unwrap();
     assert!(layout.shows_part(0) && layout.height_px() <= phone.height);
 }
+
+#[test]
+fn raft_opens_before_the_vote_and_soon_offers_its_button() {
+    let entry = catalog::catalog().find("raft-election").unwrap().entry().unwrap();
+    let mut session = Run::of_opening(entry).unwrap().open().unwrap();
+    session.go_to_opening();
+    assert!(session.stage().nodes.iter().all(|node| !node.in_charge && !node.contends));
+    let viewed_ms = watch(&mut session, 10_000.0, |it| !it.goal().actions.is_empty());
+    assert!((1_000.0..5_000.0).contains(&viewed_ms), "{viewed_ms} ms");
+}

@@ -28,6 +28,7 @@ mod links;
 mod parameters;
 mod physical_clocks;
 mod pictures;
+mod plain_openings;
 mod raft;
 mod requests;
 mod retime;

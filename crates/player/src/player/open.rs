@@ -48,7 +48,7 @@ impl Player {
     }
 
     pub(super) fn choose_variant(&mut self, id: &str) -> Result<(), InputError> {
-        let mut run = Run { variant: self.lab().variant(id)?, ..self.fresh_run() };
+        let mut run = self.fresh_run().with_variant(self.lab().variant(id)?);
         run.settings.source = None;
         self.restart(&run, true)
     }

@@ -9,6 +9,8 @@ use crate::text::Font;
 
 /// The least distance between ticks, in pixels.
 const TICKS_APART: f64 = 84.0;
+/// The same in a conversation, whose events have timestamps of their own.
+const CONVERSATION_TICKS_APART: f64 = 220.0;
 const TICKS_MAX: u32 = 64;
 
 impl Plot<'_> {
@@ -61,7 +63,12 @@ impl Plot<'_> {
 
     /// The position and text of each tick up to `end`.
     fn ticks(&self, viewport: &Viewport, end: f64) -> Vec<(f64, String)> {
-        let least = (viewport.until - viewport.from) * TICKS_APART / viewport.room();
+        let apart = if self.is_conversation {
+            (viewport.room() / 3.0).clamp(TICKS_APART, CONVERSATION_TICKS_APART)
+        } else {
+            TICKS_APART
+        };
+        let least = (viewport.until - viewport.from) * apart / viewport.room();
         let mut step = 1.0;
         // 1, 2, 5, 10 and so on.
         for factor in [2.0, 2.5, 2.0].into_iter().cycle().take(60) {

@@ -12,6 +12,8 @@ use crate::text::Font;
 
 /// The largest skew that dragging a clock can set, in ms.
 pub const SKEW_MAX_MS: i64 = 200;
+/// The distance from a header to its halo, in pixels.
+const HALO_GAP: f64 = 3.0;
 
 /// The present state of a process.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -20,8 +22,8 @@ pub struct Header {
     pub name: String,
     /// The id of its node, or `None` for a removed node or the host of a log.
     pub id: Option<String>,
-    /// Whether the name is a custom one, which is shown without the id.
-    pub is_renamed: bool,
+    /// Whether the caption is about it, which gives it a halo.
+    pub is_subject: bool,
     /// The lead of its wall clock over true time, in ms, if it is a person in a conversation.
     pub skew_ms: Option<i64>,
     /// Whether it is running.
@@ -48,8 +50,9 @@ fn amount(skew_ms: i64) -> String {
 
 impl Header {
     /// The headers of the processes with these names. `ids` are their nodes on the stage, and empty for a log.
+    /// `subject` is the stage index of the node that gets a halo.
     #[must_use]
-    pub fn all(names: &[String], ids: &[String], stage: &Stage) -> Vec<Self> {
+    pub fn all(names: &[String], ids: &[String], stage: &Stage, subject: Option<usize>) -> Vec<Self> {
         let conversation = stage.scene.as_ref().and_then(|scene| scene.conversation.as_ref());
         let header = |(process, name): (usize, &String)| {
             let name = name.clone();
@@ -59,7 +62,7 @@ impl Header {
                     Self {
                         name,
                         id: Some(node.id.clone()),
-                        is_renamed: node.is_renamed,
+                        is_subject: subject == Some(place),
                         skew_ms,
                         condition: node.condition,
                         hue: node.hue,
@@ -90,6 +93,9 @@ impl Header {
         let is_down = self.condition == Condition::Crashed;
         let (ground, edge) = if is_down { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Frame) };
         let radius = if badge.is_card { 9.0 } else { badge.height };
+        if self.is_subject {
+            out.rect(body.grown(HALO_GAP), radius + HALO_GAP, stroke(Color::Accent, 2.5));
+        }
         out.rect(body, radius, fill(ground).stroke(edge, 1.5).dashed_if(is_down));
         if let (Some(clock), text) = self.areas(badge) {
             self.draw_person(&mut out, clock.moved(center), text.moved(center));
@@ -136,13 +142,6 @@ impl Header {
             ink,
         );
         if is_wide {
-            out.text(
-                (text.right() - 8.0, y - spread),
-                if self.is_renamed { "" } else { self.id.as_deref().unwrap_or_default() },
-                Font::SMALL,
-                Anchor::End,
-                Color::Mute,
-            );
             // Chevrons show that the clock can be dragged.
             for side in [-1.0, 1.0] {
                 let base = x + side * (radius + 3.5);

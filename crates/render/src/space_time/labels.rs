@@ -16,7 +16,7 @@ const LABELED_GAP: f64 = 36.0;
 /// The same for the labels of ordinary receipts in a conversation.
 const MINOR_GAP: f64 = 64.0;
 /// The same for a second row of texts, and the distance between the rows.
-const SECOND_ROW_GAP: f64 = 80.0;
+const SECOND_ROW_GAP: f64 = 74.0;
 const ROW_PITCH: f64 = 19.0;
 /// The most events that get labels.
 pub(super) const LABELS_MAX: usize = 90;
@@ -116,9 +116,13 @@ impl<'a> Labeler<'a> {
                 self.timestamp(request, is_dim);
             }
         }
-        for (request, is_dim) in labeled {
-            if self.is_minor(request) && self.gap >= MINOR_GAP {
-                self.label(request, is_dim);
+        // Of the ordinary receipts with the same label, only the latest shows it.
+        let (plot, mut shown) = (self.plot, Vec::new());
+        for (request, is_dim) in labeled.into_iter().rev() {
+            let text = &plot.event(request.event).label;
+            if self.is_minor(request) && self.gap >= MINOR_GAP && !shown.contains(&text) && self.label(request, is_dim)
+            {
+                shown.push(text);
             }
         }
         self.layers.map(|layer| layer.0)

@@ -41,7 +41,9 @@ impl Sheet {
             diagram.messages.len()
         );
         if let Some((panel, content)) = panel {
-            figures.extend(Panel { bounds: panel.bounds.moved((0.0, height)) }.draw(diagram, content, plot.clock));
+            figures.extend(
+                Panel { bounds: panel.bounds.moved((0.0, height)), ..panel }.draw(diagram, content, plot.clock),
+            );
             description += &format!(". {}", content.spoken(diagram));
             height += panel.bounds.height;
         }

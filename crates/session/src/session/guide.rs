@@ -13,6 +13,12 @@ impl Session {
     /// Returns the lab's current prompt or hint.
     #[must_use]
     pub fn goal(&self) -> Goal {
+        self.goal_with_selection(None)
+    }
+
+    /// Like [`Session::goal`], given the id of the selected node, on which the prompt's button may act.
+    #[must_use]
+    pub fn goal_with_selection(&self, selected: Option<&str>) -> Goal {
         // The hints describe a built-in script or system.
         if self.run.settings.source.is_some() {
             let title = if self.run.entry.info.takes_system() {
@@ -23,8 +29,9 @@ impl Session {
             let text = "Break it by hand, or let Find a bug try faults for you.";
             return Goal { title: title.into(), text: text.into(), ..Goal::default() };
         }
-        let now = self.core.progress().cast_of(self.core.net(), self.core.spans().in_charge());
+        let mut now = self.core.progress().cast_of(self.core.net(), self.core.spans().in_charge());
         let existing = self.names.first(self.core.net().machine_count());
+        now.who = selected.and_then(|id| existing.find(id).ok());
         let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
         // The text uses display names, and the buttons' commands use ids.
         let mut goal = Goal { actions: goal(&existing).actions, ..goal(self.sentence_names()) };

@@ -2,6 +2,9 @@
 
 use super::comparison::Clock;
 
+/// All clocks, in the order of their sortings.
+pub const CLOCKS: [Clock; 4] = [Clock::Wall, Clock::Lamport, Clock::Hybrid, Clock::Vector];
+
 /// The order that one clock gives to a few events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sorting {

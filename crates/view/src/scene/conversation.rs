@@ -2,6 +2,8 @@
 
 use serde::Serialize;
 
+use crate::lens::comparison::Clock;
+
 /// A diagram whose lines are people. The user can skew their clocks, and send a message by dragging from one line to
 /// another. That calls the scene model's `act` with the sender's node index as the id and the receiver's as the value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -11,4 +13,7 @@ pub struct Conversation {
     /// The longest pause that is drawn to scale, in µs. It stays the same throughout a run.
     #[serde(skip)]
     pub pause_us: u64,
+    /// The clocks that the lab has introduced so far. The diagram shows the timestamps of the last one.
+    #[serde(skip)]
+    pub clocks: &'static [Clock],
 }

@@ -27,7 +27,8 @@ pub(super) fn current(state: SpaceTimeState) -> Vec<Header> {
     state.version.track();
     let ids =
         if state.log.with(Option::is_some) { Vec::new() } else { state.playground.read(session::Session::processes) };
-    state.playground.stage.with(|stage| state.with(|diagram| Header::all(&diagram.processes, &ids, stage)))
+    let subject = state.subject.get();
+    state.playground.stage.with(|stage| state.with(|diagram| Header::all(&diagram.processes, &ids, stage, subject)))
 }
 
 pub(super) fn headers(picture: DiagramView) -> AnyView {

@@ -100,10 +100,10 @@ pub fn Diagram(#[prop(into)] upright: Signal<bool>, #[prop(optional)] in_panel: 
             class:upright=move || picture.upright.get()
             class:within=in_panel
             class:conversation=move || state.is_conversation.get()
-            class:hides-callout=move || state.is_previewing() || state.comparison.with(Option::is_some)
         >
             <div class="st-body" node_ref=body>
                 <Area picture>{layers::art(picture, now)}</Area>
+                {panel::all_clocks_button(picture, panel)}
                 {move || panel.get().map(|panel| panel::view(picture, panel))}
             </div>
             <footer::Footer picture />

@@ -4,8 +4,9 @@ use leptos::prelude::*;
 use render::Rect;
 use render::space_time::panel::{Content, Panel, clock_name};
 use render::svg::markup;
-use session::sorting::{CLOCKS, sortings};
+use session::sorting::sortings;
 use view::lens::comparison::Clock;
+use view::lens::sorting::CLOCKS;
 
 use super::DiagramView;
 use crate::reactive::{Memo, RwSignal};
@@ -16,7 +17,8 @@ pub(super) fn layout(picture: DiagramView, room: RwSignal<(f64, f64)>) -> Memo<O
     Memo::new(move |_| {
         let is_explaining = state.playground.explanation.with(Option::is_some);
         let is_wanted = state.is_conversation.get() && !is_explaining || state.comparison.with(Option::is_some);
-        if is_wanted { Panel::within(room.get(), picture.headers.with(Vec::len)) } else { None }
+        let rows = if state.comparison.with(Option::is_some) { CLOCKS.len() } else { state.listed_clocks().len() };
+        if is_wanted { Panel::within(room.get(), picture.headers.with(Vec::len), rows) } else { None }
     })
 }
 
@@ -25,7 +27,13 @@ pub(super) fn content(picture: DiagramView, panel: Panel) -> Content {
     match picture.state.comparison.get_untracked() {
         Some(comparison) => Content::Comparison(comparison),
         None => picture.state.with_plot(&picture.viewport_now(), |plot| {
-            Content::Sortings(sortings(plot.diagram, plot.index, plot.now.1, panel.capacity()))
+            Content::Sortings(sortings(
+                plot.diagram,
+                plot.index,
+                plot.now.1,
+                picture.state.listed_clocks(),
+                panel.capacity(),
+            ))
         }),
     }
 }
@@ -63,8 +71,28 @@ pub(super) fn view(picture: DiagramView, panel: Panel) -> AnyView {
         <div class="st-panel" role="group" aria-label="Order of events" style:height=move || format!("{}px", height * picture.scale.get())>
             <svg aria-hidden="true" viewBox=format!("0 0 {width} {height}") inner_html=move || drawn.get().0></svg>
             <p class="unseen" aria-live=move || if is_verdict.get() { "polite" } else { "off" }>{move || drawn.get().1}</p>
-            {move || (!is_verdict.get()).then(|| CLOCKS.into_iter().enumerate().map(button).collect_view())}
+            {move || (!is_verdict.get() && state.listed_clocks().len() > 1).then(|| state.listed_clocks().iter().copied().enumerate().map(button).collect_view())}
         </div>
     }
 .into_any()
+}
+
+/// The switch for the clocks that the guide has not named yet. It stands outside the panel, so it keeps the focus when that grows.
+pub(super) fn all_clocks_button(picture: DiagramView, panel: Memo<Option<Panel>>) -> AnyView {
+    let state = picture.state;
+    let is_offered = Memo::new(move |_| {
+        panel.get().is_some() && state.comparison.with(Option::is_none) && state.named_clocks.get().len() < CLOCKS.len()
+    });
+    let button = move || {
+        view! {
+            <button
+                class="st-all-clocks"
+                aria-pressed=move || state.shows_all_clocks.get().to_string()
+                on:click=move |_| state.shows_all_clocks.update(|shows| *shows = !*shows)
+            >
+                "All clocks"
+            </button>
+        }
+    };
+    (move || is_offered.get().then(button)).into_any()
 }

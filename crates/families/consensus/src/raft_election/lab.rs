@@ -18,8 +18,8 @@ static INFO: LabInfo = LabInfo {
     summary: "Five servers elect a leader; cut it off, and the majority elects another.",
     topics: &["split brain", "quorum", "consensus", "etcd", "network partition", "pre-vote"],
     prompt: (
-        "Cut the leader off.",
-        "Draw a line through the cluster. Will the leader notice when the others elect a new one?",
+        "These servers elect one leader. Can you get two?",
+        "Once one has won the vote, draw a line to cut it off.",
     ),
     actions: &[guide::PARTITION],
     prompt_allows: &["cut", "partition", "heal", "put"],
@@ -56,6 +56,7 @@ static INFO: LabInfo = LabInfo {
         params::IN_ORDER,
         param(Config::ASK_NEAREST),
     ],
+    plain_names: CITIES,
     opens_with: guide::OPENS_WITH,
     ops: &[raft::TIME_OUT, raft::TRANSFER, raft::PUT, raft::GET, raft::ADD],
     metrics: RaftMetrics::IDS,

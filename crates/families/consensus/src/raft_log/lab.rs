@@ -73,6 +73,7 @@ static INFO: LabInfo = LabInfo {
         params::IN_ORDER,
         param(Config::ASK_NEAREST),
     ],
+    plain_names: CITIES,
     opens_with: guide::OPENS_WITH,
     ops: &[raft::PUT, raft::GET, raft::ADD, raft::TRANSFER, raft::ADD_SERVER, raft::REMOVE_SERVER, raft::CHANGE_MEMBERS, raft::TIME_OUT, raft::WIPE_DISK],
     metrics: RaftMetrics::IDS,

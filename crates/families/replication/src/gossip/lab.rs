@@ -17,6 +17,9 @@ pub static ENTRY: Entry = Entry::of::<GossipLab>(&INFO);
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
+/// The commands that keep every step of the guide true.
+const RUMORS_AND_CUTS: &[&str] = &["write", "cut", "partition", "heal", "heal-all"];
+
 static INFO: LabInfo = LabInfo {
     id: "gossip",
     title: "Gossip protocols",
@@ -45,14 +48,15 @@ static INFO: LabInfo = LabInfo {
         "Will a rumor reach every node?",
         "Click any node, then start a rumor there. Each round, nodes pass it to a random peer.",
     ),
-    actions: &[action("Start a rumor", || vec![cmd::request("n4", Op::Write)])],
-    prompt_allows: &["write"],
+    actions: &[action("Start a rumor", || vec![cmd::request(cmd::NodeRef::SelectedOr("n4"), Op::Write)])],
+    prompt_allows: RUMORS_AND_CUTS,
     hints: &[
         hint(
             Trigger::Given("write"),
             "A new rumor is out.",
             "If nodes stop once it is old news, they save messages, but some peers may never hear it.",
         )
+        .allowing(RUMORS_AND_CUTS)
         .with_actions(&[action("Tell 3 peers per round", || {
             vec![cmd::set(Config::FANOUT, 3), cmd::request(cmd::TRIGGERING_NODE, Op::Write)]
         })]),
@@ -61,12 +65,14 @@ static INFO: LabInfo = LabInfo {
             "Fan-out trades messages for speed.",
             "More peers per round means fewer rounds, but a rumor that stops can still miss a node.",
         )
+        .allowing(RUMORS_AND_CUTS)
         .with_actions(&[action("Add anti-entropy", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])]),
         hint(
             Trigger::Given("anti-entropy-every-ms"),
             "Anti-entropy fills the gaps.",
-            "Nodes keep comparing values with random peers, so those that a rumor missed catch up.",
+            "Nodes keep comparing values with random peers, so all that are connected catch up.",
         )
+        .allowing(RUMORS_AND_CUTS)
         .leads_to("the-newest-value-dies-out"),
     ],
     variants: &[
@@ -104,7 +110,9 @@ static INFO: LabInfo = LabInfo {
         param(Config::PROBE_EVERY_MS),
         LATENCY,
         DISTANCE,
+        param(Config::QUIET_START),
     ],
+    plain_settings: &[("quiet-start", "on")],
     opens_with: &[
         ("nodes", "100"),
         ("rumour", "coin"),

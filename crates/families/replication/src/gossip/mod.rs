@@ -76,6 +76,8 @@ struct Config {
     /// The time between a node's probes, in µs.
     #[param("probe-every-ms", title = "Probe interval", default = 5_000, bounds = 10..=600_000)]
     probe_us: u64,
+    #[param(title = "Start without a rumor", default = false)]
+    quiet_start: bool,
     bugs: Bugs,
 }
 
@@ -432,8 +434,8 @@ impl Protocol for Node {
 
     fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
         let kept = cell!(disk, Cell::Value).copied().flatten();
-        // At first n1 has a value, and nobody else.
-        let first = fx.me() == NodeId(0) && fx.incarnation() == 0;
+        // At first, only n1 may have a value.
+        let first = fx.me() == NodeId(0) && fx.incarnation() == 0 && !fx.config().quiet_start;
         let value = if first { Some(Version { number: 1, by: fx.me(), boot: 0 }) } else { kept };
         if first {
             fx.save(Cell::Value(value));

@@ -112,6 +112,7 @@ static INFO: LabInfo = LabInfo {
         params::DISTANCE,
         param(Config::DYNAMO),
     ],
+    plain_names: CITIES,
     opens_with: &[
         ("nearest-first", "on"),
         ("spares", "0"),

@@ -7,7 +7,7 @@ use lab::prelude::*;
 use lab::scene::SceneModel;
 
 use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process, WALL_AT_START_US, chat};
-use crate::common::People;
+use crate::common::{ALL_CLOCKS, People};
 use scene::ClocksScene;
 use words::{event_name, process_name, vector};
 
@@ -42,7 +42,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Given("clock"),
             "You set {who}’s clock.",
-            "Skew can fool the wall clock, but never a Lamport or vector clock.",
+            "Skew can fool the wall clock, but never a Lamport clock, which counts events.",
         )
         .allowing(&["clock", "say"])
         .with_actions(&[action("Let both talk at once", || {
@@ -77,7 +77,9 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::CHAT),
         param(Config::LAG_MS),
         param(Config::SYNCHRONIZED),
+        ALL_CLOCKS,
     ],
+    plain_settings: &[("all-clocks", "off")],
     opens_with: &[("chat", "on"), ("act-every-ms", "0"), ("skew-ms", "0"), ("lag-ms", "90"), ("latency-ms", "40")],
     ops: &[
         op("local", "Local event", "The process does some work without sending a message."),

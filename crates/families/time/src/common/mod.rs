@@ -2,6 +2,11 @@
 
 use lab::prelude::*;
 use lab::scene::{Conversation, Identity, NodeKind};
+use view::lens::comparison::Clock;
+use view::lens::sorting::CLOCKS;
+
+/// While it is off, the stage lists only the clocks that the guide has named. It does not affect the run.
+pub const ALL_CLOCKS: ParamInfo = switch("all-clocks", "Show all clocks from the start", true);
 
 const NAMES: [&str; 8] = ["Alice", "Bob", "Carol", "Dave", "Erin", "Frank", "Grace", "Heidi"];
 
@@ -11,12 +16,17 @@ pub struct People {
     /// The initial number of nodes. Those that are added later go by their ids.
     count: usize,
     pause_us: u64,
+    shows_all_clocks: bool,
 }
 
 impl People {
     pub fn new(run: RunConfig<'_>, nodes: &ParamInfo) -> Self {
         // A pause gets a little more room than a message.
-        Self { count: run.count(nodes) as usize, pause_us: (run.range_us(&LATENCY).1 * 5 / 4).max(25_000) }
+        Self {
+            count: run.count(nodes) as usize,
+            pause_us: (run.range_us(&LATENCY).1 * 5 / 4).max(25_000),
+            shows_all_clocks: run.count(&ALL_CLOCKS) != 0,
+        }
     }
 
     pub fn identity(self, node: NodeId) -> Identity {
@@ -29,13 +39,23 @@ impl People {
         check::Names::new(nodes.map(|node| self.name(node).unwrap_or_else(|| ids.of(node)).to_owned())).into()
     }
 
-    /// Describes the clocks. `offset_us` is the error that the lab's settings add to a machine's own.
-    pub fn conversation<P: sim::Protocol>(self, world: &World<P>, offset_us: impl Fn(NodeId) -> i64) -> Conversation {
+    /// Describes the clocks. `named` are the kinds that the guide has named.
+    /// `offset_us` is the error that the lab's settings add to a machine's own.
+    pub fn conversation<P: sim::Protocol>(
+        self,
+        world: &World<P>,
+        named: &'static [Clock],
+        offset_us: impl Fn(NodeId) -> i64,
+    ) -> Conversation {
         let skew_ms = |node: NodeId| {
             let (clock, now_us) = (world.clock(node), world.time_us());
             (clock.monotonic_us(now_us) as i64 - now_us as i64 + clock.offset_us() + offset_us(node)) / 1_000
         };
-        Conversation { skews_ms: world.node_ids().map(skew_ms).collect(), pause_us: self.pause_us }
+        Conversation {
+            skews_ms: world.node_ids().map(skew_ms).collect(),
+            pause_us: self.pause_us,
+            clocks: if self.shows_all_clocks { &CLOCKS } else { named },
+        }
     }
 
     fn name<'a>(self, node: NodeId) -> Option<&'a str> {

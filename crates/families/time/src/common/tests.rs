@@ -7,6 +7,8 @@ use session::retime::retime;
 use session::sorting::sortings;
 use session::{BoardEffect, Run, Session};
 use testkit::scene::{callout_title, scene};
+use view::lens::comparison::Clock;
+use view::lens::sorting::CLOCKS;
 
 use crate::{clocks, vector_clocks};
 
@@ -33,7 +35,7 @@ fn orders(session: &Session) -> Vec<String> {
             sorting.events.iter().map(|it| "∥".repeat(it.concurrent_with) + &diagram.events[it.event as usize].label);
         format!("{}: {}", events.collect::<Vec<_>>().join(" / "), sorting.verdict)
     };
-    sortings(&diagram, &diagram.index(), session.step_count(), 4).into_iter().map(describe).collect()
+    sortings(&diagram, &diagram.index(), session.step_count(), &CLOCKS, 4).into_iter().map(describe).collect()
 }
 
 fn event(session: &Session, label: &str) -> u32 {
@@ -201,4 +203,60 @@ fn a_chat_converges_without_anti_entropy_until_a_message_is_lost() {
 #[test]
 fn the_thumbnail_shows_only_the_chat() {
     assert_eq!(orders(&testkit::scene::still(&clocks::ENTRY)), orders(&chat()));
+}
+
+fn plain(entry: &'static Entry) -> Session {
+    let mut session = Run::of_opening(entry).unwrap().into_plain().unwrap().open().unwrap().with_display_names();
+    session.go_to_opening();
+    session
+}
+
+fn press(session: &mut Session) {
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    session.seek(session.time_us() + 300_000);
+}
+
+#[test]
+fn the_clocks_arrive_as_the_guide_names_them() {
+    let mut session = plain(&clocks::ENTRY);
+    assert_eq!(session.digest(), chat().digest());
+    assert_eq!(scene(&session).conversation.unwrap().clocks, [Clock::Wall]);
+    assert_eq!(scene(&session).headlines.len(), 1);
+    for name in ["Lamport", "Vector"] {
+        assert!(!shows(&session, name));
+        press(&mut session);
+        assert!(shows(&session, name) && session.goal().text.to_lowercase().contains(&name.to_lowercase()));
+        assert_eq!(scene(&session).headlines.len(), 2);
+    }
+}
+
+#[test]
+fn the_guide_and_the_callout_agree_on_who_keeps_both_values() {
+    let mut session = plain(&vector_clocks::ENTRY);
+    press(&mut session);
+    assert_eq!(session.goal().title, "Neither wins: Bob keeps both values.");
+    assert_eq!(callout_title(&session), "Bob kept both 120 and 70.");
+}
+
+#[test]
+fn a_phone_keeps_the_timestamps_and_each_clocks_verdict() {
+    let session = chat();
+    let pair = [event(&session, "Lunch?"), event(&session, "Yes, at noon")];
+    for (picked, texts) in [(None, ["280 ms", "300+2"]), (Some(pair), ["Wrong order", "Proves it"])] {
+        let sheet = on_stage(&session, SIZES[2], picked);
+        for text in texts {
+            assert!(sheet.texts().any(|(drawn, _)| drawn == text), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_short_list_keeps_the_verdict_and_the_events_behind_it() {
+    let mut session = chat();
+    session.apply(&json!({"do": "request", "node": "n3", "op": {"say": ["n1", "Bye"]}})).unwrap();
+    let diagram = session.displayed_space_time();
+    let wall = sortings(&diagram, &diagram.index(), session.step_count(), &[Clock::Wall], 3).remove(0);
+    let listed: Vec<u32> = wall.events.iter().map(|it| it.event).collect();
+    assert_eq!(listed, ["Yes, at noon", "Lunch?", "Bye"].map(|label| event(&session, label)));
+    assert!(wall.is_wrong);
 }

@@ -13,7 +13,7 @@ use super::{
     Bugs, Config, FeedMetrics, FeedOracle, Msg, Op, PATH_MAX, Post, Process, TEXT_CHARS_MAX, Timer, VALUE_MAX,
 };
 use crate::clocks::WALL_AT_START_US;
-use crate::common::People;
+use crate::common::{ALL_CLOCKS, People};
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
 
@@ -125,7 +125,9 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(5, 60),
         DISTANCE,
         param(Config::CHAT),
+        ALL_CLOCKS,
     ],
+    plain_settings: &[("all-clocks", "off")],
     opens_with: &[
         ("chat", "on"),
         ("act-every-ms", "0"),

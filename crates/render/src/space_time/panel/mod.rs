@@ -4,19 +4,21 @@ mod sortings;
 mod verdict;
 
 use view::lens::comparison::{Clock, Comparison};
-use view::lens::sorting::Sorting;
+use view::lens::sorting::{CLOCKS, Sorting};
 use view::lens::space_time::SpaceTime;
 
 use super::Viewport;
 use crate::figure::{Drawing, Figure};
 use crate::rect::Rect;
 
-/// The height with a card for each clock, and with a row for each.
+/// The height with a card for each clock.
 const CARDS_HEIGHT: f64 = 190.0;
-const ROWS_HEIGHT: f64 = 112.0;
+/// The height of a clock's row, and of one with the timestamps below the events.
+const ROW_HEIGHT: f64 = 27.5;
+const STACKED_ROW_HEIGHT: f64 = 38.0;
 /// The least width for four cards, or for verdicts beside the rows.
 const WIDE: f64 = 780.0;
-/// The height that each line of the diagram keeps before the panel gets cards.
+/// The height that each line of the diagram keeps before the panel gets cards or stacked rows.
 const LINE_HEIGHT: f64 = 56.0;
 const MARGIN: f64 = 9.0;
 
@@ -56,15 +58,26 @@ pub const fn clock_name(clock: Clock) -> &'static str {
 pub struct Panel {
     /// The area, in pixels.
     pub bounds: Rect,
+    /// The number of clocks that it lists.
+    pub(super) clocks: usize,
 }
 
 impl Panel {
     /// Lays out the panel in a room that it shares with the diagram, or returns `None` if the diagram needs all of it.
+    /// A comparison needs the room of all clocks.
     #[must_use]
-    pub fn within((width, height): (f64, f64), processes: usize) -> Option<Self> {
-        let has_cards = width >= WIDE && height - CARDS_HEIGHT >= LINE_HEIGHT * processes.max(4) as f64;
-        let bounds = Rect::new(0.0, 0.0, width, if has_cards { CARDS_HEIGHT } else { ROWS_HEIGHT });
-        (width >= 300.0 && height - ROWS_HEIGHT >= Viewport::across_min(false, 3)).then_some(Self { bounds })
+    pub fn within((width, height): (f64, f64), processes: usize, clocks: usize) -> Option<Self> {
+        let rows = |row_height: f64| row_height * clocks as f64 + 2.0;
+        let has_room_for_cards = width >= WIDE && height - CARDS_HEIGHT >= LINE_HEIGHT * processes.max(4) as f64;
+        let own_height = if has_room_for_cards && clocks == CLOCKS.len() {
+            CARDS_HEIGHT
+        } else if width < WIDE && height - rows(STACKED_ROW_HEIGHT) >= LINE_HEIGHT * processes.max(3) as f64 {
+            rows(STACKED_ROW_HEIGHT)
+        } else {
+            rows(ROW_HEIGHT)
+        };
+        let bounds = Rect::new(0.0, 0.0, width, own_height);
+        (width >= 300.0 && height - own_height >= Viewport::across_min(false, 3)).then_some(Self { bounds, clocks })
     }
 
     /// The number of events that a sorting has room for.
@@ -73,7 +86,7 @@ impl Panel {
         if self.is_wide() { 4 } else { 3 }
     }
 
-    /// The card or row of one of the four clocks.
+    /// The card or row of one of the listed clocks.
     #[must_use]
     pub fn slot(&self, index: usize) -> Rect {
         let inner = self.inner();
@@ -81,7 +94,7 @@ impl Panel {
             let pitch = (inner.width + 10.0) / 4.0;
             Rect::new(inner.x + index as f64 * pitch, inner.y + 22.0, pitch - 10.0, inner.height - 22.0)
         } else {
-            let pitch = (inner.height + 2.0) / 4.0;
+            let pitch = (inner.height + 2.0) / self.clocks as f64;
             Rect { y: inner.y + index as f64 * pitch, height: pitch - 2.0, ..inner }
         }
     }
@@ -103,6 +116,11 @@ impl Panel {
 
     fn is_wide(&self) -> bool {
         self.bounds.width >= WIDE
+    }
+
+    /// Whether it is narrow, and has room to put details on a line of their own.
+    fn is_stacked(&self) -> bool {
+        !self.is_wide() && self.bounds.height >= STACKED_ROW_HEIGHT * self.clocks as f64
     }
 
     fn has_cards(&self) -> bool {

@@ -40,7 +40,7 @@ pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, sortings: &[S
         out.text((x, y + 10.0), "The latest messages, sorted by each clock", Font::NAME, Anchor::Start, Color::Ink);
     }
     for (index, sorting) in sortings.iter().enumerate() {
-        let (slot, is_shown) = (panel.slot(index), sorting.clock == shown);
+        let (slot, is_shown) = (panel.slot(index), sorting.clock == shown && sortings.len() > 1);
         let (ground, edge) =
             if sorting.is_wrong { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Line) };
         let style = if is_shown { fill(ground).stroke(Color::Accent, 2.0) } else { fill(ground).stroke(edge, 1.2) };
@@ -48,7 +48,7 @@ pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, sortings: &[S
         if panel.has_cards() {
             card(out, slot.grown(-11.0), diagram, sorting, is_shown);
         } else {
-            row(out, slot, diagram, sorting, panel.is_wide());
+            row(out, slot, diagram, sorting, panel);
         }
     }
 }
@@ -88,8 +88,8 @@ fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, i
     out.text((area.x + 20.0, area.bottom() - 5.0), sorting.verdict, Font::SMALL_BOLD, Anchor::Start, ink);
 }
 
-fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, is_wide: bool) {
-    let y = area.center().1;
+fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, panel: &Panel) {
+    let (y, is_wide) = (area.center().1, panel.is_wide());
     let ink = verdict_icon(out, sorting, (area.x + 13.0, y));
     let name = Font::SMALL_BOLD.whole_or_first_word(clock_name(sorting.clock), if is_wide { 80.0 } else { 54.0 });
     out.text((area.x + 25.0, y), name.unwrap_or_default(), Font::SMALL_BOLD, Anchor::Start, ink);
@@ -101,11 +101,15 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, is
     } else {
         (area.x + 80.0, area.right() - 3.0, 10.0)
     };
-    let text_width = |event: u32| Font::SMALL_BOLD.width(&diagram.events[event as usize].label) + BUBBLE_PADDING;
     let stamp_width = |event: u32| Font::SMALL.width(&timestamp(diagram, event, sorting.clock)) + 5.0;
+    let text_width = |event: u32| {
+        let bubble = Font::SMALL_BOLD.width(&diagram.events[event as usize].label) + BUBBLE_PADDING;
+        if panel.is_stacked() { bubble.max(stamp_width(event)) } else { bubble }
+    };
+    let y = if panel.is_stacked() { y - 6.5 } else { y };
     let room = right - x - gap * (sorting.events.len() as f64 - 1.0);
     let texts: f64 = sorting.events.iter().map(|it| text_width(it.event)).sum();
-    let has_stamps = is_wide && texts + sorting.events.iter().map(|it| stamp_width(it.event)).sum::<f64>() <= room;
+    let has_stamps = texts + sorting.events.iter().map(|it| stamp_width(it.event)).sum::<f64>() <= room;
     for (index, it) in sorting.events.iter().enumerate() {
         let between = x - gap / 2.0;
         if it.concurrent_with > 0 {
@@ -118,8 +122,12 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, is
             );
         }
         let width = text_width(it.event) * (room / texts).min(1.0);
-        x += event_bubble(out, diagram, it.event, Rect::new(x, y - 9.5, width, 19.0), Font::SMALL_BOLD);
-        if has_stamps {
+        event_bubble(out, diagram, it.event, Rect::new(x, y - 9.5, width, 19.0), Font::SMALL_BOLD);
+        x += width;
+        if panel.is_stacked() {
+            let stamp = shorten(Font::SMALL, &timestamp(diagram, it.event, sorting.clock), width + gap - 2.0);
+            out.text((x - width / 2.0, y + 16.5), &stamp, Font::SMALL, Anchor::Middle, Color::Ink);
+        } else if has_stamps {
             out.text(
                 (x + 5.0, y),
                 &timestamp(diagram, it.event, sorting.clock),
@@ -133,13 +141,12 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, is
     }
 }
 
-/// Draws an event's bubble at the left of `room`, and returns its width.
-fn event_bubble(out: &mut Drawing, diagram: &SpaceTime, event: u32, room: Rect, font: Font) -> f64 {
+/// Draws an event's bubble at the left of `room`.
+fn event_bubble(out: &mut Drawing, diagram: &SpaceTime, event: u32, room: Rect, font: Font) {
     let event = &diagram.events[event as usize];
     let text = shorten(font, &event.label, room.width - 6.0);
     let width = (font.width(&text) + BUBBLE_PADDING).min(room.width);
     bubble(out, Rect { width, ..room }, &text, font, event.process);
-    width
 }
 
 /// Draws ∥, the sign for concurrent events.

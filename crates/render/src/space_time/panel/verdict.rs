@@ -17,6 +17,8 @@ use crate::text::Font;
 
 /// The least width of a vector's entry.
 const ENTRY_WIDTH: f64 = 42.0;
+/// The height of the clocks' verdicts below the vectors.
+const COLUMNS_HEIGHT: f64 = 38.0;
 
 const fn title(relation: Relation) -> &'static str {
     match relation {
@@ -47,7 +49,11 @@ pub fn spoken(comparison: &Comparison) -> String {
 pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, comparison: &Comparison) {
     out.rect(panel.inner(), 11.0, fill(Color::Panel).stroke(Color::Accent, 2.0));
     let area = panel.inner().grown(if panel.has_cards() { -18.0 } else { -8.0 });
-    let left = Rect { width: if panel.is_wide() { area.width * 0.52 } else { area.width }, ..area };
+    let mut left = Rect { width: if panel.is_wide() { area.width * 0.52 } else { area.width }, ..area };
+    if panel.is_stacked() {
+        left.height -= COLUMNS_HEIGHT;
+        clock_columns(out, Rect { y: left.bottom(), height: COLUMNS_HEIGHT, ..area }, comparison);
+    }
     let font = if panel.has_cards() { Font { size: 18.0, bold: true } } else { Font::NAME };
     let title = title(comparison.relation);
     out.text((left.x, left.y + 7.0), title, font, Anchor::Start, Color::Ink);
@@ -132,15 +138,31 @@ fn clocks(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     let pitch = area.height / 4.0;
     for (index, says) in comparison.clocks.iter().enumerate() {
         let (x, y) = (area.x + 100.0, area.y + (index as f64 + 0.5) * pitch);
-        let (outcome, ink, verdict) = match says.worth {
-            Worth::Wrong => (CallOutcome::Failed, Color::Fault, "Wrong order"),
-            Worth::Exact => (CallOutcome::Ok, Color::Ink, "Proves it"),
-            Worth::Inconclusive => (CallOutcome::Waiting, Color::Mute, "No proof"),
-        };
+        let (outcome, ink, verdict) = grade(says.worth);
         marks::outcome(out, outcome, (area.x + 8.0, y));
         out.text((area.x + 23.0, y), clock_name(says.clock), Font::BODY_BOLD, Anchor::Start, Color::Ink);
         let readings = shorten(Font::BODY, &says.readings, area.right() - x - Font::BODY_BOLD.width(verdict) - 8.0);
         out.text((x, y), &readings, Font::BODY, Anchor::Start, Color::Ink);
         out.text((area.right(), y), verdict, Font::BODY_BOLD, Anchor::End, ink);
+    }
+}
+
+/// Draws each clock's name above its verdict.
+fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
+    for (index, says) in comparison.clocks.iter().enumerate() {
+        let x = area.x + index as f64 * area.width / 4.0;
+        let (outcome, ink, verdict) = grade(says.worth);
+        marks::outcome(out, outcome, (x + 7.0, area.y + 15.0));
+        out.text((x + 18.0, area.y + 15.0), clock_name(says.clock), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        out.text((x, area.y + 32.0), verdict, Font::SMALL, Anchor::Start, ink);
+    }
+}
+
+/// The icon, color and words of a clock's verdict.
+const fn grade(worth: Worth) -> (CallOutcome, Color, &'static str) {
+    match worth {
+        Worth::Wrong => (CallOutcome::Failed, Color::Fault, "Wrong order"),
+        Worth::Exact => (CallOutcome::Ok, Color::Ink, "Proves it"),
+        Worth::Inconclusive => (CallOutcome::Waiting, Color::Mute, "No proof"),
     }
 }

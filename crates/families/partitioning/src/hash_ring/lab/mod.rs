@@ -83,6 +83,7 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
+    plain_names: CITIES,
     opens_with: OPENING,
     ops: &[
         op("put", "Write", "Sets a key.")

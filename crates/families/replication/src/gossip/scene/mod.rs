@@ -148,7 +148,7 @@ impl GossipScene {
         let is_spreading = can_spread && informed < up;
         let rounds = if is_spreading { self.rounds.at(context.world.time_us()) } else { self.last_round() };
         let history = self.history.iter().map(|&(_, count)| count).chain([informed]).map(u64::from).collect();
-        let warning = !can_spread && informed < up;
+        let warning = self.rumor.is_some() && !can_spread && informed < up;
         vec![
             Headline::formatted("Nodes with the rumor", history, |informed| format!("{informed}/{up}"))
                 .warn_if(warning),

@@ -134,6 +134,10 @@ impl Notices {
                 Note::Shown { post, early, waited, .. } if *waited || early.is_some() => {
                     Some(describe_shown(post, early.is_some()))
                 }
+                // Every replica keeps the same siblings. The callout stays with the first, which the guide names too.
+                Note::Took { taken, .. } if taken.values.len() > 1 => {
+                    describe_write(taken).filter(|(action, _)| self.recent().is_none_or(|it| it.action != *action))
+                }
                 Note::Took { taken, .. } => describe_write(taken),
                 _ => None,
             };
@@ -149,9 +153,12 @@ impl Notices {
         }
     }
 
+    fn recent(&self) -> Option<&Notice> {
+        self.latest.as_ref().filter(|notice| self.active_us < notice.time_us + WINDOW_US)
+    }
+
     pub fn callout(&self, world: &World<Process>, names: &Names) -> Option<Callout> {
-        let recent = self.latest.as_ref().filter(|notice| self.active_us < notice.time_us + WINDOW_US);
-        let notice = recent.or(self.violation.as_ref()).map(|Notice { node, action, text, .. }| {
+        let notice = self.recent().or(self.violation.as_ref()).map(|Notice { node, action, text, .. }| {
             Callout::new(Target::Node(node.index()), format!("{} {action}.", names.of(*node)), text.as_str())
         });
         held_back(world, names).or(notice).or_else(|| introduction(world))

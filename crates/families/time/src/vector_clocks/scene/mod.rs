@@ -10,6 +10,7 @@ use algorithms::clocks::Order;
 use lab::prelude::{LabContext, Names, Record, cmd};
 use lab::scene::*;
 use sim::{NodeId, Set, World};
+use view::lens::comparison::Clock;
 use view::shapes;
 
 use self::callout::Notices;
@@ -181,7 +182,9 @@ impl SceneModel<VectorClocksLab> for FeedScene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| self.card(world, node, names)).collect(),
             callout: self.notices.callout(world, &self.people.names(names)),
-            conversation: Some(self.people.conversation(world, |node| world.config().offset_us(node))),
+            conversation: Some(
+                self.people.conversation(world, &[Clock::Vector], |node| world.config().offset_us(node)),
+            ),
             headlines: self.headlines(world),
             controls: controls(world),
             key_moment: is_reply_overtaking(world),

@@ -5,6 +5,7 @@ mod callouts;
 use algorithms::clocks::Order;
 use lab::prelude::*;
 use lab::scene::*;
+use view::lens::comparison::Clock;
 
 use super::ClocksLab;
 use super::words::{first_event, wall_ms};
@@ -21,6 +22,9 @@ const WINDOW_US: u64 = 1_000_000;
 const STALE_US: u64 = 400_000;
 /// A callout disappears when a message arrives this long after it.
 const EXPIRY_US: u64 = 1_000_000;
+
+/// The clocks in the order in which the steps of the guide name them.
+const GUIDE_CLOCKS: &[Clock] = &[Clock::Wall, Clock::Lamport, Clock::Vector];
 
 /// The finding in the callout.
 #[derive(Clone)]
@@ -50,6 +54,8 @@ pub struct ClocksScene {
     chats: usize,
     /// The time of the latest receive. The headlines stand still while nobody talks.
     received_us: u64,
+    /// The step that the guide has reached, from 0.
+    guide_step: usize,
 }
 
 impl ClocksScene {
@@ -65,6 +71,7 @@ impl ClocksScene {
             people,
             chats: 0,
             received_us: 0,
+            guide_step: 0,
         }
     }
 
@@ -159,6 +166,12 @@ fn card(node: NodeId, process: Option<&Process>) -> Card {
 
 impl SceneModel<ClocksLab> for ClocksScene {
     fn observe(&mut self, record: &Record<Process>, context: LabContext<'_, ClocksLab>) {
+        if let Event::Command(command) = &record.event
+            && let Some(Hint { when: Trigger::Given(name), .. }) = INFO.hints.get(self.guide_step)
+            && lab::command::is_called(command, name)
+        {
+            self.guide_step += 1;
+        }
         let Some((stamp, kind)) = first_event(record) else { return };
         let now_us = record.time_us;
         let is_command = matches!(record.event, Event::Command(_));
@@ -207,22 +220,22 @@ impl SceneModel<ClocksLab> for ClocksScene {
 
     fn scene(&self, context: LabContext<'_, ClocksLab>) -> Scene {
         let world = context.world;
-
+        let conversation =
+            self.people.conversation(world, &GUIDE_CLOCKS[..=self.guide_step], |node| world.config().offset_us(node));
+        let misordered =
+            |errors: &Events, label| errors.mean_headline(Headline::percent, label, self.received_us).warn_above(0);
+        let mut headlines = vec![misordered(&self.wall_errors, "Misordered by wall clock")];
+        if conversation.clocks.contains(&Clock::Lamport) {
+            headlines.push(misordered(&self.lamport_errors, "Misordered by Lamport"));
+        }
         let shown = self.shown.as_ref().filter(|shown| self.received_us < shown.since_us + EXPIRY_US);
         let is_users = |msg: &Msg| matches!(msg, Msg::Question { stamp } if Some(stamp.event) == self.question);
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| card(node, world.node(node))).collect(),
             callout: shown.map(|shown| shown.finding.callout(&self.people.names(context.names))),
-            conversation: Some(self.people.conversation(world, |node| world.config().offset_us(node))),
-            headlines: vec![
-                self.wall_errors
-                    .mean_headline(Headline::percent, "Misordered by wall clock", self.received_us)
-                    .warn_above(0),
-                self.lamport_errors
-                    .mean_headline(Headline::percent, "Misordered by Lamport", self.received_us)
-                    .warn_above(0),
-            ],
+            conversation: Some(conversation),
+            headlines,
             controls: vec![Control::slider(LATENCY.key, "Latency", (10, 150), 10)],
             key_moment: self.question.is_some() && world.flights().iter().any(|flight| is_users(flight.msg)),
             ..Scene::default()
