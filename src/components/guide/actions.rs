@@ -9,7 +9,7 @@ use super::CAPTION_ID;
 use crate::app::{AppState, Router, use_app, use_router};
 use crate::components::list::For;
 use crate::platform::focus;
-use crate::playground::{Event, Playground, use_playground};
+use crate::playground::{Event, Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
 const BUTTONS_MAX: usize = 2;
@@ -83,7 +83,7 @@ fn perform(action: Action, app: AppState, router: Router, playground: Playground
     let lab = playground.lab.get().id;
     match action {
         // Without a command to take back, the run's settings are in the way.
-        Action::TryAgain if playground.read(Session::applied) == 0 => app.open_lab(lab),
+        Action::TryAgain if playground.read(Session::applied) == 0 => app.open_lab(lab, !router.embedded),
         Action::TryAgain => playground.send(Event::Reset),
         Action::Step(label) => playground.send(Event::ExecuteAll(commands(playground, label))),
         Action::Tour(id) => router.tours().choose(id),
@@ -95,11 +95,12 @@ fn perform(action: Action, app: AppState, router: Router, playground: Playground
     }
 }
 
+/// An action's commands, which may be for the selected node.
 fn commands(playground: Playground, label: &str) -> Vec<NamedCommand> {
-    playground.guide_step.with(|step| {
-        let action = step.goal.actions.iter().find(|(offered, _)| *offered == label);
-        action.map(|(_, commands)| commands.clone()).unwrap_or_default()
-    })
+    playground.guide_step.track();
+    let selected = if let Some(Selection::Node(id)) = playground.selected.get() { Some(id) } else { None };
+    let actions = playground.read(|session| session.goal_with_selection(selected.as_deref())).actions;
+    actions.into_iter().find(|(offered, _)| *offered == label).map(|(_, commands)| commands).unwrap_or_default()
 }
 
 fn has_effect(playground: Playground, commands: &[NamedCommand]) -> bool {

@@ -14,7 +14,8 @@ pub struct Viewer {
 impl Viewer {
     /// Opens a lab as a laptop does, and starts playback.
     pub fn open(entry: &'static lab::Entry) -> Self {
-        let player = Player::new(catalog::catalog(), &catalog::opening_run(entry).unwrap()).unwrap();
+        let player =
+            Player::new(catalog::catalog(), &catalog::opening_run(entry).unwrap().into_plain().unwrap()).unwrap();
         let mut viewer = Self { player, host: Host::default() };
         for event in [Event::SetViewport(Viewport::page(1366.0, 409.0)), Event::GoToStart(None), Event::Play] {
             viewer.send(event);

@@ -46,7 +46,10 @@ impl GuideStep {
         {
             return words(prompt);
         }
-        let is_pending = !goal.actions.is_empty() && goal.pressed.is_empty() && !session.is_free_play();
+        // The prompt's button may be waiting for a leader.
+        let has_button =
+            !goal.actions.is_empty() || goal.count > 0 && goal.done.is_empty() && !run.entry.info.actions.is_empty();
+        let is_pending = has_button && goal.pressed.is_empty() && !session.is_free_play();
         Self { goal, is_free_play, is_pending }
     }
 
