@@ -1,7 +1,8 @@
 //! Narration and short texts for the hash ring.
 
-use crate::hash_ring::{Change, HashRing, KeyOp, Msg, Note, Ret, Timer, Why};
+use crate::hash_ring::{Change, HashRing, KeyOp, Msg, Note, Op, Ret, Timer, Why};
 use lab::prelude::*;
+use view::lens::ring::position_percent;
 
 /// An operation: `k1=5` or `k1`.
 pub fn key_op(op: &KeyOp) -> String {
@@ -35,7 +36,11 @@ pub fn change(change: &Change, names: &Names) -> String {
         Change::Add(node) => format!("{} joins the ring", names.of(*node)),
         Change::Remove(node) => format!("{} leaves the ring", names.of(*node)),
         Change::Weight(node, weight) => format!("{} gets weight {weight}", names.of(*node)),
-        Change::Token(node, index, token) => format!("virtual node {index} of {} goes to {token}", names.of(*node)),
+        Change::Token(node, index, position) => {
+            // A server is drawn at its first virtual node.
+            let object = if *index == 0 { "" } else { " a virtual node" };
+            format!("{} moves{object} to {} of the ring", names.of(*node), position_percent(*position))
+        }
         Change::Vnodes(vnodes) => format!("all servers get {vnodes} virtual nodes per weight"),
     }
 }
@@ -68,20 +73,33 @@ pub fn narrate(record: &Record<HashRing>, names: &Names) -> Narration {
         Event::Timer { timer: Timer::Retry, .. } => routine("resends unanswered messages"),
         Event::Timer { timer: Timer::Workload, .. } => routine("has no new request"),
         Event::Deliver { id, msg } => narrate_delivery(names.of(id.from), me, msg),
-        Event::Command(Command::Request { op, .. }) => narrate_request(record, op.name(), me),
+        Event::Command(Command::Request { op, .. }) => narrate_request(record, op, me, names),
         _ => routine("").no_subject(),
     })
 }
 
-fn narrate_request(record: &Record<HashRing>, op: &str, me: &str) -> Narration {
-    let request = |result: &str| event(format!("Request {op} to {me} {result}")).no_subject();
+/// A request as the subject of a sentence: `Adding n5`.
+fn request_subject(op: &Op, names: &Names) -> String {
+    match op {
+        Op::Key(KeyOp::Put { key, value }) => format!("Writing {key}={value}"),
+        Op::Key(KeyOp::Get { key }) => format!("Reading {key}"),
+        Op::Change(Change::Add(node)) => format!("Adding {}", names.of(*node)),
+        Op::Change(Change::Remove(node)) => format!("Removing {}", names.of(*node)),
+        Op::Change(Change::Weight(node, weight)) => format!("Giving {} weight {weight}", names.of(*node)),
+        Op::Change(Change::Token(node, ..)) => format!("Moving {}", names.of(*node)),
+        Op::Change(Change::Vnodes(vnodes)) => format!("Switching to {}", count(*vnodes, "virtual node")),
+    }
+}
+
+fn narrate_request(record: &Record<HashRing>, op: &Op, me: &str, names: &Names) -> Narration {
+    let request = |result: &str| event(format!("{} {result}", request_subject(op, names))).no_subject();
     let answered = record.outcomes.iter().find_map(|outcome| match outcome {
         Outcome::Replied { ret: Ret::Refused(why), .. } => Some(request("is refused").because(refusal(*why))),
         Outcome::Replied { ret: Ret::PassedOn, .. } => Some(request("is forwarded to the administrator")),
-        Outcome::Refused(_) => Some(request("gets no answer").because("the node is down")),
+        Outcome::Refused(_) => Some(request("gets no answer").because(format!("{me} is down"))),
         _ => None,
     });
-    answered.unwrap_or_else(|| request("waits in line"))
+    answered.unwrap_or_else(|| request("was requested"))
 }
 
 fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {
