@@ -6,6 +6,10 @@ const moreButton = (page) => page.getByRole("button", { name: "More", exact: tru
 const speedButton = (page) => page.getByRole("button", { name: /^Speed: / });
 const branchesButton = (page) => page.getByRole("button", { name: /^\d+ branches$/ });
 const diagramToolsButton = (page) => page.getByRole("button", { name: "Diagram tools" });
+const moreActionsButton = (page) => page.getByRole("button", { name: "More actions" });
+
+/** The foot's controls, which a selection's actions replace. */
+const FOOT = /^(Heal all|Undo|Add a server)$/;
 
 /** The buttons that open menus, by the names of the controls inside. */
 const MENUS = [
@@ -24,6 +28,13 @@ export async function control(page, name, { role = "button", press = click } = {
   const locator = page.getByRole(role, { name, exact: true });
   const text = typeof name === "string" ? name : name.source.replace(/^\^/, "");
   const [, menuButton] = MENUS.find(([names]) => names.test(text)) ?? [];
+  if ((await page.locator(".picked-name").count()) > 0 && (await locator.count()) === 0) {
+    if (FOOT.test(text)) await press(page.locator(".picked-name"));
+    else if ((await page.locator(".selection").getByRole(role, { name, exact: true, includeHidden: true }).count()) > 0) {
+      await press(moreActionsButton(page));
+      return locator;
+    }
+  }
   if (menuButton && (await locator.count()) === 0) {
     // The menu may be open with one of its forms.
     if ((await menuButton(page).getAttribute("aria-expanded")) === "true") await press(menuButton(page));

@@ -128,7 +128,7 @@ test("a node is moved by mouse and by keyboard, and the link carries it", async 
   const run = await page.evaluate(() => window.netsplit.run());
   expect(run.layout).toEqual({ n1: [right, below] });
   await page.getByRole("button", { name: /^n1,/ }).press("Enter");
-  await page.getByRole("button", { name: "Move or remove" }).click();
+  await use(page, "Move or remove");
   await page.getByRole("button", { name: "Left", exact: true }).click();
   expect((await place(page, "n1"))[0]).toBeLessThan(right);
 });
@@ -137,11 +137,11 @@ test("a clock, a disk and a link are set with values", async ({ page }) => {
   await open(page, LAB);
   await seek(page, 1_000_000);
   await page.getByRole("button", { name: /^n1,/ }).click();
-  await page.getByRole("button", { name: "Clock", exact: true }).click();
+  await use(page, "Clock");
   await page.getByRole("spinbutton", { name: "Offset, ms" }).fill("-12.5");
   await page.getByRole("spinbutton", { name: "Drift, ppm" }).fill("300");
   await page.getByRole("button", { name: "Set the clock" }).click();
-  await page.getByRole("button", { name: "Disk", exact: true }).click();
+  await use(page, "Disk");
   await page.getByRole("combobox", { name: "Disk" }).selectOption("torn");
   await page.getByRole("button", { name: "Set the disk" }).click();
   await page.keyboard.press("Escape");
@@ -187,15 +187,14 @@ const pressLate = (pointOnLink, late) =>
     }
   }, late);
 
-const letGo = (page) => page.getByRole("button", { name: /^Deselect [nc]\d → / });
+const letGo = (page) => page.getByRole("button", { name: /^Deselect .+ → / });
 
-test("a hand that is 200 ms late catches messages as they fly, and cuts nothing", async ({ page }) => {
-  await openWithClock(page, "?lab=raft-election&t=1s");
-  expect((await state(page)).speed).toBe(0.05);
+test("a hand that is 200 ms late catches labeled messages as they fly, and cuts nothing", async ({ page }) => {
+  await openWithClock(page, "?lab=raft-election&t=1s&speed=0.05");
   const pointOnLink = await linkPointer(page);
   for (let round = 0; round < 10; round += 1) {
-    // The messages of another moment each time, at the speed that the lab has by itself.
-    await seek(page, 1_000_000 + round * 70_000);
+    // The first election's requests for votes, from another moment each time.
+    await seek(page, 150_000 + round * 700);
     await page.evaluate(() => window.netsplit.play());
     await page.evaluate(() => (window.pressed = false));
     const pressing = pressLate(pointOnLink, 200);
@@ -210,7 +209,7 @@ test("a hand that is 200 ms late catches messages as they fly, and cuts nothing"
 });
 
 test("play slows while the pointer is near a message, says so, and goes on when it leaves", async ({ page }) => {
-  await openWithClock(page, "?lab=raft-election&t=1s&paused=1&speed=0.05");
+  await openWithClock(page, "?lab=raft-election&t=165ms&paused=1&speed=0.05");
   const map = await runToWindow(page);
   const [{ from, to }] = (await state(page)).in_flight;
   await page.mouse.move(...(await onLink(page, from, to, 0.65)));

@@ -36,8 +36,7 @@ async function journey(page, press, id) {
   await wait(page, 1_500_000);
   const node = await page.evaluate(() => window.netsplit.getState().nodes.find((node) => node.up).id);
   await press(page.locator(`.node[aria-label^="${node},"]`));
-  // A user's system calls its machines by name.
-  if (press === enter) await expect(page.getByRole("button", { name: id === "own-system" ? /^Deselect / : `Deselect ${node}`, exact: true })).toBeFocused();
+  if (press === enter) await expect(page.getByRole("button", { name: /^Deselect / })).toBeFocused();
   await press(button(page.locator(".tools"), "Crash"));
   expect((await commands(page)).at(-1)).toMatchObject({ do: "crash", node });
   await wait(page, 500_000);

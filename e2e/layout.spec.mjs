@@ -140,7 +140,8 @@ for (const system of selectedLabs) {
 
 test("a phone has room for a switch, a slider and two buttons, also in the system's font", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
-  await open(page, "?tour=charged-twice");
+  await open(page, "?lab=idempotency&paused=1");
+  await page.evaluate(() => window.netsplit.apply({ do: "cut", from: "n1", to: "c1" }));
   await expect(page.getByRole("button", { name: "Heal all" })).toBeVisible();
   for (const font of ["Inter", "system-ui"]) {
     const hiddenWidth = await page.locator(".live-controls").evaluate((controls, font) => {

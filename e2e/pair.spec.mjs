@@ -71,7 +71,7 @@ test("both play, and what is done on either stage is done to both", async ({ pag
   const later = (await state(page)).time_us;
   expect(await nodes(second)).toEqual(await alone(page, "?lab=raft-election&set.latency-ms=40..60&paused=1", run, later));
   // Taken back in one, it is taken back in both.
-  await page.getByRole("button", { name: "Undo" }).click();
+  await use(page, "Undo");
   for (const stage of [first, second]) await expect(stage.getByRole("switch", { name: "Link n3–n4" })).toBeChecked();
   // The link has the comparison in it.
   const url = await page.evaluate(() => window.netsplit.shareUrl());

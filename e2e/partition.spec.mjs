@@ -39,12 +39,13 @@ test.describe("on a phone", () => {
   test("a finger draws a partition and drags a node across it", ({ page }) => dragAcrossAndUndo(page, dragFinger));
 });
 
-test("a node changes sides by keyboard, with the settings and Heal all in sight", async ({ page }) => {
+test("a node changes sides by keyboard, and Escape brings back the settings and Heal all", async ({ page }) => {
   await split(page, dragMouse);
   await expect(page.locator(".sides-text")).toContainText("Majority: 3 of 5 (n1, n4, n5, c1). Minority: 2 of 5 (n2, n3, c2).");
   await nodeButton(page, "n1").press("Enter");
   await button(page, "Change side").press("Enter");
   expect(await sides(page)).toEqual(N1_MOVED);
+  await page.keyboard.press("Escape");
   await expect(page.getByRole("slider", { name: /Heartbeat/ })).toBeVisible();
   await expectAccessible(page);
   await button(page, "Heal all").click();

@@ -194,7 +194,7 @@ test("servers join, get weight, crash and leave", async ({ page }) => {
   await expect(shares(page).getByRole("rowheader", { name: "n6" })).toBeVisible();
   await server(page, "n6").click();
   const tools = page.getByRole("toolbar", { name: "Actions" });
-  await tools.getByRole("button", { name: "Increase weight" }).click();
+  await use(page, "Increase weight");
   await seek(page, 3_500_000);
   await expect(tools).toContainText("weight 2");
   expect((await state(page)).nodes.find((node) => node.id === "n6").detail.weight).toBe(2);
@@ -208,6 +208,7 @@ test("servers join, get weight, crash and leave", async ({ page }) => {
   await seek(page, 5_500_000);
   await expect(shares(page).getByRole("rowheader", { name: "n6" })).toHaveCount(0);
   // The machine is still there, and may come back.
+  await tools.getByRole("button", { name: "Deselect n6" }).click();
   await page.getByRole("toolbar").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 6_500_000);
   await expect(shares(page).getByRole("rowheader", { name: "n6" })).toBeVisible();

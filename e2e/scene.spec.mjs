@@ -9,7 +9,7 @@ const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
 const commands = (page) => page.evaluate(() => window.netsplit.run().commands);
 const button = (page, name) => page.getByRole("button", { name, exact: true });
-const caught = (page) => page.getByRole("button", { name: /^Deselect n\d → n\d/ });
+const caught = (page) => page.getByRole("button", { name: /^Deselect .+ → / });
 
 /** Steps to the next message of a kind, seeks to a share of its way, and returns it. */
 async function seekToMessage(page, kind, share) {

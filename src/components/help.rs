@@ -22,7 +22,7 @@ const KEYS: [(&str, &str); 11] = [
     ("← →", "step back, step forward"),
     ("[ ]", "previous, next turning point"),
     ("< >", "slower, faster"),
-    ("U", "undo"),
+    ("Ctrl+Z, Cmd+Z, U", "undo"),
     ("N, P", "next, previous step of a tour"),
     ("F", "full screen"),
     ("B", "black screen, while presenting"),
@@ -45,13 +45,18 @@ const CLUSTER_GESTURES: [(&str, &str); 6] = [
     ("Draw across links", "cuts them"),
     ("Draw around nodes", "splits them off"),
     ("Click a link", "cuts or heals it"),
-    ("Point at a message", "slows the run, and says what it is"),
-    ("Click a message", "selects it: drop, hold, duplicate"),
+    ("Point at a message", "slows the run"),
+    ("Click a message", "selects it: drop, hold, duplicate. For a dot, pause first"),
     ("Drag a node", "moves it, also across a partition"),
 ];
 
-/// The gesture that every lab has.
-const NODE_GESTURE: (&str, &str) = ("Double-click a node", "crashes or restarts it");
+/// The gestures that every lab has.
+const NODE_GESTURES: [(&str, &str); 2] =
+    [("Click a node", "shows its actions"), ("Double-click a node", "crashes or restarts it")];
+
+/// The gestures on the ring and on the space-time diagram.
+const RING_GESTURE: (&str, &str) = ("Drag a server", "moves it along the ring");
+const DIAGRAM_GESTURE: (&str, &str) = ("Click two events", "compares them");
 
 /// The key to the small marks that a scene has: message dots and outcomes.
 fn scene_key(playground: Playground) -> AnyView {
@@ -80,7 +85,12 @@ fn inputs() -> [Vec<(&'static str, &'static str)>; 2] {
         gestures.extend(CLUSTER_GESTURES);
         keys.push(CLUSTER_KEY);
     }
-    gestures.push(NODE_GESTURE);
+    gestures.extend(NODE_GESTURES);
+    match untrack(|| use_app().current_run().map(|playground| playground.picture.get())) {
+        Some(Picture::Ring) => gestures.push(RING_GESTURE),
+        Some(Picture::SpaceTime) => gestures.push(DIAGRAM_GESTURE),
+        _ => {}
+    }
     if is(Playground::has_board) {
         gestures.extend(BOARD_GESTURES);
         keys.push(BOARD_KEY);

@@ -40,7 +40,8 @@ export class SystemLens {
   attach(host) {
     this.#host = host;
     host.append(this.#panel.element);
-    addEventListener("keydown", this.#onKey);
+    // Capturing puts the editor's undo before the run's.
+    addEventListener("keydown", this.#onKey, { capture: true });
     this.#presenting.observe(document.documentElement, { attributeFilter: ["data-present"] });
   }
 
@@ -48,7 +49,7 @@ export class SystemLens {
   detach(host) {
     if (host !== this.#host) return;
     this.#host = undefined;
-    removeEventListener("keydown", this.#onKey);
+    removeEventListener("keydown", this.#onKey, { capture: true });
     this.#presenting.disconnect();
     this.#panel.clear();
     this.#drawStage();

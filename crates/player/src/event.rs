@@ -106,6 +106,8 @@ pub enum Event {
     /// Mutes, moves or removes a command, in a branch.
     Edit(Edit),
     Undo,
+    /// Adds a server to the hash ring.
+    AddServer,
     /// Rewinds to where the reader left the guide.
     ReturnToGuide,
     ShowBranch(String),
@@ -185,7 +187,8 @@ pub enum Event {
     /// Looks for the message that a press is aimed at.
     AimAtMessage {
         spot: Spot,
-        reach: f64,
+        /// A long press reaches further, and never means a link.
+        is_long_press: bool,
     },
     /// Pauses and selects that message. If it has arrived since, the run rewinds to when it was in flight.
     CatchMessage,

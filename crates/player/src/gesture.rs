@@ -11,8 +11,8 @@ use crate::event::Event;
 
 /// A pointer that moves less than this has clicked, in stage units.
 pub const CLICK_SLACK: f64 = 6.0;
-/// The distance within which a press hits a message.
-pub const MESSAGE_REACH: f64 = crate::pointer::REACH;
+/// Half the width of the band around a link that takes clicks.
+pub const LINK_REACH: f64 = 13.0;
 /// The most points of a stroke. A longer one ends there.
 const STROKE_POINTS_MAX: usize = 512;
 

@@ -4,6 +4,7 @@
 //! changed and the [`Output`]s for the host to carry out. Events and outputs are plain data, so no code of the host runs during an
 //! update. [`gesture::Gesture`] turns pointer input on a stage into events.
 
+pub mod actions;
 mod branch_preview;
 mod catch_up;
 mod comparison;

@@ -1,12 +1,17 @@
 //! Helps the pointer catch a moving message: playback slows near one, and a click allows for reaction time.
 
 use render::Rect;
-use render::hit::Messages;
+use render::hit::{self, Messages};
 use view::geometry::Spot;
-use view::hand;
+use view::hand::{self, Passing};
+use view::shapes::hits;
+
+use crate::gesture::{CLICK_SLACK, LINK_REACH};
 
 /// The distance within which a pointer hits a message, in stage units.
-pub(crate) const REACH: f64 = 16.0;
+const REACH: f64 = 16.0;
+/// The same for a long press.
+const LONG_PRESS_REACH: f64 = 44.0;
 /// The distance within which a message slows playback.
 const SLOWDOWN_REACH: f64 = 34.0;
 /// Human reaction time: a click is aimed at what was on screen up to this long ago.
@@ -25,6 +30,47 @@ pub struct HoveredMessage {
     pub text: String,
 }
 
+/// A press, which may mean a message or else the node or link below it.
+#[derive(Clone, Copy)]
+pub(crate) struct Aim {
+    pub spot: Spot,
+    pub is_paused: bool,
+    pub is_long_press: bool,
+}
+
+impl Aim {
+    /// The message that the press means, among those that passed it during a span of simulated time.
+    fn message<'a>(self, messages: &Messages<'a>, span_us: [f64; 2]) -> Option<Passing<'a>> {
+        let (spot, stage, now_us) = (self.spot, messages.stage, span_us[1]);
+        if let Some(node) = stage.nodes.iter().rfind(|node| hits(node, spot)) {
+            return self.message_on_node(messages, (node.position.x.into(), node.position.y.into()), now_us);
+        }
+        if self.is_long_press {
+            return messages.passing(spot, span_us, LONG_PRESS_REACH);
+        }
+        // Routine traffic would take most clicks on a busy link. While the run is paused, the link keeps only its midpoint.
+        if !self.is_paused && hit::nearest_wire(stage, spot, LINK_REACH).is_some() {
+            return messages.passing_where(spot, span_us, REACH, |it| it.label.is_some() || it.held_at_ppm.is_some());
+        }
+        if self.is_paused && hand::on_link_midpoint(stage, spot) && !messages.on_label(spot, now_us) {
+            return None;
+        }
+        messages.passing(spot, span_us, REACH)
+    }
+
+    /// A message that has just left overlaps its node. In a paused run it takes a press that is nearer to it than to the
+    /// node's center, unless it is routine traffic.
+    fn message_on_node<'a>(self, messages: &Messages<'a>, center: Spot, now_us: f64) -> Option<Passing<'a>> {
+        if !self.is_paused {
+            return None;
+        }
+        let distance = |(x, y): Spot| (x - self.spot.0).hypot(y - self.spot.1);
+        let found = messages.passing(self.spot, [now_us; 2], REACH)?;
+        let to_message = distance(messages.bounds(&found.message.id, now_us)?.center());
+        (found.message.label.is_some() && to_message.max(CLICK_SLACK) < distance(center)).then_some(found)
+    }
+}
+
 /// A message that a press was aimed at.
 pub(crate) struct AimedMessage {
     pub id: String,
@@ -33,9 +79,9 @@ pub(crate) struct AimedMessage {
 }
 
 impl AimedMessage {
-    /// Finds the nearest message that passed a spot during a span of simulated time.
-    pub fn find(messages: &Messages<'_>, spot: Spot, span_us: [f64; 2], reach: f64) -> Option<Self> {
-        let found = messages.passing(spot, span_us, reach)?;
+    /// Finds the message that a press means, during a span of simulated time.
+    pub fn find(messages: &Messages<'_>, aim: Aim, span_us: [f64; 2]) -> Option<Self> {
+        let found = aim.message(messages, span_us)?;
         // At its due time the message is already delivered.
         let at_us = found.at_us.min(found.message.due_us as f64 - 1.0) as u64;
         Some(Self { id: found.message.id.clone(), at_us })
@@ -102,16 +148,9 @@ impl Pointer {
 
     pub fn hovered(&self, messages: &Messages<'_>, shown_us: f64, is_paused: bool) -> Option<HoveredMessage> {
         let pointer = self.spot?;
-        if hand::on_node(messages.stage, pointer) || is_paused && is_link_midpoint(messages, pointer, shown_us) {
-            return None;
-        }
-        let message = messages.passing(pointer, [shown_us; 2], REACH)?.message;
+        let aim = Aim { spot: pointer, is_paused, is_long_press: false };
+        let message = aim.message(messages, [shown_us; 2])?.message;
         let bounds = messages.bounds(&message.id, shown_us)?;
         Some(HoveredMessage { pointer, bounds, text: hand::words(messages.stage, message, shown_us) })
     }
-}
-
-/// Whether a spot belongs to a link although a message may be there. That applies only while the run is paused.
-pub(crate) fn is_link_midpoint(messages: &Messages<'_>, spot: Spot, shown_us: f64) -> bool {
-    hand::on_link_midpoint(messages.stage, spot) && !messages.on_label(spot, shown_us)
 }

@@ -1,9 +1,9 @@
 //! Finds the message or link under a pointer, as it is drawn. In a scene, a message's label counts as the message.
 
-use view::Stage;
 use view::geometry::{Spot, distance_to_segment};
 use view::hand::{self, Passing};
 use view::shapes;
+use view::{Message, Stage};
 
 use crate::draw;
 use crate::layout::Layout;
@@ -49,20 +49,31 @@ impl<'a> Messages<'a> {
 
     /// The message that comes within `reach` of a spot between two times, in simulated µs. Later times take precedence.
     #[must_use]
-    pub fn passing(self, spot: Spot, [from_us, until_us]: [f64; 2], reach: f64) -> Option<Passing<'a>> {
-        if self.layout.is_none() {
-            return hand::passing(self.stage, spot, [from_us, until_us], reach);
-        }
-        let now = self.nearest(spot, until_us, reach);
-        if self.still || from_us == until_us {
-            return now;
-        }
-        now.or_else(|| hand::passing(self.stage, spot, [from_us, until_us], reach))
-            .or_else(|| self.nearest(spot, f64::midpoint(from_us, until_us), reach))
-            .or_else(|| self.nearest(spot, from_us, reach))
+    pub fn passing(self, spot: Spot, span_us: [f64; 2], reach: f64) -> Option<Passing<'a>> {
+        self.passing_where(spot, span_us, reach, |_| true)
     }
 
-    fn nearest(self, spot: Spot, at_us: f64, reach: f64) -> Option<Passing<'a>> {
+    /// Like [`Messages::passing`], for the messages that pass a filter.
+    #[must_use]
+    pub fn passing_where(
+        self,
+        spot: Spot,
+        [from_us, until_us]: [f64; 2],
+        reach: f64,
+        filter: fn(&Message) -> bool,
+    ) -> Option<Passing<'a>> {
+        let on_path = || hand::passing(self.stage, spot, [from_us, until_us], reach).filter(|it| filter(it.message));
+        if self.layout.is_none() {
+            return on_path();
+        }
+        let at = |at_us| self.nearest(spot, at_us, reach, filter);
+        if self.still || from_us == until_us {
+            return at(until_us);
+        }
+        at(until_us).or_else(on_path).or_else(|| at(f64::midpoint(from_us, until_us))).or_else(|| at(from_us))
+    }
+
+    fn nearest(self, spot: Spot, at_us: f64, reach: f64, filter: fn(&Message) -> bool) -> Option<Passing<'a>> {
         let to = |(x, y): Spot| (x - spot.0).hypot(y - spot.1);
         let distance = |(center, label): (Spot, Option<Rect>)| match label {
             Some(label) if label.contains(spot) => 0.0,
@@ -70,7 +81,8 @@ impl<'a> Messages<'a> {
             None => to(center),
         };
         let messages = self.stage.messages.iter().zip(self.places(at_us).into_iter().map(distance));
-        let near = messages.filter(|(message, distance)| *distance <= reach && message.sent_us as f64 <= at_us);
+        let near = messages
+            .filter(|(message, distance)| *distance <= reach && message.sent_us as f64 <= at_us && filter(message));
         near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(message, _)| Passing { message, at_us })
     }
 }
@@ -96,7 +108,7 @@ mod tests {
     use std::rc::Rc;
 
     use view::scene::{Card, MessageLabel, Scene, Wire};
-    use view::{Link, Message, MessageShape, Node};
+    use view::{Link, MessageShape, Node};
 
     use super::*;
     use crate::layout::{Arranger, Viewport};

@@ -249,35 +249,8 @@ impl RingState {
 
     /// Asks the administrator for a change.
     pub fn ask(self, op: NamedOp) {
-        self.playground.send(Event::Execute(self.request(op)));
-    }
-
-    /// The command that asks the administrator for a change.
-    fn request(self, op: NamedOp) -> NamedCommand {
         let admin = self.ring.with_untracked(|ring| ring.as_ref().map(|ring| ring.admin.clone()));
-        NamedCommand::Request { node: admin.unwrap_or_default(), op }
-    }
-
-    /// A server joins: one that waits beside the ring, or a new machine.
-    pub fn add_server(self) {
-        let found = self.ring.with_untracked(|ring| {
-            let ring = ring.as_ref()?;
-            let aside = |server: &&view::lens::ring::Server| {
-                ring.planned().member(&server.name).is_none() && server.condition == view::Condition::Up
-            };
-            let waits = ring.servers.iter().find(aside).map(|server| server.name.clone());
-            let number = |name: &str| name.trim_start_matches('n').parse::<u32>().ok();
-            let last = ring.servers.iter().filter_map(|server| number(&server.name)).max().unwrap_or(0);
-            Some((waits, format!("n{}", last + 1)))
-        });
-        match found {
-            Some((Some(name), _)) => self.ask(NamedOp::new("add-server").text(&name)),
-            Some((None, name)) => {
-                let join = self.request(NamedOp::new("add-server").text(&name));
-                self.playground.send(Event::ExecuteAll(vec![NamedCommand::AddNode(name), join]));
-            }
-            None => {}
-        }
+        self.playground.send(Event::Execute(NamedCommand::Request { node: admin.unwrap_or_default(), op }));
     }
 }
 

@@ -4,7 +4,7 @@ use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
 use player::Player;
-use player::gesture::{Action, Gesture, MESSAGE_REACH, Target};
+use player::gesture::{Action, Gesture, LINK_REACH, Target};
 use render::hit;
 use view::Stage;
 use view::cut::CutPreview;
@@ -16,11 +16,8 @@ use crate::platform::{events, measure, timers};
 use crate::playground::{Event, Playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
-/// Half the width of the band around a link that takes clicks, in stage units.
-pub const LINK_REACH: f64 = 13.0;
-/// A finger that rests for this long catches a message within [`FINGER_REACH`].
+/// A finger that rests for this long catches a message nearby.
 const LONG_PRESS_MS: f64 = 400.0;
-const FINGER_REACH: f64 = 44.0;
 
 /// A handle to the gestures of one stage.
 #[derive(Clone, Copy)]
@@ -104,18 +101,18 @@ impl Gestures {
         let is_one_machine = self.playground.query(Player::is_one_machine);
         let node = self.playground.stage.with_untracked(|stage| stage.nodes.iter().rfind(|it| hits(it, spot)).cloned());
         match node {
+            _ if !is_one_machine && self.aim_at_message(spot, false) => Target::Message,
             Some(node) if self.ring.hold_server(&node.id, spot) => Target::Token { server: Some(node.id) },
             Some(node) if is_one_machine || self.ring.keeps_seat(&node.id) => Target::FixedNode(node.id),
             Some(node) => Target::Node { id: node.id, center: (node.position.x.into(), node.position.y.into()) },
             None if is_one_machine => Target::InertBackground,
-            None if self.aim_at_message(spot, MESSAGE_REACH) => Target::Message,
             None if self.ring.hold_token(spot) => Target::Token { server: None },
             None => Target::Background,
         }
     }
 
-    fn aim_at_message(self, spot: Spot, reach: f64) -> bool {
-        self.playground.send(Event::AimAtMessage { spot, reach });
+    fn aim_at_message(self, spot: Spot, is_long_press: bool) -> bool {
+        self.playground.send(Event::AimAtMessage { spot, is_long_press });
         self.playground.query(Player::has_aimed_message)
     }
 
@@ -126,7 +123,7 @@ impl Gestures {
         timers::after_ms(LONG_PRESS_MS, move || {
             if self.presses.try_with_value(|latest| *latest == press) == Some(true)
                 && self.gesture.with_untracked(Gesture::is_resting)
-                && (self.playground.query(Player::has_aimed_message) || self.aim_at_message(spot, FINGER_REACH))
+                && (self.playground.query(Player::has_aimed_message) || self.aim_at_message(spot, true))
             {
                 self.playground.send(Event::CatchMessage);
                 self.cancel();

@@ -2,6 +2,7 @@
 
 use lab::command::{LinkRef, NamedCommand};
 use leptos::prelude::*;
+use player::gesture::LINK_REACH;
 use render::{draw, svg};
 use view::geometry::Spot;
 use view::shapes::route;
@@ -11,7 +12,7 @@ use crate::components::ring::use_ring;
 use crate::playground::{Event, Playground, Selection, use_playground};
 use crate::reactive::Memo;
 
-use super::gesture::{Gestures, LINK_REACH};
+use super::gesture::Gestures;
 
 /// All links, in the order of their ends.
 #[component]

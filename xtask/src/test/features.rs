@@ -45,7 +45,7 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "stage",
-        suite: Suite::Specs(&["hands", "partition", "scene", "board"]),
+        suite: Suite::Specs(&["hands", "actions", "partition", "scene", "board"]),
         sources: &[
             "src/components/stage/",
             "src/playground/",

@@ -59,6 +59,9 @@ impl Player {
 
     pub(super) fn change_setting(&mut self, param: &'static ParamInfo, setting: Setting) -> Result<(), InputError> {
         if !param.live {
+            if let Some(run) = self.edited_ring_with(param, setting) {
+                return self.replay_to_present(&run);
+            }
             return self.restart(&self.first.session.restarted_with(param, setting), self.is_changed());
         }
         let value = match param.to_json(setting) {

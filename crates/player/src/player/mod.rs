@@ -4,6 +4,7 @@ mod clock;
 mod commands;
 mod compare;
 mod open;
+mod ring;
 mod stage;
 mod views;
 
@@ -107,6 +108,7 @@ impl Player {
             Event::Retime { step, at_us } => self.edit_past(|it| it.as_one_edit(|it| retime(it, step, at_us)))?,
             Event::ShiftClock { node, by_us } => self.edit_past(|session| session.shift_clock(&node, by_us))?,
             Event::Edit(edit) => self.edit_command(edit)?,
+            Event::AddServer => self.add_server()?,
             Event::Undo => self.undo(),
             Event::ReturnToGuide => self.return_to_guide()?,
             Event::ShowBranch(id) => self.show_branch(&id)?,
@@ -144,7 +146,7 @@ impl Player {
             // Commands go to the first run, so only its messages can be caught.
             Event::Hover(_) | Event::AimAtMessage { .. } if side == Side::Second => self.aimed = None,
             Event::Hover(spot) => self.pointer.move_to(spot, self.host.now_ms),
-            Event::AimAtMessage { spot, reach } => self.aimed = self.find_message(spot, reach),
+            Event::AimAtMessage { spot, is_long_press } => self.aimed = self.find_message(spot, is_long_press),
             Event::CatchMessage => self.catch_message(),
 
             Event::Select(selection) => self.display.selected = selection,

@@ -33,7 +33,7 @@ impl Player {
     }
 
     /// Whether the run has commands or branches, and so is worth keeping.
-    pub(super) fn is_changed(&self) -> bool {
+    pub fn is_changed(&self) -> bool {
         self.first.session.can_undo() || self.first.session.branch() != "a"
     }
 

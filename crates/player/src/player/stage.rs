@@ -5,13 +5,14 @@ use render::hit::Messages;
 use render::{Viewport, ring};
 use view::Stage;
 use view::geometry::Spot;
+use view::hand::on_node;
 use view::layout::{HEIGHT, Point, WIDTH};
 
 use super::Player;
 use crate::comparison::Side;
 use crate::display::Selection;
 use crate::playback::STEPS_PER_FRAME;
-use crate::pointer::{AimedMessage, is_link_midpoint};
+use crate::pointer::{Aim, AimedMessage};
 use crate::stage::DraggedNode;
 
 /// The distance that a moved node keeps from the edges, in the run's units.
@@ -79,14 +80,12 @@ impl Player {
     }
 
     /// Finds the nearest message that is at a spot, or was there within the reaction time.
-    pub(super) fn find_message(&mut self, spot: Spot, reach: f64) -> Option<AimedMessage> {
+    pub(super) fn find_message(&mut self, spot: Spot, is_long_press: bool) -> Option<AimedMessage> {
         let (still, now_us) = (self.host.prefers_reduced_motion, self.playback.shown_us());
         let (messages, from_us) = (self.first.messages(still), self.pointer.aimed_from_us(now_us));
-        if !self.playback.is_playing() && is_link_midpoint(&messages, spot, now_us) {
-            return None;
-        }
-        let in_flight = AimedMessage::find(&messages, spot, [from_us, now_us], reach);
-        if in_flight.is_some() || from_us == now_us {
+        let aim = Aim { spot, is_paused: !self.playback.is_playing(), is_long_press };
+        let in_flight = AimedMessage::find(&messages, aim, [from_us, now_us]);
+        if in_flight.is_some() || from_us == now_us || on_node(messages.stage, spot) {
             return in_flight;
         }
         let (run, surface) = self.side_mut(Side::First)?;
@@ -95,12 +94,7 @@ impl Player {
         let arrived = (1..=PAST_SAMPLES).find_map(|sample| {
             run.session.seek((now_us - (now_us - from_us) * f64::from(sample) / f64::from(PAST_SAMPLES)) as u64);
             let (stage, layout) = surface.build(&run.session, None);
-            AimedMessage::find(
-                &Messages { stage: &stage, layout: layout.as_deref(), still },
-                spot,
-                [from_us, now_us],
-                reach,
-            )
+            AimedMessage::find(&Messages { stage: &stage, layout: layout.as_deref(), still }, aim, [from_us, now_us])
         });
         run.session.seek_step(step);
         run.session.advance(now_us as u64, STEPS_PER_FRAME);

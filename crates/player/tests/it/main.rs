@@ -1,5 +1,6 @@
 //! The player's behavior, driven as the page drives it but with a virtual clock.
 
+mod actions;
 mod commands;
 mod comparison;
 mod gestures;
@@ -7,3 +8,4 @@ mod history;
 mod page;
 mod playback;
 mod pointer;
+mod ring;

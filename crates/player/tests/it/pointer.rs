@@ -1,21 +1,80 @@
 //! Catching a message in flight.
 
-use netsplit_player::gesture::MESSAGE_REACH;
 use netsplit_player::{Event, Selection, Side};
+use render::Viewport;
+use serde_json::json;
 use view::Message;
 use view::geometry::Spot;
-use view::shapes::message_position;
+use view::shapes::on_way;
 
 use crate::page::Page;
 
-/// Raft, paused while a heartbeat is at this share of its way.
-fn in_flight(share: f64) -> (Page, Message, Spot) {
-    let mut page = Page::raft();
-    let message = page.stage().messages[0].clone();
+/// Raft without writes, paused while the next message with or without a label is at this share of its way.
+fn next_message(from_us: u64, has_label: bool, share: f64) -> (Page, Message, Spot) {
+    let mut page = Page::open(&json!({"lab": "raft-log", "set": {"write-every-ms": 0}}));
+    page.send(Event::Seek(page.time_us() + from_us));
+    let next =
+        |_| page.send(Event::Step(1)).stage().messages.iter().find(|it| it.label.is_some() == has_label).cloned();
+    let message = (0..100).find_map(next).unwrap();
     let time_us = message.sent_us + ((message.due_us - message.sent_us) as f64 * share) as u64;
-    page.send(Event::Seek(time_us)).send(Event::SetSpeed(Some(0.1)));
-    let spot = message_position(page.stage(), &message, time_us as f64);
+    page.send(Event::Seek(time_us)).send(Event::SetSpeed(Some(0.1))).wait(200);
+    let spot = page.player.message_bounds(Side::First, &message.id).unwrap().center();
     (page, message, spot)
+}
+
+/// A heartbeat, which is a dot.
+fn in_flight(share: f64) -> (Page, Message, Spot) {
+    next_message(2_000_000, false, share)
+}
+
+fn labeled_in_flight(share: f64) -> (Page, Message, Spot) {
+    next_message(0, true, share)
+}
+
+fn click_catches(page: &mut Page, spot: Spot) -> bool {
+    page.send(Event::AimAtMessage { spot, is_long_press: false }).player.has_aimed_message()
+}
+
+#[test]
+fn passing_heartbeats_take_no_click_from_their_link() {
+    let (mut page, message, _) = in_flight(0.35);
+    page.play();
+    for frame in 0..60 {
+        for share in [0.3, 0.5, 0.7] {
+            let spot = on_way(page.stage(), (message.from, message.to), share);
+            assert!(!click_catches(&mut page, spot), "frame {frame}, at {share}");
+        }
+        page.frame();
+    }
+}
+
+#[test]
+fn a_dot_is_caught_while_paused_or_by_a_long_press() {
+    let (mut page, _, spot) = in_flight(0.35);
+    assert!(click_catches(&mut page, spot));
+    assert!(page.play().send(Event::Hover(Some(spot))).player.hovered_message().is_none());
+    assert!(page.send(Event::AimAtMessage { spot, is_long_press: true }).player.has_aimed_message());
+}
+
+#[test]
+fn a_message_that_overlaps_its_sender_is_caught_while_paused() {
+    let mut page = Page::open(&json!({"lab": "raft-log"}));
+    // A small stage has no room for some labels, and draws dots.
+    page.send(Event::SetViewport(Viewport::new(382.0, 300.0)));
+    let new_dot = |_| {
+        let now_us = page.send(Event::Step(1)).time_us();
+        let message = page.stage().messages.iter().rfind(|it| it.label.is_some() && it.sent_us == now_us)?;
+        let bounds = page.player.message_bounds(Side::First, &message.id)?;
+        (bounds.width <= bounds.height).then(|| (message.clone(), bounds.center()))
+    };
+    let (message, (x, y)) = (0..300).find_map(new_dot).unwrap();
+    let center = page.center(&page.stage().nodes[message.from].id);
+    let mut inward =
+        (0..100).map(|it| f64::from(it) / 100.0).map(|it| (x + (center.0 - x) * it, y + (center.1 - y) * it));
+    let rim = inward.find(|spot| view::hand::on_node(page.stage(), *spot)).unwrap();
+    assert!(click_catches(&mut page, rim));
+    assert!(!click_catches(&mut page, center));
+    assert!(!click_catches(page.play(), rim));
 }
 
 #[test]
@@ -37,13 +96,13 @@ fn an_idle_pointer_slows_nothing() {
 
 #[test]
 fn a_late_click_rewinds_to_a_message_that_has_just_arrived() {
-    let (mut page, message, spot) = in_flight(0.35);
+    let (mut page, message, spot) = labeled_in_flight(0.5);
     page.play();
     while page.time_us() <= message.due_us {
         page.frame();
     }
     let before = (page.time_us(), page.session().digest());
-    page.send(Event::AimAtMessage { spot, reach: MESSAGE_REACH });
+    page.send(Event::AimAtMessage { spot, is_long_press: false });
     assert_eq!((page.time_us(), page.session().digest()), before, "aiming leaves the run alone");
     page.send(Event::CatchMessage);
     assert_eq!(page.player.display().selected, Some(Selection::Message(message.id)));
@@ -53,9 +112,9 @@ fn a_late_click_rewinds_to_a_message_that_has_just_arrived() {
 #[test]
 fn the_second_stage_catches_nothing() {
     let (mut page, _, spot) = in_flight(0.35);
-    page.send(Event::CompareWith("forgets-vote".into()));
+    page.send(Event::CompareWith("commits-old-terms".into()));
     for (side, catches) in [(Side::First, true), (Side::Second, false)] {
-        page.handle(side, Event::AimAtMessage { spot, reach: MESSAGE_REACH });
+        page.handle(side, Event::AimAtMessage { spot, is_long_press: false });
         assert_eq!(page.player.has_aimed_message(), catches);
     }
 }

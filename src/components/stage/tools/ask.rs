@@ -3,27 +3,21 @@
 use lab::command::{NamedCommand, NamedOp, OpArg};
 use lab::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
 use leptos::prelude::*;
+use player::actions;
 use view::{Condition, Node};
 
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
-use super::super::super::icons::Icon;
 use super::super::super::popover::Popover;
 use super::fields::{Choice, Number, Submit, Text, field, on_submit};
 
 /// A button with the form for one node.
 #[component]
 pub fn Ask(of: String) -> impl IntoView {
-    let playground = use_playground();
     let of = StoredValue::new(of);
-    let nothing = move || of.with_value(|of| choices(playground, Some(of.as_str())).is_empty());
-    let nothing = Signal::derive(move || {
-        playground.stage.track();
-        nothing()
-    });
     view! {
-        <Popover name="Request" icon=Icon::Ask disabled=nothing>
+        <Popover name="Request">
             <AskForm of=Some(of.get_value()) />
         </Popover>
     }
@@ -38,11 +32,7 @@ pub fn any_request(playground: Playground) -> bool {
 /// Lists the operations, each with the ids of the nodes that accept it. The first of them is the default.
 fn choices(playground: Playground, of: Option<&str>) -> Vec<(&'static OpInfo, Vec<String>)> {
     let targets = |op: &OpInfo, nodes: &[Node]| -> Vec<String> {
-        let accepts = |node: &&Node| {
-            of.is_none_or(|of| of == node.id)
-                && (op.of == OpTarget::Anybody || !node.small)
-                && op.can_be_sent_to(&node.id)
-        };
+        let accepts = |node: &&Node| of.is_none_or(|of| of == node.id) && actions::accepts(node, op);
         let mut targets: Vec<&Node> = nodes.iter().filter(accepts).collect();
         // A crashed node takes no request. A client retries and finds the right server, so it comes before the servers.
         targets.sort_by_key(|node| (is_down(node), !node.small));

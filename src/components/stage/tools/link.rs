@@ -6,14 +6,13 @@ use leptos::prelude::*;
 use crate::playground::{Event, use_playground};
 use crate::reactive::Memo;
 
-use super::super::super::icons::Icon;
 use super::super::super::popover::{Closer, Popover};
 use super::fields::{Choice, Number, Submit, field, on_submit, range_us, scaled_to};
-use super::{Act, Picked};
+use super::selection::{Act, MoreActions, SelectionName, node_name};
 
 /// Cut and heal in one direction or both, hold and release, how it treats messages.
 #[component]
-pub fn LinkTools(a: String, b: String) -> impl IntoView {
+pub fn LinkTools(a: String, b: String, is_narrow: bool) -> impl IntoView {
     let playground = use_playground();
     let look = {
         let (a, b) = (a.clone(), b.clone());
@@ -31,33 +30,33 @@ pub fn LinkTools(a: String, b: String) -> impl IntoView {
     let way = move |link: LinkRef, forward: bool| {
         move || {
             let up = look.get().is_some_and(|(there, back, _)| if forward { there } else { back });
-            let (icon, verb, command) = if up {
-                (Icon::Scissors, "Cut", NamedCommand::Cut(link.clone()))
-            } else {
-                (Icon::Heal, "Heal", NamedCommand::Heal(link.clone()))
-            };
-            view! { <Act icon=icon name=format!("{verb} {} → {}", link.from, link.to) command=command /> }
+            let (verb, command) =
+                if up { ("Cut", NamedCommand::Cut(link.clone())) } else { ("Heal", NamedCommand::Heal(link.clone())) };
+            let [from, to] = [&link.from, &link.to].map(|id| node_name(playground, id));
+            view! { <Act name=format!("{verb} {from} → {to}") command=command /> }
         }
     };
     let (forth, back) = (LinkRef::one_way(&a, &b), LinkRef::one_way(&b, &a));
     let whole = move || match look.get() {
-        Some((true, true, _)) => view! { <Act icon=Icon::Scissors name="Cut" command=cut.clone() /> },
-        _ => view! { <Act icon=Icon::Heal name="Heal" command=heal.clone() /> },
+        Some((true, true, _)) => view! { <Act name="Cut" command=cut.clone() /> },
+        _ => view! { <Act name="Heal" command=heal.clone() /> },
     };
     let still = move || match look.get() {
-        Some((.., true)) => view! { <Act icon=Icon::Play name="Release its messages" command=release.clone() /> },
-        _ => view! { <Act icon=Icon::Pause name="Hold its messages" command=hold.clone() /> },
+        Some((.., true)) => view! { <Act name="Release its messages" command=release.clone() /> },
+        _ => view! { <Act name="Hold its messages" command=hold.clone() /> },
     };
-    let name = format!("{a}–{b}");
+    let name = format!("{}–{}", node_name(playground, &a), node_name(playground, &b));
     view! {
-        <Picked name=name />
+        <SelectionName name=name />
         {whole}
-        {way(forth, true)}
-        {way(back, false)}
         {still}
-        <Popover name="Link conditions" icon=Icon::Sliders>
-            <Quality a=a.clone() b=b.clone() />
-        </Popover>
+        <MoreActions has_room=!is_narrow>
+            {way(forth, true)}
+            {way(back, false)}
+            <Popover name="Link conditions">
+                <Quality a=a.clone() b=b.clone() />
+            </Popover>
+        </MoreActions>
     }
     .into_any()
 }

@@ -2,16 +2,16 @@
 
 use lab::command::{MessageAct, NamedCommand};
 use leptos::prelude::*;
+use player::actions::node_name;
 
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
-use super::super::super::icons::Icon;
-use super::{Act, Picked};
+use super::selection::{Act, MoreActions, SelectionName};
 
 /// Drop, hold, duplicate, deliver now.
 #[component]
-pub fn MessageTools(id: String) -> impl IntoView {
+pub fn MessageTools(id: String, is_narrow: bool) -> impl IntoView {
     let playground = use_playground();
     let about = {
         let id = id.clone();
@@ -19,7 +19,7 @@ pub fn MessageTools(id: String) -> impl IntoView {
             playground.revision.track();
             playground.stage.with(|stage| {
                 let message = stage.messages.iter().find(|message| message.id == id)?;
-                let (from, to) = (&stage.nodes[message.from].id, &stage.nodes[message.to].id);
+                let [from, to] = [message.from, message.to].map(|index| node_name(stage, &stage.nodes[index].id));
                 Some((format!("{from} → {to}: {}", message.kind), message.held_at_ppm.is_some()))
             })
         })
@@ -28,16 +28,18 @@ pub fn MessageTools(id: String) -> impl IntoView {
     let [drop, hold, release, duplicate, deliver] =
         [MessageAct::Drop, MessageAct::Hold, MessageAct::Release, MessageAct::Duplicate, MessageAct::Deliver].map(act);
     let still = move || match about.get() {
-        Some((_, true)) => view! { <Act icon=Icon::Play name="Release" command=release.clone() /> },
-        _ => view! { <Act icon=Icon::Pause name="Hold" command=hold.clone() /> },
+        Some((_, true)) => view! { <Act name="Release" command=release.clone() /> },
+        _ => view! { <Act name="Hold" command=hold.clone() /> },
     };
     let name = move || about.get().map_or_else(String::new, |(name, _)| name);
     view! {
-        {move || view! { <Picked name=name() /> }}
-        <Act icon=Icon::Trash name="Drop" command=drop />
+        {move || view! { <SelectionName name=name() /> }}
+        <Act name="Drop" command=drop />
         {still}
-        <Act icon=Icon::Copy name="Duplicate" command=duplicate />
-        <Act icon=Icon::Step name="Deliver now" command=deliver />
+        <MoreActions has_room=!is_narrow>
+            <Act name="Duplicate" command=duplicate />
+            <Act name="Deliver now" command=deliver />
+        </MoreActions>
     }
     .into_any()
 }

@@ -8,6 +8,7 @@ mod fields;
 mod link;
 mod message;
 mod node;
+mod selection;
 pub mod settings;
 pub mod split;
 
@@ -15,106 +16,79 @@ use catalog::address::Chrome;
 use lab::command::NamedCommand;
 use leptos::prelude::*;
 use player::Player;
-use view::Picture;
+use tours::StepStatus;
 use view::cut::connected_leader;
 
-use crate::app::use_router;
-use crate::platform::{focus, runtime};
-use crate::playground::{Event, Playground, Selection, use_playground};
-use crate::reactive::Memo;
+use crate::app::{use_app, use_router};
+use crate::platform::{keyboard, runtime};
+use crate::playground::{Event, Playground, use_playground};
+use crate::reactive::{Effect, Memo};
 
 use super::super::icons::{Glyph, Icon};
 use super::super::more::More;
 use super::super::ring::use_ring;
-use super::framing::Framing;
 use super::picture::DiagramToolsButton;
 use super::way_out::WayOut;
 use super::zoom::FitButton;
-use super::{Fit, PICKED_ID};
-use crate::components::ring::bar::RingBar;
+use crate::components::ring::bar::{AddServer, SelectedToken};
 
-/// The row of tools.
+/// The controls of this row that a tour can highlight.
+const HIGHLIGHTABLE: [&str; 4] = ["cut-off", "heal-all", "undo", "seed"];
+
+/// The row of tools. During a tour it has those that the step highlights, and the means for the reader's task if there is one.
 #[component]
 pub fn Tools() -> impl IntoView {
-    let (playground, router, ring) = (use_playground(), use_router(), use_ring());
-    let leave = move |event: leptos::ev::KeyboardEvent| {
-        if event.key() == "Escape" && playground.selected.with_untracked(Option::is_some) {
-            event.stop_propagation();
-            deselect(playground);
+    let (app, playground, router, ring) = (use_app(), use_playground(), use_router(), use_ring());
+    let tours = router.tours();
+    keyboard::on_undo(move || playground.send(Event::Undo)).keep();
+    // A selection's actions would hide the control that a step points at.
+    let highlighted = Memo::new(move |_| HIGHLIGHTABLE.map(|control| playground.is_highlighted(control)));
+    Effect::new(move |_| {
+        if highlighted.get().contains(&true) {
+            playground.send(Event::Select(None));
         }
-    };
-    let has_selection = Memo::new(move |_| playground.selected.with(Option::is_some));
-    let has_ring = Memo::new(move |_| ring.ring.with(Option::is_some) && !router.home.get());
+    });
+    let is_unguided = Memo::new(move |_| tours.step.with(Option::is_none));
+    let is_exploring = Memo::new(move |_| {
+        tours.standing.get() == StepStatus::Away
+            || tours.step.with(|step| step.as_ref().is_none_or(|step| !step.goals.is_empty()))
+    });
+    let has_task = Memo::new(move |_| {
+        is_exploring.get() || tours.step.with(|step| step.as_ref().is_some_and(|step| step.label.is_some()))
+    });
     let has_header = Memo::new(move |_| router.chrome == Chrome::Full && !router.present.get());
+    let offers_heal = Memo::new(move |_| has_task.get() || playground.is_highlighted("heal-all"));
+    let offers_undo = Memo::new(move |_| is_exploring.get() || playground.is_highlighted("undo"));
+    // A challenge and the home page have their own way to start over.
+    let offers_reset = Memo::new(move |_| is_unguided.get() && !app.in_challenge() && !router.home.get());
     // Without a button in the lab's prompt, cutting off the leader is the first thing to try.
     let offers_cut_off = Memo::new(move |_| {
-        !has_selection.get() && (playground.lab.get().actions.is_empty() || playground.is_highlighted("cut-off"))
+        is_exploring.get() && playground.lab.get().actions.is_empty() || playground.is_highlighted("cut-off")
     });
+    let offers_server = Memo::new(move |_| has_task.get() && ring.ring.with(Option::is_some) && !router.home.get());
     let offers_seed = Memo::new(move |_| playground.is_highlighted("seed"));
-    let offers_distance = Memo::new(move |_| distance::is_offered(playground));
-    let selection = Memo::new(move |_| playground.selected.get());
+    let offers_distance = Memo::new(move |_| has_task.get() && distance::is_offered(playground));
     view! {
-        <div class="tools" role="toolbar" aria-label="Actions" on:keydown=leave>
-            {move || selection.get().map(|selection| view! { <SelectionBar selection /> })}
+        <div class="tools" class:no-task=move || !has_task.get() role="toolbar" aria-label="Actions">
+            <SelectedToken />
+            <selection::SelectionRow />
             <div class="tool-row">
-                <GestureHint />
                 {move || offers_distance.get().then(|| view! { <distance::DistanceSwitch /> })}
-                <HealAll />
-                <Undo />
-                <Before />
+                {move || offers_heal.get().then(|| view! { <HealAll /> })}
+                {move || offers_undo.get().then(|| view! { <Undo /> })}
+                {move || offers_reset.get().then(|| view! { <Reset /> })}
+                {move || is_unguided.get().then(|| view! { <Before /> })}
                 {move || offers_seed.get().then(|| view! { <Reseed /> })}
                 {move || offers_cut_off.get().then(|| view! { <CutOffLeader /> })}
-                {move || has_ring.get().then(|| view! { <RingBar /> })}
+                {move || offers_server.get().then(|| view! { <AddServer /> })}
                 <FitButton />
-                <DiagramToolsButton />
+                {move || is_exploring.get().then(|| view! { <DiagramToolsButton /> })}
                 {move || (!has_header.get()).then(|| view! { <More in_header=false /> })}
                 {router.embedded.then(|| view! { <WayOut /> })}
             </div>
         </div>
     }
     .into_any()
-}
-
-/// The actions of the selection. They float over the bottom of the picture, or over its top if they would cover the selected node.
-#[component]
-fn SelectionBar(selection: Selection) -> impl IntoView {
-    /// The height of the bar, in pixels.
-    const COVERED_PX: f64 = 46.0;
-    let (playground, Fit(fit)) = (use_playground(), expect_context::<Fit>());
-    let Framing { height: height_px, scroll_top, .. } = expect_context();
-    let would_cover = |stage: &view::Stage, layout: &render::Layout| {
-        let index = stage.nodes.iter().position(|node| matches!(&selection, Selection::Node(id) if *id == node.id))?;
-        let slot = layout.slot(index);
-        let above = slot.y * fit.get() - scroll_top.get();
-        let below = height_px.get() - above - slot.height * fit.get();
-        Some(playground.picture.get() != Picture::SpaceTime && below < above && below < COVERED_PX)
-    };
-    let is_at_top = untrack(|| playground.with_layout(would_cover)) == Some(Some(true));
-    view! {
-        <div class="selection" class:at-top=is_at_top style=("--picture-height", move || format!("{}px", height_px.get().round()))>
-            <div class="tool-row"><Actions of=selection /></div>
-        </div>
-    }
-    .into_any()
-}
-
-/// Names the two basic gestures, where the row has room to spare.
-#[component]
-fn GestureHint() -> impl IntoView {
-    let playground = use_playground();
-    let one_machine = Memo::new(move |_| playground.is_one_machine());
-    let is_split = Memo::new(move |_| playground.stage.with(|stage| stage.sides.count() > 0));
-    let ring = use_ring().ring;
-    let has_arcs = Memo::new(move |_| ring.get().is_some_and(|ring| !ring.now.tokens.is_empty()));
-    let text = move || match playground.picture.get() {
-        Picture::Network if one_machine.get() => "Click the machine for its actions.",
-        Picture::Network if is_split.get() => "Drag a node across the border to change its side.",
-        Picture::Network => "Click a node for its actions. Drag across a link to cut it.",
-        Picture::Ring if has_arcs.get() => "Drag a server along the ring.",
-        Picture::Ring => "Click a server for its actions.",
-        Picture::SpaceTime => "Click two events to compare them.",
-    };
-    view! { <p class="gesture-hint"><span>{text}</span></p> }.into_any()
 }
 
 /// Heals all links. It appears once one is cut.
@@ -129,7 +103,6 @@ fn HealAll() -> impl IntoView {
         shown.get().then(|| {
             view! {
                 <button data-control="heal-all" disabled=move || healthy.get() on:click=move |_| playground.send(Event::Execute(NamedCommand::HealAll))>
-                    <Glyph icon=Icon::Heal />
                     <span>"Heal all"</span>
                 </button>
             }
@@ -150,13 +123,25 @@ fn Undo() -> impl IntoView {
     move || {
         shown.get().then(|| {
             view! {
-                <button data-control="undo" title="Undo (U)" disabled=move || !can_undo.get() on:click=undo>
+                <button data-control="undo" title="Undo (Ctrl+Z)" disabled=move || !can_undo.get() on:click=undo>
                     <Glyph icon=Icon::Undo />
                     <span>"Undo"</span>
                 </button>
             }
         })
     }
+}
+
+/// Starts the run over without its commands. It appears once the run has been changed.
+#[component]
+fn Reset() -> impl IntoView {
+    let playground = use_playground();
+    let is_changed = Memo::new(move |_| {
+        playground.revision.track();
+        playground.query(Player::is_changed)
+    });
+    let reset = move |_| playground.send(Event::Reset);
+    move || is_changed.get().then(|| view! { <button class="reset" title="Start over" on:click=reset>"Reset"</button> })
 }
 
 /// The way back to the run that was open before, once there is one.
@@ -176,65 +161,6 @@ fn Before() -> impl IntoView {
         }
     };
     move || before.get().map(back)
-}
-
-/// What can be done to what is picked.
-#[component]
-pub fn Actions(of: Selection) -> impl IntoView {
-    match of {
-        Selection::Node(id) => view! { <node::NodeTools id=id /> }.into_any(),
-        Selection::Link(a, b) => view! { <link::LinkTools a=a b=b /> }.into_any(),
-        Selection::Message(id) => view! { <message::MessageTools id=id /> }.into_any(),
-    }
-}
-
-/// Deselects what is picked, and puts the keyboard back where it came from.
-fn deselect(playground: Playground) {
-    if let Some(picked) = playground.selected.get_untracked() {
-        playground.send(Event::Select(None));
-        match picked {
-            Selection::Node(id) => focus::by_label_prefix(&format!("{id},")),
-            Selection::Link(a, b) => focus::by_label_prefix(&format!("Link {a}–{b}")),
-            Selection::Message(_) => {}
-        }
-    }
-}
-
-/// What is picked, and a way to deselect it.
-#[component]
-fn Picked(#[prop(into)] name: String) -> impl IntoView {
-    let playground = use_playground();
-    let name = playground.renamed(&name);
-    let label = format!("Deselect {name}");
-    view! {
-        <button id=PICKED_ID class="picked-name" aria-label=label title="Deselect (Esc)" on:click=move |_| deselect(playground)>
-            <b>{name}</b>
-            <Glyph icon=Icon::Cross />
-        </button>
-    }
-    .into_any()
-}
-
-/// A button that gives one command, and is grey while that would change nothing.
-#[component]
-fn Act(
-    /// The button's icon.
-    icon: Icon,
-    /// What it says.
-    #[prop(into)]
-    name: String,
-    /// The command.
-    command: NamedCommand,
-) -> impl IntoView {
-    let playground = use_playground();
-    let tried = command.clone();
-    view! {
-        <button disabled=move || !playground.has_effect(&tried) on:click=move |_| playground.send(Event::Execute(command.clone()))>
-            <Glyph icon=icon />
-            <span>{playground.renamed(&name)}</span>
-        </button>
-    }
-    .into_any()
 }
 
 /// Cuts the current leader off from all other nodes, in labs that have a leader.

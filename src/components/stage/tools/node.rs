@@ -1,17 +1,19 @@
-//! What can be done to one node.
+//! The actions of a node.
 
 use lab::command::{DiskMode, LinkRef, NamedCommand};
 use leptos::prelude::*;
-use view::{Condition, Picture};
+use player::actions::{NodeAction, NodeMenu};
+use view::Condition;
 
-use crate::playground::{Event, use_playground};
-use crate::reactive::Memo;
+use crate::playground::{Event, Playground, use_playground};
+use crate::reactive::{Memo, StoredValue};
 
-use super::super::super::icons::{Glyph, Icon};
+use super::super::super::list::For;
 use super::super::super::popover::Popover;
-use super::super::super::ring::bar::RingTools;
+use super::super::super::ring::bar::{RingMembership, RingWeight};
 use super::fields::{Choice, Number, Submit, field, on_submit, range_us, scaled};
-use super::{Act, Picked, ask, cut_off_command};
+use super::selection::{Act, MoreActions, SelectionName, node_name};
+use super::{ask, cut_off_command};
 
 /// How far one press of a button moves a node, in units of the stage.
 const NUDGE: i32 = 32;
@@ -25,42 +27,97 @@ const DISK_MODES: [(DiskMode, &str, &str); 5] = [
     (DiskMode::Full, "full", "full"),
 ];
 
-/// Crash, pause, cut off, ask, clock, disk, place.
+/// The node's name and its [`NodeMenu`].
 #[component]
-pub fn NodeTools(id: String) -> impl IntoView {
+pub fn NodeTools(id: String, is_narrow: bool) -> impl IntoView {
     let playground = use_playground();
-    let condition = {
-        let id = id.clone();
-        Memo::new(move |_| {
-            playground.stage.with(|stage| stage.nodes.iter().find(|node| node.id == id).map(|node| node.condition))
-        })
-    };
-    let (crash, restart) = (NamedCommand::Crash(id.clone()), NamedCommand::Restart(id.clone()));
-    let (pause, resume) = (NamedCommand::Pause(id.clone()), NamedCommand::Resume(id.clone()));
-    let in_cluster = !untrack(|| playground.is_one_machine());
-    let power = move || match condition.get() {
-        Some(Condition::Crashed) => {
-            view! { <Act icon=Icon::Power name="Restart" command=restart.clone() /> }.into_any()
+    let name = node_name(playground, &id);
+    let id = StoredValue::new(id);
+    let menu = Memo::new(move |_| {
+        playground.stage.track();
+        playground.picture.track();
+        let id = id.get_value();
+        playground.query(|player| NodeMenu::new(player, &id, is_narrow))
+    });
+    view! {
+        <SelectionName name />
+        <For each=move || menu.get().primary key=|action| *action let:action>
+            <ActionControl id=id.get_value() action />
+        </For>
+        <MoreActions>
+            <For each=move || menu.get().more key=|action| *action let:action>
+                <ActionControl id=id.get_value() action />
+            </For>
+        </MoreActions>
+    }
+    .into_any()
+}
+
+/// The button or form of one action.
+#[component]
+fn ActionControl(id: String, action: NodeAction) -> impl IntoView {
+    let playground = use_playground();
+    match action {
+        NodeAction::Crash => {
+            let condition = condition(playground, id.clone());
+            let button = move || match condition.get() {
+                Some(Condition::Crashed) => view! { <Act name="Restart" command=NamedCommand::Restart(id.clone()) /> },
+                _ => view! { <Act name="Crash" command=NamedCommand::Crash(id.clone()) /> },
+            };
+            button.into_any()
         }
-        _ => view! { <Act icon=Icon::Power name="Crash" command=crash.clone() /> }.into_any(),
-    };
-    let run = move || match condition.get() {
-        Some(Condition::Paused) => view! { <Act icon=Icon::Play name="Resume" command=resume.clone() /> }.into_any(),
-        _ => view! { <Act icon=Icon::Pause name="Pause" command=pause.clone() /> }.into_any(),
-    };
+        NodeAction::Pause => {
+            let condition = condition(playground, id.clone());
+            let button = move || match condition.get() {
+                Some(Condition::Paused) => view! { <Act name="Resume" command=NamedCommand::Resume(id.clone()) /> },
+                _ => view! { <Act name="Pause" command=NamedCommand::Pause(id.clone()) /> },
+            };
+            button.into_any()
+        }
+        NodeAction::TimedPause => view! { <TimedPause id /> }.into_any(),
+        NodeAction::CutOff => view! { <CutOff id /> }.into_any(),
+        NodeAction::ChangeSide => {
+            view! { <button on:click=move |_| playground.send(Event::ChangeSide(id.clone()))>"Change side"</button> }
+                .into_any()
+        }
+        NodeAction::Request => view! { <ask::Ask of=id /> }.into_any(),
+        NodeAction::Clock => view! { <Popover name="Clock"><ClockForm id=id.clone() /></Popover> }.into_any(),
+        NodeAction::Disk => view! { <Popover name="Disk"><DiskForm id=id.clone() /></Popover> }.into_any(),
+        NodeAction::RingMembership => view! { <RingMembership id /> }.into_any(),
+        NodeAction::RingWeight => view! { <RingWeight id /> }.into_any(),
+        NodeAction::MoveOrRemove => view! { <MoveOrRemove id /> }.into_any(),
+    }
+}
+
+fn condition(playground: Playground, id: String) -> Memo<Option<Condition>> {
+    Memo::new(move |_| {
+        playground.stage.with(|stage| stage.nodes.iter().find(|node| node.id == id).map(|node| node.condition))
+    })
+}
+
+/// Pauses a node for a fixed time.
+#[component]
+fn TimedPause(id: String) -> impl IntoView {
+    let playground = use_playground();
+    let condition = condition(playground, id.clone());
     // Long enough to outlast the lab's leases or timeouts, and short enough to watch at its speed.
     let pause_s = if playground.lab.get_untracked().speed >= 0.25 { 12 } else { 1 };
-    let paused = id.clone();
-    let heal = {
-        let id = id.clone();
-        move |_| {
-            let heal = |other: &view::Node| NamedCommand::Heal(LinkRef::between(&id, &other.id));
-            let mut heals: Vec<_> = playground.stage.with_untracked(|stage| stage.nodes.iter().map(heal).collect());
-            heals.retain(|heal| playground.has_effect(heal));
-            playground.send(Event::ExecuteAll(heals.clone()));
-        }
-    };
-    let whole = {
+    view! {
+        <button
+            title="It resumes by itself. Drag the mark on the timeline to change when."
+            disabled=move || condition.get() != Some(Condition::Up)
+            on:click=move |_| playground.send(Event::PauseNode { node: id.clone(), length_us: pause_s * 1_000_000 })
+        >
+            {format!("Pause {pause_s}\u{a0}s")}
+        </button>
+    }
+}
+
+/// Cuts a node off, or heals its links if any is cut.
+#[component]
+fn CutOff(id: String) -> impl IntoView {
+    let playground = use_playground();
+    let is_connected = {
         let id = id.clone();
         Memo::new(move |_| {
             playground.stage.with(|stage| {
@@ -70,68 +127,27 @@ pub fn NodeTools(id: String) -> impl IntoView {
             })
         })
     };
-    let cut_off = cut_off_command(playground, &id);
-    let links = move || {
-        if whole.get() {
-            return view! { <Act icon=Icon::Scissors name="Cut off" command=cut_off.clone() /> }.into_any();
-        }
-        view! {
-            <button on:click=heal.clone()>
-                <Glyph icon=Icon::Heal />
-                <span>"Heal its links"</span>
-            </button>
-        }
-        .into_any()
+    let toggle = move |_| {
+        let mut commands = if is_connected.get_untracked() {
+            vec![cut_off_command(playground, &id)]
+        } else {
+            let heal = |other: &view::Node| NamedCommand::Heal(LinkRef::between(&id, &other.id));
+            playground.stage.with_untracked(|stage| stage.nodes.iter().map(heal).collect())
+        };
+        commands.retain(|command| playground.has_effect(command));
+        playground.send(Event::ExecuteAll(commands));
     };
-    let (clock_id, disk_id, place_id, ask_id) = (id.clone(), id.clone(), id.clone(), id.clone());
-    view! {
-        <Picked name=id.clone() />
-        {power}
-        {run}
-        <button
-            title="It resumes by itself. Drag the mark on the timeline to change when."
-            disabled=move || matches!(condition.get(), Some(Condition::Paused | Condition::Crashed))
-            on:click=move |_| playground.send(Event::PauseNode { node: paused.clone(), length_us: pause_s * 1_000_000 })
-        >
-            <span>"Pause "</span>
-            {format!("{pause_s}\u{a0}s")}
-        </button>
-        {in_cluster.then_some(links)}
-        <ChangeSide id=id.clone() />
-        <RingTools id=id.clone() />
-        <ask::Ask of=ask_id />
-        <Popover name="Clock" icon=Icon::Clock>
-            <ClockForm id=clock_id.clone() />
-        </Popover>
-        <Popover name="Disk" icon=Icon::Disk>
-            <DiskForm id=disk_id.clone() />
-        </Popover>
-        {in_cluster.then(|| view! { <MoveOrRemove id=place_id /> })}
-    }
-    .into_any()
-}
-
-/// Moves a node across the border of a partition, without dragging it.
-#[component]
-fn ChangeSide(id: String) -> impl IntoView {
-    let playground = use_playground();
-    let is_split = Memo::new(move |_| {
-        playground.picture.get() == Picture::Network && playground.stage.with(|stage| stage.sides.count() > 0)
-    });
-    move || {
-        let id = id.clone();
-        is_split.get().then(|| view! { <button on:click=move |_| playground.send(Event::ChangeSide(id.clone()))>"Change side"</button> })
-    }
+    view! { <button on:click=toggle>{move || if is_connected.get() { "Cut off" } else { "Heal its links" }}</button> }
 }
 
 /// A button with the forms that change a node's place in the cluster.
 #[component]
 fn MoveOrRemove(id: String) -> impl IntoView {
     view! {
-        <Popover name="Move or remove" icon=Icon::Move>
+        <Popover name="Move or remove">
             <Place id=id.clone() />
             <div class="row">
-                <Act icon=Icon::Trash name="Remove node" command=NamedCommand::RemoveNode(id.clone()) />
+                <Act name="Remove node" command=NamedCommand::RemoveNode(id.clone()) />
             </div>
         </Popover>
     }
@@ -156,7 +172,7 @@ fn ClockForm(id: String) -> impl IntoView {
             <p class="small">"1,000 ppm = 1 ms per second. Negative values: behind, or slow."</p>
             <div class="row">
                 <Submit name="Set the clock" command />
-                <Act icon=Icon::Check name="Reset clock" command=reset />
+                <Act name="Reset clock" command=reset />
             </div>
         </form>
     }

@@ -1,0 +1,84 @@
+//! Chooses the actions that a selected node offers first, from its lab's operations and the faults that its guide names.
+
+use lab::LabInfo;
+use lab::ops::{OpInfo, OpTarget};
+use lab::prelude::Trigger;
+use view::{Node, Picture, Stage};
+
+use crate::{Player, Side};
+
+/// The most actions outside *More*, in a wide and in a narrow window.
+const PRIMARY_MAX: usize = 5;
+const NARROW_PRIMARY_MAX: usize = 3;
+
+/// An action on a node. An action and its opposite, such as crash and restart, are one entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum NodeAction {
+    Crash,
+    CutOff,
+    ChangeSide,
+    Pause,
+    /// A pause that ends by itself.
+    TimedPause,
+    Request,
+    Clock,
+    Disk,
+    RingMembership,
+    RingWeight,
+    MoveOrRemove,
+}
+
+/// The actions of a node, in display order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NodeMenu {
+    pub primary: Vec<NodeAction>,
+    pub more: Vec<NodeAction>,
+}
+
+impl NodeMenu {
+    pub fn new(player: &Player, id: &str, is_narrow: bool) -> Self {
+        let run = player.run(Side::First);
+        let (lab, stage) = (run.session().run_as_opened().entry.info, run.stage());
+        let Some(node) = stage.nodes.iter().find(|node| node.id == id) else { return Self::default() };
+        let applies = |action: &NodeAction| match action {
+            NodeAction::CutOff | NodeAction::MoveOrRemove => !player.is_one_machine(),
+            NodeAction::ChangeSide => player.display().picture == Picture::Network && stage.sides.count() > 0,
+            NodeAction::Request => lab.ops.iter().any(|op| accepts(node, op)),
+            NodeAction::RingMembership | NodeAction::RingWeight => lab.picture == Picture::Ring && !node.small,
+            _ => true,
+        };
+        let (mut primary, mut rare) = (vec![NodeAction::Crash, NodeAction::RingMembership], Vec::new());
+        for (action, command) in
+            [(NodeAction::TimedPause, "pause"), (NodeAction::Clock, "clock"), (NodeAction::Disk, "disk")]
+        {
+            let list = if guide_names(lab, command) { &mut primary } else { &mut rare };
+            list.push(action);
+        }
+        // Change side comes and goes with a partition. At the end, it moves no other action.
+        primary.extend([NodeAction::CutOff, NodeAction::Request, NodeAction::Pause, NodeAction::ChangeSide]);
+        primary.retain(applies);
+        rare.extend([NodeAction::RingWeight, NodeAction::MoveOrRemove]);
+        let limit = if is_narrow { NARROW_PRIMARY_MAX } else { PRIMARY_MAX };
+        let mut more = primary.split_off(limit.min(primary.len()));
+        more.extend(rare.into_iter().filter(applies));
+        Self { primary, more }
+    }
+}
+
+/// Whether a lab's guide invites a command or waits for it.
+fn guide_names(lab: &LabInfo, command: &'static str) -> bool {
+    lab.prompt_allows.contains(&command)
+        || lab.hints.iter().any(|hint| hint.when == Trigger::Given(command) || hint.allows.contains(&command))
+}
+
+/// Whether an operation can be sent to a node.
+pub fn accepts(node: &Node, op: &OpInfo) -> bool {
+    (op.of == OpTarget::Anybody || !node.small) && op.can_be_sent_to(&node.id)
+}
+
+/// A node's name in a menu: its display name if no other node shares it, or else its id.
+pub fn node_name<'a>(stage: &'a Stage, id: &'a str) -> &'a str {
+    let name = stage.nodes.iter().find(|node| node.id == id).map_or("", |node| &node.identity.name);
+    let is_shared = stage.nodes.iter().any(|node| node.id != id && node.identity.name == name);
+    if name.is_empty() || is_shared { id } else { name }
+}

@@ -1,0 +1,36 @@
+//! The actions that a selected node offers.
+
+use netsplit_player::actions::NodeAction::{Clock, Crash, CutOff, Disk, Pause, Request, RingMembership};
+use netsplit_player::actions::{NodeMenu, node_name};
+use serde_json::json;
+
+use crate::page::Page;
+
+fn menu(lab: &str, node: &str, is_narrow: bool) -> NodeMenu {
+    NodeMenu::new(&Page::open(&json!({"lab": lab})).player, node, is_narrow)
+}
+
+#[test]
+fn the_first_actions_depend_on_the_lab_and_the_node() {
+    assert_eq!(menu("raft-election", "n1", false).primary, [Crash, CutOff, Request, Pause]);
+    assert_eq!(menu("hash-ring", "n1", false).primary, [Crash, RingMembership, CutOff, Request, Pause]);
+    assert_eq!(menu("physical-clocks", "n2", true).primary, [Crash, Clock, CutOff]);
+    for node in ["c1", "a1"] {
+        assert!(!menu("hash-ring", node, false).primary.contains(&RingMembership), "{node}");
+    }
+}
+
+#[test]
+fn a_narrow_window_moves_actions_under_more_and_loses_none() {
+    for lab in ["raft-log", "hash-ring", "clocks"] {
+        let (wide, narrow) = (menu(lab, "n1", false), menu(lab, "n1", true));
+        assert!(wide.primary.len() <= 5 && narrow.primary.len() == 3 && wide.more.contains(&Disk), "{lab}");
+        assert_eq!([wide.primary, wide.more].concat(), [narrow.primary, narrow.more].concat(), "{lab}");
+    }
+}
+
+#[test]
+fn a_node_goes_by_its_name_unless_others_share_it() {
+    let page = Page::raft();
+    assert_eq!(["c1", "n1"].map(|id| node_name(page.stage(), id)), ["Alice", "n1"]);
+}
