@@ -1,5 +1,6 @@
 //! The player's behavior, driven as the page drives it but with a virtual clock.
 
+mod actions;
 mod caption;
 mod commands;
 mod comparison;
@@ -8,3 +9,4 @@ mod history;
 mod page;
 mod playback;
 mod pointer;
+mod ring;
