@@ -1,6 +1,7 @@
 // The part `scripts` of `cargo xtask bench`: the speed, the search, the limits and the memory of the lab own-node.
 // It takes the path of the command line, whose runs are the baseline. Times are wall time.
 import { execFileSync } from "node:child_process";
+import { use } from "./controls.mjs";
 import { launch, open, url } from "./browser.mjs";
 import { memoryBytes, trackMemories } from "./wasm-memory.mjs";
 
@@ -35,7 +36,7 @@ async function speed(workload) {
 
 async function search(variant) {
   const page = await openLab(`&variant=${variant}`);
-  await page.getByRole("button", { name: "Find a bug" }).click();
+  await use(page, "Find a bug");
   const began = performance.now();
   await page.getByRole("button", { name: "Open this run" }).waitFor({ timeout: 120_000 });
   row(variant, "found and shrunk", Math.round(performance.now() - began), "ms", "");

@@ -64,7 +64,7 @@ const plain = { contentType: "text/plain; charset=utf-8" };
 
 /** The lab has several, in a list. */
 async function chooseTour(page) {
-  await page.getByRole("button", { name: "Take the tour", exact: true }).first().click();
+  await page.getByRole("button", { name: "Tour", exact: true }).first().click();
   await page.getByRole("dialog", { name: "Tours of this lab" }).getByRole("button", { name: "When is an entry committed?" }).click();
 }
 

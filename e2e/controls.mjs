@@ -3,6 +3,8 @@
 const click = (locator) => locator.click();
 
 const moreButton = (page) => page.getByRole("button", { name: "More", exact: true });
+export const statusChip = (page) => page.getByRole("button", { name: /Details$/ });
+const causesButton = (page) => page.getByRole("button", { name: "Causes" }).first();
 const speedButton = (page) => page.getByRole("button", { name: /^Speed: / });
 const branchesButton = (page) => page.getByRole("button", { name: /^\d+ branches$/ });
 const diagramToolsButton = (page) => page.getByRole("button", { name: "Diagram tools" });
@@ -13,9 +15,11 @@ const FOOT = /^(Heal all|Undo|Add a server)$/;
 
 /** The buttons that open menus, by the names of the controls inside. */
 const MENUS = [
-  [/^(Split|Request|Settings|Compare|New seed|Distance is latency|Cut off|Share|Find a bug|Tour:)/, moreButton],
-  [/^(Present|Embed|Save for offline use|Help|Dark theme|Light theme|Ring|Network|Space-time|Zoom in|Zoom out|Turning points|Steps|All|Commands)$/, moreButton],
-  [/^(Speed|Auto|Reset|Step back|Zoom|Branch|(Previous|Next) .*)$/, speedButton],
+  [/^(Split|Request|Settings|Compare|New seed|Distance is latency|Cut off|Share|Reset|Tour:)/, moreButton],
+  [/^(Present|Embed|Save for offline use|Help|Dark theme|Light theme|Ring|Network|Space-time|Zoom in|Zoom out)$/, moreButton],
+  [/^(Find a bug|Turning points|Steps|All|Commands)$/, statusChip],
+  [/^Explain$/, causesButton],
+  [/^(Speed|Auto|Step|Step back|Zoom|Branch|(Previous|Next) .*)$/, speedButton],
   [/^Branches$/, branchesButton],
   [/^(Logs|Processes|Axis|Search events|Collapse routine events)$/, diagramToolsButton],
 ];
@@ -51,10 +55,9 @@ export async function use(page, name, press = click) {
 
 /** Opens the panel's tab "Story", "Checks" or "Inspect". */
 export async function openTab(page, name, press = click) {
+  if ((await statusChip(page).getAttribute("aria-expanded")) !== "true") await press(statusChip(page));
   const tab = page.getByRole("tab", { name });
-  const isSelected = (await tab.getAttribute("aria-selected")) === "true";
-  const isCollapsed = await page.locator(".panel .latest").isVisible();
-  if (!isSelected || isCollapsed) await press(tab);
+  if ((await tab.getAttribute("aria-selected")) !== "true") await press(tab);
 }
 
 /** The button of a lens in the Inspect tab. */

@@ -174,7 +174,7 @@ test("the reveal.js snippets have large type, play only on their own slide, and 
   const labs = [0, 1, 2].map((index) => labOf(page, index));
   await Promise.all(labs.map(ready));
   await expectPastedLab(page);
-  await expect(inside(labs[0]).locator("footer .caption")).toHaveCSS("font-size", "19px");
+  await expect(inside(labs[0]).locator(".stage-head")).toHaveCSS("zoom", "1.2");
 
   const times = () => Promise.all(labs.map(async (lab) => (await call(lab, "getState")).time_us));
   const waiting = (await times()).slice(1);

@@ -27,7 +27,7 @@ test("explain() pauses before the violation, and an arrow of its cone opens the 
   const told = await explain(page);
   expect(await state(page)).toMatchObject({ step: told.step - 1, playing: false });
   await expect(story(page).getByRole("listitem")).toContainText([...told.story.map(({ text }) => text), told.reason]);
-  await expect(page.locator(".verdict-banner")).toContainText(told.reason);
+  await expect(page.locator("[data-source|=violation]")).toContainText(told.reason);
   await expect(page.locator("[data-shows=PastArrow]")).toHaveAttribute("d", /^M/);
   await expect(page.locator(".st-story .violation")).toBeInViewport();
   await expectAccessible(page);
@@ -38,8 +38,8 @@ test("explain() pauses before the violation, and an arrow of its cone opens the 
   await expect(page.getByText("What if this message had been dropped?")).toBeVisible();
   await page.mouse.click(...spot);
   const [first, second] = stages(page);
-  await expect(second.locator(".verdict-banner")).toContainText(told.reason);
-  await expect(first.locator(".verdict-banner")).toHaveCount(0);
+  await expect(second.locator("[data-source|=violation]")).toContainText(told.reason);
+  await expect(first.locator("[data-source|=violation]")).toHaveCount(0);
   await expect(differences(page).getByRole("row", { name: told.name }).getByRole("cell")).toHaveText(["holds", "violated"]);
   await expect(differences(page).getByRole("row", { name: /^voted/ }).getByRole("cell")).toHaveText(["none", "n5"]);
   for (const stage of [first, second]) await expect(stage.locator(".glow.differs")).toHaveCount(1);

@@ -39,12 +39,12 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
       expect(await isDrawn(picture)).toBe(true);
       await settled(page);
       const before = { stage: await box(picture), main: await box(page.locator("main")) };
-      const words = await page.locator(".invitation h1").evaluateAll((found) => found.map((words) => words.textContent));
+      const words = await page.locator(".caption h1").evaluateAll((found) => found.map((words) => words.textContent));
       release();
       await ready(page);
       expectSame(await box(page.locator(".layers")), before.stage);
       expectSame(await box(page.locator("main")), before.main);
-      await expect(page.locator(".invitation h1")).toHaveText(words);
+      await expect(page.locator(".caption h1")).toHaveText(words);
       await expect(page.locator("[data-first]")).toHaveCount(0);
     });
   }

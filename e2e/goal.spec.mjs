@@ -3,10 +3,10 @@ import { expect, expectAccessible, open, openWithClock, runUntil, settled, test 
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, time_us) => page.evaluate((time_us) => window.netsplit.seek(time_us), time_us);
-const card = (page) => page.locator(".invitation");
+const card = (page) => page.locator(".caption");
 const done = (page) => page.getByRole("list", { name: "Done" }).getByRole("listitem");
 const causesOf = async (page) => {
-  await page.getByRole("region", { name: "What broke" }).getByRole("button", { name: "Causes" }).click();
+  await page.getByRole("region", { name: "Caption" }).getByRole("button", { name: "Causes" }).click();
   return page.getByRole("list", { name: "How it came about" }).getByRole("button");
 };
 const leaders = async (page) => (await state(page)).nodes.filter((node) => node.role === "leader").map((node) => node.id);
@@ -86,7 +86,7 @@ for (const [name, viewport] of Object.entries({ desk: { width: 1280, height: 800
         const boxes = (selector) => [...document.querySelectorAll(selector)].map((part) => part.getBoundingClientRect()).filter((box) => box.width > 0);
         const nodes = boxes(".stage .node .reach");
         const meets = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
-        return boxes(".guide-card").every((card) => nodes.every((node) => !meets(card, node)));
+        return boxes(".guide").every((card) => nodes.every((node) => !meets(card, node)));
       });
     };
     await open(page, "?lab=raft-election&paused=1&t=300ms");
@@ -108,7 +108,7 @@ test("at 200 % zoom, what broke stays above the play buttons", async ({ page }) 
   await open(page, "?lab=raft-election&variant=forgets-vote&paused=1");
   await page.getByRole("button", { name: "Watch it break" }).click();
   await expect(page.getByRole("button", { name: "Same run, correct variant" })).toBeVisible();
-  const [broken, buttons] = [await page.locator(".broken").boundingBox(), await page.locator(".transport").boundingBox()];
+  const [broken, buttons] = [await page.locator(".caption").boundingBox(), await page.locator(".transport").boundingBox()];
   expect(broken.y + broken.height).toBeLessThanOrEqual(buttons.y);
 });
 
@@ -117,7 +117,7 @@ test("what broke names its causes in order, marks who was part of it, and shows 
   await page.getByRole("button", { name: "Watch it break" }).click();
   const causes = await causesOf(page);
   await expect(causes).toHaveText([/n1 starts an election for term 1/, /n1 crashes/, /n1 restarts/, /n1 votes for n5/]);
-  await expect(page.getByRole("region", { name: "What broke" }).getByText("The vote is kept in memory only: a server that restarts votes again in the same term.", { exact: true })).toBeVisible();
+  await expect(page.getByRole("region", { name: "Caption" }).getByText("The vote is kept in memory only: a server that restarts votes again in the same term.", { exact: true })).toBeVisible();
   await expect(page.getByRole("button", { name: /^n1, .*part of what broke$/ })).toBeVisible();
   // n5 is named as well, but did nothing wrong.
   await expect(page.getByRole("button", { name: /part of what broke$/ })).toHaveCount(1);

@@ -9,7 +9,7 @@ const wait = (page, us) => page.evaluate((us) => window.netsplit.seek(window.net
 /** The scene's box, after checking that the guide is clear of it. */
 async function sceneBox(page) {
   await settled(page);
-  const [card, scene] = [await page.locator(".guide-card").boundingBox(), await page.locator(".layers").boundingBox()];
+  const [card, scene] = [await page.locator(".guide").boundingBox(), await page.locator(".layers").boundingBox()];
   expect(card.y + card.height <= scene.y + 1 || card.y >= scene.y + scene.height - 1 || card.x + card.width <= scene.x + 1, "the guide is above, below or beside the scene").toBe(true);
   return scene;
 }
@@ -22,12 +22,12 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
       await open(page, "?lab=gossip&paused=1");
       const before = await sceneBox(page);
       for (let hints = 0; hints < 3; hints += 1) {
-        await expect(page.locator(".invitation p")).toBeInViewport({ ratio: 1 });
-        await page.locator(".invitation .acts button").first().click();
+        await expect(page.locator(".caption p")).toBeInViewport({ ratio: 1 });
+        await page.locator(".caption .acts button").first().click();
         await wait(page, 100_000);
         expect(await sceneBox(page)).toEqual(before);
       }
-      await page.locator(".invitation").getByRole("button", { name: "Take the tour" }).click();
+      await page.locator(".caption").getByRole("button", { name: "Take the tour" }).click();
       await expect(page.locator(".guide").getByRole("region", { name: "Tour" })).toContainText("Step 1 of");
     });
 
@@ -35,7 +35,8 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
       await open(page, "?lab=paxos&variant=ignores-accepted-value&paused=1");
       const before = await sceneBox(page);
       await page.getByRole("button", { name: "Watch it break" }).click();
-      for (const name of [/^Agreement is violated/, "Causes", "Explain", "Same run, correct variant"]) {
+      await expect(page.getByRole("heading", { name: "Agreement is violated" })).toBeInViewport({ ratio: 1 });
+      for (const name of ["Causes", "Same run, correct variant"]) {
         await expect(page.locator(".guide").getByRole("button", { name })).toBeInViewport({ ratio: 1 });
       }
       expect(await sceneBox(page)).toEqual(before);
@@ -58,7 +59,7 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
         expect(await sceneBox(page), `step ${index + 1}`).toEqual(before);
         await expect(next).toBeInViewport({ ratio: 1 });
         expect((await next.boundingBox()).y).toBe(y);
-        violations += await page.locator(".tour .verdict-banner").count();
+        violations += await page.locator(".violation-line").count();
       }
       expect(violations).toBeGreaterThan(0);
     });
@@ -74,7 +75,7 @@ test("every lab's opening hint fits its card", PER_LAB, async ({ page }) => {
     for (const [name, viewport] of Object.entries(WINDOWS)) {
       await page.setViewportSize(viewport);
       await settled(page);
-      if (await page.locator(".invitation .now").evaluate((text) => text.scrollHeight > text.clientHeight + 1)) clipped.push(`${id}, ${name}`);
+      if (await page.locator(".caption-words").evaluate((text) => text.scrollHeight > text.clientHeight + 1)) clipped.push(`${id}, ${name}`);
     }
   }
   expect(clipped).toEqual([]);
@@ -83,7 +84,7 @@ test("every lab's opening hint fits its card", PER_LAB, async ({ page }) => {
 test("a lab's own workload does not complete a step for the user", async ({ page }) => {
   await open(page, "?lab=mvcc&paused=1&set.begin-every-ms=300");
   await wait(page, 5_000_000);
-  const title = page.locator(".invitation h1");
+  const title = page.locator(".caption h1");
   await expect(title).toHaveText("Two doctors want to leave.");
   await page.getByRole("button", { name: "Let both leave" }).first().click();
   await wait(page, 5_000_000);
@@ -101,7 +102,7 @@ test("a step that replaces the run says so", async ({ page }) => {
 test("a short recording plays slowly enough to be watched", async ({ page }) => {
   await open(page, "?lab=state-machine&variant=own-order&paused=1");
   await page.getByRole("button", { name: "Watch it break" }).click();
-  await expect(page.locator(".verdict-banner")).toBeVisible();
+  await expect(page.locator("[data-source|=violation]")).toBeVisible();
   const { time_us, speed } = await page.evaluate(() => window.netsplit.getState());
   expect(time_us / 1e6 / speed, "seconds of playback").toBeGreaterThanOrEqual(1.9);
 });

@@ -20,7 +20,7 @@ async function enter(control) {
 
 /** Acts on the run with `press`, and returns its digest. */
 async function journey(page, press, id) {
-  const offer = page.locator(".invitation .acts button:enabled").first();
+  const offer = page.locator(".caption .acts button:enabled").first();
   if (await offer.count()) {
     await press(offer);
     expect(await commands(page)).not.toEqual([]);

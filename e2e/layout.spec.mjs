@@ -1,7 +1,7 @@
 // The page at every size that somebody has, measured in real boxes: nothing runs over, nothing lies on anything else, the stage
 // can be seen and read, and nothing moves by itself. Each lab is opened once and resized.
 import { readFileSync } from "node:fs";
-import { control, openTab, use } from "./controls.mjs";
+import { control, openTab, statusChip, use } from "./controls.mjs";
 import { expect, open, settled, test } from "./fixtures.mjs";
 import { overlaps, overlapsInTour, stageTextFaults } from "./overlaps.mjs";
 import { PER_LAB, STAGE_EXAMPLES, selectedLabs } from "./selection.mjs";
@@ -16,7 +16,7 @@ const EMBEDS = ["640x420", "800x500"];
 const STAGE_HEIGHT_MIN = 240;
 const TOUR_STAGE_HEIGHT_MIN = 200;
 
-const CONTROLS_MAX = 16;
+const CONTROLS_MAX = 15;
 
 /** What is wrong with the page as it stands. */
 function faults(stageMin) {
@@ -32,7 +32,7 @@ function faults(stageMin) {
   if (height < stageMin) wrong.push(`the stage is ${Math.round(height)} high`);
 
   // Controls lie on nothing, and within what holds them, unless that scrolls.
-  const controls = [...document.querySelectorAll("header > *, .tools button, .stage-bar button, .transport > *, .axis, .playback > .anchor, .tabs button, .invitation button, .tour-way button, .live-controls label, .headlines svg")];
+  const controls = [...document.querySelectorAll("header > *, .tools button, .stage-bar button, .transport > *, .axis, .status, .playback > .anchor, .tabs button, .caption button, .tour-way button, .live-controls label, .headlines svg")];
   const boxes = controls.filter((element) => seen(element) && !element.classList.contains("space"));
   const apart = boxes.map((element) => [element, element.getBoundingClientRect()]).filter(([, box]) => box.width > 1 && box.height > 1);
   apart.forEach(([one, a], place) => {
@@ -53,7 +53,7 @@ function faults(stageMin) {
 
   // Words beside the cluster are not on its nodes, and no control is either.
   const nodes = [...document.querySelectorAll(".layers .node .reach")].filter(seen).map((node) => [node, node.getBoundingClientRect()]);
-  const beside = [...document.querySelectorAll(".invitation h1, .invitation p, .invitation button, .tools button, .stage-bar button")];
+  const beside = [...document.querySelectorAll(".caption h1, .caption p, .caption button, .tools button, .stage-bar button")];
   for (const element of beside.filter((element) => seen(element) && element.offsetWidth > 1)) {
     const range = document.createRange();
     range.selectNodeContents(element);
@@ -83,7 +83,7 @@ function faults(stageMin) {
 function visibleControls() {
   const controls = document.querySelectorAll('a[href], button:not([role="tab"]), input, select, textarea, summary, [role="tablist"]');
   const counts = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest('.layers, .st-body, .unseen, [role="log"]');
-  return [...controls].filter(counts).map((element) => element.ariaLabel ?? element.textContent.trim().slice(0, 30));
+  return [...controls].filter(counts).map((element) => element.ariaLabel ?? element.textContent.trim().slice(-30));
 }
 
 async function measure(page, sizes, stageMin = STAGE_HEIGHT_MIN) {
@@ -102,9 +102,9 @@ for (const { id } of selectedLabs) {
   test(`${id} opens with at most ${CONTROLS_MAX} controls, and fits into every window`, PER_LAB, async ({ page }) => {
     await open(page, `?lab=${id}&paused=1`);
     await expect(page.getByRole("button", { name: /^Speed: / })).toBeVisible();
-    await expect(page.getByRole("tablist")).toBeVisible();
+    await expect(statusChip(page)).toBeVisible();
     const names = await page.evaluate(visibleControls);
-    expect(names).toEqual(expect.arrayContaining(["Play", "Time", "More", "Panel"]));
+    expect(names).toEqual(expect.arrayContaining(["Play", "Time", "More", expect.stringContaining("Details")]));
     expect.soft(names.length, names.join(", ")).toBeLessThanOrEqual(CONTROLS_MAX);
     // With the lab's own panes, whose columns are measured too.
     await openTab(page, "Inspect");
@@ -238,7 +238,7 @@ test("nothing moves when a leader comes, when words grow, or with the first bran
 
 test("the list of tours closes with Escape and with a press elsewhere, and stands alone", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
-  const [tours, share] = ["Take the tour", "Share"].map((name) => page.locator("header").getByRole("button", { name, exact: true }));
+  const [tours, share] = ["Tour", "Share"].map((name) => page.locator("header").getByRole("button", { name, exact: true }));
   const list = page.getByRole("dialog", { name: "Tours of this lab" });
   await tours.click();
   await expect(list).toBeVisible();

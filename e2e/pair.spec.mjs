@@ -98,7 +98,7 @@ test("each has its own verdicts", async ({ page }) => {
   await seek(page, run.end.time_us);
   await expect(second.getByRole("button", { name: /is violated/ })).toBeVisible();
   await expect(first.getByRole("button", { name: /is violated/ })).toHaveCount(0);
-  await expect(second.locator(".side + .broken")).toBeVisible();
+  await expect(second.locator(".side.is-violated")).toBeVisible();
   await expect(first.locator(".side")).not.toContainText(/violated/i);
   expect((await state(page)).verdicts.filter(({ status }) => status === "violated")).toEqual([]);
   // It leads both to the step that shows it.

@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
+import { use } from "./controls.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 
 const ECHO = 'node.on("echo", ({ echo }) => ({ echo }));\n';
@@ -142,7 +143,7 @@ test("the opening bug is found, explained, fixed and confirmed", async ({ page }
   expect((await state(page)).variant).toBe("broadcast-template");
   await editor(page).press("ControlOrMeta+End");
   await page.keyboard.insertText("// Edited");
-  await button(page, "Find a bug").click();
+  await use(page, "Find a bug");
   const dialog = page.getByRole("dialog", { name: "Find a bug" });
   await button(dialog, "Open this run").click({ timeout: 120_000 });
   await expect(dialog).toHaveCount(0);
@@ -190,14 +191,14 @@ test("netsplit open replays a program's test on the stage", async ({ page, compl
     complaints.allow(new RegExp(`another origin: ${new URL(address).origin}`));
     await page.goto(address);
     await expect(page).toHaveTitle("Test echo-1 · netsplit");
-    await expect(page.locator(".verdict-banner b")).toHaveText("Wrong echo");
+    await expect(page.locator("[data-source|=violation] h1")).toHaveText("Wrong echo");
     await expect(page.getByRole("region", { name: "Stderr of the nodes" })).toContainText("<i>got init");
     await expect(page.getByRole("region", { name: "Latency and throughput" })).toContainText("median");
     await expect(button(page, "Find a bug")).toBeHidden();
     await expectAccessible(page);
     await page.getByRole("slider", { name: "Time", exact: true }).fill("0");
     expect(await page.evaluate(async () => (await netsplit.ready).getState().summary.safety.severity)).toBe("ok");
-    await page.locator(".verdict-banner").click();
+    await page.locator("[data-source|=violation]").click();
     expect((await violation(page)).property).toBe("wrong-echo");
 
     await page.goto(new URL("?lab=vector-clocks&log=test.log", address).href);

@@ -1,6 +1,7 @@
 // Find a bug: a worker finds the run that the command line finds, and it opens just before its violation.
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { use } from "./controls.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 import { letThrough } from "./routes.mjs";
 import { PER_LAB, selectedLabs } from "./selection.mjs";
@@ -11,7 +12,7 @@ const button = (within, name) => within.getByRole("button", { name, exact: true 
 
 async function search(page, query) {
   await open(page, `?${query}&paused=1`);
-  await button(page, "Find a bug").press("Enter");
+  await use(page, "Find a bug", (button) => button.press("Enter"));
   return page.getByRole("dialog", { name: "Find a bug" });
 }
 
@@ -39,13 +40,13 @@ for (const [lab, variant] of [
     expect(paused.verdicts.map(({ status }) => status)).not.toContain("violated");
     const named = new RegExp(wanted.reason.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replace(/\b[a-z]\d+\b/g, "[\\w ’]+"));
     await expect(page.getByRole("region", { name: "Why it broke" })).toContainText(named);
-    await expect(page.locator(".verdict-banner b")).toContainText(/is about to (be violated|happen)$/);
+    await expect(page.locator("[data-source|=violation] h1")).toContainText(/is about to (be violated|happen)$/);
     await expect(page.locator(".st-story .violation")).toBeAttached();
     // The link goes on to the violation.
     const link = await page.evaluate(() => netsplit.shareUrl());
     await page.goto("about:blank");
     await open(page, new URL(link).hash);
-    await expect(page.locator(".verdict-banner")).toContainText(named);
+    await expect(page.locator("[data-source|=violation]")).toContainText(named);
     expect((await state()).digest).toBe(cli("replay", wanted.run).digest);
   });
 }
@@ -55,7 +56,7 @@ test("the next search keeps the user's settings, and not those of the hit that i
   await expect(dialog.getByRole("status")).toContainText("Settings changed: nodes=3", { timeout: 60_000 });
   await button(dialog, "Open this run").click();
   await expect(dialog).toHaveCount(0);
-  await button(page, "Find a bug").click();
+  await use(page, "Find a bug");
   await dialog.getByRole("combobox").selectOption("correct");
   await expect(dialog.getByRole("status")).toContainText("settings: heartbeat-ms=40.");
 });
@@ -68,8 +69,8 @@ for (const [lab, variant] of [
     test.setTimeout(300_000);
     await open(page, `?lab=${lab}&variant=${variant}&paused=1`);
     await button(page, "Watch it break").click();
-    await expect(page.locator(".verdict-banner")).toBeVisible();
-    await button(page, "Find a bug").click();
+    await expect(page.locator("[data-source|=violation]")).toBeVisible();
+    await use(page, "Find a bug");
     const dialog = page.getByRole("dialog", { name: "Find a bug" });
     await expect(button(dialog, "Open this run")).toBeVisible({ timeout: 180_000 });
     await expect(dialog.getByRole("status")).toContainText("violated:");
@@ -83,7 +84,7 @@ test("no search inherits the settings of a recording or a tour, and the next run
   await open(page, "?lab=raft-election&paused=1");
   const dialog = page.getByRole("dialog", { name: "Find a bug" });
   const settingsOfSearch = async () => {
-    await button(page, "Find a bug").click();
+    await use(page, "Find a bug");
     await expect(dialog.getByRole("status")).toContainText("Searching");
     const settings = await dialog.getByRole("status").locator("small").allTextContents();
     await page.keyboard.press("Escape");

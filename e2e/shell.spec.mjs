@@ -1,5 +1,5 @@
 // The lab page around the stage: all controls within two clicks, and a panel that follows addresses and tours.
-import { control, lensButton, openTab, use } from "./controls.mjs";
+import { control, lensButton, openTab, statusChip, use } from "./controls.mjs";
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 
 const DESK = { width: 1280, height: 800 };
@@ -30,7 +30,7 @@ for (const [size, viewport] of Object.entries({ desk: DESK, phone: PHONE })) {
       await page.keyboard.press("Escape");
       await expect(page.getByRole("dialog")).toHaveCount(0);
     }
-    await tab(page, "Inspect").click();
+    await openTab(page, "Inspect");
     const lenses = await page.evaluate(() => window.netsplit.labs().find(({ id }) => id === "raft-log").lenses);
     await expect(page.getByRole("group", { name: "Lenses" }).getByRole("button")).toHaveCount(lenses.length - ["story", "checks"].length);
   });
@@ -42,7 +42,7 @@ for (const [size, viewport] of Object.entries({ desk: DESK, phone: PHONE })) {
       await openTab(page, name);
       await expectAccessible(page);
     }
-    for (const name of ["Help", "Reset"]) {
+    for (const name of ["Help", "Step back"]) {
       await control(page, name);
       await expectAccessible(page, ".popover");
       await page.keyboard.press("Escape");
@@ -73,7 +73,7 @@ test("variants are named by their kind", async ({ page }) => {
   await open(page, "?lab=hash-ring&paused=1");
   const variants = await page.evaluate(() => window.netsplit.labs().find(({ id }) => id === "hash-ring").variants);
   const label = ({ kind, title }) => ({ correct: "Correct", bug: `Bug: ${title}`, cost: `Trade-off: ${title}` })[kind];
-  await expect(page.getByRole("combobox", { name: "Variant" }).getByRole("option")).toHaveText(variants.map(label));
+  await expect(page.getByRole("combobox", { name: "Variant" }).getByRole("option")).toHaveText([...variants.map(label), "Find a bug…"]);
   expect(new Set(variants.map(({ kind }) => kind)).size).toBe(3);
 });
 
@@ -109,7 +109,8 @@ test("an address opens the tab of its first lens, with all of its lenses", async
 test("the story has its tab to itself at first, and when an address asks for it", async ({ page }) => {
   for (const query of ["lab=raft-log", "lab=gossip&lens=story"]) {
     await open(page, `?${query}&paused=1&t=1s`);
-    await expect(page.locator(".panel .story")).toBeVisible();
+    if (!query.includes("lens")) await statusChip(page).click();
+    await expect(page.locator(".panel .story:not(.unseen)")).toBeVisible();
     await settled(page);
     await expect(page.locator(".panel .pane"), query).toHaveCount(0);
   }
@@ -128,12 +129,14 @@ test("on a phone a tour opens its pane, and every control that it highlights is 
 
 test("the summary of the checks follows the run", async ({ page }) => {
   await open(page, "?lab=raft-election&variant=fixed-timeout&paused=1&t=0s");
+  await expect(statusChip(page)).toContainText("Checks hold");
+  await openTab(page, "Story");
   const summary = page.locator(".checks-summary");
   const safety = (await state(page)).verdicts.filter(({ kind }) => kind === "always");
   await expect(summary).toContainText(`All ${safety.length} safety checks hold`);
   await page.evaluate(() => window.netsplit.seek(8_000_000));
   const { name } = (await state(page)).verdicts.find(({ status }) => status === "violated");
-  await expect(summary).toContainText(`Violated: ${name}`);
+  for (const part of [summary, statusChip(page)]) await expect(part).toContainText(`Violated: ${name}`);
   await expect(tab(page, "Checks")).toHaveAttribute("aria-selected", "true");
 });
 
@@ -179,7 +182,49 @@ test("a speed from the menu is set and shown", async ({ page }) => {
   await expect(page.getByRole("button", { name: "Speed: 0.5×" })).toBeFocused();
 });
 
-test("the caption is never blank", async ({ page }) => {
-  await open(page, "?lab=load-balancing&paused=1&t=0s&embed=1");
-  await expect(page.locator("footer .caption")).toHaveText(/\w+ \w+/);
+test("the panel starts closed, opens from the status by keyboard, and stays as the reader left it", async ({ page }) => {
+  await open(page, "?lab=raft-log&paused=1");
+  await expect(tab(page, "Story")).toHaveCount(0);
+  await expectAccessible(page);
+  await statusChip(page).press("Enter");
+  await expect(tab(page, "Story")).toBeFocused();
+  await open(page, "?lab=gossip&paused=1");
+  await page.getByRole("button", { name: "Close the panel" }).press("Enter");
+  await expect(statusChip(page)).toBeFocused();
+  await open(page, "?lab=raft-log&paused=1");
+  await expect(tab(page, "Story")).toHaveCount(0);
+});
+
+test("the variant menu opens Find a bug, and keeps its variant", async ({ page }) => {
+  await open(page, "?lab=raft-election&paused=1");
+  await page.locator(".variant select").selectOption({ label: "Find a bug…" });
+  await expect(page.getByRole("dialog", { name: "Find a bug" })).toBeVisible();
+  await expect(page.locator(".variant select")).toHaveValue("correct");
+});
+
+test("opening the panel takes no room from a challenge's words", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await open(page, "?challenge=saga/pay-for-nothing");
+  await use(page, "Hint");
+  const before = await page.locator(".tour-words").boundingBox();
+  await openTab(page, "Story");
+  expect(await page.locator(".tour-words").boundingBox()).toEqual(before);
+  await expect(page.locator(".tour-words")).toBeInViewport({ ratio: 1 });
+});
+
+test("a step's pane stands beside the picture, without tabs or the story", async ({ page }) => {
+  for (const query of ["", "&present=1"]) {
+    await open(page, `?tour=cut-the-leader-off&step=6${query}`);
+    await expect(page.locator(".lens-log .pane-grid")).toBeInViewport({ ratio: 0.99 });
+    await expect(page.getByRole("tab")).toHaveCount(0);
+    await expect(page.locator(".story:not(.unseen)")).toHaveCount(0);
+  }
+});
+
+test("a figure without a guide has the callout as its caption", async ({ page }) => {
+  for (const query of ["guide=0", "chrome=none"]) {
+    await open(page, `?lab=raft-election&embed=1&t=200ms&${query}`);
+    await expect(region(page, "Caption").getByRole("heading")).toHaveText((await state(page)).scene.callout.title);
+    await expect(region(page, "Caption").getByRole("button")).toHaveCount(0);
+  }
 });

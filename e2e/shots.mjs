@@ -101,7 +101,7 @@ const LAB_LOOKS = [
 async function takeUp(page) {
   await page.locator(".node").first().waitFor({ state: "attached" });
   await page.evaluate(() => {
-    document.querySelector(".invitation .acts button")?.click();
+    document.querySelector(".caption .acts button")?.click();
     // Twenty seconds of watching.
     const { time_us, speed } = window.netsplit.getState();
     window.netsplit.seek(time_us + Math.round(20_000_000 * speed));

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { use } from "./controls.mjs";
 import { expect, test as base } from "./fixtures.mjs";
 import { filesOf, runOf, systems } from "./systems.mjs";
 import { expectPlace, openNotes } from "./talk.mjs";
@@ -55,7 +56,7 @@ test("one file has all labs, with pictures, font, recorded bugs, tours and add-o
 
   // A file cannot start a worker.
   await visit(page, `${file}?lab=paxos&variant=reuses-ballot`);
-  await page.getByRole("button", { name: "Find a bug" }).click();
+  await use(page, "Find a bug");
   await expect(page.getByRole("button", { name: "Open this run" })).toBeVisible();
 });
 

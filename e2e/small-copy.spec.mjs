@@ -8,6 +8,7 @@ import serveStatic from "serve-static";
 import { DIST, ROOT, plainName } from "../packages/netsplit/contents.mjs";
 import { readInventory } from "../packages/netsplit/inventory.mjs";
 import { offlineFiles, sha256 } from "../packages/netsplit/rewrite.mjs";
+import { use } from "./controls.mjs";
 import { expect, test as base } from "./fixtures.mjs";
 import { runOf } from "./systems.mjs";
 
@@ -95,7 +96,7 @@ test("it opens its first lab, and has tours, links, source, export and search", 
   await page.goto(`${site.app}?lab=synod&variant=reuses-ballot&paused=1&lens=code`);
   await labOf(page);
   await expect(page.locator("netsplit-code mark").first()).toBeVisible();
-  await page.getByRole("button", { name: "Find a bug" }).click();
+  await use(page, "Find a bug");
   await expect(page.getByRole("button", { name: "Open this run" })).toBeVisible();
 });
 

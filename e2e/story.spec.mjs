@@ -40,7 +40,7 @@ test("the story tells turning points, and what lies between them in one line tha
   await expectAccessible(page, ".panel");
   // Without a panel the caption has the newest turning point, whatever smaller has come since.
   await busy(page, "?lab=raft-election&paused=1&embed=1");
-  await expect(page.locator(".caption").filter({ visible: true })).toContainText("n2 leads term 2");
+  await expect(page.locator(".timeline-tip").filter({ visible: true })).toContainText("n2 leads term 2");
 });
 
 test("a command is muted, moved past another and removed, and undo takes each back", async ({ page }) => {
@@ -90,7 +90,7 @@ test("a mark is dragged to another time; a click still leads there", async ({ pa
   await page.mouse.move(from, y);
   await page.mouse.down();
   await page.mouse.move((from + past) / 2, y, { steps: 4 });
-  await expect(page.locator(".caption")).toContainText(/n1 crashed → 0\.\d+ s/);
+  await expect(page.locator(".timeline-tip")).toContainText(/n1 crashed → 0\.\d+ s/);
   await page.mouse.move(past, y, { steps: 4 });
   await page.mouse.up();
   const run = await page.evaluate(() => window.netsplit.run());
@@ -253,7 +253,7 @@ test.describe("a first visit", () => {
 
   test("draws attention to the hint's button until it is pressed", async ({ page }) => {
     await page.goto("./?lab=gossip");
-    const offer = page.locator(".invitation .acts button").first();
+    const offer = page.locator(".caption .acts button").first();
     await expect(offer).toHaveCSS("animation-name", "guide-pulse");
     await offer.click();
     await expect(offer).toHaveCSS("animation-name", "none");

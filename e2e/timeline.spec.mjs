@@ -9,7 +9,7 @@ const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
 const leaders = ({ nodes }) => nodes.filter((node) => node.role === "leader");
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const slider = (page) => page.getByRole("slider", { name: "Time" });
-const caption = (page) => page.locator(".caption");
+const caption = (page) => page.locator(".timeline-tip");
 const marks = (page) => page.getByRole("group", { name: "Marks" }).getByRole("button");
 const lanes = (page) => page.getByRole("group", { name: "Branches" }).locator(".lane");
 

@@ -119,7 +119,7 @@ for (const id of TOURS) {
     await lab.focus();
     await page.keyboard.press(way.key);
     await expect(lab).toHaveValue(way.lab);
-    const offer = page.locator("header").getByRole("button", { name: "Take the tour" });
+    const offer = page.locator("header").getByRole("button", { name: "Tour", exact: true });
     for (let presses = 0; presses < 20 && !(await offer.evaluate((element) => element === document.activeElement)); presses += 1) {
       await page.keyboard.press("Tab");
     }
@@ -348,7 +348,7 @@ test("a tour is fine for everybody, in both themes", async ({ page }) => {
   await button(page, "Leave the tour").click();
   await page.getByRole("combobox", { name: "Lab" }).selectOption("raft-election");
   await settled(page);
-  await page.locator("header").getByRole("button", { name: "Take the tour" }).click();
+  await page.locator("header").getByRole("button", { name: "Tour", exact: true }).click();
   // The whole page, but for the tabs: the open menu covers part of one, which counts as too small.
   await expectAccessible(page, { exclude: [[".tabs"]] });
 });

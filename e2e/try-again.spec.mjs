@@ -2,7 +2,7 @@
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { PER_LAB, selectedLabs } from "./selection.mjs";
 
-const actions = (page) => page.locator(".invitation .acts");
+const actions = (page) => page.locator(".caption .acts");
 const button = (page, name) => actions(page).getByRole("button", { name, exact: true });
 const disabled = (page) => actions(page).getByRole("button", { disabled: true });
 const commands = (page) => page.evaluate(() => window.netsplit.run().commands);
@@ -16,7 +16,7 @@ async function expectRestart(page) {
   await expect(disabled(page)).toHaveCount(0);
   await button(page, "Try again").press("Enter");
   await expect(button(page, "Try again")).toHaveCount(0);
-  await expect(page.locator(".invitation .now")).toBeFocused();
+  await expect(page.locator(".caption-words")).toBeFocused();
   await expect(actions(page).getByRole("button").first()).toBeEnabled();
   await expect(disabled(page)).toHaveCount(0);
   expect(await commands(page)).toEqual([]);
@@ -37,7 +37,7 @@ test("cap: after waiting until the tickets are sold", async ({ page }) => {
   await button(page, "Cut London off").click();
   await expect(button(page, "Try again"), "the next hint may still come").toHaveCount(0);
   await keepWatching(page);
-  await expectAccessible(page, ".invitation");
+  await expectAccessible(page, ".caption");
   await expectRestart(page);
   expect(await page.evaluate(() => window.netsplit.getState().seed)).toBe(3);
 });
@@ -52,7 +52,7 @@ for (const [lab, presses, title, settings = ""] of [
       await wait(page, 300_000);
       await actions(page).getByRole("button").first().click();
     }
-    const heading = page.locator(".invitation h1");
+    const heading = page.locator(".caption h1");
     for (let waits = 0; waits < 25 && !title.test(await heading.textContent()); waits += 1) {
       expect(await button(page, "Try again").count()).toBe(0);
       await wait(page, 200_000);
@@ -73,7 +73,7 @@ test("no lab's card ends on a disabled button, whether its buttons are pressed i
   const labs = page.getByRole("combobox", { name: "Lab" });
   const pressAll = async () => {
     for (let presses = 0; presses < 4; presses += 1) {
-      await page.evaluate(() => [...document.querySelectorAll(".invitation .acts > button:enabled:not(.primary, .try-again)")].at(-1)?.click());
+      await page.evaluate(() => [...document.querySelectorAll(".caption .acts > button:enabled:not(.primary, .try-again)")].at(-1)?.click());
     }
   };
   const crashAll = () =>

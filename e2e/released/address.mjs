@@ -67,7 +67,7 @@ function effects() {
     tourStep: window.netsplit.getTour()?.index,
     challenge: shows('[aria-label="Challenge"]'),
     caption: document.body.innerText.includes("Pinned caption"),
-    guide: shows(".guide-card"),
+    guide: shows(".guide .acts"),
     talk: history.state?.talk?.name,
   };
 }

@@ -37,7 +37,7 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
                 <h2>"Network"</h2>
                 <FormItem form opens=Dialog::Split icon=Icon::Split />
                 {(!lab.actions.is_empty()).then(|| view! { <CutOffLeader /> })}
-                {(has_distance && !untrack(|| distance::is_offered(playground))).then(|| view! { <DistanceSwitch /> })}
+                {(has_distance && untrack(|| router.tours().is_running() || !distance::is_offered(playground))).then(|| view! { <DistanceSwitch /> })}
             </div>
         }
         .into_any()

@@ -59,17 +59,17 @@ pub fn Tools() -> impl IntoView {
     let has_header = Memo::new(move |_| router.chrome == Chrome::Full && !router.present.get());
     let offers_heal = Memo::new(move |_| has_task.get() || playground.is_highlighted("heal-all"));
     let offers_undo = Memo::new(move |_| is_exploring.get() || playground.is_highlighted("undo"));
-    // A challenge and the home page have their own way to start over.
-    let offers_reset = Memo::new(move |_| is_unguided.get() && !app.in_challenge() && !router.home.get());
+    // A challenge has its own way to start over.
+    let offers_reset = Memo::new(move |_| is_unguided.get() && !app.in_challenge());
     // Without a button in the lab's prompt, cutting off the leader is the first thing to try.
     let offers_cut_off = Memo::new(move |_| {
         is_exploring.get() && playground.lab.get().actions.is_empty() || playground.is_highlighted("cut-off")
     });
     let offers_server = Memo::new(move |_| has_task.get() && ring.ring.with(Option::is_some) && !router.home.get());
     let offers_seed = Memo::new(move |_| playground.is_highlighted("seed"));
-    let offers_distance = Memo::new(move |_| has_task.get() && distance::is_offered(playground));
+    let offers_distance = Memo::new(move |_| is_unguided.get() && distance::is_offered(playground));
     view! {
-        <div class="tools" class:no-task=move || !has_task.get() role="toolbar" aria-label="Actions">
+        <div class="tools" role="toolbar" aria-label="Actions">
             <SelectedToken />
             <selection::SelectionRow />
             <div class="tool-row">
