@@ -188,7 +188,7 @@ test("the search for overlaps finds text on a node and on other text", async ({ 
     const stray = Object.assign(document.createElement("span"), { textContent: "stray text on a node" });
     Object.assign(document.body.appendChild(stray).style, { position: "fixed", ...place });
   }, { left: `${x}px`, top: `${y + height / 2 - 16}px` });
-  expect(await overlaps(page)).toEqual(expect.arrayContaining(['"Follower" overlaps "stray text on a node"', '"stray text on a node" overlaps node n1']));
+  expect(await overlaps(page)).toEqual(expect.arrayContaining(['"n1" overlaps "stray text on a node"', '"stray text on a node" overlaps node n1']));
 });
 
 test("the search for overlaps finds text on a card, and text that is small or clipped", async ({ page }) => {

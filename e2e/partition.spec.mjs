@@ -10,6 +10,8 @@ const N1_MOVED = [["n1", "n2", "n3", "c2"], ["n4", "n5", "c1"]];
 
 /** Opens the election with n3 as the leader, and draws a line down between n1 and n3. */
 async function split(page, drag) {
+  // Without the glide, nodes are at their places at once.
+  await page.emulateMedia({ reducedMotion: "reduce" });
   await open(page, "?lab=raft-election&t=300ms&paused=1");
   const [[left], [right], box] = [await nodeCenter(page, "n1"), await nodeCenter(page, "n3"), await page.locator(".layers").boundingBox()];
   await drag(page, [box.y + 3, box.y + box.height - 3].map((y) => [(left + right) / 2, y]));
@@ -22,8 +24,8 @@ async function dragAcrossAndUndo(page, drag) {
   await drag(page, [home, target]);
   await expect.poll(() => sides(page)).toEqual(N1_MOVED);
   const [[x, y], { width }] = [await nodeCenter(page, "n1"), await nodeButton(page, "n2").locator(".reach").boundingBox()];
-  expect(Math.hypot(x - target[0], y - target[1]), "n1 is nudged clear of n2").toBeGreaterThan(width - 10);
-  await expect(button(page, "Distance is latency")).toBeVisible();
+  const neighbor = await nodeCenter(page, "n2");
+  expect(Math.hypot(x - neighbor[0], y - neighbor[1]), "n1 stands clear of n2").toBeGreaterThan(width - 10);
   await expectAccessible(page);
 
   await button(page, "Undo").click();
@@ -41,7 +43,7 @@ test.describe("on a phone", () => {
 
 test("a node changes sides by keyboard, with the settings and Heal all in sight", async ({ page }) => {
   await split(page, dragMouse);
-  await expect(page.locator(".sides-text")).toContainText("Majority: 3 of 5 (n1, n4, n5, c1). Minority: 2 of 5 (n2, n3, c2).");
+  await expect(page.locator(".sides-text")).toContainText("Majority: 3 of 5 (n1, n4, n5, Alice). Minority: 2 of 5 (n2, n3, Bob).");
   await nodeButton(page, "n1").press("Enter");
   await button(page, "Change side").press("Enter");
   expect(await sides(page)).toEqual(N1_MOVED);

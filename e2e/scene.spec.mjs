@@ -118,10 +118,10 @@ test.describe("on a phone", () => {
 
   test("a selected card shows the details that it dropped", async ({ page }) => {
     await open(page, LAB);
-    await expect(page.locator(".scene-node").nth(1)).not.toContainText("Balance");
+    await expect(page.locator(".scene-node").nth(1)).not.toContainText("State");
     await expect(nodeButton(page, "n2")).toHaveAccessibleName(/^n2, Alice’s bank, .*Balance: \$\d+/);
     await nodeButton(page, "n2").tap();
-    await expect(page.locator(".node-details")).toContainText(/Alice’s bank n2Balance: \$\d+/);
+    await expect(page.locator(".node-details")).toContainText(/^Alice’s bank n2.*State: /);
   });
 });
 

@@ -4,11 +4,13 @@ use std::rc::Rc;
 
 use render::emphasis::Emphasis;
 use render::ring::{self, RingArranger};
-use render::{Arranger, Layout, Viewport};
+use render::{Arranger, Glide, Layout, Viewport};
 use session::Session;
 use view::Stage;
 use view::layout::{HEIGHT, Point, WIDTH};
 use view::lens::ring::Ask;
+
+use crate::{Event, Host};
 
 /// A node that is being dragged.
 pub(crate) struct DraggedNode {
@@ -24,6 +26,9 @@ pub(crate) struct Surface {
     pub dragged: Option<DraggedNode>,
     /// Set while the stage is shown as a ring.
     pub ring: Option<ring::Input>,
+    /// The viewing time for a glide, or `None` while nodes must jump to their places.
+    glide_ms: Option<f64>,
+    glide: Glide,
     arranger: Arranger,
     ring_arranger: RingArranger,
 }
@@ -36,6 +41,8 @@ impl Default for Surface {
             is_visible: true,
             dragged: None,
             ring: None,
+            glide_ms: None,
+            glide: Glide::default(),
             arranger: Arranger::default(),
             ring_arranger: RingArranger::default(),
         }
@@ -43,10 +50,34 @@ impl Default for Surface {
 }
 
 impl Surface {
+    /// Decides whether nodes glide during an event. They do not on a jump to another moment or run.
+    pub const fn begin_event(&mut self, event: &Event, host: Host) {
+        let is_seek = matches!(
+            event,
+            Event::Seek(_)
+                | Event::SeekInSlices(_)
+                | Event::SeekStep(_)
+                | Event::StepBack
+                | Event::Timer(_)
+                | Event::Explain
+        );
+        let is_restart =
+            matches!(event, Event::GoToStart(_) | Event::Reset | Event::Reseed(_) | Event::ChooseVariant(_));
+        let is_other_run =
+            matches!(event, Event::Open { .. } | Event::Restore(_) | Event::GoBack | Event::ShowBranch(_));
+        let jumps = is_seek || is_restart || is_other_run || host.prefers_reduced_motion || !self.is_visible;
+        self.glide_ms = if jumps { None } else { Some(host.now_ms) };
+    }
+
+    pub const fn is_gliding(&self) -> bool {
+        self.glide.is_active()
+    }
+
     /// Builds and lays out a session's stage. A moment that is only inspected, and not shown, has no `emphasis`.
     pub fn build(&mut self, session: &Session, emphasis: Option<&mut Emphasis>) -> (Stage, Option<Rc<Layout>>) {
         let mut stage = session.stage();
         self.arranger.held = self.place_dragged(&mut stage);
+        let is_shown = emphasis.is_some();
         if let Some(emphasis) = emphasis {
             emphasis.observe(&stage);
             if let Some(scene) = &mut stage.scene {
@@ -55,6 +86,8 @@ impl Surface {
         }
         let layout =
             self.arrange_ring(session, &mut stage).or_else(|| self.arranger.arrange(&mut stage, self.viewport));
+        let now_ms = if self.dragged.is_some() { None } else { self.glide_ms };
+        let layout = layout.map(|it| if is_shown { self.glide.follow(&mut stage, it, now_ms) } else { it });
         (stage, layout)
     }
 

@@ -1,6 +1,7 @@
 //! Finds faults in a drawn scene: missing essentials, overlap, clipping, and text that is shortened or too small.
 
 use view::Stage;
+use view::scene::Scene;
 
 use crate::draw;
 use crate::figure::Figure;
@@ -59,6 +60,8 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     }
     problems.extend(node_problems(stage, layout));
     if layout.custom.is_none() {
+        problems.extend(side_problems(stage, scene, layout));
+        problems.extend(bare_numbers(stage, scene, layout));
         problems
             .extend(essentials::missing(&Spec::of(stage, scene), &layout.plan).iter().map(|it| describe(*it, stage)));
     }
@@ -78,6 +81,35 @@ fn describe(missing: Missing, stage: &Stage) -> String {
         Missing::Shelf(node) => format!("the shelf of {} is missing", stage.nodes[node].id),
         Missing::Part(part) => format!("part {part} of the board is missing"),
     }
+}
+
+/// Each side must have one box, which holds its nodes and touches no other box.
+fn side_problems(stage: &Stage, scene: &Scene, layout: &Layout) -> Vec<String> {
+    let boxes = layout.plan.regions.as_ref().map_or(&[][..], |regions| &regions.boxes);
+    let is_simple = |side: usize| {
+        let (own, others): (Vec<(usize, Rect)>, Vec<_>) = boxes.iter().partition(|(owner, _)| *owner == side);
+        let [(_, rect)] = own[..] else { return false };
+        stage.sides.members(side).all(|node| rect.grown(1.0).encloses(&layout.plan.seats[node].body))
+            && !others.iter().any(|(_, other)| other.intersects(&rect))
+    };
+    let faulty = (0..stage.sides.count()).filter(|&side| !scene.to_scale && !is_simple(side));
+    faulty.map(|side| format!("side {side} is not one region")).collect()
+}
+
+/// Finds the numbers on cards that are drawn without their row's label.
+fn bare_numbers(stage: &Stage, scene: &Scene, layout: &Layout) -> Vec<String> {
+    let mut problems = Vec::new();
+    for card in &scene.cards {
+        let figures = draw::node(stage, layout, card.node);
+        let is_drawn =
+            |wanted: &str| figures.iter().any(|it| matches!(it, Figure::Text { text, .. } if text == wanted));
+        for row in &card.rows[..layout.plan.seats[card.node].detail.rows(card.rows.len())] {
+            if row.value.parse::<f64>().is_ok() && !is_drawn(&row.label) {
+                problems.push(format!("the number {} lacks its label \"{}\"", row.value, row.label));
+            }
+        }
+    }
+    problems
 }
 
 /// Returns one sentence for each link that passes behind a node, whether or not the link is in use now.

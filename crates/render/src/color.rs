@@ -1,7 +1,7 @@
 //! Colors by meaning. The page takes their values from CSS variables of the same names.
 
 use view::Theme;
-use view::shapes::HUES;
+use view::shapes::{EXTRA_HUES, HUES, palette_index};
 
 /// A color whose value depends on the theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub enum Color {
     Wash(u32),
 }
 
-const HUE_NAMES: [[&str; 3]; HUES as usize] = [
+const HUE_NAMES: [[&str; 3]; (HUES + EXTRA_HUES) as usize] = [
     ["hue-0", "tint-0", "wash-0"],
     ["hue-1", "tint-1", "wash-1"],
     ["hue-2", "tint-2", "wash-2"],
@@ -58,13 +58,19 @@ const HUE_NAMES: [[&str; 3]; HUES as usize] = [
     ["hue-4", "tint-4", "wash-4"],
     ["hue-5", "tint-5", "wash-5"],
     ["hue-6", "tint-6", "wash-6"],
+    ["hue-7", "tint-7", "wash-7"],
+    ["hue-8", "tint-8", "wash-8"],
+    ["hue-9", "tint-9", "wash-9"],
+    ["hue-10", "tint-10", "wash-10"],
+    ["hue-11", "tint-11", "wash-11"],
+    ["hue-12", "tint-12", "wash-12"],
 ];
 
 /// The opacity of a tint and of a wash, as the last two digits of a hex color.
 const ALPHAS: [&str; 2] = ["61", "21"];
 
 /// The name, light value and dark value of the colors that [`Theme`] lacks.
-const SCENE_COLORS: [(&str, &str, &str); 7] = [
+const SCENE_COLORS: [(&str, &str, &str); 13] = [
     ("glow", "#3b4cca26", "#a3adff38"),
     ("frame", "#434b5e", "#99a3bd"),
     ("chip", "#ededf0", "#2a3044"),
@@ -72,6 +78,12 @@ const SCENE_COLORS: [(&str, &str, &str); 7] = [
     ("ok", "#00755a", "#4fd1a5"),
     ("ok-ground", "#dfeee9", "#173636"),
     ("wait-ground", "#f9e5b8", "#4d3e20"),
+    ("hue-7", "#a58bf0", "#a58bf0"),
+    ("hue-8", "#a6d854", "#a6d854"),
+    ("hue-9", "#b08d6a", "#b08d6a"),
+    ("hue-10", "#6fe3d6", "#6fe3d6"),
+    ("hue-11", "#ffb3c1", "#ffb3c1"),
+    ("hue-12", "#a9b0bd", "#a9b0bd"),
 ];
 
 impl Color {
@@ -97,9 +109,9 @@ impl Color {
             Self::Glow => "glow",
             Self::OnHue => "on-hue",
             Self::Hatch => "hatch",
-            Self::Hue(hue) => HUE_NAMES[(hue % HUES) as usize][0],
-            Self::Tint(hue) => HUE_NAMES[(hue % HUES) as usize][1],
-            Self::Wash(hue) => HUE_NAMES[(hue % HUES) as usize][2],
+            Self::Hue(hue) => HUE_NAMES[palette_index(hue)][0],
+            Self::Tint(hue) => HUE_NAMES[palette_index(hue)][1],
+            Self::Wash(hue) => HUE_NAMES[palette_index(hue)][2],
         }
     }
 
@@ -121,6 +133,14 @@ impl Color {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn twelve_servers_have_twelve_colors() {
+        let palette = Color::palette(Theme::Light);
+        let name = |index| Color::Hue(view::shapes::distinct_hue(index)).name();
+        let value = |index| &palette.iter().find(|(known, _)| *known == name(index)).unwrap().1;
+        assert_eq!((0..12).map(value).collect::<std::collections::BTreeSet<_>>().len(), 12);
+    }
 
     #[test]
     fn the_page_has_every_color_as_a_variable_and_as_classes() {

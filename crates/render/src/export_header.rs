@@ -50,7 +50,7 @@ impl Header {
         let beside = whole - headline_pitch * headlines as f64;
         let caption_width = if beside >= WIDE_CAPTION { beside } else { whole };
         let heights = paragraphs(caption_width).map(|(font, lines)| LINE_SPACING * font.size * lines as f64);
-        let caption_height = if caption == Caption::Shown { (TOP + heights[0] + heights[1]).ceil() } else { 0.0 };
+        let caption_height = if caption == Caption::Shown { (1.5 * TOP + heights[0] + heights[1]).ceil() } else { 0.0 };
         let headlines_top = TOP + if beside >= WIDE_CAPTION { 0.0 } else { caption_height };
         let headlines_bottom = if headlines == 0 { 0.0 } else { headlines_top + HEADLINE_HEIGHT + 2.0 };
         Self { height: caption_height.max(headlines_bottom), headlines_top, headline_pitch, caption_width }

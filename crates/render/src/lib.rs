@@ -31,5 +31,5 @@ pub use color::Color;
 pub use figure::{Figure, StyleClass};
 pub use layout::board_items::hotspots;
 pub use layout::custom::CustomPicture;
-pub use layout::{Arranger, Layout, Viewport};
+pub use layout::{Arranger, Glide, Layout, Viewport};
 pub use rect::Rect;

@@ -1,7 +1,7 @@
 //! Drags, cuts and partitions at random in every cluster lab, and audits the scene after each gesture.
 
 use lab::command::{LinkRef, NamedCommand};
-use render::{Arranger, audit};
+use render::{Arranger, Viewport, audit, draw};
 use session::{Run, Session};
 use sim::random::{Domain, Stream};
 use view::layout::{HEIGHT, Point, WIDTH};
@@ -65,6 +65,46 @@ fn every_cluster_stays_readable_after_random_gestures() {
         }
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn every_side_of_a_random_partition_is_one_region() {
+    let mut found = Vec::new();
+    for (entry, count) in entries().into_iter().flat_map(|entry| [2, 3, 4].map(|count| (entry, count))) {
+        let mut session = Run::of_opening(entry).unwrap().open().unwrap();
+        session.go_to_opening();
+        let mut ids: Vec<String> = session.stage().nodes.into_iter().map(|node| node.id).collect();
+        if ids.len() < count {
+            continue;
+        }
+        let mut random = Stream::new(count as u64, Domain::Faults, entry.info.id.bytes().map(u64::from).sum());
+        let mut below = |count: usize| random.range(0, count as u64 - 1) as usize;
+        let mut groups: Vec<_> = (0..count).map(|_| vec![ids.remove(below(ids.len()))]).collect();
+        for id in ids {
+            groups[below(count)].push(id);
+        }
+        session.execute_all(&[NamedCommand::HealAll, NamedCommand::Partition(groups)]).unwrap();
+        for (width, height) in [(1_334.0, 410.0), (1_030.0, 410.0), (382.0, 370.0)] {
+            let mut stage = session.stage();
+            let layout = Arranger::default().arrange(&mut stage, Viewport::page(width, height)).unwrap();
+            let place = format!("{}, {count} sides, {width} × {height}", entry.info.id);
+            assert_eq!(stage.sides.count(), count, "{place}");
+            found.extend(audit::problems(&stage, &layout).iter().map(|problem| format!("{place}: {problem}")));
+            for link in stage.links.iter().filter(|link| stage.sides.separate(link.a, link.b)) {
+                let has_gate = stage.scene.as_ref().unwrap().wire(link.a, link.b).is_some_and(|it| it.gate.is_some());
+                assert!(has_gate || draw::link(&stage, &layout, link).is_empty(), "{place}");
+            }
+        }
+    }
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn three_sides_without_a_majority_are_described_as_such() {
+    let mut session = Run::of_lab(catalog::catalog(), "raft-election").unwrap().open().unwrap();
+    session.apply(&serde_json::json!({"do": "partition", "groups": [["n2", "n5"], ["n3"], ["n1", "n4"]]})).unwrap();
+    let text = view::faults::describe(&session.stage()).unwrap();
+    assert_eq!(text, "The network is split into 3 sides. No side has a majority.");
 }
 
 #[test]

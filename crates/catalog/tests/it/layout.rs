@@ -54,6 +54,7 @@ fn problems(session: &Session, stages: &mut [(Viewport, Arranger)], moment: &str
     for (viewport, arranger) in stages {
         let mut stage = stage.clone();
         let layout = arranger.arrange(&mut stage, *viewport).expect("the lab has a scene");
+        assert_has_halo(&stage, &layout);
         let mut problems = audit::problems(&stage, &layout);
         problems.retain(|problem| !is_tour || stage.size().0 > NARROW || !problem.ends_with("…\" is shortened"));
         if viewport.scale_max > 1.25 && layout.height_px() > viewport.height + 1.0 {
@@ -64,9 +65,16 @@ fn problems(session: &Session, stages: &mut [(Viewport, Arranger)], moment: &str
     found
 }
 
+fn assert_has_halo(stage: &view::Stage, layout: &render::Layout) {
+    if let Some(callout) = &stage.scene.as_ref().unwrap().callout {
+        assert!(!draw::halo(stage, layout, callout.target).is_empty(), "{callout:?}");
+    }
+}
+
 fn ring_problems(session: &Session, viewport: Viewport) -> Vec<String> {
     let (mut stage, ring) = (session.stage(), session.ask(&Ask::default()).expect("the lab has a ring"));
     let layout = RingArranger::default().arrange(&mut stage, ring.clone(), &Input::default(), viewport);
+    assert_has_halo(&stage, &layout);
     [audit::problems(&stage, &layout), render::ring::missing(&stage, &ring, &layout, viewport)].concat()
 }
 

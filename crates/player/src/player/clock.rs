@@ -111,9 +111,15 @@ impl Player {
     }
 
     pub(super) fn frame(&mut self) {
-        if !self.wants_frames() {
-            return;
+        if self.plays_visibly() {
+            self.play_frame();
         }
+        for (run, surface) in self.sides_mut().filter(|(_, surface)| surface.is_gliding()) {
+            run.rebuild_stage(surface);
+        }
+    }
+
+    fn play_frame(&mut self) {
         let (now_ms, from_step) = (self.host.now_ms, self.first.session.step_count());
         let (shown_us, elapsed_ms) = (self.playback.shown_us(), self.playback.begin_frame(now_ms));
         let mut until_us = (shown_us + self.frame_length_us(elapsed_ms)).min(self.playback.limit_us());

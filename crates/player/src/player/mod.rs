@@ -66,6 +66,9 @@ impl Player {
     /// Handles an event from one side's components. This is the only way to change a player.
     pub fn handle(&mut self, side: Side, event: Event, host: Host) -> Update {
         self.host = host;
+        for surface in &mut self.surfaces {
+            surface.begin_event(&event, host);
+        }
         let result = self.dispatch(side, event);
         self.outputs.extend(self.first.story.take_announcement().map(Output::Announce));
         Update {

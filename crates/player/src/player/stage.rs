@@ -3,6 +3,7 @@
 use lab::InputError;
 use render::hit::Messages;
 use render::{Viewport, ring};
+use session::Session;
 use view::Stage;
 use view::geometry::Spot;
 use view::layout::{HEIGHT, Point, WIDTH};
@@ -55,7 +56,7 @@ impl Player {
         let new_side = layout.side_at(center).filter(|&new| Some(new) != run.stage().sides.of(index));
         let position = layout.free_spot(index, new_side).map_or(position, |spot| run_position(run.stage(), spot));
         let moved = self.change(|session| match new_side {
-            Some(new_side) => session.move_to_side(&id, new_side, position),
+            Some(new_side) => join_side(session, &id, new_side, position),
             None => session.place(&id, position),
         });
         // If the move is refused, the node snaps back.
@@ -75,7 +76,7 @@ impl Player {
         let Some(next) = next.checked_rem(stage.sides.count()) else { return Ok(()) };
         let spot = self.first.layout().and_then(|layout| layout.free_spot(index, Some(next)));
         let position = run_position(stage, spot.unwrap_or(center));
-        self.change(|session| session.move_to_side(id, next, position))
+        self.change(|session| join_side(session, id, next, position))
     }
 
     /// Finds the nearest message that is at a spot, or was there within the reaction time.
@@ -117,6 +118,15 @@ impl Player {
         }
         self.display.selected = Some(selection);
     }
+}
+
+/// Moves a node to another side. It keeps its position in the run, so that it returns there on healing, unless distance is latency.
+fn join_side(session: &mut Session, id: &str, side: usize, dropped_at: Point) -> Result<(), InputError> {
+    let position = match session.stage().nodes.iter().find(|node| node.id == id) {
+        Some(node) if session.distance_us() == 0 => node.position,
+        _ => dropped_at,
+    };
+    session.move_to_side(id, side, position)
 }
 
 /// The index and the center of a node.

@@ -56,8 +56,13 @@ impl Player {
         self.surfaces[side as usize].viewport
     }
 
-    /// Whether the run plays on a visible stage.
+    /// Whether the run plays on a visible stage, or nodes are gliding.
     pub fn wants_frames(&self) -> bool {
+        let [first, second] = &self.surfaces;
+        self.plays_visibly() || first.is_gliding() || self.comparison.is_some() && second.is_gliding()
+    }
+
+    pub(super) fn plays_visibly(&self) -> bool {
         let [first, second] = &self.surfaces;
         self.playback.is_playing() && (first.is_visible || self.comparison.is_some() && second.is_visible)
     }

@@ -91,6 +91,7 @@ fn a_loop_partitions_and_a_node_dragged_inside_changes_sides() {
     drag_and_release(&mut page, Target::Background, &circle(inside));
     assert_eq!(page.commands()[0]["groups"][0], json!(["n2"]));
     let are_together = |page: &Page| page.stage().sides.of(0) == page.stage().sides.of(1);
+    let inside = page.wait(500).center("n2");
     let (target, start) = node(&page, "n1");
     drag_and_release(&mut page, target, &[start, inside]);
     assert!(are_together(&page));

@@ -3,6 +3,7 @@
 mod commands;
 mod comparison;
 mod gestures;
+mod glide;
 mod history;
 mod page;
 mod playback;

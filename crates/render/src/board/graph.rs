@@ -21,7 +21,7 @@ const DENSE_PITCH: Spot = (32.0, 28.0);
 const DENSE_PITCH_MIN: Spot = (21.0, 20.0);
 /// A dense grid of up to this many columns gives up some padding to fit the width of a phone.
 const PHONE_COLUMNS_MAX: f64 = 20.0;
-const PHONE_WIDTH: f64 = 376.0;
+const PHONE_WIDTH: f64 = 368.0;
 
 /// Whether a graph reserves too few characters for any large tile, so that its small ones can be packed.
 fn is_dense(graph: &Graph) -> bool {

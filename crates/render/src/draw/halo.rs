@@ -11,7 +11,8 @@ use super::{card, round};
 use crate::color::Color;
 use crate::figure::{Drawing, Figure, stroke};
 use crate::layout::Layout;
-use crate::marks::TOKEN_RADIUS;
+use crate::layout::detail::Detail;
+use crate::marks::{TOKEN_RADIUS, token_label_width};
 use crate::rect::Rect;
 
 const LINE_WIDTH: f64 = 2.4;
@@ -78,14 +79,22 @@ fn token_boxes(scene: &Scene, layout: &Layout) -> impl Iterator<Item = Rect> {
         let (token, seat) = (card.token.as_ref()?, &layout.plan.seats[card.node]);
         let center =
             if seat.detail.has_corners() { card::token_center(seat) } else { round::token_center(token, seat) };
-        Some(Rect::around(center, 1.3 * TOKEN_RADIUS, 1.3 * TOKEN_RADIUS))
+        let badge = Rect::around(center, 1.7 * TOKEN_RADIUS, 1.7 * TOKEN_RADIUS);
+        let label_width = if matches!(seat.detail, Detail::Full(_)) { token_label_width(token) } else { 0.0 };
+        Some(badge.union(&badge.moved((-label_width, 0.0))))
     })
 }
 
 /// Draws the stretches of a line that touch no obstacle.
 fn draw_clear_of(out: &mut Drawing, line: &[Spot], (color, width): (Color, f64), obstacles: &[Rect]) {
-    let points = evenly_spaced(line, (stroke_length(line) / STEP) as usize + 1);
+    let mut points = evenly_spaced(line, (stroke_length(line) / STEP) as usize + 1);
     let is_blocked = |point: &Spot| obstacles.iter().any(|it| it.distance(*point) < width / 2.0 + 0.5);
+    // A loop starts at a gap, so that two translucent ends do not overlap.
+    if line.first() == line.last()
+        && let Some(gap) = points.iter().position(is_blocked)
+    {
+        points.rotate_left(gap);
+    }
     for stretch in points.split(is_blocked).filter(|stretch| stretch.len() > 2) {
         out.line(stretch, stroke(color, width));
     }

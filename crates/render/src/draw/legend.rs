@@ -36,9 +36,9 @@ pub fn node_sign(sign: NodeSign, has_role: bool) -> Vec<Figure> {
     drawn(|out| {
         let card = Card { status, ..Card::new(0, 0) };
         if has_role {
-            peer::draw(out, &node, &card, &seat);
+            peer::draw(out, &node, &node.id, &card, &seat);
         } else {
-            round::draw(out, &node, &card, &seat);
+            round::draw(out, &node, &node.id, &card, &seat);
         }
         if sign == NodeSign::Timer {
             out.arc((0.0, 0.0), RADIUS + round::TIMER_GAP, 0.66, stroke(Color::Mute, 3.5));

@@ -18,7 +18,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
     }
     let route = shapes::route(stage, link.a, link.b);
     if stage.sides.separate(link.a, link.b) && !link.forward && !link.backward {
-        // The border marks the cut.
+        // It only ties a gate to its ends. The border marks the cut.
         return out.line(&route, stroke(Color::Cut, 1.0).dotted());
     }
     let dead = [link.a, link.b].iter().any(|&end| stage.nodes[end].condition == Condition::Crashed);
@@ -34,7 +34,10 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
         out.line(&route, stroke(Color::Tint(hue.unwrap_or(0)), 7.0));
         out.line(&route, stroke(Color::Cut, 1.0));
     } else {
-        let style = hue.map_or(stroke(Color::Cut, 1.3), |hue| stroke(Color::Hue(hue), 2.0));
+        let is_among_peers = [link.a, link.b].iter().all(|&end| !layout.plan.seats[end].detail.has_corners());
+        let idle_width = if is_among_peers { 0.35 } else { 0.8 };
+        let style = hue
+            .map_or(stroke(Color::Cut, if link.held { 1.3 } else { idle_width }), |hue| stroke(Color::Hue(hue), 2.0));
         out.line(&route, style.dashed_if(link.held));
     }
     // A one-way cut has an arrow in the direction that works, and its mark near the end that hears nothing.

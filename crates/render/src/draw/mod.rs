@@ -49,10 +49,6 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// A link, or nothing if it is not in use.
 #[must_use]
 pub fn link(stage: &Stage, layout: &Layout, link: &Link) -> Vec<Figure> {
-    // In a custom picture, the border alone shows that such a link is cut.
-    if layout.custom.is_some() && stage.sides.separate(link.a, link.b) {
-        return Vec::new();
-    }
     layer(stage, layout, &|out, scene| link::draw(out, stage, scene, layout, link))
 }
 
@@ -69,8 +65,8 @@ pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
             return;
         };
         match seat.detail {
-            Detail::Round if node.title.is_some() => peer::draw(out, node, card, seat),
-            Detail::Round | Detail::Dot => round::draw(out, node, card, seat),
+            Detail::Round if node.title.is_some() => peer::draw(out, node, stage.name(index), card, seat),
+            Detail::Round | Detail::Dot => round::draw(out, node, stage.name(index), card, seat),
             _ => card::draw(out, node, stage.name(index), card, seat),
         }
     })

@@ -19,7 +19,7 @@ use crate::rect::Rect;
 use crate::text::Font;
 
 /// The most messages that show their labels at once. The others are dots.
-const LABELS_MAX: usize = 8;
+const LABELS_MAX: usize = 5;
 /// With more messages than this, those without a label are specks.
 const CROWD_MIN: usize = 200;
 const PILL_HEIGHT: f64 = 21.0;
@@ -119,7 +119,7 @@ fn flights<'a>(stage: &'a Stage, scene: &'a Scene, layout: &Layout, time_us: f64
     for loss in &stage.losses {
         let recorded_end = f64::from(loss.at_ppm) / 1e6;
         // A message that was sent into a partition dies at the border. One that the cut overtook dies where it was.
-        let regions = if loss.flies_us > 0 { layout.regions.as_ref() } else { None };
+        let regions = if loss.flies_us > 0 { layout.plan.regions.as_ref() } else { None };
         let end = regions.and_then(|it| it.crossing(stage, (loss.from, loss.to))).unwrap_or(recorded_end);
         let (kind, share) = match loss.seen(time_us) {
             Some(Dying::Flies(share)) if !still => (Kind::of(loss.shape), share * end / recorded_end.max(1e-6)),
@@ -143,12 +143,16 @@ fn flights<'a>(stage: &'a Stage, scene: &'a Scene, layout: &Layout, time_us: f64
         Kind::Lost => 3,
     };
     let mut pills: Vec<Rect> = Vec::new();
+    // Of a broadcast, or of a loss that repeats, one message has the label.
+    let mut written = Vec::new();
     for wanted in 0..4 {
         for flight in flights.iter_mut().filter(|flight| flight.label.is_some() && rank(flight) == wanted) {
-            if pills.len() < LABELS_MAX && layout.scale >= 1.0 {
+            let text = (flight.label, flight.kind.is_failure());
+            if pills.len() < LABELS_MAX && !written.contains(&text) && layout.scale >= 1.0 {
                 let is_free = |rect: &Rect| !pills.iter().any(|pill| pill.intersects(rect));
                 flight.pill = flight.find_room(stage, layout.plan.bounds, &taken).filter(is_free);
                 pills.extend(flight.pill);
+                written.extend(flight.pill.map(|_| text));
             }
         }
     }
@@ -303,10 +307,10 @@ fn trail(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, fligh
 fn crowd<'a>(out: &mut Drawing, stage: &Stage, flights: impl Iterator<Item = &'a Flight<'a>>) {
     let mut by_color: Vec<(Color, Vec<Spot>)> = Vec::new();
     for flight in flights {
-        let hue = flight.hue.map_or(Color::Mute, |hue| Color::Hue(hue % shapes::HUES));
+        let hue = flight.hue.map_or(Color::Mute, Color::Hue);
         let color = if flight.kind.is_failure() { Color::Fault } else { hue };
         let center = shapes::on_way(stage, flight.ends, flight.share);
-        match by_color.iter_mut().find(|(known, _)| *known == color) {
+        match by_color.iter_mut().find(|(known, _)| known.name() == color.name()) {
             Some((_, centers)) => centers.push(center),
             None => by_color.push((color, vec![center])),
         }

@@ -1,4 +1,4 @@
-//! Draws a peer with a role: a circle in the hue of its term that names the role, and a note with its tally or state.
+//! Draws a peer with a role: a circle in the hue of its term with its name, and a note with its tally or state.
 
 use view::Node;
 use view::geometry::Spot;
@@ -13,7 +13,7 @@ use crate::marks;
 use crate::rect::Rect;
 use crate::text::Font;
 
-pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
+pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
     let halted = card.status.as_ref().filter(|it| matches!(it.kind, StatusKind::Crashed | StatusKind::Paused));
     let is_crashed = halted.is_some_and(|it| it.kind == StatusKind::Crashed);
@@ -24,37 +24,17 @@ pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
     };
     out.circle(center, radius, fill(Color::Panel));
     out.circle(center, radius, fill(ground).stroke(edge, 1.6).dashed_if(is_crashed || node.contends));
-    let shows_role = draw_text(out, node, seat.body, ink);
+    let label = if is_crashed { "Crashed" } else { &node.label };
+    let shows_label = round::draw_name(out, name, label, seat.body, ink);
     if let Some(token) = &card.token {
         marks::token(out, token, round::token_center(token, seat), false);
     }
     match (seat.note, &card.tally) {
         (Some(note), Some(tally)) if halted.is_none() => draw_tally(out, tally, node.hue, note),
-        _ if is_crashed && shows_role => {}
+        _ if is_crashed && shows_label => {}
         (Some(note), _) => round::draw_state(out, card, seat.note_line(note)),
         (None, _) => round::draw_status_badge(out, card, seat),
     }
-}
-
-/// Draws the id, the role and the label, as far as they fit. Returns whether the role does.
-fn draw_text(out: &mut Drawing, node: &Node, body: Rect, ink: Color) -> bool {
-    let role = node.title.unwrap_or_default();
-    let (x, y) = body.center();
-    let fonts = [(Font::NAME, 14.0), (Font::SMALL_BOLD, 4.0), (Font::SMALL, 1.0)];
-    let Some((font, _)) = fonts.into_iter().find(|(font, margin)| font.width(role) + margin <= body.width) else {
-        round::draw_name(out, node, (x, y), Font::SMALL_BOLD, body.width - 4.0, ink);
-        return false;
-    };
-    let (pitch, small) = if body.width >= 80.0 { (19.0, Font::BODY) } else { (14.5, Font::SMALL) };
-    let room = 0.74 * body.width;
-    // A name that needs a plate goes below the role, clear of the crown.
-    let pitch = if small.width(node.short_name()) > room { -pitch } else { pitch };
-    round::draw_name(out, node, (x, y - pitch), small, room, ink);
-    out.text((x, y), role, font, Anchor::Middle, ink);
-    if small.width(&node.label) <= room {
-        out.text((x, y + pitch), &node.label, small, Anchor::Middle, ink);
-    }
-    true
 }
 
 fn draw_tally(out: &mut Drawing, tally: &Tally, hue: Option<u32>, note: Rect) {

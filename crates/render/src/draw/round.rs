@@ -17,8 +17,10 @@ use crate::text::Font;
 pub const TIMER_GAP: f64 = 5.5;
 /// The distance from the rim to the center of the token above and the status below.
 const BADGE_GAP: f64 = 21.0;
+/// The most that a name reaches beyond the rim.
+const PLATE_OVERHANG: f64 = 9.0;
 
-pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
+pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
     let kind = card.status.as_ref().map(|status| status.kind);
     let has_badges = seat.badge_width > 0.0;
@@ -28,7 +30,7 @@ pub fn draw(out: &mut Drawing, node: &Node, card: &Card, seat: &Seat) {
         marks::status_icon(out, kind, center, 1.2 * radius, ink);
     } else {
         let ink = disc(out, node, center, radius, kind == Some(StatusKind::Crashed));
-        inside(out, node, seat, ink);
+        inside(out, node, name, seat, ink);
         if !has_badges {
             draw_status_badge(out, card, seat);
         }
@@ -95,41 +97,42 @@ fn disc(out: &mut Drawing, node: &Node, center: Spot, radius: f64, crashed: bool
     Color::Ink
 }
 
-/// Draws a node's id or custom name. A custom name that is wider than `room` gets a plate across the rim.
-pub fn draw_name(out: &mut Drawing, node: &Node, (x, y): Spot, font: Font, room: f64, ink: Color) {
-    if !node.is_renamed || font.width(node.short_name()) <= room {
-        return out.text((x, y), node.short_name(), font, Anchor::Middle, ink);
+/// Draws a name as large as its circle allows, or on a plate across the rim. Returns whether the label fits below it.
+pub fn draw_name(out: &mut Drawing, name: &str, label: &str, body: Rect, ink: Color) -> bool {
+    let ((x, y), diameter) = (body.center(), body.width);
+    let (size_max, label_font) = match diameter {
+        76.0.. => (17.0, Font::BODY),
+        60.0.. => (14.0, Font::SMALL),
+        _ => (12.0, Font::SMALL),
+    };
+    let shows_label = !label.is_empty() && diameter >= 48.0 && label_font.width(label) <= 0.87 * diameter;
+    let offset = if shows_label { size_max / 2.0 + 1.0 } else { 0.0 };
+    let mut fonts = [size_max, f64::min(size_max, 14.0), 12.0].into_iter().map(|size| Font { size, bold: true });
+    if let Some(font) = fonts.find(|font| font.width(name) <= 0.87 * diameter) {
+        out.text((x, y - offset), name, font, Anchor::Middle, ink);
+    } else {
+        let name = Font::SMALL.shorten(name, diameter + 2.0 * PLATE_OVERHANG);
+        let plate = Rect::around((x, y - offset), Font::SMALL.width(&name) + 8.0, 16.0);
+        out.rect(plate, 6.0, fill(Color::Panel).stroke(Color::Frame, 1.0));
+        out.text(plate.center(), &name, Font::SMALL, Anchor::Middle, Color::Ink);
     }
-    let (name, center) = (Font::SMALL.shorten(node.short_name(), 1.7 * room), (x, y + 1.5));
-    let plate = Rect::around(center, Font::SMALL.width(&name) + 8.0, 16.0);
-    out.rect(plate, 6.0, fill(Color::Panel).stroke(Color::Frame, 1.0));
-    out.text(center, &name, Font::SMALL, Anchor::Middle, Color::Ink);
+    if shows_label {
+        out.text((x, y + offset), label, label_font, Anchor::Middle, ink);
+    }
+    shows_label
 }
 
-/// The id, and below it the name or label if there is room.
-fn inside(out: &mut Drawing, node: &Node, seat: &Seat, ink: Color) {
-    let ((x, y), diameter) = (seat.body.center(), seat.body.width);
+/// The icon or the name. One of a crowd is a plain dot, unless it has a custom name.
+fn inside(out: &mut Drawing, node: &Node, name: &str, seat: &Seat, ink: Color) {
+    let diameter = seat.body.width;
+    let room = if name == node.id { 0.87 * diameter } else { diameter + 2.0 * PLATE_OVERHANG };
+    let fits = Font::SMALL_BOLD.width(name) <= room && diameter >= 18.0;
     if shows_icon(node, seat) {
-        return out.icon(node.identity.kind.icon(), (x, y), 17.0, ink);
-    }
-    let font = if diameter >= 56.0 { Font { size: 16.0, bold: true } } else { Font::SMALL_BOLD };
-    if node.is_renamed {
-        return draw_name(out, node, (x, y), Font::SMALL_BOLD, diameter - 10.0, ink);
-    }
-    if font.width(&node.id) > diameter - 4.0 {
-        let number = node.id.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
-        if !number.is_empty() && font.width(number) <= diameter - 4.0 {
-            out.text((x, y), number, font, Anchor::Middle, ink);
-        }
-        return;
-    }
-    let fits = |text: &&String| !text.is_empty() && Font::SMALL.width(text) <= diameter - 14.0 && diameter >= 48.0;
-    match [&node.identity.name, &node.label].into_iter().find(fits).filter(|_| ink != Color::Mute) {
-        Some(second) => {
-            out.text((x, y - 8.0), &node.id, font, Anchor::Middle, ink);
-            out.text((x, y + 8.5), second, Font::SMALL, Anchor::Middle, ink);
-        }
-        None => out.text((x, y), &node.id, font, Anchor::Middle, ink),
+        out.icon(node.identity.kind.icon(), seat.body.center(), 17.0, ink);
+    } else if node.is_renamed || node.crowd.is_none() && fits {
+        // A row below the circle says more than the label.
+        let label = if seat.badge_width > 0.0 && name != node.id { "" } else { &node.label };
+        draw_name(out, name, label, seat.body, ink);
     }
 }
 
@@ -150,7 +153,9 @@ fn draw_row(out: &mut Drawing, card: &Card, line: Rect) {
     let (center, room) = (line.center(), line.width);
     if let Some(row) = card.rows.first().filter(|row| !row.value.is_empty()) {
         let labeled = format!("{} {}", row.label, row.value);
-        let fitting = [labeled.trim(), &row.value].into_iter().find(|text| Font::SMALL_BOLD.width(text) + 8.0 <= room);
+        // A word makes sense without its label, but a number does not.
+        let alone = (!row.value.contains(|it: char| it.is_ascii_digit())).then_some(&*row.value);
+        let fitting = [labeled.trim()].into_iter().chain(alone).find(|text| Font::SMALL_BOLD.width(text) + 8.0 <= room);
         if let Some(text) = fitting {
             // A tint is translucent, and links pass behind it.
             out.rect(

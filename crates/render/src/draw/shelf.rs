@@ -40,7 +40,7 @@ pub fn draw_all(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout
     }
 }
 
-/// The heading of a table of logs, a key to cursors that have no flags, and the positions.
+/// The heading of a table of logs, a key to cursors that have no flags, and the positions in use.
 fn table_head(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &ShelfWindow, flags: bool) {
     let y = seat.room.y + 9.0;
     out.text((seat.room.x, y), shelf.label, Font::SMALL_BOLD, Anchor::Start, Color::Mute);
@@ -55,7 +55,9 @@ fn table_head(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &Shelf
     }
     let last = (window.start + seat.count as u64).to_string();
     let every = if Font::SMALL.width(&last) + 3.0 > window.pitch { 2 } else { 1 };
-    for position in (window.start..window.start + seat.count as u64).filter(|position| position % every == 0) {
+    for position in
+        (window.start..window.end.min(window.start + seat.count as u64)).filter(|position| position % every == 0)
+    {
         let x = window.cell(position).center().0;
         out.text((x, y + 19.0), &position.to_string(), Font::SMALL, Anchor::Middle, Color::Mute);
     }

@@ -9,18 +9,17 @@ use view::side_summary::SideSummary;
 use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
 use crate::layout::Layout;
-use crate::layout::regions::headings::{Heading, ICON_WIDTH, LINE_HEIGHT};
+use crate::layout::regions::headings::{Heading, ICON_WIDTH};
 use crate::marks;
-use crate::text::Font;
 
 /// The length of a tooth of the border, and its reach to either side.
-const TOOTH: Spot = (14.0, 3.5);
+const TOOTH: Spot = (12.0, 3.0);
 /// The hues of sides in a lab without quorums. None of them suggests success or failure.
 const NEUTRAL_HUES: [u32; 4] = [0, 1, 3, 4];
 
 pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
-    let Some(regions) = &layout.regions else { return };
-    for (side, outlines) in regions.outlines.iter().enumerate().filter(|(_, outlines)| !outlines.is_empty()) {
+    let Some(regions) = &layout.plan.regions else { return };
+    for &(side, rect) in &regions.boxes {
         let hue = NEUTRAL_HUES[side % NEUTRAL_HUES.len()];
         let (ground, edge) = match SideSummary::of(stage, side).has_quorum {
             Some(true) => (Color::OkGround, Color::Ok),
@@ -29,10 +28,12 @@ pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
             None if layout.custom.is_some() => (Color::FaultGround, Color::Fault),
             None => (Color::Wash(hue), Color::Hue(hue)),
         };
-        out.polygons(outlines, fill(ground).stroke(edge, 0.7));
+        let is_island = regions.surrounding.is_some();
+        let style = if is_island { fill(ground).stroke(Color::Fault, 2.0) } else { fill(ground).stroke(edge, 0.7) };
+        out.rect(rect, 14.0, style.dashed_if(is_island));
     }
     for border in &regions.borders {
-        out.line(&zigzag(border), stroke(Color::Fault, 2.4));
+        out.line(&zigzag(border), stroke(Color::Fault, 2.0));
     }
     for heading in &layout.headings {
         draw_heading(out, heading);
@@ -51,11 +52,7 @@ fn zigzag(line: &[Spot]) -> Vec<Spot> {
 }
 
 fn draw_heading(out: &mut Drawing, heading: &Heading) {
-    let (mut x, y) = (heading.rect.x, heading.rect.y + heading.rect.height.min(LINE_HEIGHT) / 2.0);
-    if let Some(has_quorum) = heading.has_quorum {
-        marks::outcome(out, if has_quorum { CallOutcome::Ok } else { CallOutcome::Failed }, (x + 8.0, y));
-        x += ICON_WIDTH;
-    }
-    out.text((x, y), &heading.title, heading.font, Anchor::Start, Color::Ink);
-    out.text((x, y + LINE_HEIGHT), heading.text, Font::SMALL, Anchor::Start, Color::Ink);
+    let (x, y) = (heading.rect.x, heading.rect.center().1);
+    marks::outcome(out, if heading.has_quorum { CallOutcome::Ok } else { CallOutcome::Failed }, (x + 8.0, y));
+    out.text((x + ICON_WIDTH, y), &heading.title, heading.font, Anchor::Start, Color::Ink);
 }

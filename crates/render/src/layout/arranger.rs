@@ -1,34 +1,46 @@
 //! Caches the steps of the layout, and repeats each only when its input changes.
 
 use std::rc::Rc;
-use std::sync::Arc;
 
 use view::Stage;
 use view::layout::Point;
-use view::placement::Outline;
-use view::scene::{Flow, Scene};
+use view::scene::Flow;
 use view::side_summary::SideSummary;
 use view::sides::Sides;
 
-use super::nudge::Wish;
+use super::nudge::{Wish, footprint};
 use super::plan::Plan;
+use super::regions::gather::SplitSpec;
 use super::regions::{Regions, headings};
 use super::spec::Spec;
 use super::{Layout, Viewport, search};
-use crate::rect::Rect;
 
 /// Lays out stages, reusing its last result as far as it can.
 #[derive(Default)]
 pub struct Arranger {
     /// The node that is being dragged. It may cover others, and the border of a partition stays in place meanwhile.
     pub held: Option<usize>,
-    planned: Option<(Spec, Viewport, Plan, f64)>,
-    wishes: Vec<Wish>,
-    /// The sides for which the regions were computed.
+    plans: Option<Plans>,
+    latest: Option<(Input, Rc<Layout>)>,
+}
+
+/// The plans for a scene in a viewport, each with its scale.
+struct Plans {
+    spec: Spec,
+    viewport: Viewport,
+    whole: (Plan, f64),
+    /// The plan for the latest partition whose nodes had to move.
+    gathered: Option<(Sides, (Plan, f64))>,
+}
+
+/// The facts that a layout depends on, besides its plan.
+#[derive(PartialEq)]
+struct Input {
+    /// Each node's position in the run, and whether it was dragged there.
+    positions: Vec<(Point, bool)>,
+    held: Option<usize>,
     sides: Sides,
-    /// The summaries and the obstacles for which the regions' headings were placed.
-    headings: (Vec<SideSummary>, Vec<Rect>),
-    layout: Option<Rc<Layout>>,
+    summaries: Vec<SideSummary>,
 }
 
 impl Arranger {
@@ -37,69 +49,93 @@ impl Arranger {
     /// It moves the nodes to their stage points, and sets their outlines and the stage's placement.
     pub fn arrange(&mut self, stage: &mut Stage, viewport: Viewport) -> Option<Rc<Layout>> {
         let spec = Spec::of(stage, stage.scene.as_ref()?);
-        if self.planned.as_ref().is_none_or(|(old, size, ..)| *old != spec || *size != viewport) {
-            let (plan, scale) = search::best_plan(&spec, viewport);
-            (self.planned, self.layout) = (Some((spec, viewport, plan, scale)), None);
+        if self.plans.as_ref().is_none_or(|plans| plans.spec != spec || plans.viewport != viewport) {
+            let whole = search::best_plan(&spec, viewport);
+            (self.plans, self.latest) = (Some(Plans { spec, viewport, whole, gathered: None }), None);
         }
-        let mut layout = self.seat(stage)?;
-        for (node, seat) in stage.nodes.iter_mut().zip(&layout.plan.seats) {
-            let (x, y) = seat.body.center();
-            node.position = Point { x: x.round() as i32, y: y.round() as i32 };
-            node.outline = Some(if seat.detail.has_corners() {
-                Outline::Card(seat.body.width / 2.0, seat.body.height / 2.0)
-            } else {
-                Outline::Round(seat.body.width / 2.0)
-            });
-        }
-        stage.placement = Some(Arc::clone(&layout.placement));
-        let scene = stage.scene.as_ref()?;
-        self.update_regions(&mut layout, stage, scene);
-        self.layout = Some(Rc::clone(&layout));
+        let plans = self.plans.as_mut()?;
+        let input = Input {
+            positions: stage.nodes.iter().map(|node| (node.position, node.moved)).collect(),
+            held: self.held,
+            sides: stage.sides.clone(),
+            summaries: headings::summaries(stage),
+        };
+        let layout = match self.latest.take() {
+            Some((known, layout)) if known == input => layout,
+            Some((known, old)) if input.held.is_some() && known.sides == input.sides => {
+                Rc::new(plans.drag(&input, &old))
+            }
+            _ => Rc::new(plans.lay_out(&input)),
+        };
+        layout.place_nodes(stage);
+        self.latest = Some((input, Rc::clone(&layout)));
         Some(layout)
     }
+}
 
-    /// Takes the cached layout, or makes a new one if a node has moved.
-    fn seat(&mut self, stage: &Stage) -> Option<Rc<Layout>> {
-        let (spec, _, plan, scale) = self.planned.as_ref()?;
-        let placement = plan.placement();
-        let wish = |(index, node): (usize, &view::Node)| match placement.to_stage(node.position) {
-            point if self.held == Some(index) => Wish::Held(point),
-            point if node.moved => Wish::Dropped(point),
-            point if plan.flow == Flow::Mesh => Wish::Default(point),
-            _ => Wish::Planned,
-        };
-        let wishes: Vec<Wish> = stage.nodes.iter().enumerate().map(wish).collect();
-        if self.layout.is_some() && wishes == self.wishes {
-            return self.layout.take();
+impl Plans {
+    fn lay_out(&mut self, input: &Input) -> Layout {
+        let (mut layout, sides) = (input.seat(&self.spec, &self.whole), &input.sides);
+        if sides.count() == 0 {
+            return layout;
         }
-        let mut layout = Layout::new(plan.clone(), *scale, spec, &wishes);
-        match self.layout.take() {
-            Some(old) if self.held.is_some() => {
-                layout.regions.clone_from(&old.regions);
-                layout.set_headings(old.headings.clone());
-            }
-            _ => self.sides = Sides::default(),
+        layout.plan.regions = Regions::in_place(&layout.plan, sides);
+        input.add_headings(&mut layout);
+        if self.spec.to_scale {
+            // Distance is latency, so no node may move.
+            layout.plan.regions = layout.plan.regions.take().or_else(|| Regions::islands(&layout.plan, sides));
+            return layout;
         }
-        self.wishes = wishes;
-        Some(Rc::new(layout))
+        // The notes of peers would reach across the border.
+        if layout.plan.regions.is_some() && !layout.plan.has_roles && layout.headings.len() == input.summaries.len() {
+            return layout;
+        }
+        self.gathered.take_if(|(known, _)| known != sides);
+        let (_, gathered) = self.gathered.get_or_insert_with(|| {
+            let split = SplitSpec::new(&self.spec, sides, &layout.plan.seats, !input.summaries.is_empty());
+            let spec = Spec { split: Some(Box::new(split)), ..self.spec.clone() };
+            let viewport = Viewport { scale_max: layout.scale.max(self.viewport.scale_min), ..self.viewport };
+            (sides.clone(), search::best_plan(&spec, viewport))
+        });
+        let mut layout = input.seat(&self.spec, gathered);
+        input.add_headings(&mut layout);
+        layout
     }
 
-    fn update_regions(&mut self, layout: &mut Rc<Layout>, stage: &Stage, scene: &Scene) {
-        let is_new = stage.sides != self.sides;
-        if is_new {
-            let layout = Rc::make_mut(layout);
-            layout.regions = None;
-            layout.set_headings(Vec::new());
-            layout.regions = (stage.sides.count() > 0).then(|| Rc::new(Regions::new(&layout.plan, &stage.sides)));
-            self.sides = stage.sides.clone();
-        }
-        let Some(regions) = &layout.regions else { return };
-        let summaries = (0..stage.sides.count()).map(|side| SideSummary::of(stage, side)).collect();
-        let input = (summaries, layout.heading_obstacles(stage, scene));
-        if is_new || input != self.headings && self.held.is_none() {
-            let headings = headings::place(stage, &layout.plan, regions, input.1.clone());
-            Rc::make_mut(layout).set_headings(headings);
-            self.headings = input;
+    /// Follows the held node, and keeps the regions of the previous layout.
+    fn drag(&self, input: &Input, previous: &Layout) -> Layout {
+        let plan = match &self.gathered {
+            Some((_, gathered)) if gathered.0.regions == previous.plan.regions => gathered,
+            _ => &self.whole,
+        };
+        let mut layout = input.seat(&self.spec, plan);
+        layout.plan.regions.clone_from(&previous.plan.regions);
+        layout.headings.clone_from(&previous.headings);
+        layout
+    }
+}
+
+impl Input {
+    fn seat(&self, spec: &Spec, (plan, scale): &(Plan, f64)) -> Layout {
+        let placement = plan.placement();
+        let wish = |(node, &(position, is_moved)): (usize, &(Point, bool))| {
+            let point = placement.to_stage(position);
+            match &plan.regions {
+                _ if self.held == Some(node) => Wish::Held(point),
+                Some(regions) if regions.side_at(point) != self.sides.of(node) => Wish::Planned,
+                _ if is_moved => Wish::Dropped(point),
+                None if plan.flow == Flow::Mesh => Wish::Default(point),
+                _ => Wish::Planned,
+            }
+        };
+        Layout::new(plan.clone(), *scale, spec, &self.positions.iter().enumerate().map(wish).collect::<Vec<_>>())
+    }
+
+    fn add_headings(&self, layout: &mut Layout) {
+        if let Some(regions) = &layout.plan.regions {
+            let mut taken = layout.taken();
+            taken.extend(layout.plan.seats.iter().map(footprint));
+            layout.headings = headings::place(&self.summaries, regions, &taken);
         }
     }
 }

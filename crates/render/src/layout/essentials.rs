@@ -1,4 +1,4 @@
-//! The parts of a scene that a layout must not drop: names, each node's first value, logs, queues and the board.
+//! The parts of a scene that a layout must not drop: names, each node's first row, logs, queues and the board.
 //!
 //! Each one that a plan lacks costs [`PENALTY`], which outweighs everything else that a plan is rated by.
 
@@ -12,8 +12,8 @@ pub const PENALTY: f64 = 10_000.0;
 /// The number of penalties for a shelf or a part of the board. Where not everything fits, data outranks names.
 pub const DATA_WEIGHT: usize = 20;
 
-/// The least radius of a peer with room for its role.
-pub const ROLE_RADIUS: f64 = 31.0;
+/// The least radius of a peer with room for its name and its term.
+pub const ROLE_RADIUS: f64 = 26.0;
 
 /// An essential part that a plan lacks. Nodes and parts are given by their indices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -22,8 +22,10 @@ pub struct GroupSeat {
 /// Places the scene's groups. If their labels would collide, each keeps only the part before its colon.
 pub fn place(plan: &Plan, scene: &Scene) -> Vec<GroupSeat> {
     let seats = place_labeled(plan, scene, str::len);
-    let collides =
-        |(index, seat): (usize, &GroupSeat)| seats[..index].iter().any(|it| it.label.intersects(&seat.label));
+    let collides = |(index, seat): (usize, &GroupSeat)| {
+        let others = seats[..index].iter().map(|it| it.label).chain(plan.seats.iter().map(|it| it.body));
+        others.into_iter().any(|other| other.intersects(&seat.label))
+    };
     if seats.iter().enumerate().any(collides) {
         return place_labeled(plan, scene, |label| label.find(':').unwrap_or(label.len()));
     }
@@ -38,9 +40,10 @@ fn place_labeled(plan: &Plan, scene: &Scene, shown_bytes: fn(&str) -> usize) -> 
         let covers_others =
             |rect: &Rect| (0..plan.seats.len()).any(|node| !is_member(&node) && plan.seats[node].body.intersects(rect));
         let mut runs: Vec<Rect> = Vec::new();
+        let side_at = |rect: &Rect| plan.regions.as_ref().and_then(|regions| regions.side_at(rect.center()));
         for node in scene.cards.iter().map(|card| card.node).filter(is_member) {
             let slot = plan.seats[node].extent();
-            match runs.last_mut() {
+            match runs.iter_mut().rfind(|run| side_at(run) == side_at(&slot)) {
                 Some(run) if !covers_others(&run.union(&slot)) => *run = run.union(&slot),
                 _ => runs.push(slot),
             }
@@ -58,6 +61,8 @@ fn place_labeled(plan: &Plan, scene: &Scene, shown_bytes: fn(&str) -> usize) -> 
         let width = Font::SMALL_BOLD.width(&group.label[..label_bytes]).min(plan.bounds.width - 8.0);
         let x = if second { widest.right() - 10.0 - width } else { widest.x + 10.0 };
         let label = Rect::new(x, widest.bottom() - GROUP_LABEL_HEIGHT - 2.0, width, GROUP_LABEL_HEIGHT);
+        let side = plan.seats.iter().find_map(|seat| seat.area.filter(|area| area.contains(widest.center())));
+        let label = side.map_or(label, |area| Rect { y: label.y, ..label.within(&area) });
         seats.push(GroupSeat {
             group: index,
             second,

@@ -14,6 +14,8 @@ const NAME_WIDTH_MIN: f64 = 30.0;
 const CELL_PITCH: f64 = 32.0;
 /// A mesh leaves more room than tiers do, so its cells hold five characters.
 const MESH_CELL_PITCH: f64 = 42.0;
+/// With more rows than this, the heading explains a single cursor once, in place of a flag in each row.
+const FLAGGED_ROWS_MAX: usize = 3;
 /// The height of a cursor's flag.
 pub const FLAG_HEIGHT: f64 = 20.0;
 
@@ -30,7 +32,9 @@ impl LogTable {
     pub fn choices(spec: &Spec, area: Rect) -> Vec<Self> {
         let mut choices = Vec::new();
         if spec.log_owners().next().is_some() {
-            for (flags, cell_height) in [(true, 26.0), (false, 22.0), (false, 17.0)] {
+            let has_flags =
+                spec.log_owners().count() <= FLAGGED_ROWS_MAX || spec.log_owners().any(|it| it.log_cursors != Some(1));
+            for (flags, cell_height) in [(has_flags, 26.0), (false, 22.0), (false, 17.0)] {
                 for beside in [true, false] {
                     choices.extend(Self::new(spec, area, beside, flags, cell_height));
                 }

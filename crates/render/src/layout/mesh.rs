@@ -43,7 +43,7 @@ pub fn size_badges(seats: &mut [Seat], bounds: Rect) {
     let bodies: Vec<Rect> = seats.iter().map(|seat| seat.body).collect();
     let tables: Vec<Rect> = seats.iter().filter_map(|seat| Some(seat.shelf?.room)).collect();
     for (index, seat) in seats.iter_mut().enumerate() {
-        let (x, y) = seat.body.center();
+        let ((x, y), bounds) = (seat.body.center(), seat.area.unwrap_or(bounds));
         let mut width = BADGE_WIDTH_MAX.min(2.0 * (x - bounds.x).min(bounds.right() - x) - 4.0);
         for (_, other) in bodies.iter().enumerate().filter(|(other, _)| *other != index) {
             if seat.body.gaps(other).1 < 68.0 {

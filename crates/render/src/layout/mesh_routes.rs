@@ -15,13 +15,14 @@ const CLEARANCE: f64 = 12.0;
 /// The least bent curve between two nodes that passes behind no other, or `None` for a straight line between two circles.
 pub fn between(plan: &Plan, a: usize, b: usize) -> Option<Vec<Spot>> {
     let (from, to) = (&plan.seats[a], &plan.seats[b]);
+    let area = plan.shared_box(a, b).unwrap_or(plan.nodes_area);
     let cost_at = |point: &Spot| {
         let others = plan.seats.iter().enumerate().filter(|(node, _)| *node != a && *node != b);
         let nearest = others.map(|(_, seat)| seat.distance(*point)).fold(f64::MAX, f64::min);
-        if nearest <= 2.0 || !plan.nodes_area.contains(*point) { SAMPLES } else { u32::from(nearest < CLEARANCE) }
+        if nearest <= 2.0 || !area.contains(*point) { SAMPLES } else { u32::from(nearest < CLEARANCE) }
     };
     // Bending inward first keeps links away from the notes, which face outward.
-    let inward = inward_sign(from.body.center(), to.body.center(), plan.nodes_area.center());
+    let inward = inward_sign(from.body.center(), to.body.center(), area.center());
     let (mut best, mut least) = (None, u32::MAX);
     for bend in BENDS.into_iter().flat_map(|bend| [inward * bend, -inward * bend]).skip(1) {
         let points = curve(from, to, bend);

@@ -9,6 +9,7 @@ pub(crate) mod board_items;
 pub(crate) mod custom;
 pub(crate) mod detail;
 pub(crate) mod essentials;
+mod glide;
 pub(crate) mod groups;
 pub(crate) mod log_table;
 pub(crate) mod machine;
@@ -25,19 +26,19 @@ pub(crate) mod spec;
 mod tiers;
 mod viewport;
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use view::geometry::Spot;
-use view::placement::Placement;
+use view::layout::Point;
+use view::placement::{Outline, Placement};
 use view::scene::{Flow, Scene, Target};
 use view::{Stage, shapes};
 
 use crate::rect::Rect;
 pub use arranger::Arranger;
+pub use glide::Glide;
 use nudge::Wish;
 use plan::{Plan, Seat, ShelfStyle};
-use regions::Regions;
 use regions::headings::Heading;
 use routes::GateSeat;
 use shelf_window::ShelfWindow;
@@ -53,7 +54,6 @@ pub struct Layout {
     pub custom: Option<custom::CustomPicture>,
     pub(crate) plan: Plan,
     pub(crate) gates: Vec<GateSeat>,
-    pub(crate) regions: Option<Rc<Regions>>,
     pub(crate) headings: Vec<Heading>,
     placement: Arc<Placement>,
 }
@@ -86,7 +86,7 @@ impl Layout {
     /// The side of the partition that a point is on, if any.
     #[must_use]
     pub fn side_at(&self, point: Spot) -> Option<usize> {
-        self.regions.as_ref()?.side_at(point)
+        self.plan.regions.as_ref()?.side_at(point)
     }
 
     /// The free place that is nearest to a node, within a side's region if that has room.
@@ -98,34 +98,22 @@ impl Layout {
             nudge::nearest_free(&self.plan.seats[node], self.plan.seat_area(), &taken, accepts)
         };
         let on_side =
-            self.regions.as_ref().zip(side).and_then(|(regions, side)| nearest(&|it| regions.holds(side, it)));
+            self.plan.regions.as_ref().zip(side).and_then(|(regions, side)| nearest(&|it| regions.holds(side, it)));
         on_side.or_else(|| nearest(&|_| true))
     }
 
-    /// The rectangles that the headings of a partition must not cover.
-    fn heading_obstacles(&self, stage: &Stage, scene: &Scene) -> Vec<Rect> {
-        let mut taken = self.taken();
-        taken.extend(groups::place(&self.plan, scene).iter().map(|group| group.label));
-        if peers::notes_yield(&self.plan) {
-            taken.retain(|room| self.plan.seats.iter().all(|seat| seat.note != Some(*room)));
+    /// Moves the stage's nodes to their seats, and sets their outlines and the stage's placement.
+    fn place_nodes(&self, stage: &mut Stage) {
+        for (node, seat) in stage.nodes.iter_mut().zip(&self.plan.seats) {
+            let (x, y) = seat.body.center();
+            node.position = Point { x: x.round() as i32, y: y.round() as i32 };
+            node.outline = Some(if seat.detail.has_corners() {
+                Outline::Card(seat.body.width / 2.0, seat.body.height / 2.0)
+            } else {
+                Outline::Round(seat.body.width / 2.0)
+            });
         }
-        // A client that reaches several sides has its label in the room for its token, unless it holds one.
-        for node in stage.sides.bridges().filter(|&node| scene.card(node).is_some_and(|card| card.token.is_none())) {
-            let (slot, body) = (self.slot(node), self.plan.seats[node].body);
-            taken.retain(|room| *room != slot);
-            taken.push(Rect { y: body.y, height: slot.bottom() - body.y, ..slot });
-        }
-        taken
-    }
-
-    fn set_headings(&mut self, headings: Vec<Heading>) {
-        if peers::notes_yield(&self.plan) {
-            let border = self.regions.iter().flat_map(|regions| regions.borders.iter().flatten());
-            let border = border.map(|&point| Rect::around(point, 2.0, 2.0));
-            let rects: Vec<Rect> = headings.iter().map(|heading| heading.rect).chain(border).collect();
-            peers::place_notes(&mut self.plan.seats, self.plan.nodes_area.grown(-2.0), &rects);
-        }
-        self.headings = headings;
+        stage.placement = Some(Arc::clone(&self.placement));
     }
 
     /// The rectangles of everything that a label must not cover, except groups.
@@ -151,13 +139,13 @@ impl Layout {
             }
         }
         if plan.has_roles {
-            peers::place_notes(&mut plan.seats, plan.nodes_area.grown(-2.0), &[]);
+            peers::place_notes(&mut plan.seats, plan.nodes_area.grown(-2.0));
         } else if plan.flow == Flow::Mesh {
             mesh::size_badges(&mut plan.seats, plan.bounds);
         }
         let gates = routes::gates(&plan, &spec.gates);
         let placement = Arc::new(Placement { routes: routes::all(&plan, &gates), ..plan.placement() });
-        Self { scale, custom: None, plan, gates, regions: None, headings: Vec::new(), placement }
+        Self { scale, custom: None, plan, gates, headings: Vec::new(), placement }
     }
 
     /// The rectangle of a target. A shelf or a part of the board that is not shown is represented by its owner.

@@ -45,7 +45,8 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
     let mut unsettled = Vec::new();
     for (node, (seat, wish)) in plan.seats.iter_mut().zip(wishes).enumerate() {
         if let Wish::Default(point) | Wish::Dropped(point) | Wish::Held(point) = *wish {
-            move_to(seat, point, area);
+            let limits = if matches!(wish, Wish::Held(_)) { area } else { seat.area.unwrap_or(area) };
+            move_to(seat, point, limits);
         }
         match wish {
             Wish::Held(_) => {}
@@ -58,9 +59,10 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
         }
     }
     for &node in &unsettled {
+        let area = plan.seats[node].area.unwrap_or(area);
         match nearest_free(&plan.seats[node], area, &taken, &|_| true) {
             Some(point) => move_to(&mut plan.seats[node], point, area),
-            None if plan.flow == Flow::Mesh => {}
+            None if plan.flow == Flow::Mesh && plan.regions.is_none() => {}
             None => {
                 for &node in &unsettled {
                     plan.seats[node] = planned[node].clone();

@@ -13,12 +13,12 @@ use super::spec::Spec;
 use crate::rect::Rect;
 
 /// The radii that are tried, each with the least length of a link between neighbors.
-const RADII: [(f64, f64); 7] =
-    [(46.0, 90.0), (40.0, 66.0), (34.0, 40.0), (ROLE_RADIUS, 16.0), (24.0, 18.0), (19.0, 14.0), (14.0, 10.0)];
+pub const RADII: [(f64, f64); 7] =
+    [(46.0, 90.0), (40.0, 66.0), (34.0, 40.0), (31.0, 24.0), (ROLE_RADIUS, 16.0), (19.0, 14.0), (14.0, 10.0)];
 /// The sizes of a note: with a tally's text and dots, with one line, and with only the dots.
 const NOTE_SIZES: [Spot; 3] = [(156.0, 36.0), (NOTE_LINE_WIDTH, 20.0), (70.0, 20.0)];
 /// The width of a client's card with room for a one-word status.
-const CARD_WIDTH_MIN: f64 = 74.0;
+pub const CARD_WIDTH_MIN: f64 = 74.0;
 /// In a narrower area, tallies go without their text.
 const WIDE_NOTES_FROM: f64 = 440.0;
 /// The most that the circle of peers is widened.
@@ -62,7 +62,7 @@ fn plan_with_radius(spec: &Spec, area: Rect, radius: f64, link_min: f64) -> Opti
         }
         seats[peer.node] = disc;
     }
-    place_notes(&mut seats, area, &[]);
+    place_notes(&mut seats, area);
     Some(Plan { flow: Flow::Mesh, has_roles: true, seats, map, score, group_padding: 4.0, ..Plan::default() })
 }
 
@@ -84,17 +84,13 @@ fn fit_map(area: Rect, radius: f64, circle: &[Point], to_scale: bool) -> Option<
     (down > 0.1).then(|| Rect::around(center, across * f64::from(WIDTH), down * f64::from(HEIGHT)))
 }
 
-/// Whether notes make way for the headings of a partition, because there is no room for both in the corners.
-pub fn notes_yield(plan: &Plan) -> bool {
-    plan.has_roles && plan.nodes_area.width < WIDE_NOTES_FROM
-}
-
 /// Gives each round node the largest note that fits beside it, facing away from the others so that few links pass behind it.
-pub fn place_notes(seats: &mut [Seat], area: Rect, obstacles: &[Rect]) {
-    let mut taken: Vec<Rect> = seats.iter().map(footprint).chain(obstacles.iter().copied()).collect();
+pub fn place_notes(seats: &mut [Seat], area: Rect) {
+    let mut taken: Vec<Rect> = seats.iter().map(footprint).collect();
     let sizes = if area.width < WIDE_NOTES_FROM { &NOTE_SIZES[1..] } else { &NOTE_SIZES[..] };
-    let middle = area.center();
     for seat in seats.iter_mut().filter(|seat| seat.detail == Detail::Round) {
+        let area = seat.area.unwrap_or(area);
+        let middle = area.center();
         let ((x, y), reach) = (seat.body.center(), footprint(seat).width / 2.0 + 1.0);
         let outward = (if x > middle.0 + 2.0 { 1.0 } else { -1.0 }, if y > middle.1 { 1.0 } else { -1.0 });
         let places = |(width, height): Spot, sign: f64| {
@@ -105,7 +101,7 @@ pub fn place_notes(seats: &mut [Seat], area: Rect, obstacles: &[Rect]) {
         };
         let mut choices =
             [1.0, -1.0].into_iter().flat_map(|sign| sizes.iter().flat_map(move |&size| places(size, sign)));
-        seat.note = choices.find(|rect| !taken.iter().any(|room| room.intersects(rect)));
+        seat.note = choices.find(|rect| rect.width <= area.width && !taken.iter().any(|room| room.intersects(rect)));
         taken.extend(seat.note);
     }
 }

@@ -6,6 +6,7 @@ use view::placement::Placement;
 use view::scene::Flow;
 
 use super::detail::Detail;
+use super::regions::Regions;
 use crate::rect::Rect;
 
 /// The height of a line for a group's label.
@@ -36,6 +37,8 @@ pub struct Plan {
     pub board: Vec<Option<Rect>>,
     /// The space between a group's outline and its members.
     pub group_padding: f64,
+    /// The regions of the partition, if there is one.
+    pub regions: Option<Regions>,
     /// A rating of how much it shows.
     pub score: f64,
 }
@@ -48,6 +51,12 @@ impl Plan {
         } else {
             0.0
         })
+    }
+
+    /// The box of the side that two nodes are both on. Their link should stay inside it.
+    pub fn shared_box(&self, a: usize, b: usize) -> Option<Rect> {
+        let mut boxes = self.regions.as_ref()?.boxes.iter().map(|(_, rect)| *rect);
+        boxes.find(|rect| [a, b].iter().all(|&node| rect.contains(self.seats[node].body.center())))
     }
 
     /// The size of the stage and the mapping from run positions, without routes.
@@ -77,6 +86,8 @@ pub struct Seat {
     pub annex: Option<Rect>,
     /// The room for its tally or state, in a mesh of peers with roles.
     pub note: Option<Rect>,
+    /// The part of its side's box that it must stay in, if the side's nodes have moved together.
+    pub area: Option<Rect>,
 }
 
 /// The place of a shelf.
@@ -105,7 +116,17 @@ pub enum ShelfStyle {
 impl Seat {
     /// A seat with nothing but a body.
     pub const fn new(tier: usize, detail: Detail, body: Rect) -> Self {
-        Self { tier, detail, body, badge_width: 0.0, group_height: 0.0, shelf: None, annex: None, note: None }
+        Self {
+            tier,
+            detail,
+            body,
+            badge_width: 0.0,
+            group_height: 0.0,
+            shelf: None,
+            annex: None,
+            note: None,
+            area: None,
+        }
     }
 
     /// The distance from its outline to a point, which is not positive inside.
@@ -169,6 +190,7 @@ impl Seat {
     /// Moves the node, with its shelf unless that is in a table.
     pub fn shift(&mut self, by: Spot) {
         self.body = self.body.moved(by);
+        self.note = self.note.map(|note| note.moved(by));
         self.annex = self.annex.map(|annex| annex.moved(by));
         if let Some(shelf) = self.shelf.as_mut().filter(|shelf| !matches!(shelf.style, ShelfStyle::Table { .. })) {
             (shelf.cells, shelf.room) = (shelf.cells.moved(by), shelf.room.moved(by));

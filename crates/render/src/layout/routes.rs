@@ -45,7 +45,17 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
     };
     let mut gates: Vec<GateSeat> = ends.iter().map(switch).collect();
     let mut taken: Vec<Rect> = plan.seats.iter().flat_map(Seat::rooms).collect();
-    taken.extend(gates.iter().map(|gate| gate.switch));
+    for gate in &mut gates {
+        // No room is reserved for a gate between two sides.
+        if plan.seats[gate.ends.0].area != plan.seats[gate.ends.1].area {
+            let wanted = gate.switch.center();
+            let places = gate.switch.positions_in(plan.nodes_area, 8.0);
+            let free = places.filter(|rect| !taken.iter().any(|room| room.intersects(rect)));
+            let distance = |rect: &Rect| (rect.center().0 - wanted.0).hypot(rect.center().1 - wanted.1) as u32;
+            gate.switch = free.min_by_key(distance).unwrap_or(gate.switch);
+        }
+        taken.push(gate.switch);
+    }
     for gate in &mut gates {
         let (x, y) = gate.switch.center();
         let mut places = [GATE_TEXT, GATE_WORD].into_iter().flat_map(|(width, height)| {
@@ -119,7 +129,8 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
     let others = plan.seats.iter().enumerate().filter(|(index, _)| *index != a && *index != b);
     let obstacles: Vec<Rect> =
         others.flat_map(|(_, seat)| seat.frame().into_iter().chain([seat.slot().grown(2.0)])).collect();
-    let is_hidden = |point: &&Spot| !plan.bounds.contains(**point) || obstacles.iter().any(|it| it.contains(**point));
+    let bounds = plan.shared_box(a, b).unwrap_or(plan.bounds);
+    let is_hidden = |point: &&Spot| !bounds.contains(**point) || obstacles.iter().any(|it| it.contains(**point));
     let mut best = (usize::MAX, Vec::new());
     for points in candidates.into_iter().map(sample) {
         let hidden = points.iter().filter(is_hidden).count();

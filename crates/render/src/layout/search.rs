@@ -27,7 +27,7 @@ const SMALL_TEXT_COST: f64 = 28.0;
 /// The difference between the heights that are tried for a scene that scrolls, in stage units.
 const SCROLL_STEP: f64 = 16.0;
 /// The most such steps.
-const SCROLL_STEPS_MAX: u32 = 64;
+const SCROLL_STEPS_MAX: u32 = 128;
 
 /// Returns the best plan and its scale in pixels per unit. If the essential parts do not fit, the plan is taller than a viewport
 /// that scrolls. The scale is below 1 only if nothing else fits.
@@ -38,7 +38,9 @@ pub fn best_plan(spec: &Spec, viewport: Viewport) -> (Plan, f64) {
     let bounds = |zoom: f64| Rect::new(0.0, 0.0, width / zoom, height / zoom);
     let steps_to = |scale: f64| ((scale / unit - 1.0) / SCALE_STEP).round() as u32;
     let mut best: Option<(Plan, f64)> = None;
-    for step in 0..=steps_to(viewport.scale_max) {
+    let last_step = steps_to(viewport.scale_max);
+    // A partition has many more plans for each scale.
+    for step in (0..=last_step).filter(|step| spec.split.is_none() || [0, last_step / 2, last_step].contains(step)) {
         let zoom = 1.0 + SCALE_STEP * f64::from(step);
         let Some(mut plan) = plan_stage(spec, bounds(zoom)) else { break };
         let steps_too_small = steps_to(viewport.scale_wanted).saturating_sub(step);
@@ -130,22 +132,23 @@ fn plan_nodes(spec: &Spec, area: Rect) -> Option<Plan> {
             best = Some(plan);
         }
     };
-    let tiers = |area, flow, logs_beside| Tiers { spec, area, flow, logs_beside }.plan();
+    let seat = |area, flow, logs_beside| match &spec.split {
+        Some(split) => split.plan(area, flow, logs_beside),
+        None if flow != Flow::Mesh => Tiers { spec, area, flow, logs_beside }.plan(),
+        None if spec.nodes.iter().any(|node| node.has_role) => peers::plan(spec, area),
+        None => mesh::plan(spec, area),
+    };
+    let flows: &[Flow] = if spec.flow == Flow::Mesh { &[Flow::Mesh] } else { &[Flow::Right, Flow::Down] };
     for table in LogTable::choices(spec, area) {
-        if spec.flow == Flow::Mesh {
-            let plan = if spec.nodes.iter().any(|node| node.has_role) { peers::plan } else { mesh::plan };
-            consider(plan(spec, table.nodes_area), table.score, Some(&table));
-        } else {
-            for flow in [Flow::Right, Flow::Down] {
-                consider(tiers(table.nodes_area, flow, false), table.score, Some(&table));
-            }
+        for &flow in flows {
+            consider(seat(table.nodes_area, flow, false), table.score, Some(&table));
         }
     }
     // Logs can stand beside their owners only if no link has to cross them.
     let last_tier = spec.nodes.iter().map(|node| node.tier).max();
     let mut owner_tiers = spec.log_owners().map(|node| Some(node.tier)).peekable();
     if spec.flow != Flow::Mesh && owner_tiers.peek().is_some() && owner_tiers.all(|tier| tier == last_tier) {
-        consider(tiers(area, Flow::Right, true), 0.0, None);
+        consider(seat(area, Flow::Right, true), 0.0, None);
     }
     best
 }

@@ -4,7 +4,11 @@ use view::Stage;
 use view::scene::{Flow, Scene, ShelfKind};
 
 use super::board::BoardSpec;
+use super::detail::Detail;
+use super::plan::Seat;
+use super::regions::gather::SplitSpec;
 use crate::board::Size;
+use crate::rect::Rect;
 use crate::text::Font;
 
 /// The most nodes in a tier that are told apart by name.
@@ -22,6 +26,10 @@ pub struct Spec {
     /// The ends of the links that have a gate.
     pub gates: Vec<(usize, usize)>,
     pub board: Vec<BoardSpec>,
+    /// The partition, if each side's nodes are to move together.
+    pub split: Option<Box<SplitSpec>>,
+    /// Whether it has only the nodes of one side.
+    pub is_subset: bool,
 }
 
 /// The facts that decide a node's size.
@@ -96,7 +104,29 @@ impl Spec {
             group_tiers: scene.groups.iter().map(|group| group.tier).collect(),
             gates: scene.wires.iter().filter(|wire| wire.gate.is_some()).map(|wire| (wire.from, wire.to)).collect(),
             board: scene.board.iter().map(BoardSpec::of).collect(),
+            split: None,
+            is_subset: false,
         }
+    }
+
+    /// The same scene with only some of its nodes. They keep their indices.
+    pub fn subset(&self, keeps: &dyn Fn(usize) -> bool) -> Self {
+        let mut subset = Self { is_subset: true, ..self.clone() };
+        subset.nodes.retain(|node| keeps(node.node));
+        subset.gates.retain(|&(from, to)| keeps(from) && keeps(to));
+        subset
+    }
+
+    /// A placeholder seat for every index up to that of the last node.
+    pub fn blank_seats(&self) -> Vec<Seat> {
+        let count = self.nodes.iter().map(|node| node.node + 1).max().unwrap_or(0);
+        vec![Seat::new(0, Detail::Dot, Rect::default()); count]
+    }
+
+    /// The number of nodes in each tier that has any.
+    pub fn tier_sizes(&self) -> impl Iterator<Item = usize> {
+        let tiers = 0..=self.nodes.iter().map(|node| node.tier).max().unwrap_or(0);
+        tiers.map(|tier| self.nodes.iter().filter(|node| node.tier == tier).count()).filter(|&count| count > 0)
     }
 
     /// Whether a part of the board has no owner.

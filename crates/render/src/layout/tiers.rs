@@ -151,6 +151,10 @@ impl Tiers<'_> {
             // Above a board, three columns have to fit across a phone.
             let column = if self.spec.has_free_parts() && self.area.width < 400.0 { 90.0 } else { 100.0 };
             width = width.max(if self.flow == Flow::Down { share.min(COMPACT_WIDTH_MAX).floor() } else { column });
+            if self.spec.is_subset {
+                // A side's box can be narrower than any stage that a lab has fitted its texts to.
+                width = nodes.iter().map(|node| 5.2 * node.chars as f64 + 6.0).fold(width, f64::max);
+            }
         }
         let groups = self.spec.group_tiers.iter().filter(|&&grouped| grouped == tier).count().min(2);
         let group_height = if groups == 0 { 0.0 } else { groups as f64 * GROUP_LABEL_HEIGHT + 6.0 };
@@ -238,7 +242,7 @@ impl Tiers<'_> {
         let (least, most) = gaps.iter().fold((0.0, 0.0), |(least, most), gap| (least + gap.least, most + gap.most));
         let share = if gaps.is_empty() { 0.0 } else { ((spare - least) / (most - least)).min(1.0) };
         let mut along = start + (spare - least - share * (most - least)) / 2.0;
-        let mut seats = vec![Seat::new(0, Detail::Dot, Rect::default()); self.spec.nodes.len()];
+        let mut seats = self.spec.blank_seats();
         let mut group_padding: f64 = 8.0;
         for (number, tier) in tiers.iter().enumerate() {
             let per_lane = tier.seats.len().div_ceil(tier.lanes);

@@ -30,8 +30,8 @@ pub fn missing(stage: &Stage, ring: &Ring, layout: &Layout, viewport: Viewport) 
 
     let loads = tally.loads(ring, ring.planned());
     if loads.len() <= NAMED_MAX {
-        for (node, figures) in stage.nodes.iter().zip(&picture.nodes) {
-            need(texts(figures).iter().any(|text| text == node.short_name()), &format!("the name of {}", node.id));
+        for (index, (node, figures)) in stage.nodes.iter().zip(&picture.nodes).enumerate() {
+            need(texts(figures).iter().any(|text| text == stage.name(index)), &format!("the name of {}", node.id));
         }
         let card = layer("ring-loads");
         for load in &loads {

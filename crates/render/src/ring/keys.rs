@@ -1,4 +1,4 @@
-//! Draws the keys in their owners' colors: a few as named dots on the band, many as specks inside it.
+//! Draws the keys in their owners' colors: a few as dots on the band, many as specks inside it.
 
 use view::geometry::Spot;
 use view::lens::ring::Ring;
@@ -14,6 +14,8 @@ use crate::text::Font;
 
 /// The most keys that are drawn as dots.
 const DOTS_MAX: usize = 72;
+/// The most moving keys that are named.
+const NAMED_MAX: usize = 6;
 
 pub fn has_dots(ring: &Ring) -> bool {
     ring.keys.len() <= DOTS_MAX
@@ -78,7 +80,7 @@ pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl It
     }
 }
 
-/// Names the dots where there is room, starting with the key that is looked up and those that move.
+/// Names the key that is looked up, and the keys that move if they are few.
 pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Spot], taken: &mut Vec<Rect>) {
     let Model { frame, ring, tally, .. } = model;
     let size = frame.label_size();
@@ -96,11 +98,10 @@ pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Spot], taken: &m
     let asked = ring.looked_up();
     let own_dot = ring.keys.iter().zip(dots).find(|(key, _)| key.name == asked.name);
     label(&asked.name, own_dot.map_or(frame.point(asked.position, 0.0), |(_, dot)| *dot), true);
-    for moves in [true, false] {
-        for ((key, dot), owner) in ring.keys.iter().zip(dots).zip(&tally.keys) {
-            if owner.moves() == moves && key.name != asked.name {
-                label(&key.name, *dot, moves);
-            }
+    let moving = || ring.keys.iter().zip(dots).zip(&tally.keys).filter(|(_, owner)| owner.moves());
+    if moving().count() <= NAMED_MAX {
+        for ((key, dot), _) in moving().filter(|((key, _), _)| key.name != asked.name) {
+            label(&key.name, *dot, false);
         }
     }
 }

@@ -191,8 +191,7 @@ impl RingArranger {
             taken,
         };
         let mut layout = Layout::of_custom(picture, frame.bounds, frame.scale, &bodies, seats::routes(&frame, &bodies));
-        let largest = (0..bodies.len()).filter(|node| !is_island(node)).find_map(|node| stage.sides.of(node));
-        layout.regions = largest.map(|side| Rc::new(Regions::islands(&layout.plan, &stage.sides, side, frame.area)));
+        layout.plan.regions = Regions::islands(&layout.plan, &stage.sides);
         layout
     }
 }

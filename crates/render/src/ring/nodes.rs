@@ -23,12 +23,13 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
         (_, None, _) => (fill(Color::Panel).stroke(Color::Frame, 1.2), Color::Ink),
     };
     out.rect(body, corner, style);
-    if position.is_none() && body.height >= 36.0 && !(node.small && node.is_renamed) {
-        let ((x, y), role) = (body.center(), if node.small { &node.identity.name } else { "Spare" });
-        id(&mut out, node, Rect::around((x, y - 8.0), body.width, 28.0), ink);
-        out.text((x, y + 8.0), role, Font::SMALL, Anchor::Middle, ink);
+    let name = model.stage.name(index);
+    if position.is_none() && body.height >= 36.0 && !node.small {
+        let (x, y) = body.center();
+        draw_name(&mut out, node, name, Rect::around((x, y - 8.0), body.width, 28.0), ink);
+        out.text((x, y + 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
     } else {
-        id(&mut out, node, body, ink);
+        draw_name(&mut out, node, name, body, ink);
     }
     if node.condition != Condition::Up {
         let kind = if node.condition == Condition::Crashed { StatusKind::Crashed } else { StatusKind::Paused };
@@ -40,12 +41,15 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
     out
 }
 
-/// Writes a node's custom name or its id, or only its number if the id does not fit.
-fn id(out: &mut Drawing, node: &Node, room: Rect, ink: Color) {
+/// Writes a node's name, or only its number if it goes by an id that does not fit.
+fn draw_name(out: &mut Drawing, node: &Node, name: &str, room: Rect, ink: Color) {
     let font = Font { size: (0.42 * room.height).round().max(12.0), bold: true };
-    if node.is_renamed {
-        let font = if font.width(node.short_name()) <= room.width - 8.0 { font } else { Font::SMALL_BOLD };
-        return out.text(room.center(), &font.shorten(node.short_name(), room.width - 2.0), font, Anchor::Middle, ink);
+    if name != node.id && !node.is_renamed && Font::SMALL_BOLD.width(name) > room.width - 2.0 {
+        return out.icon(node.identity.kind.icon(), room.center(), 17.0, ink);
+    }
+    if name != node.id {
+        let font = if font.width(name) <= room.width - 8.0 { font } else { Font::SMALL_BOLD };
+        return out.text(room.center(), &font.shorten(name, room.width - 2.0), font, Anchor::Middle, ink);
     }
     let number = node.id.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
     let fits = |text: &&str| font.width(text) <= room.width - 2.0 && room.height >= 15.0;

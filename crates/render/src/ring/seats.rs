@@ -94,8 +94,11 @@ fn tile(frame: &Frame, position: u32, (width, size): Spot, lanes: &[f64], taken:
 
 /// Places for `count` nodes beside the ring, the farthest from it first.
 fn corners(frame: &Frame, count: usize) -> Vec<Rect> {
-    let (width, height) =
-        if count <= 8 && frame.radius >= 70.0 && frame.area.width >= 340.0 { (50.0, 40.0) } else { (26.0, 24.0) };
+    let (width, height) = if count <= 8 && frame.radius >= 70.0 && frame.area.width >= 340.0 {
+        (50.0, 40.0)
+    } else {
+        (if count <= 8 { 42.0 } else { 26.0 }, 24.0)
+    };
     let room =
         Rect::around(frame.center, frame.area.width.min(2.0 * frame.radius + 220.0), frame.area.height).grown(-6.0);
     let steps = |room: f64, size: f64| {

@@ -177,6 +177,14 @@ fn an_export_has_a_caption_that_moves_nothing() {
 }
 
 #[test]
+fn a_broadcast_has_one_label() {
+    let mut stage = examples::commit(4);
+    stage.messages = (1..4).map(|to| examples::message(0, to, MessageShape::Triangle, "Prepare")).collect();
+    let layout = Arranger::default().arrange(&mut stage, DESKTOP).unwrap();
+    assert_eq!(texts(&draw::motion(&stage, &layout, 500.0, false)), ["Prepare"]);
+}
+
+#[test]
 fn a_crowd_of_messages_is_one_path() {
     let mut stage = examples::commit(4);
     stage.messages = vec![view::Message { label: None, ..stage.messages[0].clone() }; 1_000];

@@ -17,7 +17,7 @@ const MOMENTS: u64 = 40;
 ///
 /// # Panics
 ///
-/// If something overlaps, is clipped or is shortened, or if a node moves although none was added, removed or dragged.
+/// If something overlaps, is clipped or is shortened, or if a node moves although none was added, removed, dragged or cut off.
 pub fn check(session: &mut Session, until_us: u64) {
     let problems = problems(session, until_us, MOMENTS);
     assert!(problems.is_empty(), "the scene has faults:\n{}", problems.join("\n"));
@@ -33,7 +33,7 @@ pub fn problems(session: &mut Session, until_us: u64, moments: u64) -> Vec<Strin
         session.seek(from_us + until_us.saturating_sub(from_us) * moment / moments);
         let stage = session.stage();
         let nodes: Vec<_> = stage.nodes.iter().map(|node| (node.id.clone(), node.position)).collect();
-        let now = (nodes, session.distance_us() > 0);
+        let now = (nodes, stage.sides.clone(), session.distance_us() > 0);
         let is_same_cluster = cluster.as_ref() == Some(&now);
         cluster = Some(now);
         for (viewport, arranger, slots) in &mut windows {

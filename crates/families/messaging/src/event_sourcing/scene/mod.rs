@@ -100,8 +100,8 @@ impl SceneModel<BankLab> for BankScene {
         let mut scene = Scene {
             cards: vec![
                 Card::new(STORE.index(), 1).role("store"),
-                Card { rows: vec![projected], chars: 7, ..Card::new(PROJECTION.index(), 2).role("projection") },
-                Card { rows: vec![missing], chars: 7, ..Card::new(BROKER.index(), 2).role("broker") },
+                Card { rows: vec![projected], chars: 11, ..Card::new(PROJECTION.index(), 2).role("projection") },
+                Card { rows: vec![missing], chars: 14, ..Card::new(BROKER.index(), 2).role("broker") },
             ],
             wires: [PROJECTION, BROKER].map(|to| Wire::new(STORE.index(), to.index())).into(),
             headlines: vec![
