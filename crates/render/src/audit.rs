@@ -104,7 +104,7 @@ fn bare_numbers(stage: &Stage, scene: &Scene, layout: &Layout) -> Vec<String> {
         let is_drawn =
             |wanted: &str| figures.iter().any(|it| matches!(it, Figure::Text { text, .. } if text == wanted));
         for row in &card.rows[..layout.plan.seats[card.node].detail.rows(card.rows.len())] {
-            if row.value.parse::<f64>().is_ok() && !is_drawn(&row.label) {
+            if row.value.parse::<f64>().is_ok() && is_drawn(&row.value) && !is_drawn(&row.label) {
                 problems.push(format!("the number {} lacks its label \"{}\"", row.value, row.label));
             }
         }

@@ -18,7 +18,7 @@ const ITEM: Spot = (34.0, 24.0);
 const DOT: f64 = 13.0;
 /// The room for a tile in a dense grid, and the least.
 const DENSE_PITCH: Spot = (32.0, 28.0);
-const DENSE_PITCH_MIN: Spot = (21.0, 20.0);
+const DENSE_PITCH_MIN: Spot = (20.0, 20.0);
 /// A dense grid of up to this many columns gives up some padding to fit the width of a phone.
 const PHONE_COLUMNS_MAX: f64 = 20.0;
 const PHONE_WIDTH: f64 = 368.0;
@@ -165,8 +165,8 @@ fn home(graph: &Graph, index: usize, body: Rect) -> Rect {
             let span = f64::from(if tile.small { 1 } else { tile_columns.max(1) }) * pitch.0;
             let x = body.x + f64::from(tile.at.0) * pitch.0 + span / 2.0;
             let center = (x, body.y + (f64::from(tile.at.1) + 0.5) * pitch.1);
-            let width = wanted.0.min(span - if graph.chars == 0 { 0.5 } else { 3.0 });
             let gap = if is_dense(graph) { 2.0 } else { 4.0 };
+            let width = wanted.0.min(span - if graph.chars == 0 { 0.5 } else { f64::min(gap, 3.0) });
             Rect::around(center, width, if graph.chars == 0 { width } else { wanted.1.min(pitch.1 - gap) })
         }
     }
@@ -255,7 +255,7 @@ mod tests {
         let tiles = vec![Tile { small: true, ..Tile::default() }];
         let graph = Graph { arrangement, chars: 2, tiles, arrows: Vec::new() };
         let size = size(&graph);
-        assert!(size.width_min <= 390.0 - 2.0 * 7.0, "{size:?}");
+        assert!(size.width_min <= 382.0 - 2.0 * 7.0, "{size:?}");
         let tiles = GraphPicture::new(&graph, Rect::new(0.0, 0.0, size.width_min, size.height_min)).tiles;
         assert!(tiles[0].width >= Font::SMALL_BOLD.width("20"));
     }

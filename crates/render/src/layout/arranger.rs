@@ -92,7 +92,7 @@ impl Plans {
         }
         self.gathered.take_if(|(known, _)| known != sides);
         let (_, gathered) = self.gathered.get_or_insert_with(|| {
-            let split = SplitSpec::new(&self.spec, sides, &layout.plan.seats, !input.summaries.is_empty());
+            let split = SplitSpec::new(&self.spec, sides, &layout.plan, !input.summaries.is_empty());
             let spec = Spec { split: Some(Box::new(split)), ..self.spec.clone() };
             let viewport = Viewport { scale_max: layout.scale.max(self.viewport.scale_min), ..self.viewport };
             (sides.clone(), search::best_plan(&spec, viewport))

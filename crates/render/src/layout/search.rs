@@ -16,6 +16,8 @@ const NARROW_WIDTH: f64 = 560.0;
 const AREA_WIDTH_MIN: f64 = 220.0;
 /// The score that keeping the lab's own direction is worth.
 const DIRECTION_SCORE: f64 = 45.0;
+/// The score that a partition loses by moving the table of logs.
+const TABLE_JUMP_COST: f64 = 100.0;
 /// The score that doubling the scale is worth.
 const SCALE_SCORE: f64 = 50.0;
 
@@ -140,8 +142,11 @@ fn plan_nodes(spec: &Spec, area: Rect) -> Option<Plan> {
     };
     let flows: &[Flow] = if spec.flow == Flow::Mesh { &[Flow::Mesh] } else { &[Flow::Right, Flow::Down] };
     for table in LogTable::choices(spec, area) {
+        let is_beside = table.nodes_area.width < area.width;
+        let jumps = spec.split.as_ref().is_some_and(|split| split.is_table_beside != is_beside);
+        let score = table.score - if jumps { TABLE_JUMP_COST } else { 0.0 };
         for &flow in flows {
-            consider(seat(table.nodes_area, flow, false), table.score, Some(&table));
+            consider(seat(table.nodes_area, flow, false), score, Some(&table));
         }
     }
     // Logs can stand beside their owners only if no link has to cross them.

@@ -27,6 +27,8 @@ pub struct SplitSpec {
     /// The clients that reach several sides.
     bridges: Spec,
     has_headings: bool,
+    /// Whether a table of logs stands beside the nodes without the partition.
+    pub is_table_beside: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -37,15 +39,18 @@ struct SideSpec {
 }
 
 impl SplitSpec {
-    /// `seats` are the nodes' places without the partition.
-    pub fn new(spec: &Spec, sides: &Sides, seats: &[Seat], has_headings: bool) -> Self {
+    /// `whole` is the plan without the partition.
+    pub fn new(spec: &Spec, sides: &Sides, whole: &Plan, has_headings: bool) -> Self {
+        let seats = &whole.seats;
+        let is_table_beside =
+            seats.iter().filter_map(|seat| seat.shelf).any(|it| it.room.x >= whole.nodes_area.right());
         let side = |side| {
             let spec = spec.subset(&|node| sides.of(node) == Some(side));
             let (centers, count) = (sides.members(side).map(|node| seats[node].body.center()), spec.nodes.len() as f64);
             SideSpec { spec, center: centers.fold((0.0, 0.0), |sum, (x, y)| (sum.0 + x / count, sum.1 + y / count)) }
         };
         let bridges = spec.subset(&|node| sides.of(node).is_none());
-        Self { sides: (0..sides.count()).map(side).collect(), bridges, has_headings }
+        Self { sides: (0..sides.count()).map(side).collect(), bridges, has_headings, is_table_beside }
     }
 
     /// Returns the best plan for an area, with all boxes in the same flow.

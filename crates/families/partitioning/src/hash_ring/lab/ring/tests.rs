@@ -155,7 +155,7 @@ fn a_join_shows_the_keys_that_were_sent_and_those_that_modulo_sends() {
     assert_eq!(sent, [3, 21]);
     assert_eq!(Drawn::of(&ring).moved(), sent);
     assert_eq!(Drawn::of(&ring).texts("ring-transfers"), ["3 keys"]);
-    assert_eq!(Drawn::of(&ring).texts("ring-names")[1..], ["plum", "rye", "tart"]);
+    assert_eq!(Drawn::of(&ring).texts("ring-names")[1..], ["tart", "rye", "plum"]);
 }
 
 #[test]
