@@ -71,6 +71,9 @@ impl Player {
     /// Handles an event from one side's components. This is the only way to change a player.
     pub fn handle(&mut self, side: Side, event: Event, host: Host) -> Update {
         self.host = host;
+        for surface in &mut self.surfaces {
+            surface.begin_event(&event, host);
+        }
         let result = self.dispatch(side, event);
         self.sync_caption_modes();
         let first = self.first.take_changes();

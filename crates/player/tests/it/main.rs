@@ -5,6 +5,7 @@ mod caption;
 mod commands;
 mod comparison;
 mod gestures;
+mod glide;
 mod history;
 mod page;
 mod playback;
