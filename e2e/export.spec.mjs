@@ -103,15 +103,14 @@ test("a PNG is twice the size, and looks as the browser draws the SVG", async ({
   }
 });
 
-test("an exported caption is the one that the page shows at that time", async ({ page }) => {
+test("an exported caption is a sentence of the story at that time", async ({ page }) => {
   await broken(page, "raft-election");
   const at_us = [200_000, 240_000, 600_000, 900_000, 60_000_000, 300_000];
   const captions = await exported(page, { format: "caption", at_us });
   expect(new Set(captions).size).toBeGreaterThan(1);
   for (const [index, time] of at_us.entries()) {
     await page.evaluate((time) => netsplit.seek(time), time);
-    const shown = () => page.locator("footer .caption").evaluate((line) => line.textContent.slice(line.firstElementChild.textContent.length));
-    await expect.poll(shown, `at ${time} µs`).toBe(captions[index]);
+    await expect(page.getByRole("log", { name: "What happened" }), `at ${time} µs`).toContainText(captions[index]);
     expect(await exported(page, { format: "caption" })).toBe(captions[index]);
   }
 });

@@ -92,6 +92,7 @@ test("a tour goes through all its steps", async ({ tab, open }) => {
 
 test("Find a bug finds a run in a worker, and it fails natively too", async ({ tab, open }) => {
   await open("?lab=paxos&variant=ignores-accepted-value&paused=1");
+  await press(tab, '//*[@id="status"]');
   await press(tab, button("Find a bug"));
   await press(tab, button("Open this run"));
   await find(tab, "//body[not(.//dialog[@open])]");

@@ -165,8 +165,9 @@ test("the scene is in getState(), in the export and in the text for screen reade
   await seek(page, 1_000_000);
   const { scene, nodes } = await state(page);
   expect(nodes[0]).toMatchObject({ id: "n1", name: "Coordinator", kind: "coordinator" });
-  await expect(page.locator(".callout-text[aria-live=polite]")).toHaveText(`${scene.callout.title} ${scene.callout.text}`);
-  await expect(page.locator(".scene-callout")).toContainText(scene.callout.title);
+  await expect(page.locator("body > [role=status]")).toHaveText(`${scene.callout.title} ${scene.callout.text}`);
+  await expect(page.locator(".caption h1")).toHaveText(scene.callout.title);
+  await expect(page.locator(".halo > *").first()).toBeVisible();
   for (const { label, value } of scene.headlines) await expect(page.getByRole("img", { name: `${label}: ${value}` })).toBeVisible();
   const svg = await page.evaluate(() => window.netsplit.exportSvg());
   for (const text of await page.locator(".layers text:not(:empty)").allTextContents()) expect(svg).toContain(`>${text}</text>`);

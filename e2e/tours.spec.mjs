@@ -353,23 +353,24 @@ test("a tour is fine for everybody, in both themes", async ({ page }) => {
   await expectAccessible(page, { exclude: [[".tabs"]] });
 });
 
-test("a step that names no lens shows the lab's own, whichever step came before", async ({ page }) => {
+test("a step that names no lens closes the panel on the lab's own, whichever step came before", async ({ page }) => {
   const steps = ['words = "One."', 'words = "Two."\nlens = ["wire"]', 'words = "Three."'].map((step) => `[[step]]\n${step}\n`);
   await open(page, fragment(`format = 3\nid = "lenses"\ntitle = "Lenses"\nsummary = "Lenses."\nlab = "raft-election"\n${steps.join("")}`));
   const selected = page.getByRole("tab", { selected: true });
-  await expect(selected).toContainText("Checks");
+  await expect(page.locator("html")).not.toHaveAttribute("data-panel");
   await button(page, "Next").click();
-  await expect(selected).toContainText("Inspect");
+  await expect(page.locator(".lens-wire:not(.unseen *)")).toBeInViewport();
   await button(page, "Next").click();
+  await expect(page.locator("html")).not.toHaveAttribute("data-panel");
+  await page.locator("#status").click();
   await expect(selected).toContainText("Checks");
 });
 
-test("a step does not end on a callout about an earlier moment", async ({ page }) => {
-  await open(page, "?tour=own-node");
-  await button(page, "Next").click();
-  await expect(page.locator(".scene-callout")).toContainText("The clients pause.");
-  await ready(page);
-  await expect(page.locator(".scene-callout")).toContainText(/^The nodes have\s*converged/);
+test("a figure's step does not end on a callout about an earlier moment", async ({ page }) => {
+  await open(page, "?tour=own-node&step=2&embed=1&guide=0&paused=1");
+  await page.getByRole("button", { name: "Play" }).click();
+  await page.waitForFunction(() => window.netsplit.getTour().standing === "reached");
+  await expect(page.locator(".caption h1")).toContainText(/^The nodes have\s*converged/);
 });
 
 test("the header does not name the bug until the question is answered", async ({ page }) => {

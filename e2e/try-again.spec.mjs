@@ -73,7 +73,7 @@ test("no lab's card ends on a disabled button, whether its buttons are pressed i
   const labs = page.getByRole("combobox", { name: "Lab" });
   const pressAll = async () => {
     for (let presses = 0; presses < 4; presses += 1) {
-      await page.evaluate(() => [...document.querySelectorAll(".caption .acts > button:enabled:not(.primary, .try-again)")].at(-1)?.click());
+      await page.evaluate(() => [...document.querySelectorAll(".caption .acts > button:enabled")].findLast(({ textContent }) => !/^(Take the tour|Try again)$/.test(textContent))?.click());
     }
   };
   const crashAll = () =>

@@ -71,7 +71,7 @@ const tests = {
   },
 
   async "Find a bug finds a run in a worker, and it fails natively too"() {
-    await open("?lab=paxos&variant=ignores-accepted-value&paused=1");
+    await open("?lab=paxos&variant=ignores-accepted-value&paused=1&lens=checks");
     await press("Find a bug");
     await press("Open this run");
     await find("body:not(:has(dialog[open]))");

@@ -76,9 +76,7 @@ pub fn accepts(node: &Node, op: &OpInfo) -> bool {
     (op.of == OpTarget::Anybody || !node.small) && op.can_be_sent_to(&node.id)
 }
 
-/// A node's name in a menu: its display name if no other node shares it, or else its id.
+/// [`Stage::name`], by id.
 pub fn node_name<'a>(stage: &'a Stage, id: &'a str) -> &'a str {
-    let name = stage.nodes.iter().find(|node| node.id == id).map_or("", |node| &node.identity.name);
-    let is_shared = stage.nodes.iter().any(|node| node.id != id && node.identity.name == name);
-    if name.is_empty() || is_shared { id } else { name }
+    stage.nodes.iter().position(|node| node.id == id).map_or(id, |index| stage.name(index))
 }

@@ -82,7 +82,7 @@ fn at_opening_time(run: &Run, theme: Theme) -> Result<String, InputError> {
     let mut session = run.open()?;
     let opening_us = session.opening_us();
     session.seek(opening_us);
-    Ok(draw(entry.info.picture, &session, opening_us as f64, theme, None, Caption::Hidden))
+    Ok(draw(run.entry.info.picture, &session, opening_us as f64, theme, None, Caption::Hidden))
 }
 
 /// Renders the still image on a lab's card, taken from its showcase run.

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use player::{Caption, CaptionSource};
-use view::shapes::HUES;
+use view::shapes::palette_index;
 
 use super::actions::Actions;
 use super::causes::{Causes, CompareButton};
@@ -85,7 +85,7 @@ fn Title(caption: Memo<Caption>) -> impl IntoView {
         let caption = caption.get();
         playground.stage.with(|stage| {
             let hue = caption.node().and_then(|node| stage.nodes.get(node)?.hue);
-            (caption.name_range(stage), hue.map(|hue| hue % HUES), caption.title)
+            (caption.name_range(stage), hue.map(palette_index), caption.title)
         })
     });
     let content = move || match parts.get() {

@@ -92,7 +92,14 @@ fn the_clock_labs_open_with_at_most_85_words() {
                 let mut stage = session.stage();
                 let scene = stage.scene.as_mut().unwrap();
                 (scene.callout, scene.headlines) = (None, Vec::new());
-                render::svg::picture(stage, Viewport::new(LAPTOP.0, LAPTOP.1), time_us as f64, Theme::Light, "")
+                render::svg::picture(
+                    stage,
+                    Viewport::new(LAPTOP.0, LAPTOP.1),
+                    time_us as f64,
+                    Theme::Light,
+                    "",
+                    render::svg::Caption::Hidden,
+                )
             };
             let texts = svg.split("</text>").filter_map(|part| part.rsplit('>').next());
             let words: Vec<_> = texts.flat_map(str::split_whitespace).collect();

@@ -5,8 +5,8 @@ mod step;
 
 use std::ops::Range;
 
+use view::Stage;
 use view::scene::Target;
-use view::{Node, Stage};
 
 pub(crate) use selector::CaptionSelector;
 pub use step::GuideStep;
@@ -48,11 +48,7 @@ pub struct Caption {
 impl Caption {
     /// A caption about the first node that its title names, if it names one.
     fn of_guide(title: &str, text: &str, stage: &Stage) -> Self {
-        let mentions = stage.nodes.iter().enumerate().filter_map(|(index, node)| {
-            let range = find_name(title, node)?;
-            let is_unique = stage.nodes.iter().filter(|it| find_name(title, it).as_ref() == Some(&range)).count() == 1;
-            is_unique.then_some((index, range))
-        });
+        let mentions = (0..stage.nodes.len()).filter_map(|index| Some((index, find_name(title, stage.name(index))?)));
         let first = mentions.min_by_key(|(_, range)| (range.start, std::cmp::Reverse(range.end)));
         let subject = first.map(|(index, _)| Target::Node(index));
         Self { source: CaptionSource::Guide, title: title.into(), text: text.into(), subject }
@@ -68,13 +64,12 @@ impl Caption {
 
     /// The bytes of the title that are its subject's name.
     pub fn name_range(&self, stage: &Stage) -> Option<Range<usize>> {
-        find_name(&self.title, stage.nodes.get(self.node()?)?)
+        find_name(&self.title, stage.name(self.node().filter(|&node| node < stage.nodes.len())?))
     }
 }
 
 /// Finds a node's name as whole words. "The cache" names the node Cache, but "a" does not name the node A.
-fn find_name(text: &str, node: &Node) -> Option<Range<usize>> {
-    let name = if node.identity.name.is_empty() { &node.id } else { &node.identity.name };
+fn find_name(text: &str, name: &str) -> Option<Range<usize>> {
     text.char_indices().map(|(start, _)| start..start + name.len()).find(|range| {
         let Some(found) = text.get(range.clone()) else { return false };
         let (before, after) = (&text[..range.start], &text[range.end..]);
@@ -87,14 +82,18 @@ fn find_name(text: &str, node: &Node) -> Option<Range<usize>> {
 
 #[cfg(test)]
 mod tests {
+    use view::Node;
     use view::scene::Identity;
 
     use super::*;
 
     #[test]
     fn a_step_is_about_the_first_node_that_it_names_unambiguously() {
-        let node =
-            |name: &str| Node { identity: Identity { name: name.into(), ..Identity::default() }, ..Node::default() };
+        let node = |name: &str| Node {
+            id: "n9".into(),
+            identity: Identity { name: name.into(), ..Identity::default() },
+            ..Node::default()
+        };
         let names = ["Cache", "Bob", "Bob’s bank", "Worker", "Worker", "n1", "A", "東京"];
         let stage = Stage { nodes: names.map(node).into(), ..Stage::default() };
         for (title, name) in [
