@@ -89,10 +89,10 @@ impl Playground {
         self.violation.get().is_some_and(blames)
     }
 
-    /// The most severe line of the checks' summary.
+    /// [`player::RunView::status`].
     pub fn status(self) -> Option<SummaryLine> {
         self.revision.track();
-        self.read(|session| session::contrast::worst_line(&session.checks_summary()))
+        self.query(|player| player.run(self.side).status())
     }
 
     /// Whether a command is valid and would change anything now.

@@ -97,7 +97,11 @@ fn safety_line(verdicts: &[&VerdictState], damage: &Damage) -> Option<SummaryLin
     }
     let always = || verdicts.iter().filter(|verdict| verdict.kind == "always");
     if let Some((name, why)) = always().find_map(|verdict| Some((verdict.name, verdict.suspended?))) {
-        return line(Severity::Warning, "A guarantee is suspended", format!("“{name}” is not guaranteed: {why}"));
+        return line(
+            Severity::Warning,
+            &format!("Not guaranteed: {name}"),
+            format!("“{name}” is not guaranteed: {why}"),
+        );
     }
     match always().count() {
         0 => None,

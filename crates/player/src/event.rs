@@ -219,6 +219,19 @@ pub enum Event {
     OpenDefaultLenses,
 }
 
+impl Event {
+    /// Whether it goes to another moment or run.
+    pub(crate) const fn is_jump(&self) -> bool {
+        let is_seek = matches!(
+            self,
+            Self::Seek(_) | Self::SeekInSlices(_) | Self::SeekStep(_) | Self::StepBack | Self::Timer(_) | Self::Explain
+        );
+        let is_restart = matches!(self, Self::GoToStart(_) | Self::Reset | Self::Reseed(_) | Self::ChooseVariant(_));
+        let is_other_run = matches!(self, Self::Open { .. } | Self::Restore(_) | Self::GoBack | Self::ShowBranch(_));
+        is_seek || is_restart || is_other_run
+    }
+}
+
 /// The result of one event.
 #[derive(Debug)]
 pub struct Update {

@@ -11,8 +11,6 @@ use view::Stage;
 use view::layout::{HEIGHT, Point, WIDTH};
 use view::lens::ring::{Ask, Ring};
 
-use crate::{Event, Host};
-
 /// A node that is being dragged.
 pub(crate) struct DraggedNode {
     pub id: String,
@@ -51,23 +49,9 @@ impl Default for Surface {
 }
 
 impl Surface {
-    /// Decides whether nodes glide during an event. They do not on a jump to another moment or run.
-    pub const fn begin_event(&mut self, event: &Event, host: Host) {
-        let is_seek = matches!(
-            event,
-            Event::Seek(_)
-                | Event::SeekInSlices(_)
-                | Event::SeekStep(_)
-                | Event::StepBack
-                | Event::Timer(_)
-                | Event::Explain
-        );
-        let is_restart =
-            matches!(event, Event::GoToStart(_) | Event::Reset | Event::Reseed(_) | Event::ChooseVariant(_));
-        let is_other_run =
-            matches!(event, Event::Open { .. } | Event::Restore(_) | Event::GoBack | Event::ShowBranch(_));
-        let jumps = is_seek || is_restart || is_other_run || host.prefers_reduced_motion || !self.is_visible;
-        self.glide_ms = if jumps { None } else { Some(host.now_ms) };
+    /// Decides whether nodes glide during an event.
+    pub const fn begin_event(&mut self, may_glide: bool, now_ms: f64) {
+        self.glide_ms = if may_glide && self.is_visible { Some(now_ms) } else { None };
     }
 
     pub const fn is_gliding(&self) -> bool {

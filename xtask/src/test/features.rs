@@ -125,7 +125,6 @@ pub const FEATURES: &[Feature] = &[
             "src/components/lenses/explanation",
             "src/components/timeline/",
             "src/components/second_stage",
-            "src/components/story_mode",
             "crates/player/src/comparison",
             "crates/player/src/branch_preview",
             "crates/player/src/player/compare",

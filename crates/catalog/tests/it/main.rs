@@ -2,7 +2,6 @@
 
 extern crate netsplit_catalog as catalog;
 
-mod caption;
 mod cases;
 mod challenges;
 mod chaos;
@@ -15,7 +14,6 @@ mod distance;
 mod edits;
 mod evidence;
 mod explain;
-mod first_press;
 mod fixtures;
 mod free_play;
 mod gestures;
@@ -49,5 +47,4 @@ mod systems;
 mod tour_assertions;
 mod tours;
 mod vector_clocks;
-mod viewer;
 mod views;

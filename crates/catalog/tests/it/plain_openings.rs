@@ -95,10 +95,10 @@ fn the_clock_labs_open_with_at_most_85_words() {
                 render::svg::picture(
                     stage,
                     Viewport::new(LAPTOP.0, LAPTOP.1),
+                    render::svg::Caption::Hidden,
                     time_us as f64,
                     Theme::Light,
                     "",
-                    render::svg::Caption::Hidden,
                 )
             };
             let texts = svg.split("</text>").filter_map(|part| part.rsplit('>').next());

@@ -11,8 +11,8 @@ use super::{Caption, CaptionMode, CaptionSource, GuideStep};
 
 /// The shortest time before a caption gives way to a newer one.
 const READING_MS: f64 = 2_500.0;
-/// The same for a step before a callout, and for a callout that has ended before an older step.
-const LINGER_MS: f64 = 4_000.0;
+/// The same for a step before a callout.
+const STEP_READING_MS: f64 = 4_000.0;
 /// The time for which a key moment stands still.
 const HOLD_MS: f64 = 1_200.0;
 
@@ -28,12 +28,22 @@ pub(crate) struct CaptionSelector {
     step: GuideStep,
     is_step_waiting: bool,
     callout_title: Option<String>,
-    is_callout_newer: bool,
+    callout_age: Age,
     violation: Option<Violation>,
     facts: Facts,
     hold_ms: f64,
     /// Whether a callout has held playback during this step. A key moment that recurs would otherwise make it stutter.
     has_held: bool,
+}
+
+/// The callout's start, compared with the step's.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Age {
+    #[default]
+    Older,
+    /// They are about the same event.
+    Same,
+    Newer,
 }
 
 /// The state that callouts commonly describe. A callout that has ended stays only while this is the same.
@@ -139,14 +149,18 @@ impl CaptionSelector {
     fn follow_sources(&mut self, step: GuideStep, callout: Option<&Callout>) {
         let title = callout.map(|callout| &callout.title);
         let is_callout_new = title.is_some() && title != self.callout_title.as_ref();
-        if step.has_words_of(&self.step) {
-            self.is_callout_newer |= is_callout_new;
-        } else {
+        if !step.has_words_of(&self.step) {
             (self.is_step_waiting, self.has_held) = (self.has_guide(), false);
-            // A callout of the same moment follows the step, unless the step has a button to explain.
-            self.is_callout_newer = step.is_free_play || is_callout_new && !step.is_pending;
+            // A press changes only the text.
+            if is_callout_new || step.goal.title != self.step.goal.title {
+                self.callout_age = if is_callout_new { Age::Same } else { Age::Older };
+            }
+        } else if is_callout_new {
+            self.callout_age = Age::Newer;
         }
-        self.is_callout_newer &= !step.is_open_question();
+        if step.is_open_question() {
+            self.callout_age = Age::Older;
+        }
         (self.step, self.callout_title) = (step, title.cloned());
     }
 
@@ -174,18 +188,31 @@ impl CaptionSelector {
             (CaptionMode::Callouts, None) => {
                 Caption::of_guide("", &view::faults::describe(stage).unwrap_or_default(), stage)
             }
-            (_, Some(callout)) if self.is_callout_newer && !self.is_step_waiting => of_callout(callout),
-            _ => Caption::of_guide(&self.step.goal.title, &self.step.goal.text, stage),
+            (_, Some(callout)) if self.is_callouts_turn() => of_callout(callout),
+            _ => {
+                let step = Caption::of_guide(&self.step.goal.title, &self.step.goal.text, stage);
+                let same_event = if self.callout_age == Age::Same { callout } else { None };
+                Caption { subject: step.subject.or(same_event.map(|callout| callout.target)), ..step }
+            }
         }
+    }
+
+    /// A callout about the step's own event waits while the step has a button to explain.
+    const fn is_callouts_turn(&self) -> bool {
+        !self.is_step_waiting
+            && match self.callout_age {
+                Age::Older => self.step.is_free_play,
+                Age::Same => !self.step.is_pending,
+                Age::Newer => true,
+            }
     }
 
     fn wait_before_ms(&self, next: &Caption) -> f64 {
         match next.source {
             _ if self.caption.title.is_empty() => 0.0,
             CaptionSource::Violation | CaptionSource::ViolationAhead => 0.0,
-            CaptionSource::Guide if !self.is_step_waiting => LINGER_MS,
             CaptionSource::Callout if self.caption.source == CaptionSource::Guide && !self.step.is_free_play => {
-                LINGER_MS
+                STEP_READING_MS
             }
             CaptionSource::Guide | CaptionSource::Callout => READING_MS,
         }

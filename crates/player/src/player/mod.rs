@@ -72,7 +72,7 @@ impl Player {
     pub fn handle(&mut self, side: Side, event: Event, host: Host) -> Update {
         self.host = host;
         for surface in &mut self.surfaces {
-            surface.begin_event(&event, host);
+            surface.begin_event(!event.is_jump() && !host.prefers_reduced_motion, host.now_ms);
         }
         let result = self.dispatch(side, event);
         self.sync_caption_modes();

@@ -90,9 +90,9 @@ fn after_a_callout() -> Page {
 }
 
 #[test]
-fn a_callout_that_has_ended_lingers_for_four_seconds_and_through_a_pause() {
+fn a_callout_that_has_ended_stays_to_be_read_also_through_a_pause() {
     let mut page = after_a_callout();
-    assert_eq!(caption(page.send(Event::Pause).wait(9_000).play().wait(3_000)).source, CaptionSource::Callout);
+    assert_eq!(caption(page.send(Event::Pause).wait(9_000).play().wait(1_500)).source, CaptionSource::Callout);
     assert_eq!(caption(page.wait(500)), Caption::default());
 }
 

@@ -7,6 +7,7 @@ mod comparison;
 mod gestures;
 mod glide;
 mod history;
+mod labs;
 mod page;
 mod playback;
 mod pointer;

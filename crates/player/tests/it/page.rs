@@ -7,7 +7,7 @@ use session::{Run, Session};
 use view::Stage;
 use view::geometry::Spot;
 
-const FRAME_MS: f64 = 20.0;
+pub const FRAME_MS: f64 = 20.0;
 
 pub struct Page {
     pub player: Player,

@@ -1,6 +1,7 @@
 //! Two events of a space-time diagram, and what each clock says of their order.
 
 use super::space_time::Relation;
+pub use crate::clock::Clock;
 
 /// Two events, clock by clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,32 +31,6 @@ pub struct Picked {
     pub process: String,
     /// What it is, in a word or two.
     pub label: String,
-}
-
-/// A kind of clock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Clock {
-    /// The machine's clock on the wall.
-    Wall,
-    /// Lamport's.
-    Lamport,
-    /// Fidge's and Mattern's.
-    Vector,
-    /// Hybrid logical.
-    Hybrid,
-}
-
-impl Clock {
-    /// What people call it.
-    #[must_use]
-    pub const fn title(self) -> &'static str {
-        match self {
-            Self::Wall => "wall",
-            Self::Lamport => "Lamport",
-            Self::Vector => "vector",
-            Self::Hybrid => "hybrid",
-        }
-    }
 }
 
 /// What a clock says.

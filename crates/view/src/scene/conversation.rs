@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::lens::comparison::Clock;
+use crate::clock::Clock;
 
 /// A diagram whose lines are people. The user can skew their clocks, and send a message by dragging from one line to
 /// another. That calls the scene model's `act` with the sender's node index as the id and the receiver's as the value.

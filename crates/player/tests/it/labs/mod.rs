@@ -1,0 +1,60 @@
+//! The catalog's labs, watched from their plain openings.
+
+mod caption;
+mod first_press;
+
+use lab::Entry;
+use netsplit_player::{Caption, Event, RunView, Side};
+use render::Viewport;
+
+use crate::page::Page;
+
+fn entry(lab: &str) -> &'static Entry {
+    catalog::catalog().find(lab).unwrap().entry().unwrap()
+}
+
+/// The labs in the comma-separated list `NETSPLIT_LAB`, or all labs.
+fn entries() -> Vec<&'static Entry> {
+    match std::env::var("NETSPLIT_LAB") {
+        Ok(list) if !list.is_empty() => list.split(',').map(entry).collect(),
+        _ => catalog::catalog().iter().map(|lab| lab.entry().unwrap()).collect(),
+    }
+}
+
+impl Page {
+    /// Opens a lab as a laptop does, and starts playback.
+    fn of_lab(entry: &'static Entry) -> Self {
+        let mut page = Self::open(&catalog::opening_run(entry).unwrap().into_plain().unwrap().to_json());
+        page.send(Event::SetViewport(Viewport::page(1366.0, 409.0))).play();
+        page
+    }
+
+    fn run(&self) -> &RunView {
+        self.player.run(Side::First)
+    }
+
+    fn caption(&self) -> &Caption {
+        self.run().caption()
+    }
+
+    /// Presses the guide's first button that has an effect and was not just pressed. Returns false if there is none.
+    fn press(&mut self) -> bool {
+        let goal = self.session().goal();
+        let mut actions = goal.actions.into_iter().filter(|(label, _)| *label != goal.pressed);
+        let Some((_, commands)) = actions.find(|(_, commands)| commands.iter().any(|it| self.session().has_effect(it)))
+        else {
+            return false;
+        };
+        self.send(Event::ExecuteAll(commands));
+        true
+    }
+
+    /// Plays until `done` holds or `limit_ms` is over, and returns the viewing time.
+    fn watch(&mut self, limit_ms: f64, mut done: impl FnMut(&Self) -> bool) -> f64 {
+        let start_ms = self.host.now_ms;
+        while self.host.now_ms - start_ms < limit_ms && !done(self) {
+            self.frame();
+        }
+        self.host.now_ms - start_ms
+    }
+}
