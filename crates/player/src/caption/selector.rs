@@ -209,7 +209,7 @@ impl CaptionSelector {
 
     fn wait_before_ms(&self, next: &Caption) -> f64 {
         match next.source {
-            _ if self.caption.title.is_empty() => 0.0,
+            _ if self.caption.title.is_empty() || self.caption.source == CaptionSource::Violation => 0.0,
             CaptionSource::Violation | CaptionSource::ViolationAhead => 0.0,
             CaptionSource::Callout if self.caption.source == CaptionSource::Guide && !self.step.is_free_play => {
                 STEP_READING_MS

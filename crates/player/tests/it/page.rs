@@ -7,11 +7,10 @@ use session::{Run, Session};
 use view::Stage;
 use view::geometry::Spot;
 
-pub const FRAME_MS: f64 = 20.0;
-
 pub struct Page {
     pub player: Player,
     pub host: Host,
+    pub frame_ms: f64,
     pub outputs: Vec<Output>,
     timers: Vec<(f64, Timer)>,
 }
@@ -32,7 +31,7 @@ pub fn buggy_run() -> Value {
 impl Page {
     pub fn open(json: &Value) -> Self {
         let player = Player::new(catalog::catalog(), &run(json)).unwrap();
-        let mut page = Self { player, host: Host::default(), outputs: Vec::new(), timers: Vec::new() };
+        let mut page = Self { player, host: Host::default(), frame_ms: 20.0, outputs: Vec::new(), timers: Vec::new() };
         page.send(Event::GoToStart(None));
         page
     }
@@ -72,7 +71,7 @@ impl Page {
     }
 
     pub fn frame(&mut self) -> Update {
-        self.host.now_ms += FRAME_MS;
+        self.host.now_ms += self.frame_ms;
         let due: Vec<_> = self.timers.extract_if(.., |(due_ms, _)| *due_ms <= self.host.now_ms).collect();
         for (_, timer) in due {
             self.send(Event::Timer(timer));
@@ -81,7 +80,7 @@ impl Page {
     }
 
     pub fn wait(&mut self, ms: u32) -> &mut Self {
-        for _ in 0..ms / FRAME_MS as u32 {
+        for _ in 0..ms / self.frame_ms as u32 {
             self.frame();
         }
         self

@@ -3,7 +3,7 @@
 use lab::bands::Button;
 use lab::cmd::Resolver;
 use lab::hints::Action;
-use lab::{Goal, Violation};
+use lab::{Goal, VariantKind, Violation};
 use sim::Command;
 use view::Stage;
 
@@ -80,7 +80,14 @@ impl Session {
     /// Whether the guide led to a violation on purpose, so that it needs no notice of its own.
     #[must_use]
     pub fn is_expected(&self, violation: &Violation) -> bool {
-        self.goal().expects_violation && self.core.progress().departure.is_none_or(|it| violation.step < it.first_step)
+        // A check may fail just before the hint about it appears.
+        let goal = self.goal();
+        let next = self.run.entry.info.hints.get(goal.done.len());
+        let is_coming = !goal.pressed.is_empty()
+            && self.run.variant.kind == VariantKind::Correct
+            && next.is_some_and(|hint| hint.expects_violation);
+        (goal.expects_violation || is_coming)
+            && self.core.progress().departure.is_none_or(|it| violation.step < it.first_step)
     }
 
     /// Goes back to the moment before the reader left the guide, in a new branch. The free play stays in the old one.

@@ -9,7 +9,14 @@ use render::{Rect, draw};
 use serde_json::json;
 
 use super::entries;
-use crate::page::{FRAME_MS, Page};
+use crate::page::Page;
+
+/// Opens a lab at a low frame rate, so that the whole catalog plays quickly.
+fn open(entry: &'static lab::Entry) -> Page {
+    let mut page = Page::of_lab(entry);
+    page.frame_ms = 100.0;
+    page
+}
 
 fn assert_caption(page: &Page) {
     let (run, caption) = (page.run(), page.caption());
@@ -34,7 +41,7 @@ fn assert_caption(page: &Page) {
 #[test]
 fn the_guide_has_one_caption_about_something_on_the_stage() {
     for entry in entries() {
-        let (mut page, mut title, mut viewed_ms) = (Page::of_lab(entry), String::new(), 0.0);
+        let (mut page, mut title, mut viewed_ms) = (open(entry), String::new(), 0.0);
         let mut watch = |page: &mut Page, limit_ms, done: &dyn Fn(&Page) -> bool| {
             page.watch(limit_ms, |page| {
                 assert_caption(page);
@@ -42,7 +49,7 @@ fn the_guide_has_one_caption_about_something_on_the_stage() {
                     title.clone_from(&page.caption().title);
                     println!("{} {:.1} s {:?}: {title}", entry.info.id, viewed_ms / 1e3, page.caption().source);
                 }
-                viewed_ms += FRAME_MS;
+                viewed_ms += page.frame_ms;
                 done(page)
             })
         };
@@ -65,7 +72,7 @@ fn the_guide_has_one_caption_about_something_on_the_stage() {
 #[test]
 fn random_faults_leave_one_caption_about_something_on_the_stage() {
     for entry in entries() {
-        let (mut page, mut runner) = (Page::of_lab(entry), TestRunner::deterministic());
+        let (mut page, mut runner) = (open(entry), TestRunner::deterministic());
         let mut below = |end: usize| (0..end).new_tree(&mut runner).unwrap().current();
         for _ in 0..10 {
             let ids: Vec<String> = page.run().stage().nodes.iter().map(|node| node.id.clone()).collect();
@@ -95,7 +102,7 @@ fn random_faults_leave_one_caption_about_something_on_the_stage() {
 #[test]
 fn an_opening_question_stays_and_its_run_does_not_race_ahead() {
     for entry in entries() {
-        let mut page = Page::of_lab(entry);
+        let mut page = open(entry);
         let (question, start_us) = (page.caption().title.clone(), page.session().time_us());
         let viewed_ms = page.watch(8_000.0, |page| {
             let step = page.run().guide_step();
