@@ -203,6 +203,9 @@ impl Plot<'_> {
                     continue;
                 }
                 let class = self.event_class(event, highlight);
+                if !matches!(class, Class::Picked | Class::Focus) && self.is_covered(event, shown.get(place + 1)) {
+                    continue;
+                }
                 // Of what would lie on each other one is enough.
                 if class < Class::Found && last.is_some_and(|(known, same)| same == class && at - known < 1.6) {
                     continue;

@@ -21,7 +21,11 @@ impl Plot<'_> {
             if (lane - across).abs() > reach || process >= self.index.lines.len() {
                 continue;
             }
-            for &event in self.within(process, from, until) {
+            let near = self.within(process, from, until);
+            for (place, &event) in near.iter().enumerate() {
+                if self.is_covered(event, near.get(place + 1)) {
+                    continue;
+                }
                 let far = (viewport.place(self.moment(event)) - along).hypot(lane - across);
                 if far <= reach && best.is_none_or(|(known, _)| far < known) {
                     best = Some((far, event));

@@ -25,6 +25,7 @@ use std::fmt::Write as _;
 use view::geometry::Spot;
 use view::lens::comparison::Clock;
 use view::lens::space_time::{Event, Folded, Index, Message, ProcessChange, SpaceTime};
+use view::narration::Weight;
 
 use crate::figure::Figure;
 
@@ -197,6 +198,24 @@ impl Plot<'_> {
         let begin = line.partition_point(|&event| self.moment(event) < from);
         let end = line.partition_point(|&event| self.moment(event) <= until);
         &line[begin..end.max(begin)]
+    }
+
+    /// Whether the next event of the same process takes over this one's dot, so that a shared dot shows the final state.
+    /// Crashes and restarts stay, and so does an event that matters more than the next.
+    fn is_covered(&self, event: u32, next: Option<&u32>) -> bool {
+        let Some(&next) = next else { return false };
+        let (first, second) = (self.event(event), self.event(next));
+        let importance = |event: u32| match self.event(event).weight {
+            Weight::Routine => 0,
+            _ if self.is_conversation => 1 + u8::from(self.index.is_authored(self.diagram, event)),
+            Weight::Event => 1,
+            Weight::Milestone => 2,
+        };
+        self.columns.is_empty()
+            && first.time_us == second.time_us
+            && second.step <= self.now.1
+            && first.standing == ProcessChange::Same
+            && importance(event) <= importance(next)
     }
 
     /// The arrow of a message; none where nothing of it can be seen.
