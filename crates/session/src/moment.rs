@@ -127,6 +127,9 @@ fn label(record: &PlainRecord, names: &Names, info: &LabInfo) -> String {
         PlainEvent::Deliver(_, kind) | PlainEvent::Vanish(_, kind) => (*kind).into(),
         PlainEvent::Timer(_, timer) => (*timer).into(),
         PlainEvent::Synced(_) => "on disk".into(),
+        PlainEvent::Command(command @ Command::Clock { .. }) => {
+            format!("clock {}", Words::of(command, None, names, info).done().1)
+        }
         PlainEvent::Command(command) => Words::of(command, None, names, info).done().1,
     })
 }

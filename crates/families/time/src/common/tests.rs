@@ -236,6 +236,8 @@ fn the_guide_and_the_callout_agree_on_who_keeps_both_values() {
     press(&mut session);
     assert_eq!(session.goal().title, "Neither wins: Bob keeps both values.");
     assert_eq!(callout_title(&session), "Bob kept both 120 and 70.");
+    let sheet = on_stage(&session, SIZES[0], None);
+    assert_eq!(sheet.texts().filter(|(text, _)| *text == "keep 120 and 70").count(), 3, "Carol gets both at once");
 }
 
 #[test]
@@ -259,4 +261,28 @@ fn a_short_list_keeps_the_verdict_and_the_events_behind_it() {
     let listed: Vec<u32> = wall.events.iter().map(|it| it.event).collect();
     assert_eq!(listed, ["Yes, at noon", "Lunch?", "Bye"].map(|label| event(&session, label)));
     assert!(wall.is_wrong);
+}
+
+#[test]
+fn a_headline_warns_exactly_when_its_list_is_wrong() {
+    let mut fixed = chat();
+    fixed.execute_all(&fixed.goal().actions[0].1).unwrap();
+    for mut session in [fixed, Run::of_entry(&clocks::ENTRY).open().unwrap()] {
+        for _ in 0..100 {
+            session.seek(session.time_us() + 20_000);
+            let diagram = session.displayed_space_time();
+            let lists = sortings(&diagram, &diagram.index(), session.step_count(), &[Clock::Wall, Clock::Lamport], 4);
+            for (list, headline) in lists.iter().zip(scene(&session).headlines) {
+                assert_eq!(list.is_wrong, headline.warning, "{} at {} µs", headline.label, session.time_us());
+            }
+        }
+    }
+}
+
+#[test]
+fn the_callout_quotes_the_lamport_timestamps_once_the_diagram_shows_them() {
+    let mut session = plain(&clocks::ENTRY);
+    press(&mut session);
+    assert!(scene(&session).callout.unwrap().text.ends_with("the question is 5, the reply 7."));
+    assert!(["5", "7", "clock reset"].iter().all(|text| shows(&session, text)));
 }

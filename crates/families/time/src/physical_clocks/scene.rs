@@ -115,23 +115,23 @@ impl ClockScene {
         {
             let text =
                 format!("{} went back by {}. Later events can get earlier timestamps.", name(node), plain_ms(by_us));
-            return Some(point_at(node, "A clock jumped backward", text));
+            return Some(point_at(node, "A clock jumped backward.", text));
         }
         if !world.is_up(SERVER) {
             let text = "No client can sync. Their clocks keep drifting, and their error bounds grow.";
-            return Some(point_at(SERVER, "The time server is down", text));
+            return Some(point_at(SERVER, "The time server is down.", text));
         }
         if let Some(Timeout { node, peer, at_us }) = self.timeout
             && now_us < at_us + 2 * TIMEOUT_US + config.poll_us
         {
             let text = format!("{} got no reply from {}. Without syncing, clocks drift apart.", name(node), name(peer));
-            return Some(point_at(node, "A time request went unanswered", text));
+            return Some(point_at(node, "A time request went unanswered.", text));
         }
         if let Some(node) = self.first_to_measure
             && config.bugs.ignores_delay
         {
             let text = "A timestamp is already old when it arrives, so each offset is wrong by its travel time.";
-            return Some(point_at(node, "The network delay is ignored", text));
+            return Some(point_at(node, "The network delay is ignored.", text));
         }
         None
     }
@@ -159,13 +159,20 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
     let scheme = world.config().scheme;
     if let Some(client) = clients.iter().find(|client| client.is_wrong_and_unaware()) {
         let offset_us = client.hidden_us.saturating_add(client.claim.map_or(0, |claim| claim.error_us));
-        let text = format!("{} thinks it is in sync, but it is {} the server.", name(client.node), relative(offset_us));
-        return Some(point_at(client.node, "Synchronized, and still wrong", text));
+        let (name, offset) = (name(client.node), relative(offset_us));
+        // Unequal delays put a clock ahead by half their difference.
+        let bias_us = world.cluster().link.towards.map(|(_, extra_us)| i64::from(extra_us / 2));
+        let text = if bias_us.is_some_and(|us| us.abs_diff(client.hidden_us) < WRONG_US) {
+            format!("The delays in and out are unequal, which puts {name} {offset} the server.")
+        } else {
+            format!("{name} thinks it is in sync, but it is {offset} the server.")
+        };
+        return Some(point_at(client.node, "Synchronized, and still wrong.", text));
     }
     if let Some(client) = clients.iter().find(|client| client.is_misled()) {
         let text =
             format!("{} is slewing toward a time {} the server’s.", name(client.node), relative(client.hidden_us));
-        return Some(point_at(client.node, "A clock is heading for the wrong time", text));
+        return Some(point_at(client.node, "A clock is heading for the wrong time.", text));
     }
     if world.cluster().link.towards.is_some() {
         let text = if scheme == Scheme::Ntp {
@@ -173,22 +180,22 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
         } else {
             "Only the round trip can be measured. Each direction is assumed to take half of it."
         };
-        return Some(point_at(SERVER, "The path to the server is slower", text));
+        return Some(point_at(SERVER, "The path to the server is slower.", text));
     }
     if let Some(client) = clients.iter().find(|client| client.is_slewing()) {
         let pace = if client.claim.is_some_and(|claim| claim.error_us > 0) { "slow" } else { "fast" };
         let text = format!("{} runs {pace} until its offset is gone, so its time never jumps.", name(client.node));
-        return Some(point_at(client.node, "Slewing corrects a clock gradually", text));
+        return Some(point_at(client.node, "Slewing corrects a clock gradually.", text));
     }
     if let Some(client) = clients.iter().find(|it| it.claim.is_none() && it.error_us.unsigned_abs() >= WRONG_US) {
         let text =
             format!("{} is {} true time. Only the server can tell it.", name(client.node), relative(client.error_us));
-        return Some(point_at(client.node, "A clock cannot see its own error", text));
+        return Some(point_at(client.node, "A clock cannot see its own error.", text));
     }
     let (server_us, _) = error_and_estimate(world, SERVER)?;
     if scheme == Scheme::Berkeley && server_us.unsigned_abs() >= SETTLED_US {
         let text = format!("Berkeley follows the average, so even the server is {} true time.", relative(server_us));
-        return Some(point_at(SERVER, "The average is not the true time", text));
+        return Some(point_at(SERVER, "The average is not the true time.", text));
     }
     None
 }
@@ -241,7 +248,7 @@ fn server_card(world: &World<Node>) -> Card {
 fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
     let claim = reading.and_then(|reading| reading.claim);
     let estimate = claim.map(|claim| short_ms(claim.error_us)).unwrap_or_default();
-    let rows = vec![Row { mark: Mark::Running, ..Row::new("estimate", estimate) }];
+    let rows = vec![Row { mark: Mark::Running, ..Row::new("estimated error", estimate) }];
     let status = match reading {
         Some(reading) if reading.is_wrong_and_unaware() => Some(Status::new(StatusKind::Trouble, "Wrong but unaware")),
         Some(reading) if reading.is_slewing() => Some(Status::new(StatusKind::Blocked, "Slewing")),
@@ -251,7 +258,7 @@ fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
     Card {
         rows,
         status,
-        chars: 19,
+        chars: 22,
         hue: Some(node.0 % shapes::HUES),
         remark: Some(claim.map_or("no measurement yet".into(), |it| format!("estimates {}", signed_ms(it.error_us)))),
         ..Card::new(node.index(), 0).role("client").label(reading.map(|it| short_ms(it.error_us)))

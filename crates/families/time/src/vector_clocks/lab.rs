@@ -64,10 +64,7 @@ static INFO: LabInfo = LabInfo {
         "Riak",
         "anti-entropy",
     ],
-    prompt: (
-        "Two writes at once: which one wins?",
-        "Click two dots to compare their vectors, or let Alice and Bob write the same key.",
-    ),
+    prompt: ("Two writes at once: which one wins?", "Click two dots to compare their vectors."),
     actions: &[action("Write at the same time", || {
         let write = |node: &'static str, value| cmd::request(node, Op::Write("balance".into(), value));
         vec![cmd::set(Config::ACT_EVERY_MS, 0), write("n1", 120), write("n2", 70)]
@@ -77,7 +74,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Note("kept-siblings"),
             "Neither wins: {who} keeps both values.",
-            "The vectors show that neither write saw the other. They can also put a feed in order.",
+            "Their vectors show that neither write saw the other.",
         )
         .with_actions(&[action("Let Alice post a photo", || {
             vec![

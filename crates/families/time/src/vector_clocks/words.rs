@@ -150,7 +150,11 @@ fn receipt_label(record: &Record<Process>, names: &Names) -> String {
             match &shown[..] {
                 [] if record.notes().any(|note| matches!(note, Note::Waits { .. })) => format!("{} waits", post.text),
                 [] => format!("{} again", post.text),
-                [one] => format!("show {one}"),
+                [one] if record.notes().any(|note| matches!(note, Note::Shown { early: Some(_), .. })) => {
+                    format!("show {one}")
+                }
+                // The arrow already says which post it is.
+                [_] => "show it".to_owned(),
                 [one, two] => format!("show {one}, {two}"),
                 [one, more @ ..] => format!("show {one} and {} more", more.len()),
             }

@@ -19,12 +19,27 @@ fn topic(record: &Record<Process>) -> Topic {
     }
 }
 
-/// Returns a step's first event. A receive and its immediate answer share one dot in the diagram, which shows the receive.
+/// Returns a step's first event.
 pub fn first_event(record: &Record<Process>) -> Option<(&Stamp, EventKind)> {
-    record.notes().find_map(|note| match note {
+    events(record).next()
+}
+
+/// A step's events, in order.
+pub fn events(record: &Record<Process>) -> impl Iterator<Item = (&Stamp, EventKind)> {
+    record.notes().filter_map(|note| match note {
         Note::Happened { stamp, kind } => Some((stamp, *kind)),
         Note::Compared { .. } | Note::Chatted { .. } => None,
     })
+}
+
+/// Returns the stamp of a step's dot in the diagram. A receive and its immediate answer share one, which shows the answer.
+/// It shows a receive that failed to advance the Lamport clock, because the answer's tick would hide that.
+pub fn dot_stamp(record: &Record<Process>) -> Option<&Stamp> {
+    let (first, _) = first_event(record)?;
+    match &record.event {
+        Event::Deliver { msg, .. } if first.lamport <= msg.stamp().lamport => Some(first),
+        _ => events(record).last().map(|(stamp, _)| stamp),
+    }
 }
 
 /// Converts a wall-clock reading to whole milliseconds since the start of the run. A slow clock starts below zero.
@@ -59,7 +74,7 @@ fn label(record: &Record<Process>) -> Option<String> {
 }
 
 fn stamp(record: &Record<Process>, names: &Names) -> Option<space_time::Stamp> {
-    let (stamp, _) = first_event(record)?;
+    let stamp = dot_stamp(record)?;
     Some(space_time::Stamp {
         wall_us: Some(stamp.wall_us.saturating_sub(WALL_AT_START_US)),
         lamport: Some(stamp.lamport.0),
@@ -113,7 +128,7 @@ fn describe(record: &Record<Process>, names: &Names) -> Narration {
             _ => routine("is down and does nothing"),
         };
     };
-    let clocks = clocks_text(stamp, names);
+    let clocks = clocks_text(dot_stamp(record).unwrap_or(stamp), names);
     let action = match kind {
         EventKind::Local => "has a local event".to_owned(),
         EventKind::Sent(peer) => match chat_line(record) {

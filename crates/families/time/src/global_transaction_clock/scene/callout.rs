@@ -22,23 +22,23 @@ pub(super) fn callout(world: &World<Node>, tapes: &Tapes<'_>, catch_up: Option<C
 fn broken_order(tapes: &Tapes<'_>, tape: &Tape<'_>) -> Option<Callout> {
     let (title, text) = if tape.has_skipped() {
         (
-            format!("{} skipped a gap", replica_name(tape.node)),
+            format!("{} skipped a gap.", replica_name(tape.node)),
             "It moved on without the missing transaction, so its balance cannot be trusted.",
         )
     } else if let Some(number) = tape.repeat() {
         (
-            format!("#{number} repeats an earlier transaction"),
+            format!("#{number} repeats an earlier transaction."),
             "The sequencer gave a retry a new number, so it is applied twice.",
         )
     } else if tapes.is_unsequenced {
         tapes.conflict(tape)?;
         (
-            "The replicas disagree on the order".into(),
+            "The replicas disagree on the order.".into(),
             "Each applies transactions as they arrive. Another order can give another balance.",
         )
     } else {
         (
-            format!("Two transactions got #{}", tapes.conflict(tape)?),
+            format!("Two transactions got #{}.", tapes.conflict(tape)?),
             "The sequencer forgot that it had issued this number. Now the logs disagree.",
         )
     };
@@ -50,7 +50,7 @@ fn outage(world: &World<Node>) -> Option<Callout> {
     if is_running(world, sequencer) {
         return None;
     }
-    let title = if world.is_up(sequencer) { "The sequencer is paused" } else { "The sequencer is down" };
+    let title = if world.is_up(sequencer) { "The sequencer is paused." } else { "The sequencer is down." };
     let text = "No new transaction gets a number, so writes wait at every replica.";
     Some(Callout::new(Target::Node(sequencer.index()), title, text))
 }
@@ -64,7 +64,7 @@ fn gap(world: &World<Node>, tape: &Tape<'_>) -> Option<Callout> {
         Some(held) => format!("It has #{held} but not #{missing}. Everything after the gap waits for a replay."),
         None => format!("A heartbeat shows that it missed #{missing}. It needs a replay to move on."),
     };
-    let title = format!("{} is blocked by a gap", replica_name(tape.node));
+    let title = format!("{} is blocked by a gap.", replica_name(tape.node));
     Some(Callout::new(Target::Shelf(tape.node.index()), title, text))
 }
 
@@ -79,7 +79,7 @@ fn unreachable_replica(world: &World<Node>, tape: &Tape<'_>) -> Option<Callout> 
     } else {
         return None;
     };
-    Some(Callout::new(Target::Shelf(node.index()), format!("{} {problem}", replica_name(node)), text))
+    Some(Callout::new(Target::Shelf(node.index()), format!("{} {problem}.", replica_name(node)), text))
 }
 
 fn caught_up(CatchUp { node, snapshot, .. }: CatchUp) -> Callout {
@@ -88,5 +88,5 @@ fn caught_up(CatchUp { node, snapshot, .. }: CatchUp) -> Callout {
     } else {
         ("replayed what it missed", "It applied the same transactions in the same order as everyone else.")
     };
-    Callout::new(Target::Shelf(node.index()), format!("{} {event}", replica_name(node)), text)
+    Callout::new(Target::Shelf(node.index()), format!("{} {event}.", replica_name(node)), text)
 }

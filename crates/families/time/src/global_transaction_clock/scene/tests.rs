@@ -38,7 +38,7 @@ fn the_lab_opens_with_transactions_on_every_tape() {
 fn a_gap_blocks_a_replica_until_the_replay_arrives() {
     let mut session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Replica 3 is blocked by a gap");
+    assert_eq!(callout_title(&session), "Replica 3 is blocked by a gap.");
     assert_eq!(cells(&session, 3, CellState::AtRisk), ["#4"]);
     assert_eq!(cells(&session, 3, CellState::Waiting), ["+100", "-500"]);
     assert_eq!(values(&card(&session, "n1")), ["$810"]);
@@ -49,7 +49,7 @@ fn a_gap_blocks_a_replica_until_the_replay_arrives() {
     save(&session, "replay");
     assert!(step_until(&mut session, 2_000_000, |it| !scene(it).key_moment));
     save(&session, "replayed");
-    assert_eq!(callout_title(&session), "Replica 3 replayed what it missed");
+    assert_eq!(callout_title(&session), "Replica 3 replayed what it missed.");
     assert_eq!(values(&card(&session, "n3")), ["$810"]);
     check(&mut still(&ENTRY), 2_000_000);
 }
@@ -60,7 +60,7 @@ fn writes_pile_up_while_the_sequencer_is_down() {
     let scenario = opening().set("transaction-every-ms=0").at_ms(0, cmd::crash("seq")).commands(deposits);
     let mut session = scenario.session_at_ms(400);
     save(&session, "outage");
-    assert_eq!(callout_title(&session), "The sequencer is down");
+    assert_eq!(callout_title(&session), "The sequencer is down.");
     assert_eq!(headline_values(&session), ["0", "10"]);
     assert_eq!(card(&session, "n1").status.unwrap().text, "Rejecting writes");
     check(&mut session, 1_000_000);
@@ -69,11 +69,11 @@ fn writes_pile_up_while_the_sequencer_is_down() {
 #[test]
 fn each_bug_is_explained() {
     for (variant, title) in [
-        ("lamport-as-sequencer", "The replicas disagree on the order"),
-        ("sends-before-fsync", "Two transactions got #1"),
-        ("skips-gaps", "Replica 3 skipped a gap"),
-        ("renumbers-retries", "#2 repeats an earlier transaction"),
-        ("no-replay", "Replica 3 is blocked by a gap"),
+        ("lamport-as-sequencer", "The replicas disagree on the order."),
+        ("sends-before-fsync", "Two transactions got #1."),
+        ("skips-gaps", "Replica 3 skipped a gap."),
+        ("renumbers-retries", "#2 repeats an earlier transaction."),
+        ("no-replay", "Replica 3 is blocked by a gap."),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
@@ -107,7 +107,7 @@ fn nodes_can_be_added_and_removed() {
 fn the_guide_leads_to_a_gap_whenever_its_buttons_are_pressed() {
     for pause_us in (0..12).map(|turn| 1_000 + turn * 370_000) {
         let mut session = opening().session_at_ms(1_340);
-        for (hint, title) in [(1, "Replica 3 cannot hear the sequencer"), (2, "Replica 3 is blocked by a gap")] {
+        for (hint, title) in [(1, "Replica 3 cannot hear the sequencer."), (2, "Replica 3 is blocked by a gap.")] {
             session.seek(session.time_us() + pause_us);
             for command in &session.goal().actions[0].1 {
                 session.execute(command).unwrap();

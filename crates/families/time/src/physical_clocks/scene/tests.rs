@@ -23,7 +23,7 @@ fn opening() -> Session {
 #[test]
 fn the_opening_shows_errors_that_the_clients_cannot_see() {
     let mut session = opening();
-    assert_eq!(callout_title(&session), "A clock cannot see its own error");
+    assert_eq!(callout_title(&session), "A clock cannot see its own error.");
     assert_eq!(headline_values(&session), ["60.0 ms", "unknown"]);
     session.seek(session.time_us() + 50_000);
     assert!(message_labels(&session).contains(&"Time?".to_owned()));
@@ -38,7 +38,7 @@ fn the_first_button_misleads_a_client_whenever_it_is_pressed() {
         session.seek(session.time_us() + wait_us);
         session.apply(&json!({"do": "set", "key": "towards-ms", "value": 50})).unwrap();
         let limit_us = session.time_us() + 1_300_000;
-        let is_surprising = |session: &Session| callout_title(session) == "Synchronized, and still wrong";
+        let is_surprising = |session: &Session| callout_title(session) == "Synchronized, and still wrong.";
         assert!(step_until(&mut session, limit_us, is_surprising), "after {wait_us} µs");
         assert!(testkit::scene::scene(&session).key_moment);
     }
@@ -47,17 +47,19 @@ fn the_first_button_misleads_a_client_whenever_it_is_pressed() {
 #[test]
 fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
     let scenario = exact().at_ms(2_500, cmd::set(TOWARDS.id(), 50));
-    assert_eq!(callout_title(&scenario.session_at_ms(1_000)), "Slewing corrects a clock gradually");
+    assert_eq!(callout_title(&scenario.session_at_ms(1_000)), "Slewing corrects a clock gradually.");
     assert_eq!(callout_title(&scenario.session_at_ms(2_400)), "");
-    assert_eq!(callout_title(&scenario.session_at_ms(3_000)), "The path to the server is slower");
+    assert_eq!(callout_title(&scenario.session_at_ms(3_000)), "The path to the server is slower.");
     let session = scenario.session_at_ms(8_000);
     assert_eq!(values(&card(&session, "n1")), ["60 ms", "10 ms"]);
     assert_eq!(values(&card(&session, "n2")), ["0.0 ms"]);
     let row = ruler_of(&session).rows.remove(1);
     assert_eq!([row.text, row.note], ["+25 ms", "bound ±35.0 ms"]);
     assert_eq!(headline_values(&session), ["25.0 ms", "0.0 ms"]);
+    let text = testkit::scene::scene(&session).callout.unwrap().text;
+    assert_eq!(text, "The delays in and out are unequal, which puts Client A 25.0 ms ahead of the server.");
     let mut session = still(&ENTRY);
-    assert_eq!(callout_title(&session), "Synchronized, and still wrong");
+    assert_eq!(callout_title(&session), "Synchronized, and still wrong.");
     save(&session, "key");
     check(&mut session, 4_000_000);
 }
@@ -65,24 +67,24 @@ fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
 #[test]
 fn berkeley_moves_the_server_away_from_true_time() {
     let session = exact().set("scheme=berkeley").session_at_ms(4_400);
-    assert_eq!(callout_title(&session), "The average is not the true time");
+    assert_eq!(callout_title(&session), "The average is not the true time.");
     assert_eq!(ruler_of(&session).rows[0].text, "+7.5 ms");
 }
 
 #[test]
 fn faults_are_explained() {
     let crashed = exact().at_ms(2_000, cmd::crash("n1")).session_at_ms(2_100);
-    assert_eq!(callout_title(&crashed), "The time server is down");
+    assert_eq!(callout_title(&crashed), "The time server is down.");
     let mut session = exact().session_at_ms(2_000);
     session.apply(&json!({"do": "cut", "from": "n1", "to": "n2"})).unwrap();
     session.seek(4_500_000);
-    assert_eq!(callout_title(&session), "A time request went unanswered");
+    assert_eq!(callout_title(&session), "A time request went unanswered.");
 }
 
 #[test]
 fn each_bug_is_explained() {
     for (variant, title) in
-        [("ignores-delay", "The network delay is ignored"), ("steps-backwards", "A clock jumped backward")]
+        [("ignores-delay", "The network delay is ignored."), ("steps-backwards", "A clock jumped backward.")]
     {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);

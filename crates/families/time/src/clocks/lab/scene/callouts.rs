@@ -70,8 +70,8 @@ impl Finding {
         self.rank() == Self::BUG_RANK
     }
 
-    /// Builds its callout. That has no tail below the diagram, so the words name the processes.
-    pub fn callout(&self, names: &Names) -> Callout {
+    /// Builds its callout. `shows_lamport` says whether the diagram has Lamport timestamps beside its dots.
+    pub fn callout(&self, names: &Names, shows_lamport: bool) -> Callout {
         let at = |node: NodeId, title: &str, text: String| Callout::new(Target::Node(node.index()), title, text);
         let message = |sent: Reading, received: Reading| {
             let (from, to) = (names.of(sent.node), names.of(received.node));
@@ -93,19 +93,7 @@ impl Finding {
                     received.lamport
                 ),
             ),
-            Self::Replied { question, reply } => {
-                let (asker, replier) = (names.of(question.node), names.of(reply.node));
-                let (title, clock) = match reply.wall_ms.cmp(&question.wall_ms) {
-                    Ordering::Less => ("sorts before", "slower clock"),
-                    Ordering::Equal => ("ties with", "slower clock"),
-                    Ordering::Greater => ("sorts after", "clock"),
-                };
-                let text = format!(
-                    "{asker} asked at {} ms, and {replier}’s {clock} stamped the reply {} ms.",
-                    question.wall_ms, reply.wall_ms
-                );
-                at(reply.node, &format!("{replier}’s reply {title} the question."), text)
-            }
+            Self::Replied { question, reply } => reply_callout(question, reply, names, shows_lamport),
             Self::Concurrent(first, second) => at(
                 second.node,
                 "Two concurrent events.",
@@ -173,4 +161,25 @@ impl Finding {
             ),
         }
     }
+}
+
+fn reply_callout(question: Reading, reply: Reading, names: &Names, shows_lamport: bool) -> Callout {
+    let (asker, replier) = (names.of(question.node), names.of(reply.node));
+    let (order, clock, verdict) = match reply.wall_ms.cmp(&question.wall_ms) {
+        Ordering::Less => ("sorts before", "slower clock", "Only by wall clock"),
+        Ordering::Equal => ("ties with", "slower clock", "Only by wall clock"),
+        Ordering::Greater => ("sorts after", "clock", "Both clocks agree"),
+    };
+    let text = if shows_lamport {
+        format!(
+            "{verdict}. Lamport clocks count events: the question is {}, the reply {}.",
+            question.lamport, reply.lamport
+        )
+    } else {
+        format!(
+            "{asker} asked at {} ms, and {replier}’s {clock} stamped the reply {} ms.",
+            question.wall_ms, reply.wall_ms
+        )
+    };
+    Callout::new(Target::Node(reply.node.index()), format!("{replier}’s reply {order} the question."), text)
 }

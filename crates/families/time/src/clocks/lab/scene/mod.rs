@@ -1,6 +1,7 @@
 //! The headlines, callout and controls around the space-time diagram, and the nodes of the network view.
 
 mod callouts;
+mod misordered;
 
 use algorithms::clocks::Order;
 use lab::prelude::*;
@@ -8,16 +9,15 @@ use lab::scene::*;
 use view::lens::comparison::Clock;
 
 use super::ClocksLab;
-use super::words::{first_event, wall_ms};
+use super::words::{dot_stamp, events, first_event, wall_ms};
 use crate::clocks::chat::SMALL_TALK;
 use crate::clocks::lab::INFO;
 use crate::clocks::oracle::ClocksOracle;
 use crate::clocks::{EventId, EventKind, Msg, Note, Op, Process, Stamp};
 use crate::common::People;
 use callouts::{Finding, Reading};
+use misordered::Misordered;
 
-/// The window of the headlines.
-const WINDOW_US: u64 = 1_000_000;
 /// After this time, any finding replaces a callout.
 const STALE_US: u64 = 400_000;
 /// A callout disappears when a message arrives this long after it.
@@ -38,10 +38,7 @@ struct Shown {
 /// The scene model of the logical clocks lab.
 #[derive(Clone)]
 pub struct ClocksScene {
-    /// For each receive, 100 if its wall-clock time is before that of the send, and otherwise 0.
-    wall_errors: Events,
-    /// For each receive, 100 if its Lamport timestamp is no larger than that of a direct cause, and otherwise 0.
-    lamport_errors: Events,
+    misordered: Misordered,
     /// The latest event on each machine.
     latest: sim::Map<NodeId, Stamp>,
     /// The latest dot in the diagram.
@@ -52,7 +49,7 @@ pub struct ClocksScene {
     people: People,
     /// The number of chat lines that were not replies. It selects the next question.
     chats: usize,
-    /// The time of the latest receive. The headlines stand still while nobody talks.
+    /// The time of the latest receive. A callout does not expire while nobody talks.
     received_us: u64,
     /// The step that the guide has reached, from 0.
     guide_step: usize,
@@ -62,8 +59,7 @@ impl ClocksScene {
     /// Creates the model for the start of a run.
     pub fn new(people: People) -> Self {
         Self {
-            wall_errors: Events::new(WINDOW_US),
-            lamport_errors: Events::new(WINDOW_US),
+            misordered: Misordered::new(),
             latest: sim::Map::new(),
             last_dot: None,
             question: None,
@@ -80,8 +76,8 @@ impl ClocksScene {
         self.latest.get(&stamp.event.machine().0).filter(|previous| previous.event.process == stamp.event.process)
     }
 
-    /// Counts a receive in the headlines, and classifies it.
-    fn on_receive(&mut self, now_us: u64, sent: &Stamp, received: &Stamp) -> Finding {
+    /// Classifies a receive. `dot` is the stamp that the diagram shows for its step.
+    fn on_receive(&mut self, now_us: u64, sent: &Stamp, received: &Stamp, dot: &Stamp) -> Finding {
         self.received_us = now_us;
         let previous = self.previous(received);
         let cause = previous.map_or(sent.lamport, |previous| previous.lamport.max(sent.lamport));
@@ -92,15 +88,13 @@ impl ClocksScene {
             reuses_count || !previous.vector.at_most(&received.vector)
         });
         let (stuck, reversed) = (received.lamport <= cause, received.wall_us < sent.wall_us);
-        self.wall_errors.add(now_us, 100 * u64::from(reversed));
-        self.lamport_errors.add(now_us, 100 * u64::from(stuck));
         let (sent, received) = (Reading::of(sent), Reading::of(received));
         if forgot {
             Finding::Forgot(received)
         } else if stuck {
             Finding::NotAdvanced { cause: cause.0, received }
         } else if reversed {
-            Finding::Reversed { sent, received }
+            Finding::Reversed { sent, received: Reading::of(dot) }
         } else {
             Finding::InOrder { sent, received }
         }
@@ -173,11 +167,15 @@ impl SceneModel<ClocksLab> for ClocksScene {
             self.guide_step += 1;
         }
         let Some((stamp, kind)) = first_event(record) else { return };
+        let dot = dot_stamp(record).unwrap_or(stamp);
         let now_us = record.time_us;
+        if events(record).any(|(_, kind)| !matches!(kind, EventKind::Received(_))) {
+            self.misordered.add(dot, now_us, context.oracle);
+        }
         let is_command = matches!(record.event, Event::Command(_));
         if let Event::Deliver { msg, .. } = &record.event {
             let sent = msg.stamp();
-            let finding = self.on_receive(now_us, sent, stamp);
+            let finding = self.on_receive(now_us, sent, stamp, dot);
             let requested = self.question.take_if(|question| *question == sent.event).is_some();
             // In a chat, the callout is about the replies.
             if finding.is_bug() || !matches!(msg, Msg::Chat { .. }) {
@@ -190,7 +188,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
         } else if is_command {
             self.question = Some(stamp.event);
         }
-        self.last_dot = Some(stamp.clone());
+        self.last_dot = Some(dot.clone());
         for (node, note) in record.noted() {
             if let Note::Happened { stamp, .. } = note {
                 self.latest.insert(node, stamp.clone());
@@ -222,18 +220,17 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let world = context.world;
         let conversation =
             self.people.conversation(world, &GUIDE_CLOCKS[..=self.guide_step], |node| world.config().offset_us(node));
-        let misordered =
-            |errors: &Events, label| errors.mean_headline(Headline::percent, label, self.received_us).warn_above(0);
-        let mut headlines = vec![misordered(&self.wall_errors, "Misordered by wall clock")];
+        let shows_lamport = conversation.clocks.last() == Some(&Clock::Lamport);
+        let mut headlines = vec![self.misordered.by_wall_clock()];
         if conversation.clocks.contains(&Clock::Lamport) {
-            headlines.push(misordered(&self.lamport_errors, "Misordered by Lamport"));
+            headlines.push(self.misordered.by_lamport());
         }
         let shown = self.shown.as_ref().filter(|shown| self.received_us < shown.since_us + EXPIRY_US);
         let is_users = |msg: &Msg| matches!(msg, Msg::Question { stamp } if Some(stamp.event) == self.question);
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| card(node, world.node(node))).collect(),
-            callout: shown.map(|shown| shown.finding.callout(&self.people.names(context.names))),
+            callout: shown.map(|shown| shown.finding.callout(&self.people.names(context.names), shows_lamport)),
             conversation: Some(conversation),
             headlines,
             controls: vec![Control::slider(LATENCY.key, "Latency", (10, 150), 10)],

@@ -21,8 +21,8 @@ fn skew_misorders_the_question_but_not_the_answer() {
     let session = question().session_at_ms(150);
     let callout = scene(&session).callout.unwrap();
     assert_eq!(callout.title, REVERSED);
-    assert_eq!(callout.text, "Alice sent @160, Bob received @60. Lamport clocks had it right: 1 < 2.");
-    assert_eq!(headline_values(&session), ["50 %", "0 %"]);
+    assert_eq!(callout.text, "Alice sent @160, Bob received @60. Lamport clocks had it right: 1 < 3.");
+    assert_eq!(headline_values(&session), ["1", "0"]);
     assert!(!scene(&session).key_moment);
     let diagram = session::picture::stage(&session, 150_000.0, view::Theme::Light);
     assert!(diagram.contains("ask @160") && diagram.contains("answer @60"));
@@ -31,14 +31,14 @@ fn skew_misorders_the_question_but_not_the_answer() {
 
     let later = question().session_at_ms(2_000);
     assert_eq!(callout_title(&later), REVERSED, "the diagram still shows this message");
-    assert_eq!(headline_values(&later), ["50 %", "0 %"]);
+    assert_eq!(headline_values(&later), ["1", "0"]);
 }
 
 #[test]
 fn skew_below_the_delay_keeps_the_order() {
     let session = question().set("skew-ms=5").session_at_ms(150);
     assert_eq!(callout_title(&session), "The wall clocks got this one right.");
-    assert_eq!(headline_values(&session), ["0 %", "0 %"]);
+    assert_eq!(headline_values(&session), ["0", "0"]);
 }
 
 #[test]
