@@ -118,11 +118,14 @@ impl Run {
     }
 
     /// Changes the variant. Only the correct one has a guide, so the settings that wait for it return to their defaults.
+    /// A plain setting that only adjusts one of the opening's stays.
     #[must_use]
     pub fn with_variant(mut self, variant: &'static VariantInfo) -> Self {
         let info = self.entry.info;
         for param in info.params.iter().filter(|param| info.plain_settings.iter().any(|(key, _)| *key == param.key)) {
-            if variant.kind != VariantKind::Correct && self.settings.get(&[], param) != param.default {
+            let waits_for_guide = info.opens_with.iter().all(|(key, _)| *key != param.key);
+            if waits_for_guide && variant.kind != VariantKind::Correct && self.settings.get(&[], param) != param.default
+            {
                 self.settings.put(param, param.default);
             }
         }

@@ -55,8 +55,8 @@ static INFO: LabInfo = LabInfo {
         ),
         hint(
             Trigger::Note("refused"),
-            "A customer was turned away.",
-            "The CP store would rather time out than give a wrong answer. What if it sold anyway?",
+            "{who} turned a customer away.",
+            "This store is CP: consistent in a partition, even if it must refuse. What if it sold?",
         )
         .with_actions(&[action("Sell anyway", || {
             vec![cmd::set(Config::STORE, Store::Ap), cmd::request("n1", Op::Buy)]
@@ -97,6 +97,8 @@ static INFO: LabInfo = LabInfo {
         param(Config::SEATING),
         param(Config::READ_PERCENT),
     ],
+    // The majority has time to finish a sale that the cut interrupts, and its own, before the next customer competes.
+    plain_settings: &[("customer-every-ms", "1500")],
     opens_with: &[("seating", "reserved"), ("stock", "500"), ("customer-every-ms", "900"), ("latency-ms", "48..50")],
     ops: &[
         op("buy", "Buy a seat", "A customer of this site buys one seat."),
@@ -167,7 +169,7 @@ impl Lab for ShopLab {
         match msg {
             Msg::Ask { .. } | Msg::Query(_) => (MessageShape::Triangle, None),
             Msg::Promise { .. } | Msg::Accepted { .. } | Msg::LastAccepted { .. } => (MessageShape::Ring, None),
-            Msg::Accept { owner, .. } => (MessageShape::Circle, seller_hue(*owner)),
+            Msg::Accept { .. } => (MessageShape::Circle, None),
             Msg::Outbid { .. } => (MessageShape::Square, None),
             Msg::Books(_) => (MessageShape::Diamond, None),
         }

@@ -89,17 +89,18 @@ pub(super) static INFO: LabInfo = LabInfo {
         "Two doctors want to leave.",
         "One must stay on call. What if both ask at once, under snapshot isolation?",
     ),
-    actions: &[action("Let both leave", both_leave_under_snapshot_isolation)],
+    actions: &[action("Let both leave", both_leave_under_snapshot_isolation)
+        .then_watch("One must stay. So each now counts the doctors on call, and leaves only if there are two.")],
     hints: &[
         hint(
             Trigger::Note("committed"),
-            "The database accepted a commit.",
-            "Each doctor checks the rule before leaving. Does it still hold? Ask the auditor.",
+            "With both commits, nobody is left on call.",
+            "The rule is that one doctor must stay, but each checked it alone. Ask the auditor.",
         )
         .with_actions(&[action("Count the doctors", count_doctors)]),
         hint(
             Trigger::Note("nobody-on-call"),
-            "Nobody is on call.",
+            "The auditor found nobody on call.",
             "That is write skew. Bring both back, and have them lock the rows that they count.",
         )
         .with_actions(&[action("Retry with FOR UPDATE", retry_with_locks)]),

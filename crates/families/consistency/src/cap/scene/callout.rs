@@ -25,7 +25,12 @@ fn explain_incident(incident: Incident, config: &Config) -> Callout {
             } else if config.bugs.refuses_on_majority_side && reached < sites {
                 format!("It reached {reached} of {sites} sites, a majority, but it waits for all of them.")
             } else {
-                "The sites did not agree before the customer’s timeout.".to_owned()
+                let text = "It reached a majority, but the sites did not agree before the customer’s timeout.";
+                return Callout::new(
+                    Target::Node(site.index()),
+                    format!("{} took too long to answer.", name(site)),
+                    text,
+                );
             };
             Callout::new(Target::Node(site.index()), format!("{} turned a customer away.", name(site)), text)
         }
@@ -68,8 +73,8 @@ fn isolation(world: &World<Site>) -> Option<Callout> {
     let config = world.config();
     let site = config.sites().find(|&site| is_cut_off(site, world))?;
     let text = match config.store {
-        Store::Cp => "The CP store needs one to agree on a sale, so buyers here have to wait.",
-        Store::Ap => "The AP store answers from its own copy, which misses sales on the other side.",
+        Store::Cp => "A consistent (CP) store needs one to agree on a sale, so buyers here have to wait.",
+        Store::Ap => "An available (AP) store answers from its own copy, which misses sales on the other side.",
     };
     Some(Callout::new(Target::Node(site.index()), format!("{} cannot reach a majority.", name(site)), text))
 }

@@ -18,7 +18,7 @@ pub(super) fn explain(scene: &ChatScene, world: &World<Node>) -> Option<Callout>
 }
 
 fn about(node: NodeId, event: &str, text: String) -> Callout {
-    Callout::new(Target::Node(node.index()), format!("{} {event}", name(node)), text)
+    Callout::new(Target::Node(node.index()), format!("{} {event}.", name(node)), text)
 }
 
 fn missing_question(scene: &ChatScene, client: NodeId, world: &World<Node>) -> Option<Callout> {

@@ -4,8 +4,9 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::super::database::Database;
-use super::super::{ALICE, AbortReason, BOB, DATABASE, Isolation, Node, Table, row_name};
+use super::super::{ALICE, AbortReason, BOB, DATABASE, Isolation, Node, Row, Table, row_name};
 use super::history::{History, Incident, IncidentKind, database};
+use super::table::current_place;
 use super::text::display_name;
 use crate::mvcc::lab::PACE;
 
@@ -18,7 +19,7 @@ pub fn explain(history: &History, world: &World<Node>) -> Option<Callout> {
     let Some(database) = database(world) else {
         let text = "Open transactions and their locks are gone. Commits that reached the disk survive.";
         // At time 0 it has not booted yet.
-        return (world.time_us() > 0).then(|| Callout::new(AT_DATABASE, "The database is down", text));
+        return (world.time_us() > 0).then(|| Callout::new(AT_DATABASE, "The database is down.", text));
     };
     let is_current = |incident: &Incident| match incident.kind {
         IncidentKind::NobodyOnCall => history.on_call() == 0,
@@ -28,7 +29,7 @@ pub fn explain(history: &History, world: &World<Node>) -> Option<Callout> {
     // A wait that began before the incident does not hide it.
     let is_wait_newer = incident.is_none_or(|incident| history.lock_wait_us > Some(incident.at_us));
     let wait = if is_wait_newer { lock_wait(database) } else { None };
-    wait.or_else(|| incident.map(describe)).or_else(|| disjoint_writes(history, database))
+    wait.or_else(|| incident.map(|incident| describe(incident, history))).or_else(|| disjoint_writes(history, database))
 }
 
 pub fn is_key_moment(history: &History, world: &World<Node>) -> bool {
@@ -43,55 +44,72 @@ fn lock_wait(database: &Database) -> Option<Callout> {
     let locks = &database.locks;
     if locks.waiters().iter().any(|waiter| locks.would_deadlock(waiter.request.tx, waiter.row)) {
         let text = "Each transaction waits for a row that another has locked. Only a timeout will end it.";
-        return Some(Callout::new(AT_DATABASE, "Deadlock, and nothing detects it", text));
+        return Some(Callout::new(AT_DATABASE, "Deadlock, and nothing detects it.", text));
     }
     let waiter = locks.waiters().first()?;
     let holder = database.open.get(&locks.holder(waiter.row)?)?.client;
-    let title = format!("{} waits for a row lock", display_name(waiter.request.client));
+    let title = format!("{} waits for a row lock.", display_name(waiter.request.client));
     let (holder, row) = (display_name(holder), row_name(waiter.row));
     let text = format!("{holder}’s transaction has locked the row “{row}”, and keeps the lock until it ends.");
     Some(Callout::new(Target::Node(waiter.request.client.index()), title, text))
 }
 
-/// Explains the moment at which each doctor's leave is written but not committed.
+/// A row's current version, or the database if the row is not shown.
+fn at_row(history: &History, row: Row) -> Target {
+    current_place(history, row).map_or(AT_DATABASE, Target::Board)
+}
+
+/// Explains the moments at which every doctor on call has a leave that is written but not committed.
 fn disjoint_writes(history: &History, database: &Database) -> Option<Callout> {
     let leaver = |row| {
         let mut isolated = database.open.iter().filter(|(_, open)| open.isolation > Isolation::ReadUncommitted);
         isolated.find(|(_, open)| open.writes.len() == 1 && open.writes.get(&row) == Some(&0))
     };
-    let is_shown = history.table() == Table::Doctors && history.on_call() == 2;
-    (is_shown && leaver(ALICE).is_some() && leaver(BOB).is_some()).then(|| {
-        let text = "They wrote different rows, and neither sees the other’s uncommitted write.";
-        Callout::new(AT_DATABASE, "Both doctors are trying to leave", text)
-    })
+    let on_call: Vec<Row> = [ALICE, BOB].into_iter().filter(|&row| history.current(row).value > 0).collect();
+    if history.table() != Table::Doctors || on_call.iter().any(|&row| leaver(row).is_none()) {
+        return None;
+    }
+    match on_call[..] {
+        [] => None,
+        [last] => {
+            let text = "If this transaction commits, nobody is on call.";
+            Some(Callout::new(at_row(history, last), "The last doctor is trying to leave.", text))
+        }
+        _ => {
+            let text = "They wrote different rows, and neither sees the other’s uncommitted write.";
+            Some(Callout::new(AT_DATABASE, "Both doctors are trying to leave.", text))
+        }
+    }
 }
 
-fn describe(Incident { kind, client, .. }: Incident) -> Callout {
+fn describe(Incident { kind, client, .. }: Incident, history: &History) -> Callout {
     let name = display_name(client);
     let (title, text): (String, String) = match kind {
         IncidentKind::NobodyOnCall => {
-            let text = "Each saw the other on call and wrote a different row, so both commits passed.";
-            return Callout::new(AT_DATABASE, "Write skew: nobody is on call", text);
+            let text = "One had to stay. Each saw the other on call and wrote a different row, so both committed.";
+            let last = std::cmp::max_by_key(ALICE, BOB, |&row| history.current(row).at);
+            return Callout::new(at_row(history, last), "Write skew: nobody is on call.", text);
         }
-        IncidentKind::WriteSkew => {
-            ("Write skew".into(), "Two transactions each read a row that the other changed, and both committed.".into())
-        }
+        IncidentKind::WriteSkew => (
+            "Write skew.".into(),
+            "Two transactions each read a row that the other changed, and both committed.".into(),
+        ),
         IncidentKind::LostUpdate => {
-            ("Lost update".into(), format!("{name} wrote a value based on an old read, and overwrote a newer commit."))
+            ("Lost update.".into(), format!("{name} wrote a value based on an old read, and overwrote a newer commit."))
         }
         IncidentKind::StaleLockedRead => (
-            "FOR UPDATE returned a stale row".into(),
+            "FOR UPDATE returned a stale row.".into(),
             format!("{name} got the lock, but read the old version and committed anyway."),
         ),
-        IncidentKind::DirtyRead => ("Dirty read".into(), format!("{name} read a write that was not committed yet.")),
+        IncidentKind::DirtyRead => ("Dirty read.".into(), format!("{name} read a write that was not committed yet.")),
         IncidentKind::NonrepeatableRead => {
-            ("Non-repeatable read".into(), format!("{name} read a row twice in one transaction, and got two values."))
+            ("Non-repeatable read.".into(), format!("{name} read a row twice in one transaction, and got two values."))
         }
         IncidentKind::Phantom => {
-            ("Phantom read".into(), format!("{name} counted twice in one transaction, and different rows matched."))
+            ("Phantom read.".into(), format!("{name} counted twice in one transaction, and different rows matched."))
         }
         IncidentKind::LockedRowChanged(row) => (
-            format!("{name} got the lock, but the row changed"),
+            format!("{name} got the lock, but the row changed."),
             format!("The snapshot had an old version of {}, so the transaction was aborted.", row_name(row)),
         ),
         IncidentKind::Abort(reason) => describe_abort(name, reason),
@@ -117,5 +135,5 @@ fn describe_abort(name: &str, reason: AbortReason) -> (String, String) {
             ("abandoned", "The client gave up its transaction, so its writes were discarded.".into())
         }
     };
-    (format!("{name} was aborted: {cause}"), text)
+    (format!("{name} was aborted: {cause}."), text)
 }

@@ -9,6 +9,7 @@ use super::history::{History, database};
 use super::text;
 
 const HEADINGS: [&str; 3] = ["older", "current", "pending"];
+const CURRENT: u64 = 1;
 const PENDING: u64 = 2;
 
 pub fn versions(history: &History, world: &World<Node>) -> BoardPart {
@@ -23,6 +24,11 @@ pub fn versions(history: &History, world: &World<Node>) -> BoardPart {
     };
     BoardPart::new(format!("Row versions: {}", history.table().name()), Content::Strips(strips))
         .owned_by(DATABASE.index())
+}
+
+/// The cell for a row's current version, if the row is shown.
+pub fn current_place(history: &History, row: mvcc::Row) -> Option<Place> {
+    history.line_of(row).map(|line| Place::new(0, line, CURRENT))
 }
 
 /// The cell for a row's uncommitted version, if the row is shown.

@@ -8,7 +8,7 @@ use super::super::{INFO, SLOW_LINK_MS};
 use super::*;
 use crate::consistency_models::Op;
 
-const OUT_OF_ORDER: &str = "Carol sees an answer, but no question";
+const OUT_OF_ORDER: &str = "Carol sees an answer, but no question.";
 
 /// The opening run with a single question, at its start.
 fn one_question(settings: &str) -> Scenario<TalkLab> {
@@ -46,7 +46,7 @@ fn the_showcase_ends_on_an_answer_without_its_question() {
     let mut session = still(&ENTRY);
     save(&session, "key");
     assert_window(&session, "c2", ["Lunch today?", "Yes, at noon!", ""]);
-    assert_window(&session, "c3", ["no question", "Yes, at noon!", ""]);
+    assert_window(&session, "c3", ["no question.", "Yes, at noon!", ""]);
     assert_eq!(card(&session, "c3").rows[0].mark, Mark::Wrong);
     assert!(scene(&session).headlines[0].warning);
     session.seek(INFO.showcase.until_us);
@@ -67,7 +67,7 @@ fn the_first_button_shows_the_anomaly_within_ten_seconds() {
 fn each_step_of_the_guide_stays_on_the_stage_whenever_it_is_begun() {
     for press_ms in (2_000..5_000).step_by(230) {
         let mut session = Scenario::<TalkLab>::opening(&ENTRY).session_at_ms(press_ms);
-        for (done, title) in [(1, OUT_OF_ORDER), (2, ""), (3, "Replica C holds a message back")] {
+        for (done, title) in [(1, OUT_OF_ORDER), (2, ""), (3, "Replica C holds a message back.")] {
             session.execute_all(&session.goal().actions[0].1).unwrap();
             session.advance(session.time_us() + 3_000_000, u32::MAX);
             assert_eq!((session.goal().done.len(), callout_title(&session).as_str()), (done, title), "{press_ms} ms");
@@ -79,7 +79,7 @@ fn each_step_of_the_guide_stays_on_the_stage_whenever_it_is_begun() {
 fn a_causal_replica_holds_the_answer_and_then_shows_both() {
     let mut session = slow_link("store=causal").session_at_ms(600);
     save(&session, "causal");
-    assert_eq!(callout_title(&session), "Replica C holds a message back");
+    assert_eq!(callout_title(&session), "Replica C holds a message back.");
     assert_window(&session, "c3", ["", "", ""]);
     session.seek(1_500_000);
     assert_window(&session, "c3", ["Lunch today?", "Yes, at noon!", "Count me in."]);
@@ -91,7 +91,7 @@ fn a_client_that_cannot_reach_the_primary_waits_and_the_headline_counts_it() {
     let split = cmd::partition(&[&["n1", "n2", "c1", "c2"], &["n3", "c3"]]);
     let session = one_question("store=strong").at_ms(120, split).session_at_ms(1_000);
     save(&session, "strong");
-    assert_eq!(callout_title(&session), "Carol has to wait");
+    assert_eq!(callout_title(&session), "Carol has to wait.");
     assert!(scene(&session).headlines[1].warning && card(&session, "n1").token.is_some());
 }
 
@@ -108,13 +108,13 @@ fn the_causal_store_takes_answers_on_both_sides_of_a_partition() {
 #[test]
 fn without_sticky_sessions_a_message_can_vanish() {
     let mut session = slow_link("sticky=off thread-every-ms=1200").session_at_ms(0);
-    assert!(step_until(&mut session, 8_000_000, |session| callout_title(session).ends_with("saw a message vanish")));
-    save(&session, "vanish");
+    assert!(step_until(&mut session, 8_000_000, |session| callout_title(session).ends_with("saw a message vanish.")));
+    save(&session, "vanish.");
 }
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, event) in [("reply-before-comment", OUT_OF_ORDER), ("one-by-one-is-strong", "got a stale read")] {
+    for (variant, event) in [("reply-before-comment", OUT_OF_ORDER), ("one-by-one-is-strong", "got a stale read.")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);

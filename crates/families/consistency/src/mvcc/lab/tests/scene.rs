@@ -41,7 +41,7 @@ fn table(session: &Session) -> Vec<String> {
 fn the_showcase_ends_with_two_stale_snapshots_and_nobody_on_call() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Write skew: nobody is on call");
+    assert_eq!(callout_title(&session), "Write skew: nobody is on call.");
     assert_eq!(table(&session), ["alice|(on call)|off|", "bob|(on call)|off|"]);
     let (alice, bob) = (card(&session, "c1"), card(&session, "c2"));
     assert_eq!(values(&alice), ["alice: off", "bob: on call"]);
@@ -56,7 +56,7 @@ fn the_write_skew_comes_within_ten_seconds() {
     let mut session = leave("isolation=snapshot");
     session.seek(58_000);
     assert_eq!(message_labels(&session), ["2 on call", "2 on call"]);
-    play_to(&mut session, "Both doctors are trying to leave");
+    play_to(&mut session, "Both doctors are trying to leave.");
     assert_eq!(table(&session), ["alice||on call|off", "bob||on call|off"]);
     session.seek(90_000);
     save(&session, "pending");
@@ -67,14 +67,14 @@ fn the_write_skew_comes_within_ten_seconds() {
 #[test]
 fn for_update_shows_the_locks_the_wait_and_the_abort() {
     let mut session = leave("isolation=snapshot for-update=on latency-ms=10");
-    play_to(&mut session, "Bob waits for a row lock");
+    play_to(&mut session, "Bob waits for a row lock.");
     session.seek(67_000);
     save(&session, "waiting");
     assert_eq!(table(&session), ["alice||on call||locked: T1", "bob||on call||locked: T1"]);
     assert_eq!(card(&session, "c1").token.unwrap().label, "2 rows");
     assert_eq!(card(&session, "c2").status.unwrap().text, "Waiting for alice");
     assert_eq!(headline_values(&session), ["2", "1"]);
-    play_to(&mut session, "Bob got the lock, but the row changed");
+    play_to(&mut session, "Bob got the lock, but the row changed.");
     session.seek(97_000);
     save(&session, "aborted");
     assert_eq!((card(&session, "c1").token, headline_values(&session)), (None, vec!["1".to_owned(); 2]));
@@ -93,17 +93,17 @@ fn an_old_version_stays_while_a_snapshot_sees_it() {
 #[test]
 fn each_anomaly_and_abort_is_named() {
     for (settings, title) in [
-        ("isolation=read-uncommitted workload=counter", "Dirty read"),
-        ("isolation=read-committed workload=counter", "Lost update"),
-        ("isolation=read-committed workload=counter", "Non-repeatable read"),
-        ("isolation=read-committed workload=orders", "Phantom read"),
+        ("isolation=read-uncommitted workload=counter", "Dirty read."),
+        ("isolation=read-committed workload=counter", "Lost update."),
+        ("isolation=read-committed workload=counter", "Non-repeatable read."),
+        ("isolation=read-committed workload=orders", "Phantom read."),
         ("workload=counter", "was aborted: write conflict"),
         ("workload=doctors", "was aborted: serialization failure"),
         ("workload=transfers for-update=on", "was aborted: deadlock"),
     ] {
         let mut session = mvcc().set(settings).session_at_ms(0);
         play_to(&mut session, title);
-        if title == "Lost update" {
+        if title == "Lost update." {
             save(&session, "lost-update");
         }
     }
@@ -112,7 +112,7 @@ fn each_anomaly_and_abort_is_named() {
 #[test]
 fn clients_that_wait_for_a_crashed_database_are_counted() {
     let session = mvcc().at_ms(320, cmd::crash("n1")).session_at_ms(1_500);
-    assert_eq!(callout_title(&session), "The database is down");
+    assert_eq!(callout_title(&session), "The database is down.");
     assert_eq!(headline_values(&session), ["2", "3"]);
 }
 
@@ -171,9 +171,9 @@ fn the_hints_lead_from_write_skew_to_one_doctor_on_call() {
 #[test]
 fn each_bug_is_explained() {
     for (variant, title) in [
-        ("no-conflict-check", "Lost update"),
-        ("no-lock-recheck", "FOR UPDATE returned a stale row"),
-        ("no-deadlock-detection", "Deadlock, and nothing detects it"),
+        ("no-conflict-check", "Lost update."),
+        ("no-lock-recheck", "FOR UPDATE returned a stale row."),
+        ("no-deadlock-detection", "Deadlock, and nothing detects it."),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
