@@ -44,6 +44,8 @@ struct Incident {
 #[derive(Clone, Default)]
 pub(super) struct Callouts {
     latest: Option<Incident>,
+    /// The proposer that last got a value chosen.
+    chooser: Option<NodeId>,
     /// The preemptions since a proposer last got a value chosen.
     preemptions: u32,
     key_until_us: u64,
@@ -61,6 +63,7 @@ impl Callouts {
                 Note::TimedOut(_) => Kind::TimedOut,
                 Note::Chosen(vote) => {
                     self.preemptions = 0;
+                    self.chooser = Some(node);
                     Kind::Chosen(vote)
                 }
                 Note::SkippedPrepare(_) => Kind::SkippedPrepare,
@@ -121,14 +124,24 @@ impl Callouts {
             return Some(explain(incident, context));
         }
         let only = oracle.slots.get(&1).filter(|_| !world.config().has_log())?;
-        let text = "A quorum accepted it in the same ballot.";
-        Some(Callout::new(votes, format!("{} is chosen.", only.decree), text))
+        let title = format!("{} is chosen.", only.decree);
+        Some(match self.chooser.filter(|&node| world.is_up(node)) {
+            Some(node) => {
+                let text = format!("{} got a quorum to accept it in one ballot.", proposer_name(node, context));
+                Callout::new(Target::Node(node.index()), title, text)
+            }
+            None => Callout::new(votes, title, "A quorum accepted it in the same ballot."),
+        })
     }
+}
+
+fn proposer_name(node: NodeId, context: Context<'_>) -> String {
+    format!("Proposer {}", node.0 + 1 - context.world.config().acceptors)
 }
 
 fn explain(Incident { kind, node, .. }: Incident, context: Context<'_>) -> Callout {
     let config = context.world.config();
-    let who = format!("Proposer {}", node.0 + 1 - config.acceptors);
+    let who = proposer_name(node, context);
     let (title, text) = match kind {
         Kind::Outbid => {
             (format!("{who} was outbid."), "An acceptor had promised a higher ballot, so it said no.".into())

@@ -25,15 +25,14 @@ pub const TWO_LEADERS: Hint = hint(
 )
 .allowing(&["put", "heal"])
 .with_actions(&[
-    action("Write to both", || vec![put(cmd::OLD_LEADER_CLIENT, 7), put(cmd::LEADER_CLIENT, 9)])
-        .then_watch("Only a majority can commit. What becomes of x=7 when the network heals?"),
+    action("Write to both", || vec![put(cmd::OLD_LEADER_CLIENT, 7), put(cmd::LEADER_CLIENT, 9)]),
     action("Heal", || vec![cmd::heal_all()]),
 ]);
 
 pub const ONE_LEADER: Hint = hint(
     Trigger::InCharge(1),
     "One leader again.",
-    "The higher term wins. Conflicting entries are overwritten, and clients retry those writes.",
+    "The higher term won. Writes that only the minority had are lost, and clients must retry.",
 );
 
 /// Returns a minority of neighboring servers that includes `leader`, and the client in the corner nearest to them.

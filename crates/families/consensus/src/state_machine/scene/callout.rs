@@ -45,7 +45,7 @@ impl MachineScene {
         } else {
             "The clock reads have stopped, but the damage stays. Restart the replicas to replay."
         };
-        Some(Callout::new(Target::Node(node.index()), "Same log, different states.", text))
+        Some(Callout::new(Target::Node(self.log.index()), "Same log, different states.", text))
     }
 
     fn fault(&self, log: &Log, world: &World<Node>) -> Option<Callout> {

@@ -5,9 +5,10 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::super::RaftLab;
-use super::{RaftScene, reaches_quorum, running_servers};
+use super::writes::{short_text, writes};
+use super::{RaftScene, reaches_quorum, running_servers, server};
 use crate::raft::{
-    Bugs, ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LINEARIZABILITY, LOG_MATCHING, Note,
+    Bugs, ELECTION_SAFETY, KvOp, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LINEARIZABILITY, LOG_MATCHING, Note,
     ONE_VOTE_PER_TERM, Origin, Payload, Raft, Refusal, Role, STATE_MACHINE_SAFETY, Server, StepDown, wipes_disk,
 };
 
@@ -18,6 +19,8 @@ const MOMENT_US: u64 = 300_000;
 type Template = (&'static str, &'static str);
 
 const TRUNCATED: Template = ("@ dropped entries from index # on.", "The leader's log replaces a follower's.");
+const OLD_LEADER: Template =
+    ("@ still thinks it is the leader.", "It has not heard that term # elected another leader.");
 const WIPED: Template = ("@ restarted with an empty disk.", "It forgot its log and its vote, but it can still vote.");
 
 /// The callout for each safety property, at the node whose step violated it. If a step violates several, the first is shown.
@@ -89,7 +92,17 @@ impl RaftScene {
     }
 
     pub(super) fn callout(&self, world: &World<Raft>, names: &Names) -> Option<Callout> {
-        let Some((node, number, (title, text))) = self.subject(world) else { return self.commit_rule(world) };
+        let Some((node, number, (title, text))) = self.subject(world) else {
+            return self.retry(world, names).or_else(|| self.commit_rule());
+        };
+        if (title, text) == OLD_LEADER
+            && let Some(op) = stuck_write(world, node)
+        {
+            let title = format!("{} still takes writes, but cannot commit them.", names.of(node));
+            let write = if op.to_string() == short_text(op) { op.to_string() } else { "them".into() };
+            let text = format!("What happens to {write} when the network heals?");
+            return Some(Callout::new(Target::Node(node.index()), title, text));
+        }
         if (title, text) == TRUNCATED
             && world.config().bugs == Bugs::default()
             && !self.has_lost_disk
@@ -103,12 +116,23 @@ impl RaftScene {
         Some(Callout::new(Target::Node(node.index()), fill(title), fill(text)))
     }
 
+    /// Explains the leader's newest write, if it repeats one that was overwritten.
+    fn retry(&self, world: &World<Raft>, names: &Names) -> Option<Callout> {
+        let leader = self.leader?;
+        let (entry, op) = writes(server(world, leader)?).next_back()?;
+        let client = self.writes.retrying_client(entry).filter(|&client| world.is_up(client))?;
+        let title =
+            format!("{}'s {} was lost, and had to be sent again.", self.identity(client, names).name, short_text(op));
+        let text =
+            format!("The old leader's entry was overwritten. {} has the retry as a new entry.", names.of(leader));
+        Some(Callout::new(Target::Node(client.index()), title, text))
+    }
+
     /// Explains the logs while nothing else is happening.
-    fn commit_rule(&self, world: &World<Raft>) -> Option<Callout> {
-        let top_row = Target::Shelf(world.node_ids().next()?.index());
-        let text = "An entry is dashed until its server learns of the commit.";
-        (self.shows_logs && self.leader.is_some())
-            .then(|| Callout::new(top_row, "A new write commits once a majority has it.", text))
+    fn commit_rule(&self) -> Option<Callout> {
+        let log = Target::Shelf(self.leader?.index());
+        let text = "In each log, the entries before the bar are committed.";
+        self.shows_logs.then(|| Callout::new(log, "A new write commits once a majority has it.", text))
     }
 
     /// Picks the most important thing to explain.
@@ -132,13 +156,10 @@ impl RaftScene {
         let in_minority = !reaches_quorum(world, node);
         let template = if in_minority && config.bugs.majority_of_reachable {
             ("@ cannot reach a majority.", "With this bug, it soon counts only the servers that it can reach.")
+        } else if self.is_deposed(leader) && in_minority {
+            OLD_LEADER
         } else if self.is_deposed(leader) {
-            let text = match (in_minority, has_uncommitted_write(leader)) {
-                (true, true) => "It takes writes, but without a majority it cannot commit them.",
-                (true, false) => "It has not heard that term # elected another leader.",
-                (false, _) => "It will step down once it hears from the leader of term #.",
-            };
-            ("@ still thinks it is the leader.", text)
+            (OLD_LEADER.0, "It will step down once it hears from the leader of term #.")
         } else if in_minority {
             ("@ cannot reach a majority.", "It cannot commit new writes. Followers that miss its heartbeats time out.")
         } else if config.heartbeat_us >= config.election_timeout_us.0 {
@@ -240,7 +261,17 @@ fn candidate(world: &World<Raft>) -> Option<(NodeId, u64, Template)> {
     Some((node, server.term, ("@ asks for votes in term #.", text)))
 }
 
-fn has_uncommitted_write(leader: &Server) -> bool {
-    let newest = leader.log.entries().last();
-    newest.is_some_and(|entry| entry.index > leader.commit_index && matches!(entry.payload, Payload::Command { .. }))
+/// A leader's newest uncommitted write, or else one that a client is sending it.
+fn stuck_write(world: &World<Raft>, node: NodeId) -> Option<&KvOp> {
+    let leader = server(world, node)?;
+    if let Some((entry, op)) = writes(leader).next_back()
+        && entry.index > leader.commit_index
+    {
+        return Some(op);
+    }
+    world.node_ids().filter(|&from| world.link_up(from, node)).find_map(|from| {
+        let Raft::Client(client) = world.node(from)? else { return None };
+        let (_, op) = client.current.as_ref()?;
+        (client.leader == node && !matches!(op, KvOp::Get { .. })).then_some(op)
+    })
 }

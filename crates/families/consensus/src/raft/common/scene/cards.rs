@@ -6,7 +6,7 @@ use lab::scene::*;
 use super::writes::{SHORT_CHARS, short_text};
 use super::{RaftScene, reaches, reaches_quorum, server};
 use crate::raft::common::role_name;
-use crate::raft::{Client, KvOp, Raft, Role, Server, Timer};
+use crate::raft::{Client, KvOp, Origin, Raft, Role, Server, Timer};
 
 /// The longest row of a client: "Write x=128".
 const CLIENT_CHARS: usize = 12;
@@ -17,7 +17,11 @@ impl RaftScene {
         match world.node(node) {
             None if world.config().is_client(node) => card,
             None => Card { title: Some("Crashed"), ..card },
-            Some(Raft::Client(client)) => client_card(client, card.role("client").small()),
+            Some(Raft::Client(client)) => {
+                let origin = Origin::Session { client: node, session: client.session, number: client.number };
+                let is_retry = self.writes.was_lost(origin);
+                client_card(client, is_retry, card.role("client").small())
+            }
             Some(Raft::Server(server)) => {
                 let election = world.timers(node).find(|it| it.timer == Timer::Election && !server.leads());
                 Card {
@@ -54,7 +58,7 @@ impl RaftScene {
         }
     }
 
-    /// A follower's vote while its candidate is still campaigning. Otherwise its newest write.
+    /// A follower's vote while its candidate is still campaigning. Otherwise its uncommitted write.
     fn follower_row(&self, node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Row {
         let plain = |text| Row { mark: Mark::Running, ..Row::new("", text) };
         let campaigns = |peer| {
@@ -64,7 +68,7 @@ impl RaftScene {
             (Role::Follower { leader: None }, Some(vote)) if campaigns(vote) => {
                 Some(plain(format!("voted for {}", names.of(vote))))
             }
-            (Role::Follower { .. }, _) => self.writes.row(node, own, world.time_us()),
+            (Role::Follower { .. }, _) => self.writes.row(node, own, world.time_us(), self.shows_logs),
             _ => None,
         };
         row.unwrap_or_else(|| plain(String::new()))
@@ -105,7 +109,7 @@ fn remark(node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Opt
 }
 
 /// Shows a client's current request, or else its last one with the outcome.
-fn client_card(client: &Client, card: Card) -> Card {
+fn client_card(client: &Client, is_retry: bool, card: Card) -> Card {
     let (op, status) = match (&client.current, &client.answer) {
         (Some((_, op)), _) => (op, Status::new(StatusKind::Blocked, "Waiting")),
         (None, Some((op @ KvOp::Get { .. }, _))) => (op, Status::new(StatusKind::Done, "Answered")),
@@ -114,13 +118,13 @@ fn client_card(client: &Client, card: Card) -> Card {
     };
     let row = match op {
         KvOp::Get { key } => Row::new("Read", if key.len() <= SHORT_CHARS { key } else { "key" }),
-        _ => Row::new("Write", short_text(op)),
+        _ => Row::new(if is_retry { "Retry" } else { "Write" }, short_text(op)),
     };
     let label = client.current.as_ref().map(|(_, op)| op.to_string());
     Card { rows: vec![Row { mark: Mark::Running, ..row }], status: Some(status), ..card.label(label) }
 }
 
-/// Links all servers to each other, and each client to the server that it asks. The link from a leader to a follower has
+/// Links all servers to each other, and each client to the server that it last asked. The link from a leader to a follower has
 /// the hue of their term.
 pub(super) fn wires(world: &World<Raft>) -> Vec<Wire> {
     let is_client = |node| world.config().is_client(node);
@@ -133,7 +137,9 @@ pub(super) fn wires(world: &World<Raft>) -> Vec<Wire> {
     };
     let mut wires = Vec::new();
     for from in world.node_ids() {
-        if let Some(Raft::Client(client)) = world.node(from) {
+        if let Some(Raft::Client(client)) = world.node(from)
+            && client.number > 0
+        {
             wires.push(Wire::new(from.index(), client.leader.index()));
         }
         for to in world.node_ids().filter(|&to| from < to && !is_client(from) && !is_client(to)) {

@@ -44,8 +44,6 @@ pub struct RaftScene {
     rounds: [(Term, u64); ROUNDS_KEPT],
     /// The last entry that each server has applied, which a crashed server's log still shows as committed.
     applied: Vec<u64>,
-    /// The votes and the number of members with which each server last won an election.
-    victories: sim::Map<NodeId, (usize, usize)>,
     writes: WriteTracker,
     /// Whether a server has lost its disk, after which even a committed entry can be overwritten.
     has_lost_disk: bool,
@@ -69,7 +67,6 @@ impl RaftScene {
             slow_until_us: 0,
             rounds: [(0, 0); ROUNDS_KEPT],
             applied: Vec::new(),
-            victories: sim::Map::new(),
             writes: WriteTracker::default(),
             has_lost_disk: false,
             committed: 0,
@@ -83,9 +80,6 @@ impl RaftScene {
     fn observe_note(&mut self, node: NodeId, note: &Note, record: &Record<Raft>, world: &World<Raft>) {
         if let Some(server) = server(world, node) {
             self.writes.observe(node, server, note, record.time_us);
-            if let Note::BecameLeader { votes, .. } = *note {
-                self.victories.insert(node, (votes as usize, server.members().len()));
-            }
         }
         match *note {
             Note::BecameCandidate { .. } => {

@@ -4,41 +4,35 @@ use lab::prelude::*;
 use lab::scene::Tally;
 
 use super::RaftScene;
-use super::writes::{short_text, writes};
+use super::writes::writes;
 use crate::raft::{Role, Server};
 
 impl RaftScene {
-    /// Returns a server's tally. A follower has none, and neither has a joint configuration with its two majorities.
+    /// Returns a server's tally. There is none for a follower, a leader without writes, or a joint configuration.
     pub(super) fn tally(&self, node: NodeId, server: &Server) -> Option<Tally> {
         let members = server.members();
         if server.log.members().next().is_some() {
             return None;
         }
         let (of, needed) = (members.len(), members.len() / 2 + 1);
-        let (received, text) =
-            match &server.role {
-                Role::Follower { .. } => return None,
-                Role::Candidate { votes } | Role::PreCandidate { votes } => {
-                    let votes = members.iter().filter(|member| votes.contains(member)).count();
-                    (votes, format!("Has {}, needs {needed}", count(votes, "vote")))
+        let (received, text) = match &server.role {
+            Role::Follower { .. } => return None,
+            Role::Candidate { votes } | Role::PreCandidate { votes } => {
+                let votes = members.iter().filter(|member| votes.contains(member)).count();
+                (votes, format!("Has {}, needs {needed}", count(votes, "vote")))
+            }
+            Role::Leader(_) => {
+                let own_writes = || writes(server).filter(|(entry, _)| entry.term == server.term);
+                let pending = own_writes().find(|(entry, _)| entry.index > server.commit_index);
+                let (entry, op) = pending.or_else(|| own_writes().next_back())?;
+                let acks = members.iter().filter(|&&member| server.matched(node, member) >= Some(entry.index)).count();
+                let (write, acked) = (self.writes.name(entry, op), count(acks, "ack"));
+                match pending {
+                    Some(_) => (acks, format!("{write} has {acked}, needs {needed}")),
+                    None => (acks, format!("{write} committed, {acked}")),
                 }
-                Role::Leader(_) => {
-                    let own_writes = || writes(server).filter(|(entry, _)| entry.term == server.term);
-                    let pending = own_writes().find(|(entry, _)| entry.index > server.commit_index);
-                    let Some((entry, op)) = pending.or_else(|| own_writes().next_back()) else {
-                        return self.victories.get(&node).filter(|&&(_, voters)| voters == of).map(|&(votes, _)| {
-                            Tally { text: format!("Won with {}", count(votes, "vote")), count: votes, needed, of }
-                        });
-                    };
-                    let acks =
-                        members.iter().filter(|&&member| server.matched(node, member) >= Some(entry.index)).count();
-                    let (write, acked) = (short_text(op), count(acks, "ack"));
-                    match pending {
-                        Some(_) => (acks, format!("{write} has {acked}, needs {needed}")),
-                        None => (acks, format!("{write} committed, {acked}")),
-                    }
-                }
-            };
+            }
+        };
         Some(Tally { text, count: received, needed, of })
     }
 }

@@ -65,7 +65,7 @@ fn an_election_shows_its_votes_in_slow_motion() {
     assert_eq!((title(&session), state(&session, 0)), ("n3 won the election for term 1.".into(), String::new()));
     assert_eq!(crowns(&session), [(2, "term 1".into(), true)]);
     assert!(!scene(&session).key_moment);
-    assert_eq!(state(&session, 2), "Won with 3 votes");
+    assert_eq!(state(&session, 2), "", "the tally ends with the election");
     for time_us in (245_000..400_000).step_by(5_000) {
         session.seek(time_us);
         assert_eq!(labels(&session), [""; 0], "heartbeats are dots");
@@ -76,7 +76,7 @@ fn an_election_shows_its_votes_in_slow_motion() {
 fn a_deposed_leader_wears_an_invalid_crown_until_it_steps_down() {
     let mut session = showcase(&raft_election::ENTRY);
     testkit::scene::save(&session, "election-key");
-    assert_eq!(title(&session), "n3 still thinks it is the leader.");
+    assert_eq!(title(&session), "n3 still takes writes, but cannot commit them.");
     let (valid, invalid): (Vec<_>, Vec<_>) = crowns(&session).into_iter().partition(|crown| crown.2);
     assert_eq!((valid.len(), invalid), (1, vec![(2, "term 1".into(), false)]));
     let leaders = scene(&session).headlines.swap_remove(0);
@@ -112,7 +112,7 @@ fn a_write_to_each_leader_commits_only_in_the_majority() {
     assert_eq!(state(&session, 3), "x=2 committed, 4 acks");
     let scene = scene(&session);
     assert_eq!(scene.cards[2].status, Some(Status::new(StatusKind::Trouble, "Minority: 1 of 5")));
-    assert_eq!(scene.callout.unwrap().text, "It takes writes, but without a majority it cannot commit them.");
+    assert_eq!(scene.callout.unwrap().text, "What happens to x=1 when the network heals?");
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn a_write_is_pending_until_a_majority_acknowledges_it() {
 fn a_minoritys_entries_are_at_risk_and_then_dropped() {
     let mut session = showcase(&raft_log::ENTRY);
     testkit::scene::save(&session, "log-key");
-    assert_eq!(title(&session), "n3 still thinks it is the leader.");
+    assert_eq!(title(&session), "n3 still takes writes, but cannot commit them.");
     let at_risk = cells(&session, 2, CellState::AtRisk);
     assert!(at_risk.contains(&"x=1".into()) && at_risk.contains(&"x=2".into()), "{at_risk:?}");
     assert_eq!(cells(&session, 1, CellState::Pending), ["z=36"]);

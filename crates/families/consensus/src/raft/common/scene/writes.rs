@@ -1,9 +1,9 @@
-//! The fate of each server's newest write: pending, committed or overwritten.
+//! The fate of each server's newest write: pending, overwritten or retried.
 
 use lab::prelude::*;
 use lab::scene::{Mark, Row};
 
-use crate::raft::{Entry, KvOp, Note, Payload, Server};
+use crate::raft::{Entry, KvOp, Note, Origin, Payload, Server, Term};
 
 /// The time for which an overwritten write stays on the stage.
 const OVERWRITTEN_US: u64 = 300_000;
@@ -13,23 +13,23 @@ pub(super) const SHORT_CHARS: usize = 5;
 /// Remembers writes, because a truncated log no longer has them.
 #[derive(Clone, Default)]
 pub(super) struct WriteTracker {
-    /// Each server's newest write, with its index.
-    newest: sim::Map<NodeId, (u64, KvOp)>,
+    /// Each server's newest write.
+    newest: sim::Map<NodeId, Entry>,
     /// The write that each server last dropped, with the time.
-    overwritten: sim::Map<NodeId, (u64, KvOp)>,
+    overwritten: sim::Map<NodeId, (u64, Entry)>,
 }
 
 impl WriteTracker {
     pub(super) fn observe(&mut self, node: NodeId, server: &Server, note: &Note, time_us: u64) {
         match *note {
             Note::Truncated { from, .. } => {
-                if let Some((_, op)) = self.newest.remove(&node).filter(|(index, _)| *index >= from) {
-                    self.overwritten.insert(node, (time_us, op));
+                if let Some(entry) = self.newest.remove(&node).filter(|entry| entry.index >= from) {
+                    self.overwritten.insert(node, (time_us, entry));
                 }
             }
             Note::Proposed { .. } | Note::Appended { .. } => {
-                if let Some((entry, op)) = writes(server).next_back() {
-                    self.newest.insert(node, (entry.index, op.clone()));
+                if let Some((entry, _)) = writes(server).next_back() {
+                    self.newest.insert(node, entry.clone());
                 }
             }
             _ => {}
@@ -38,27 +38,67 @@ impl WriteTracker {
 
     /// The write that a server has just dropped, if any.
     pub(super) fn overwritten(&self, node: NodeId, time_us: u64) -> Option<String> {
-        let (at_us, op) = self.overwritten.get(&node)?;
+        let (at_us, entry) = self.overwritten.get(&node)?;
+        let (_, op) = request(entry)?;
         (time_us < at_us + OVERWRITTEN_US).then(|| short_text(op))
     }
 
-    /// Describes a server's newest write, if it has one.
-    pub(super) fn row(&self, node: NodeId, server: &Server, time_us: u64) -> Option<Row> {
+    /// Whether a request has an entry from before `term`: overwritten, or still a server's newest write.
+    fn is_retry(&self, origin: Origin, term: Term) -> bool {
+        self.lost().chain(self.newest.values()).any(|entry| is_earlier_copy(entry, origin, term))
+    }
+
+    /// The client of an entry that repeats an overwritten one in a later term.
+    pub(super) fn retrying_client(&self, entry: &Entry) -> Option<NodeId> {
+        let (origin @ Origin::Session { client, .. }, _) = request(entry)? else { return None };
+        self.lost().any(|lost| is_earlier_copy(lost, origin, entry.term)).then_some(client)
+    }
+
+    /// Whether a server has dropped an entry with this request.
+    pub(super) fn was_lost(&self, origin: Origin) -> bool {
+        self.lost().any(|lost| is_earlier_copy(lost, origin, Term::MAX))
+    }
+
+    fn lost(&self) -> impl Iterator<Item = &Entry> {
+        self.overwritten.values().map(|(_, entry)| entry)
+    }
+
+    /// Names a write. A retry must not look as if the old leader's entry had survived.
+    pub(super) fn name(&self, entry: &Entry, op: &KvOp) -> String {
+        let is_retry = request(entry).is_some_and(|(origin, _)| self.is_retry(origin, entry.term));
+        if is_retry { "retry".into() } else { short_text(op) }
+    }
+
+    /// Describes the write that a server has just dropped, or else its pending one unless the logs show that.
+    pub(super) fn row(&self, node: NodeId, server: &Server, time_us: u64, shows_logs: bool) -> Option<Row> {
         if let Some(write) = self.overwritten(node, time_us) {
             return Some(Row { mark: Mark::Wrong, ..Row::new("", format!("{write} overwritten")) });
         }
         let (entry, op) = writes(server).next_back()?;
-        let state = if entry.index <= server.commit_index { "committed" } else { "pending" };
-        Some(Row { mark: Mark::Running, ..Row::new("", format!("{} {state}", short_text(op))).hue(hue(entry.term)) })
+        if shows_logs || entry.index <= server.commit_index {
+            return None;
+        }
+        Some(Row {
+            mark: Mark::Running,
+            ..Row::new("", format!("{} pending", self.name(entry, op))).hue(hue(entry.term))
+        })
+    }
+}
+
+fn is_earlier_copy(entry: &Entry, origin: Origin, term: Term) -> bool {
+    entry.term < term && request(entry).is_some_and(|(other, _)| other == origin)
+}
+
+const fn request(entry: &Entry) -> Option<(Origin, &KvOp)> {
+    match &entry.payload {
+        Payload::Command { origin, op } => Some((*origin, op)),
+        _ => None,
     }
 }
 
 /// The entries of a server's log that carry a client's operation, oldest first.
 pub(super) fn writes(server: &Server) -> impl DoubleEndedIterator<Item = (&Entry, &KvOp)> {
-    server.log.entries().iter().filter_map(|entry| match &entry.payload {
-        Payload::Command { op, .. } => Some((entry, op)),
-        _ => None,
-    })
+    server.log.entries().iter().filter_map(|entry| Some((entry, request(entry)?.1)))
 }
 
 /// Returns "x=7", or "write" if that would be too long.
