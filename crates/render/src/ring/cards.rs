@@ -122,7 +122,8 @@ pub fn moves(model: &Model<'_>) -> Drawing {
     let Some(card) = model.frame.moves else { return out };
     let heading = tally.heading(ring).map(|heading| model.stage.renames.text(&heading));
     let short = if heading.is_some() && ring.next.is_none() { "Keys that moved" } else { "Keys that move" };
-    let room = open(&mut out, card, &[heading.as_deref().unwrap_or(short), short, "Moved keys"]);
+    let full = heading.as_deref().unwrap_or(short);
+    let room = open(&mut out, card, &[full, &full.replacen("Keys that moved", "Moved", 1), short, "Moved keys"]);
     let upper = Rect { height: (room.height / 2.0).min(100.0), ..room };
     let names = match ring.scheme {
         Scheme::Clockwise | Scheme::Unsorted => ["Consistent hashing", "Ring"],

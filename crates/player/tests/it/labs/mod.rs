@@ -1,6 +1,7 @@
 //! The catalog's labs, watched from their plain openings.
 
 mod caption;
+mod core_lessons;
 mod first_press;
 
 use lab::Entry;

@@ -34,8 +34,8 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Trigger::Note("change-ended"),
-            "Only keys on the changed arcs moved.",
-            "Virtual nodes give each server many arcs, to even out the load.",
+            "A server joined, and only its keys moved.",
+            "The shares are uneven. What if each server had many arcs, using virtual nodes?",
         )
         .allowing(&["virtual-nodes"])
         .with_actions(&[action("Use 32 each", || vec![change_ring(Change::Vnodes(32))])]),

@@ -53,6 +53,10 @@ impl RingScene {
             return Some(at(anchor, "The change was refused.", format!("Reason: {}.", words::refusal(why))));
         }
         if let Some(rebalance) = self.rebalance {
+            let subject = match rebalance.change {
+                Change::Add(server) | Change::Remove(server) if world.node_ids().any(|id| id == server) => server,
+                _ => anchor,
+            };
             let is_recent = now_us < self.epoch_us + HOLD_US;
             if self.is_moving() && now_us > self.epoch_us + SLOW_US {
                 let text = "It ends once the admin hears from enough old replicas. Until then, both rings apply.";
@@ -61,11 +65,11 @@ impl RingScene {
             if self.is_moving() {
                 let keys = fraction(rebalance);
                 let text = format!("The owner changes for {keys}. Both rings apply during the handoff.");
-                return Some(at(anchor, change_title(rebalance.change, names), text));
+                return Some(at(subject, change_title(rebalance.change, names), text));
             }
             // A crash can undo the start of a change before it reaches the disk.
             if is_recent && self.epoch > self.change_epoch {
-                return Some(finished(anchor, rebalance, names));
+                return Some(finished(subject, rebalance, names));
             }
         }
         // At time 0, servers have yet to boot.
