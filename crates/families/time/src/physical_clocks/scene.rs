@@ -248,7 +248,7 @@ fn server_card(world: &World<Node>) -> Card {
 fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
     let claim = reading.and_then(|reading| reading.claim);
     let estimate = claim.map(|claim| short_ms(claim.error_us)).unwrap_or_default();
-    let rows = vec![Row { mark: Mark::Running, ..Row::new("estimated error", estimate) }];
+    let rows = vec![Row { mark: Mark::Running, ..Row::new("est. error", estimate) }];
     let status = match reading {
         Some(reading) if reading.is_wrong_and_unaware() => Some(Status::new(StatusKind::Trouble, "Wrong but unaware")),
         Some(reading) if reading.is_slewing() => Some(Status::new(StatusKind::Blocked, "Slewing")),

@@ -70,7 +70,7 @@ fn the_buttons_lead_to_an_apology_whenever_they_are_pressed() {
         let mut session = Scenario::<ShopLab>::opening(&ENTRY).session_at_ms(start_ms);
         press(&mut session);
         wait_ms(&mut session, 700);
-        assert_eq!(session.goal().title, "London turned a customer away.", "{start_ms}");
+        assert_eq!(session.goal().title, "n1 turned a customer away.", "{start_ms}");
         press(&mut session);
         wait_ms(&mut session, 1_000);
         assert_ne!(headline_values(&session)[1], "0", "{start_ms}");

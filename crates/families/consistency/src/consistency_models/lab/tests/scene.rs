@@ -46,7 +46,7 @@ fn the_showcase_ends_on_an_answer_without_its_question() {
     let mut session = still(&ENTRY);
     save(&session, "key");
     assert_window(&session, "c2", ["Lunch today?", "Yes, at noon!", ""]);
-    assert_window(&session, "c3", ["no question.", "Yes, at noon!", ""]);
+    assert_window(&session, "c3", ["no question", "Yes, at noon!", ""]);
     assert_eq!(card(&session, "c3").rows[0].mark, Mark::Wrong);
     assert!(scene(&session).headlines[0].warning);
     session.seek(INFO.showcase.until_us);
