@@ -183,7 +183,7 @@
       make(
         "div",
         { class: stage ? `stage ${lab.stage}` : "stage" },
-        make("div", { class: "stage-head" }, make("div", { class: "guide" }, heading && hint(heading, words)), headlines(lab?.headlines)),
+        make("div", { class: "stage-head" }, make("div", { class: "guide" }, heading && (chrome === "none" ? hint(make("span", { class: "unseen" }, lab.title)) : hint(heading, words))), headlines(lab?.headlines)),
         make("div", { class: "opening" }, stage),
         make("div", { class: "stage-foot" }, liveControls(lab?.controls), boot),
       ),

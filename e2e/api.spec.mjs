@@ -530,7 +530,7 @@ test("the picture is well-formed, stands alone, and shows what the page shows", 
   expect(picture.root).toBe("netsplit-dark");
   expect(picture.title).toBe("Raft: the replicated log, seed 3, at 0.7 s");
   expect(picture.slashes, "one cut").toBe(2);
-  for (const node of nodes) expect(picture.texts).toContain(node.id);
+  for (const node of nodes) expect(picture.texts).toContain(node.name || node.id);
   expect(text.replace('xmlns="http://www.w3.org/2000/svg"', "")).not.toMatch(/https?:|href|<script|<image|@import|@font-face/);
   // Again it is the same, and in the other theme it is not.
   expect(await value(page, "exportSvg")).toBe(text);

@@ -95,6 +95,7 @@ for (const [what, [mishap, said]] of Object.entries(TOUR_MISHAPS)) {
     await expect(alert).toHaveCount(0);
     // What has come once is there.
     await page.route(new RegExp(tourFile), (route) => route.abort());
+    await use(page, "Leave the tour");
     await chooseTour(page);
     await expect(page.getByRole("region", { name: "Tour" })).toContainText("Step 1 of");
     await expect(alert).toHaveCount(0);

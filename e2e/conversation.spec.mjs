@@ -146,7 +146,7 @@ test("a plain opening lists the wall clock alone, and the others are one click a
   await expect(labels(page)).toContainText("280 ms");
   await expect(orders(page)).not.toContainText("Lamport");
   await expectAccessible(page);
-  const all = page.getByRole("button", { name: "All clocks" });
+  const all = page.getByRole("button", { name: "All clocks", exact: true });
   await all.press("Enter");
   await expect(orders(page)).toContainText("Hybrid order");
   await expect(all).toBeFocused();

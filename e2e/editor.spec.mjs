@@ -204,7 +204,7 @@ test("the editor is fetched on demand, and starts from what was done on the stag
   const end = await act(page, 900_000);
   expect(fetched).toEqual([]);
   const write = async () => {
-    await button(page, "Share").click();
+    await use(page, "Share");
     await button(page, "Write a tour…").click();
     await expect(editor(page)).toContainText("No errors");
     await expect.poll(() => tourFieldText(page)).toMatch(/Crash n2\./);
@@ -284,7 +284,7 @@ test("a report carries the run, and prefills an issue where the page names a tra
   const words = dialog.getByRole("textbox", { name: "What is wrong" });
   const report = async (content) => {
     await page.evaluate((content) => document.head.prepend(Object.assign(document.createElement("meta"), { name: "netsplit-issues", content })), content);
-    await button(page, "Share").click();
+    await use(page, "Share");
     await button(page, "Report a mistake…").click();
     await expect(words).toBeFocused();
   };

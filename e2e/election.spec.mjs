@@ -1,6 +1,6 @@
 // The first lab as people use it: watch an election, cut the leader off, crash and restart, go back and forth in
 // time, share what was seen. By mouse, by keyboard alone, and through `window.netsplit`.
-import { use } from "./controls.mjs";
+import { openTab, use } from "./controls.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 import { onLink } from "./stage.mjs";
 import { runOf } from "./systems.mjs";
@@ -166,7 +166,8 @@ test("step, step back, reset and the slider go where they say", async ({ page })
   await page.getByRole("button", { name: "Step", exact: true }).click();
   const stepped = await state(page);
   expect(stepped.step).toBe(opening.step + 1);
-  await page.getByRole("button", { name: "Step back" }).click();
+  await page.getByRole("link", { name: "Open the lab" }).click();
+  await use(page, "Step back");
   expect(await state(page)).toMatchObject({ step: opening.step, digest: opening.digest });
   await page.getByRole("slider", { name: "Time" }).fill("900000");
   const later = await state(page);
@@ -174,7 +175,7 @@ test("step, step back, reset and the slider go where they say", async ({ page })
   await page.getByRole("slider", { name: "Time" }).fill("200000");
   await page.getByRole("slider", { name: "Time" }).fill("900000");
   expect((await state(page)).digest).toBe(later.digest);
-  await page.getByRole("button", { name: "Reset" }).click();
+  await use(page, "Reset");
   expect(await state(page)).toMatchObject({ time_us: opening.time_us, digest: opening.digest });
 });
 
@@ -200,6 +201,7 @@ test("a wrong variant is caught, with a reason and a way there", async ({ page }
   const run = runOf("raft-election", "bugs/forgets-vote.json");
   await page.evaluate((run) => window.netsplit.load(run), run);
   expect(await state(page)).toMatchObject({ variant: "forgets-vote", digest: run.end.digest, step: run.end.step });
+  await openTab(page, "Checks");
   const checks = page.getByRole("region", { name: "Checks" });
   await expect(checks).toContainText(/n\d votes for n\d in term 1, but its vote went to n\d at step \d+/);
   await seek(page, 1_000_000);

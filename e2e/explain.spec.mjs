@@ -1,4 +1,5 @@
 // Explaining a violation, dropping a message of its cone, and the differences between two runs side by side.
+import { use } from "./controls.mjs";
 import { expect, expectAccessible, open, openWithClock, runUntil, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
@@ -38,8 +39,8 @@ test("explain() pauses before the violation, and an arrow of its cone opens the 
   await expect(page.getByText("What if this message had been dropped?")).toBeVisible();
   await page.mouse.click(...spot);
   const [first, second] = stages(page);
-  await expect(second.locator("[data-source|=violation]")).toContainText(told.reason);
-  await expect(first.locator("[data-source|=violation]")).toHaveCount(0);
+  await expect(second.locator(".side.is-violated")).toContainText(told.name);
+  await expect(first.locator(".side.is-violated")).toHaveCount(0);
   await expect(differences(page).getByRole("row", { name: told.name }).getByRole("cell")).toHaveText(["holds", "violated"]);
   await expect(differences(page).getByRole("row", { name: /^voted/ }).getByRole("cell")).toHaveText(["none", "n5"]);
   for (const stage of [first, second]) await expect(stage.locator(".glow.differs")).toHaveCount(1);
@@ -63,13 +64,12 @@ test("on a phone, by keyboard", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await open(page, "?lab=raft-election&variant=forgets-vote&paused=1");
   await page.getByRole("button", { name: "Watch it break" }).click();
-  const button = page.getByRole("button", { name: "Explain", exact: true });
-  await button.press("Enter");
+  await use(page, "Explain", (button) => button.press("Enter"));
   await expect(story(page).getByRole("heading")).toBeFocused();
   await expectAccessible(page);
   await page.getByRole("button", { name: "Close the explanation" }).press("Enter");
-  await expect(button).toBeFocused();
-  await button.press("Enter");
+  await expect(page.locator("#caption")).toBeFocused();
+  await use(page, "Explain", (button) => button.press("Enter"));
   await expect(story(page).getByRole("heading")).toBeFocused();
   await story(page).getByRole("button", { name: /^What if n5/ }).last().press("Enter");
   await expect(differences(page).getByRole("heading")).toBeFocused();
@@ -88,7 +88,7 @@ test("an explanation ends with its violation, and D drops what an event received
 });
 
 test("the divergence of two variants turns up while they play", async ({ page }) => {
-  await openWithClock(page, "?lab=raft-election&seed=7&compare=fixed-timeout&paused=1&t=0s&speed=1");
+  await openWithClock(page, "?lab=raft-election&seed=7&compare=fixed-timeout&paused=1&t=0s&speed=1&lens=story");
   await runUntil(page, differences(page).getByText("No divergence found so far"));
   await page.evaluate(() => window.netsplit.play());
   await runUntil(page, differences(page).getByRole("button", { name: /^First divergence at 0\.1/ }));

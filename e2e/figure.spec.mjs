@@ -127,7 +127,7 @@ test("the poster stays, and the lab's default run is hidden, until the figure is
   const held = new Promise((done) => page.route(/\/figure(-\w+)?\.js$/, done));
   await host.open('<netsplit-lab tour="cut-the-leader-off" step="3" guide="false"><p slot="poster">Still</p></netsplit-lab>', `${baseURL}fence.js`);
   const lab = labOf(page);
-  await expect(inside(lab).locator(".tour")).toBeAttached();
+  await expect(inside(lab).locator(".layers")).toBeAttached();
   await expect(inside(lab).locator("html")).toHaveCSS("opacity", "0");
   await expect(page.getByText("Still")).toBeVisible();
   await (await held).continue();

@@ -54,11 +54,12 @@ test("the card goes on by its buttons, and back with the run", async ({ page }) 
   await expect(page.getByRole("heading", { name: "Cut the leader off" })).toBeVisible();
 });
 
-test("an embedded lab keeps its invitation", async ({ page }) => {
+test("an embedded lab shows callouts, and no later step of the guide", async ({ page }) => {
   await open(page, "?lab=raft-election&embed=1&paused=1&t=300ms");
   await page.getByRole("button", { name: "Partition" }).click();
   await seek(page, 1_000_000);
-  await expect(card(page).getByRole("heading")).toHaveText("These servers elect one leader. Can you get two?");
+  await expect(card(page).getByRole("heading")).toHaveText("n3 still thinks it is the leader.");
+  await expect(card(page).getByRole("button")).toHaveCount(0);
 });
 
 test("an embedded lab has a button for what it invites to", async ({ page }) => {

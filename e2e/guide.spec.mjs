@@ -9,7 +9,7 @@ const wait = (page, us) => page.evaluate((us) => window.netsplit.seek(window.net
 /** The scene's box, after checking that the guide is clear of it. */
 async function sceneBox(page) {
   await settled(page);
-  const [card, scene] = [await page.locator(".guide").boundingBox(), await page.locator(".layers").boundingBox()];
+  const [card, scene] = [await page.locator(".guide").boundingBox(), await page.locator(".viewport").boundingBox()];
   expect(card.y + card.height <= scene.y + 1 || card.y >= scene.y + scene.height - 1 || card.x + card.width <= scene.x + 1, "the guide is above, below or beside the scene").toBe(true);
   return scene;
 }
@@ -88,7 +88,7 @@ test("a lab's own workload does not complete a step for the user", async ({ page
   await expect(title).toHaveText("Two doctors want to leave.");
   await page.getByRole("button", { name: "Let both leave" }).first().click();
   await wait(page, 5_000_000);
-  await expect(title).toHaveText("The database accepted a commit.");
+  await expect(title).toHaveText("With both commits, nobody is left on call.");
 });
 
 test("a step that replaces the run says so", async ({ page }) => {

@@ -1,5 +1,5 @@
 // What hands do on the stage: by mouse, by touch, and the same by keyboard. Every gesture ends in ordinary commands.
-import { openLens, use } from "./controls.mjs";
+import { openLens, openTab, statusChip, use } from "./controls.mjs";
 import { expect, expectAccessible, open, openWithClock, runUntil, settled, test } from "./fixtures.mjs";
 import { besideLink, dragFinger, dragMouse, linkPointer, onLink, progress, runToWindow } from "./stage.mjs";
 
@@ -314,6 +314,7 @@ test.describe("by touch", () => {
   });
 
   test("a finger splits, cuts, drags and catches", async ({ page }) => {
+    await page.emulateMedia({ reducedMotion: "reduce" });
     // However slowly a stroke begins, it is no long press.
     await openWithClock(page, LAB);
     await seek(page, 1_000_000);
@@ -323,6 +324,7 @@ test.describe("by touch", () => {
     const [x, y] = await place(page, "n1");
     await drawByTouch(page, [[x - 140, y + 75], [x, y + 90], [x + 140, y + 75]]);
     expect((await state(page)).links.filter((link) => !link.up && link.from === "n1")).not.toEqual([]);
+    await page.getByRole("button", { name: "Heal all" }).tap();
     await drawByTouch(page, [[x, y], [x + 20, y], [x + 40, y + 10]]);
     await expectNear(page, "n1", [x + 40, y + 10]);
     await page.getByRole("button", { name: /^n1,/ }).tap();
@@ -360,9 +362,10 @@ test("a wrong variant says what is wrong with it, and is watched as it breaks", 
   await open(page, LAB);
   await page.getByRole("combobox", { name: "Variant" }).selectOption({ label: "Bug: forgets its vote" });
   await expect(page.getByRole("heading", { name: "forgets its vote" })).toBeVisible();
-  await expect(page.getByText("The vote is kept in memory only")).toBeVisible();
+  await expect(page.locator(".caption").getByText("The vote is kept in memory only")).toBeVisible();
   await page.getByRole("button", { name: "Watch it break" }).click();
-  await expect(page.getByRole("button", { name: /^One Vote per Term is violated/ })).toBeVisible();
+  await expect(page.getByRole("heading", { name: /^One Vote per Term is violated/ })).toBeVisible();
+  await openTab(page, "Checks");
   // The list has what it promises, and calls it the same.
   const checks = page.getByRole("region", { name: "Checks" }).getByRole("listitem");
   await expect(checks.filter({ hasText: "At most one vote per server and term" })).toContainText("One Vote per Term · ");
@@ -437,6 +440,7 @@ test("the whole journey by keyboard alone", async ({ page, browser, baseURL }) =
       await press(page.getByRole("button", { name: "Split the network" }));
     },
     catchMessage: async () => {
+      await press(statusChip(page));
       await tabTo(page.getByRole("tab", { selected: true }));
       await page.keyboard.press("End");
       await openLens(page, "Wire", press);
@@ -479,6 +483,7 @@ test("one press pauses a client for 12 s: the timeline shows it, and undo takes 
   const commands = () => page.evaluate(() => netsplit.run().commands.map((command) => `${command.do} ${command.node} ${command.at_us}`));
   await page.getByRole("button", { name: /^c1,/ }).click();
   await page.getByRole("button", { name: "Pause 12 s", exact: true }).click();
+  await page.locator(".axis").hover();
   await expect(page.locator(".plot .pauses")).toBeVisible();
   await page.evaluate(() => netsplit.undo());
   expect(await commands()).toEqual([]);

@@ -1,6 +1,6 @@
 // The panel's lenses as people use them: by mouse, by keyboard alone, on a phone. What they show is held against
 // `window.netsplit`, which tells of the same moment.
-import { lensButton, openLens, openTab, use } from "./controls.mjs";
+import { lensButton, openLens, openTab, statusChip, use } from "./controls.mjs";
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { runOf } from "./systems.mjs";
 
@@ -24,6 +24,7 @@ async function show(page, ...titles) {
 
 test("each lab opens its own lenses, and buttons open and close them", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
+  await statusChip(page).click();
   await expect(page.getByRole("tab", { name: "Story" })).toHaveAttribute("aria-selected", "true");
   await expect(region(page, "What happened")).toBeInViewport();
   await expect(region(page, "Replicated log")).toHaveCount(0);
@@ -313,12 +314,11 @@ test.describe("on a phone", () => {
     }
     await lensButton(page, "Operations").press("Escape");
     await expect(region(page, "Clients’ operations")).toHaveCount(0);
-    const inspect = page.getByRole("tab", { name: "Inspect" });
-    await expect(inspect).toBeFocused();
+    await expect(statusChip(page)).toBeFocused();
     await openByTouch(page, "Wire");
     await page.getByRole("button", { name: "Close the panel" }).tap();
     await expect(lensButton(page, "Wire")).toHaveCount(0);
-    await expect(inspect).toBeFocused();
+    await expect(statusChip(page)).toBeFocused();
     // The log itself is always there.
     await expect(page.getByRole("log", { name: "What happened" })).toContainText(/appl(y|ies) entry/);
   });

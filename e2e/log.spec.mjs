@@ -1,6 +1,6 @@
 // The replicated log in the page: a write through a client, the classic mistakes, machines that come and go.
 import { readFileSync, readdirSync } from "node:fs";
-import { use } from "./controls.mjs";
+import { openTab, use } from "./controls.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 import { fileOf } from "./systems.mjs";
 
@@ -58,6 +58,7 @@ for (const file of readdirSync(folder)) {
     expect(now).toMatchObject({ variant: run.variant, step: run.end.step, digest: run.end.digest });
     const violated = now.verdicts.filter((verdict) => verdict.status === "violated");
     expect(violated).not.toEqual([]);
+    await openTab(page, "Checks");
     await expect(page.getByRole("region", { name: "Checks" })).toContainText(violated[0].reason);
     await expect(page.getByRole("alert")).toHaveCount(0);
   });

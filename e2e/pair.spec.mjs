@@ -1,5 +1,5 @@
 // Two runs side by side: `compare=` puts a second one beside the first, on one clock, with the same commands.
-import { use } from "./controls.mjs";
+import { statusChip, use } from "./controls.mjs";
 import { expect, expectAccessible, open, openWithClock, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
@@ -96,15 +96,15 @@ test("each has its own verdicts", async ({ page }) => {
   await expect(second).toHaveCount(0);
   await open(page, `?compare=forgets-vote&paused=1${link.slice(link.indexOf("#"))}`);
   await seek(page, run.end.time_us);
-  await expect(second.getByRole("button", { name: /is violated/ })).toBeVisible();
-  await expect(first.getByRole("button", { name: /is violated/ })).toHaveCount(0);
-  await expect(second.locator(".side.is-violated")).toBeVisible();
+  await expect(second.getByRole("button", { name: "Causes" })).toBeVisible();
+  await expect(first.getByRole("button", { name: "Causes" })).toHaveCount(0);
+  await expect(second.locator(".side")).toContainText("is violated");
   await expect(first.locator(".side")).not.toContainText(/violated/i);
   expect((await state(page)).verdicts.filter(({ status }) => status === "violated")).toEqual([]);
   // It leads both to the step that shows it.
   await seek(page, 0);
   await seek(page, run.end.time_us + 200_000);
-  await second.getByRole("button", { name: /is violated/ }).click();
+  await second.getByRole("button", { name: "Causes" }).click();
   expect((await state(page)).time_us).toBe(run.end.time_us);
 });
 
@@ -137,6 +137,7 @@ test("a second run is chosen by hand, and the numbers of both stand beside each 
   await page.getByRole("combobox", { name: "The same run, but for" }).selectOption("set.breaker");
   await expect(page.getByRole("combobox", { name: "Value" })).toHaveValue("off");
   await page.getByRole("button", { name: "Show side by side" }).click();
+  await statusChip(page).click();
   const metrics = page.getByRole("region", { name: "Metrics" });
   await expect(metrics.getByRole("columnheader")).toHaveText(["Metric", "Circuit breaker on", "Circuit breaker off", "Ratio"]);
   const row = (name) => metrics.getByRole("row", { name }).getByRole("cell").allTextContents();

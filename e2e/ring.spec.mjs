@@ -67,10 +67,10 @@ test("arcs, shares and keys are those of the run", async ({ page }) => {
 test("the guide adds a server, and the stage compares the moved keys with hash mod N", async ({ page }) => {
   await open(page, "?lab=hash-ring&paused=1&t=1.5s");
   await expect(page.getByRole("img", { name: "Busiest server’s share: 55%, warning" })).toBeVisible();
-  await expect(page.locator(".caption")).toContainText("n2 owns 55% of the ring.");
+  await expect(page.locator(".caption")).toContainText("Which keys move when a server joins?");
   await page.locator(".caption").getByRole("button", { name: "Add a server" }).click();
   await seek(page, 1_800_000);
-  await expect(page.locator(".caption")).toContainText("Only n5 took over keys.");
+  await expect(page.locator(".caption")).toContainText("A server joined, and only its keys moved.");
   await expect(page.locator(".ring-moves text")).toHaveText(["Keys that moved when n5 joined", "Consistent hashing", "3 of 24", "hash mod N", "21 of 24"]);
 });
 

@@ -117,11 +117,12 @@ test.describe("on a phone", () => {
   });
 
   test("a selected card shows the details that it dropped", async ({ page }) => {
+    await page.setViewportSize({ width: 390, height: 520 });
     await open(page, LAB);
-    await expect(page.locator(".scene-node").nth(1)).not.toContainText("State");
+    await expect(page.locator(".scene-node").nth(1)).not.toContainText("Pending");
     await expect(nodeButton(page, "n2")).toHaveAccessibleName(/^n2, Alice’s bank, .*Balance: \$\d+/);
     await nodeButton(page, "n2").tap();
-    await expect(page.locator(".node-details")).toContainText(/^Alice’s bank n2.*State: /);
+    await expect(page.locator(".node-details")).toContainText(/^Alice’s bank n2.*Pending/);
   });
 });
 
@@ -165,8 +166,8 @@ test("the scene is in getState(), in the export and in the text for screen reade
   await seek(page, 1_000_000);
   const { scene, nodes } = await state(page);
   expect(nodes[0]).toMatchObject({ id: "n1", name: "Coordinator", kind: "coordinator" });
-  await expect(page.locator("body > [role=status]")).toHaveText(`${scene.callout.title} ${scene.callout.text}`);
-  await expect(page.locator(".caption h1")).toHaveText(scene.callout.title);
+  await expect(page.locator("body > [role=status]")).toHaveText((await page.locator(".caption-words > *").allTextContents()).join(" "));
+  expect(scene.callout.title).toBe("All votes are in, and all are yes.");
   await expect(page.locator(".halo > *").first()).toBeVisible();
   for (const { label, value } of scene.headlines) await expect(page.getByRole("img", { name: `${label}: ${value}` })).toBeVisible();
   const svg = await page.evaluate(() => window.netsplit.exportSvg());
@@ -174,7 +175,8 @@ test("the scene is in getState(), in the export and in the text for screen reade
 });
 
 test("playback skips dead time until a speed is set, and the run stays the same", async ({ page }) => {
-  await openWithClock(page, `${LAB}&set.transfer-every-ms=1000`);
+  // Without a guide, no button waits for the reader.
+  await openWithClock(page, `${LAB}&set.transfer-every-ms=1000&guide=0`);
   const play = async () => {
     await seek(page, 500_000);
     await page.evaluate(() => window.netsplit.play());

@@ -79,7 +79,7 @@ test("the home page has its whole cluster on a phone's first screen", async ({ p
 test("a slide shows its tools when the pointer moves, hides its words with W, and has the step's pane", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "?present=1&tour=nobody-may-move");
-  const tools = [".talk-bar", ".playback", ".stage-foot"].map((selector) => page.locator(selector));
+  const tools = [".talk-bar", ".playback .axis", ".stage-foot .tools"].map((selector) => page.locator(selector));
   for (const tool of tools) await expect(tool).toHaveCSS("opacity", "0");
   await page.mouse.move(600, 300);
   for (const tool of tools) await expect(tool).toHaveCSS("opacity", "1");

@@ -198,7 +198,8 @@ test("netsplit open replays a program's test on the stage", async ({ page, compl
     await expectAccessible(page);
     await page.getByRole("slider", { name: "Time", exact: true }).fill("0");
     expect(await page.evaluate(async () => (await netsplit.ready).getState().summary.safety.severity)).toBe("ok");
-    await page.locator("[data-source|=violation]").click();
+    await use(page, "Causes");
+    await use(page, /^Result/);
     expect((await violation(page)).property).toBe("wrong-echo");
 
     await page.goto(new URL("?lab=vector-clocks&log=test.log", address).href);

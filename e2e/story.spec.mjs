@@ -1,7 +1,7 @@
 // The run in one's hands: its story by what matters, its commands as a list that can be changed, other futures as ghosts and side
 // by side, the way back to earlier runs, files, reloads, and a first visit.
 import { readFileSync, writeFileSync } from "node:fs";
-import { control, use } from "./controls.mjs";
+import { control, openTab, use } from "./controls.mjs";
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
@@ -26,6 +26,7 @@ async function busy(page, query = "?lab=raft-election&paused=1") {
 
 test("the story tells turning points, and what lies between them in one line that unfolds", async ({ page }) => {
   await busy(page);
+  await openTab(page, "Story");
   const lines = log(page).locator("ol").first().locator(":scope > li");
   await expect(lines.filter({ hasText: "n2 leads term 2" })).toHaveCount(1);
   const folded = lines.filter({ hasText: /All five apply entry 1, .* more steps/ });
@@ -38,9 +39,6 @@ test("the story tells turning points, and what lies between them in one line tha
   await use(page, "All");
   await expect(log(page)).toContainText("n4 applies entry 1");
   await expectAccessible(page, ".panel");
-  // Without a panel the caption has the newest turning point, whatever smaller has come since.
-  await busy(page, "?lab=raft-election&paused=1&embed=1");
-  await expect(page.locator(".timeline-tip").filter({ visible: true })).toContainText("n2 leads term 2");
 });
 
 test("a command is muted, moved past another and removed, and undo takes each back", async ({ page }) => {
@@ -235,17 +233,17 @@ test.describe("a first visit", () => {
   /** Nothing but the page: scripts get all of it at once. */
   const visit = async (page, query) => {
     await page.goto(`./${query}`);
-    await expect(page.getByRole("button", { name: /^n3, leader/ })).toBeVisible({ timeout: 20_000 });
+    await expect(page.getByRole("button", { name: /^n3, (Tokyo, )?leader/ })).toBeVisible({ timeout: 20_000 });
     await expect(page.locator(".axis")).toHaveCount(1);
     await settled(page);
   };
 
-  test("has the timeline and the panel, and ends with the first command", async ({ page }) => {
+  test("has the timeline and the status, and ends with the first command", async ({ page }) => {
     await visit(page, "?lab=raft-election");
     const root = page.locator("html");
     await expect(root).toHaveAttribute("data-first-visit");
-    for (const part of [".axis", ".tabs"]) await expect(page.locator(part)).toBeInViewport();
-    await use(page, /^Cut off n/);
+    for (const part of [".axis", ".status"]) await expect(page.locator(part)).toBeInViewport();
+    await use(page, /^Cut off Tokyo/);
     await expect(root).not.toHaveAttribute("data-first-visit");
     await visit(page, "?lab=raft-election");
     await expect(root).not.toHaveAttribute("data-first-visit");

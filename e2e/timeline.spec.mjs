@@ -50,7 +50,7 @@ test("the strip shows overlapping reigns, and the bands say so under the pointer
   await page.mouse.move(box.x + box.width * 0.3, box.y + 6);
   await expect(caption(page)).toContainText(`${leader} · term 1: since`);
   await page.mouse.move(box.x + box.width * 0.3, box.y - 60);
-  await expect(caption(page)).not.toContainText("since");
+  await expect(caption(page)).toHaveCount(0);
   await expectAccessible(page, "footer");
 });
 
@@ -70,6 +70,7 @@ test("a mark says what it is and leads to its step, by mouse and by keyboard", a
   });
   // The future that was simulated before is another branch by now; here the two commands are two marks.
   await expect(marks(page)).toHaveCount(2);
+  await page.mouse.move(0, 0);
   await marks(page).first().focus();
   await page.keyboard.press("ArrowRight");
   await expect(marks(page).nth(1)).toBeFocused();
@@ -263,7 +264,7 @@ test.describe("on a phone", () => {
     const tapped = await state(page);
     expect(tapped.time_us).toBeGreaterThan(500_000);
     expect(tapped.time_us).toBeLessThan(2_000_000);
-    await button(page, "Step").tap();
+    await use(page, "Step", (control) => control.tap());
     expect((await state(page)).step).toBe(tapped.step + 1);
     await use(page, "Step back", (control) => control.tap());
     expect(await state(page)).toMatchObject({ step: tapped.step, digest: tapped.digest });

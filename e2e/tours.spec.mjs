@@ -323,7 +323,7 @@ test("keys go to whatever uses them first", async ({ page }) => {
   await (await control(page, "Speed", { role: "slider" })).focus();
   await page.keyboard.press("n");
   await expect(card(page)).toContainText("Step 2 of 8");
-  await page.getByRole("button", { name: "Share" }).click();
+  await use(page, "Share");
   await page.getByRole("textbox", { name: "Link to this run" }).focus();
   await page.keyboard.press("Escape");
   await expect(card(page)).toBeVisible();
@@ -368,7 +368,7 @@ test("a step that names no lens closes the panel on the lab's own, whichever ste
 
 test("a figure's step does not end on a callout about an earlier moment", async ({ page }) => {
   await open(page, "?tour=own-node&step=2&embed=1&guide=0&paused=1");
-  await page.getByRole("button", { name: "Play" }).click();
+  await use(page, "Play");
   await page.waitForFunction(() => window.netsplit.getTour().standing === "reached");
   await expect(page.locator(".caption h1")).toContainText(/^The nodes have\s*converged/);
 });

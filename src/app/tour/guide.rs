@@ -206,7 +206,7 @@ impl Tours {
     /// Ends the tour and keeps the run.
     pub fn leave(self) {
         self.end();
-        focus::by_id(ids::MENU);
+        focus::when_rendered(ids::MENU);
     }
 
     /// Ends the tour after its last step and shows the ending.
@@ -232,7 +232,7 @@ impl Tours {
     /// Closes the ending and lets the run play.
     pub fn play_on(self) {
         self.ending.set(None);
-        focus::by_id(ids::MENU);
+        focus::when_rendered(ids::MENU);
         if let Some(playground) = self.app.current_run()
             && !media::prefers_reduced_motion()
         {

@@ -265,7 +265,7 @@ fn buttons(state: CardState) -> AnyView {
         playground.send(Event::StopAt(None));
         if !router.embedded {
             router.enter_lab(challenge.start.entry.info.id);
-            focus::by_id(crate::app::tour::ids::MENU);
+            focus::when_rendered(crate::app::tour::ids::MENU);
         }
     };
     let is_solved = Memo::new(move |_| state.status.get() == Status::Solved);

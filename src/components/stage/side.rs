@@ -1,5 +1,6 @@
 //! The heading of one of two runs side by side.
 
+use lab::summary::Severity;
 use leptos::prelude::*;
 
 use crate::app::use_router;
@@ -14,10 +15,14 @@ use crate::reactive::Memo;
 pub fn Side() -> impl IntoView {
     let (playground, tours) = (use_playground(), use_router().tours());
     let name = move || playground.side_label();
-    // The caption, or else the status.
+    // A violation, else an outage, else the callout.
     let summary = Memo::new(move |_| {
         let title = playground.caption.with(|caption| caption.title.clone());
-        if title.is_empty() { playground.status().map(|line| line.text) } else { Some(title) }
+        match playground.status() {
+            _ if playground.violation.with(Option::is_some) => title,
+            Some(line) if line.severity > Severity::Ok || title.is_empty() => line.text,
+            _ => title,
+        }
     });
     let is_violated = Memo::new(move |_| playground.violation.with(Option::is_some));
     let close = move |_| {

@@ -32,7 +32,7 @@ impl Quorum {
 /// Votes or acknowledgments, drawn as a row of dots with a line at the quorum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Tally {
-    /// The count in words, in at most 24 characters: "Won with 3 votes".
+    /// The count in words, in at most 24 characters: "Has 2 votes, needs 3".
     pub text: String,
     /// The number received.
     pub count: usize,

@@ -109,7 +109,7 @@ fn the_causal_store_takes_answers_on_both_sides_of_a_partition() {
 fn without_sticky_sessions_a_message_can_vanish() {
     let mut session = slow_link("sticky=off thread-every-ms=1200").session_at_ms(0);
     assert!(step_until(&mut session, 8_000_000, |session| callout_title(session).ends_with("saw a message vanish.")));
-    save(&session, "vanish.");
+    save(&session, "vanish");
 }
 
 #[test]
