@@ -28,18 +28,25 @@ pub fn draw(out: &mut Drawing, cell: &Cell, rect: Rect) {
 
 /// Like [`draw`], for a cell with nothing below it to hide.
 pub fn draw_translucent(out: &mut Drawing, cell: &Cell, rect: Rect) {
-    let (style, ink) = marks::cell_style(cell.hue, cell.state);
-    out.rect(rect, 4.0, style);
-    let text = Font::SMALL_BOLD.shorten(&cell.text, rect.width);
-    out.text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, ink);
+    let ink = draw_unmarked(out, cell, rect);
     match cell.state {
         CellState::Lost => {
             out.line(&[(rect.x + 3.0, rect.bottom() - 3.0), (rect.right() - 3.0, rect.y + 3.0)], stroke(ink, 1.2));
         }
-        CellState::Done if text.is_empty() && rect.width >= 16.0 => out.icon(icons::CHECK, rect.center(), 14.0, ink),
+        CellState::Done if cell.text.is_empty() && rect.width >= 16.0 => {
+            out.icon(icons::CHECK, rect.center(), 14.0, ink)
+        }
         CellState::AtRisk => warning(out, (rect.right() - 2.0, rect.y + 1.0)),
         _ => {}
     }
+}
+
+/// Draws only a cell's box and text, and returns the color of the text.
+pub fn draw_unmarked(out: &mut Drawing, cell: &Cell, rect: Rect) -> Color {
+    let (style, ink) = marks::cell_style(cell.hue, cell.state);
+    out.rect(rect, 4.0, style);
+    out.text(rect.center(), &Font::SMALL_BOLD.shorten(&cell.text, rect.width), Font::SMALL_BOLD, Anchor::Middle, ink);
+    ink
 }
 
 /// Draws a warning sign on the corner of an item.

@@ -83,7 +83,9 @@ impl Picture for ListingPicture<'_> {
                 out.line(&[(frame.x + 1.0, line.y), (frame.right() - 1.0, line.y)], stroke(Color::Line, 1.0));
             }
             let y = line.center().1 + 1.0;
-            let used = marks::value(out, row, (line.right(), y), Anchor::End, line.width);
+            // A value gives up its icon before the row gives up its label.
+            let room = (line.width - Font::SMALL.width(&row.label) - 4.0).max(Font::BODY_BOLD.width(&row.value) + 12.0);
+            let used = marks::value(out, row, (line.right(), y), Anchor::End, room.min(line.width));
             let label = Font::SMALL.whole_or_first_word(&row.label, line.width - used - 3.0).unwrap_or_default();
             out.text((line.x, y), label, Font::SMALL, Anchor::Start, Color::Mute);
         }

@@ -1,12 +1,13 @@
 //! Rows of key ranges, with a lookup that passes through them.
 
 use view::geometry::Spot;
-use view::scene::{Bar, BarRow, Cell, Ranges, Tie};
+use view::scene::{Bar, BarRow, Cell, CellState, Ranges, Tie};
 use view::shapes::Anchor;
 
 use super::{Hotspot, Picture, Size, cell, column_width, controls};
 use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
+use crate::figure::{Drawing, Figure, fill, stroke};
+use crate::icons;
 use crate::rect::Rect;
 use crate::text::Font;
 
@@ -65,6 +66,8 @@ impl<'a> RangesPicture<'a> {
         if Font::SMALL_BOLD.width(text) + 2.0 * widest_key + 20.0 <= rect.width {
             out.text((rect.x + 7.0, rect.center().1), &bar.low.0, Font::SMALL, Anchor::Start, ink);
             out.text((rect.right() - 7.0, rect.center().1), &bar.high.0, Font::SMALL, Anchor::End, ink);
+        } else if bar.state == CellState::Done && text.is_empty() && rect.width >= 16.0 {
+            out.icon(icons::CHECK, rect.center(), 14.0, ink);
         }
     }
 
@@ -100,7 +103,15 @@ impl<'a> RangesPicture<'a> {
         let (x, top) = (self.x(*key), self.body.y + 11.0);
         let reached = self.ranges.rows.iter().rposition(|row| row.result.is_some());
         let bottom = self.area.y + reached.map_or(0.0, |row| row as f64 * self.pitch + 2.0);
-        out.line(&[(x, top), (x, bottom)], stroke(Color::Ink, 2.0));
+        // The line has a gap at each text that it crosses. Rows were drawn from the top down.
+        let line = Rect::new(x - 2.0, top, 4.0, bottom - top);
+        let crossed: Vec<Rect> = out.0.iter().filter_map(Figure::text_box).filter(|it| it.intersects(&line)).collect();
+        let mut from = top;
+        for text in crossed {
+            out.line(&[(x, from), (x, text.y - 2.0)], stroke(Color::Ink, 2.0));
+            from = text.bottom() + 2.0;
+        }
+        out.line(&[(x, from), (x, bottom)], stroke(Color::Ink, 2.0));
         out.line(&[(x - 5.0, bottom - 6.0), (x + 5.0, bottom - 6.0), (x, bottom + 3.0)], fill(Color::Ink));
         let pill = Rect::around((x, top), Font::SMALL_BOLD.width(label) + 18.0, 21.0).within(&self.body);
         out.rect(pill, 11.0, fill(Color::Hue(1)).stroke(Color::OnHue, 1.2));

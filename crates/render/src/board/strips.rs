@@ -116,14 +116,20 @@ impl<'a> StripsPicture<'a> {
             None => {}
         }
         for (position, it) in (row.first..).zip(&row.cells).filter(|(position, _)| window.shows(*position)) {
-            cell::draw(out, it, window.cell(position));
+            // A run of cells at risk has one warning sign, at its end.
+            let next = row.cells.get((position + 1 - row.first) as usize);
+            let run_continues = window.shows(position + 1) && next.is_some_and(|next| next.state == it.state);
+            if it.state == CellState::AtRisk && run_continues {
+                cell::draw_unmarked(out, it, window.cell(position));
+            } else {
+                cell::draw(out, it, window.cell(position));
+            }
         }
         if let Some((from, until)) = row.hatched.filter(|(from, until)| window.x(*from) < window.x(*until)) {
             let span = Rect { x: window.x(from), width: window.x(until) - window.x(from), ..window.cells };
-            // Two bands, so that the cells' text stays clear.
-            for y in [span.y + 1.5, span.bottom() - 7.0] {
-                out.stripes(Rect::new(span.x + 2.0, y, span.width - 4.0, 5.5), Color::Ink);
-            }
+            // A band along the bottom edge, so that the cells' text stays clear.
+            let top = y + 7.0;
+            out.stripes(Rect::new(span.x + 2.0, top, span.width - 4.0, span.bottom() + 1.0 - top), Color::Ink);
         }
         let more = row.more + end.saturating_sub(window.end);
         if more > 0 {

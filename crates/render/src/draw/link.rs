@@ -9,6 +9,7 @@ use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
 use crate::layout::Layout;
 use crate::layout::routes::{GATE_TEXT, GateSeat};
+use crate::rect::Rect;
 use crate::text::Font;
 
 pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, link: &Link) {
@@ -40,21 +41,36 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
             .map_or(stroke(Color::Cut, if link.held { 1.3 } else { idle_width }), |hue| stroke(Color::Hue(hue), 2.0));
         out.line(&route, style.dashed_if(link.held));
     }
-    // A one-way cut has an arrow in the direction that works, and its mark near the end that hears nothing.
-    let (share, arrow) = match (link.forward, link.backward) {
-        (true, true) => return,
-        (false, false) => (0.5, None),
-        (false, true) => (0.75, Some((0.25, -1.0))),
-        (true, false) => (0.25, Some((0.75, 1.0))),
-    };
+    let Some(share) = cut_share(link) else { return };
     for offset in [-3.5, 3.5] {
         let ends = [-1.0, 1.0].map(|side| beside(&route, share, (offset + 3.0 * side, 8.0 * side)));
         out.line(&ends, stroke(Color::Fault, 2.4 * weight));
     }
-    if let Some((share, ahead)) = arrow {
+    // A one-way cut has an arrow in the direction that works.
+    if link.forward != link.backward {
+        let (share, ahead) = (1.0 - share, if link.forward { 1.0 } else { -1.0 });
         let corners = [(-6.0, 6.0), (7.0, 0.0), (-6.0, -6.0)].map(|(x, y)| beside(&route, share, (x * ahead, y)));
         out.line(&corners, fill(Color::Ink));
     }
+}
+
+/// The share of a link's route at which its cut is marked. A one-way cut is marked near the end that hears nothing.
+const fn cut_share(link: &Link) -> Option<f64> {
+    match (link.forward, link.backward) {
+        (true, true) => None,
+        (false, false) => Some(0.5),
+        (false, true) => Some(0.75),
+        (true, false) => Some(0.25),
+    }
+}
+
+/// The box around a link's cut mark, if it has one.
+pub fn cut_box(stage: &Stage, link: &Link) -> Option<Rect> {
+    let share = cut_share(link)?;
+    if stage.sides.separate(link.a, link.b) {
+        return None;
+    }
+    Some(Rect::around(shapes::along(&shapes::route(stage, link.a, link.b), share), 18.0, 18.0))
 }
 
 /// The point that lies `ahead` of a share of a route, and `left` of it.
@@ -95,6 +111,9 @@ pub fn draw_gate(out: &mut Drawing, gate: &Gate, seat: &GateSeat) {
     } else if let Some(room) = seat.text {
         let (x, y) = room.center();
         let title = Font::SMALL_BOLD.shorten(&gate.title, room.width);
+        // Another link may pass behind the text.
+        let width = Font::SMALL_BOLD.width(&title).max(Font::SMALL.width(&gate.text)).min(room.width);
+        out.rect(Rect::around((x, y), width + 4.0, room.height - 4.0), 4.0, fill(Color::Ground));
         out.text((x, y - 7.5), &title, Font::SMALL_BOLD, Anchor::Middle, ink);
         out.text((x, y + 7.5), &Font::SMALL.shorten(&gate.text, room.width), Font::SMALL, Anchor::Middle, Color::Mute);
     }

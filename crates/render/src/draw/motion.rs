@@ -6,7 +6,7 @@ use view::shapes::{self, Anchor};
 use view::stage::Dying;
 use view::{Message, MessageShape, Stage};
 
-use super::{card, round};
+use super::{card, link, round};
 use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
 use crate::icons;
@@ -132,6 +132,7 @@ fn flights<'a>(stage: &'a Stage, scene: &'a Scene, layout: &Layout, time_us: f64
     let mut taken = layout.taken();
     taken.extend(groups::place(&layout.plan, scene).iter().map(|group| group.label));
     taken.extend(layout.headings.iter().map(|heading| heading.rect));
+    taken.extend(stage.links.iter().filter_map(|it| link::cut_box(stage, it)));
     let subject = match scene.callout.as_ref().map(|callout| callout.target) {
         Some(Target::Link(a, b)) => Some((a, b)),
         _ => None,
@@ -378,5 +379,33 @@ mod tests {
                 assert!(!layout.plan.seats.iter().any(|seat| seat.slot().contains(center)), "{ends:?} at {share}");
             }
         }
+    }
+
+    #[test]
+    fn a_loss_label_leaves_the_cut_mark_visible() {
+        let scene = Scene { flow: Flow::Right, cards: vec![Card::new(0, 0), Card::new(1, 1)], ..Scene::default() };
+        let node = |index| view::Node { id: format!("n{index}"), ..view::Node::default() };
+        let cut = view::Link { a: 0, b: 1, forward: false, backward: true, held: false };
+        let loss = view::stage::Loss {
+            from: 0,
+            to: 1,
+            shape: MessageShape::Circle,
+            hue: None,
+            lost_us: 0,
+            at_ppm: 750_000,
+            flies_us: 0,
+            bursts_us: 1_000,
+            label: Some("ack".into()),
+        };
+        let mut stage = Stage {
+            nodes: (1..=2).map(node).collect(),
+            links: vec![cut],
+            losses: vec![loss],
+            scene: Some(scene.clone()),
+            ..Stage::default()
+        };
+        let layout = Arranger::default().arrange(&mut stage, Viewport::new(972.0, 560.0)).unwrap();
+        let labels = label_boxes(&stage, &scene, &layout, 500.0);
+        assert!(!labels[0].intersects(&link::cut_box(&stage, &cut).unwrap()));
     }
 }

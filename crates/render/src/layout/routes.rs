@@ -107,7 +107,7 @@ fn through_gate(plan: &Plan, gate: &GateSeat) -> Vec<Spot> {
     points
 }
 
-/// Returns the first candidate curve with the fewest points behind other cards or outside the stage.
+/// Returns the first candidate curve with the fewest points behind other cards, on the board or outside the stage.
 fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
     let (from, to) = (&plan.seats[a], &plan.seats[b]);
     let straight = direct(from.hull(), to.hull(), plan.flow);
@@ -120,15 +120,18 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
         candidates.extend([side, -side].map(|side| bow(from.hull(), to.hull(), plan.flow, side)));
     }
     candidates.push(straight);
-    for shift in [90.0, -90.0, 170.0, -170.0, 260.0, -260.0] {
+    // Below a column there is only a narrow lane above the board.
+    let above_board = (plan.flow == Flow::Right).then_some(200.0);
+    for shift in [90.0, -90.0, 170.0, -170.0, 260.0, -260.0].into_iter().chain(above_board) {
         let (dx, dy) = if plan.flow == Flow::Right { (0.0, shift) } else { (shift, 0.0) };
         let [start, first, second, end] = straight;
         let (first, second) = (mix(start, first, 0.3), mix(end, second, 0.3));
         candidates.push([start, (first.0 + dx, first.1 + dy), (second.0 + dx, second.1 + dy), end]);
     }
     let others = plan.seats.iter().enumerate().filter(|(index, _)| *index != a && *index != b);
-    let obstacles: Vec<Rect> =
+    let mut obstacles: Vec<Rect> =
         others.flat_map(|(_, seat)| seat.frame().into_iter().chain([seat.slot().grown(2.0)])).collect();
+    obstacles.extend(plan.board.iter().flatten());
     let bounds = plan.shared_box(a, b).unwrap_or(plan.bounds);
     let is_hidden = |point: &&Spot| !bounds.contains(**point) || obstacles.iter().any(|it| it.contains(**point));
     let mut best = (usize::MAX, Vec::new());
