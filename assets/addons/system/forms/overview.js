@@ -10,9 +10,8 @@ import { eventButton } from "./event.js";
 /** @import { Form } from "./shared.js" */
 
 const STEPS = [
-  ["Change it.", "Click a card or a call."],
-  ["Extend it.", "Add a component, then drag from one card to another."],
-  ["Break it.", "Slow down or crash a component, and watch your objectives."],
+  ["Click", "a card or a call to edit it."],
+  ["Drag", "between cards to connect them."],
 ];
 
 /** @param {Editing} editing @returns {Form} */

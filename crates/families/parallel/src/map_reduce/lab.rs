@@ -49,10 +49,7 @@ static INFO: LabInfo = LabInfo {
         "backup task",
         "hash partitioning",
     ],
-    prompt: (
-        "Make one word very common.",
-        "The workers share a word count. Will they still share it with one hot key?",
-    ),
+    prompt: ("Make one word very common.", "Will the workers still share the counting evenly?"),
     actions: &[action("Add a hot key", || {
         run_with(&[("hot-words", HOT_WORDS), ("combiner", "off"), ("backups", "off")])
     })

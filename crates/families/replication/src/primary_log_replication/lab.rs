@@ -34,10 +34,7 @@ static INFO: LabInfo = LabInfo {
         "pub/sub",
         "change data capture",
     ],
-    prompt: (
-        "Crash two of the five servers.",
-        "The primary copies each post to its replicas. Can it still commit without two of them?",
-    ),
+    prompt: ("Crash two of five servers.", "Can the primary still commit posts?"),
     actions: &[action("Crash two replicas", || vec![cmd::crash("n4"), cmd::crash("n5")])],
     hints: &[
         hint(

@@ -17,7 +17,7 @@ pub(super) const TIMELINE: usize = 0;
 pub(super) const PILES: usize = 1;
 
 /// The number of cells in the largest pile that the job would have without a combiner.
-pub(super) const PILE_CELLS: u64 = 7;
+pub(super) const PILE_CELLS: u64 = 5;
 /// The timeline grows in steps of this length.
 const AXIS_STEP_US: u64 = 2_000_000;
 /// The time that a map's words take to glide to their pile.

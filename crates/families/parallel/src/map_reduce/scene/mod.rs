@@ -122,7 +122,6 @@ impl JobScene {
         let is_dead = coordinator(context).is_some_and(|it| !it.workers.contains_key(&worker));
         let status = match running {
             _ if is_dead => Some(Status::new(StatusKind::Trouble, "Presumed dead")),
-            None => Some(Status::new(StatusKind::Idle, "Idle")),
             Some((_, Phase::Shuffling { .. })) => Some(Status::new(StatusKind::Blocked, "Shuffling")),
             Some((attempt, Phase::Mapping)) if worker == STRAGGLER && attempt.job.options.straggler > 1 => {
                 Some(Status::new(StatusKind::Trouble, format!("Slow: {}× as long", attempt.job.options.straggler)))
@@ -130,7 +129,7 @@ impl JobScene {
             Some(_) if task.is_some() && task == self.hot_reducer(context) => {
                 Some(Status::new(StatusKind::Trouble, "Overloaded"))
             }
-            Some(_) => None,
+            _ => None,
         };
         let label = if running.is_some_and(|(attempt, _)| attempt.is_backup) { "Backup" } else { "Task" };
         let rows = vec![

@@ -136,6 +136,7 @@ fn the_bug_shows_the_posts_that_it_loses() {
     session.seek(end_us + 100_000);
     save(&session, "bug");
     assert_eq!(callout_title(&session), "Acknowledged posts are lost.");
+    assert!(scene(&session).cards.iter().flat_map(|card| &card.status).any(|status| status.text.ends_with(" lost")));
     assert_eq!(session.metrics()["lost-after-failover"], count_cells(&session, 0, CellState::Lost));
 }
 

@@ -188,9 +188,13 @@ impl SceneModel<ReplicationLab> for MajorityScene {
         for (shelf, server) in scene.shelves.iter_mut().zip(config.servers()) {
             self.mark_commit_line(shelf, world, server);
         }
-        // Five servers in a row on a phone leave no room for "old primary".
-        for row in scene.cards.iter_mut().flat_map(|card| &mut card.rows).filter(|row| row.mark == Mark::Stale) {
-            row.value = "ousted".into();
+        for card in &mut scene.cards {
+            // The crown shows a server's role. A client's count of lost posts becomes a status, since only a bug loses any.
+            if card.tier == SERVER_TIER {
+                card.rows.clear();
+            } else if let Some(lost) = card.rows.drain(1..).find(|row| row.mark == Mark::Wrong) {
+                card.status = Some(Status::new(StatusKind::Trouble, format!("Posts: {}", lost.value)));
+            }
         }
         let label = format!("Reaches {reachable}, needs {needed}");
         scene.groups = vec![Group { label, tier: SERVER_TIER, members, hue: None }];
