@@ -28,7 +28,7 @@ fn narrate_note(note: &Note) -> Narration {
         }
         Note::Expired(id) => event(format!("takes event {id} back")).because("its lease has expired"),
         Note::Dequeued(id) => event(format!("deletes event {id}")).because("the worker has acknowledged it"),
-        Note::Crashed { id, point, dropped } => milestone(format!("worker crashes {} of event {id}", gap(point)))
+        Note::Crashed { id, point, dropped } => milestone(format!("crashes {} of event {id}", gap(point)))
             .possessive_curly()
             .because(if dropped { "the event is lost" } else { "it forgets the job" }),
         Note::Applied(id) => event(format!("charges the card for event {id}")),
@@ -62,7 +62,7 @@ const fn timer_action(timer: Timer) -> &'static str {
         Timer::Lease(_) => "checks its leases",
         Timer::Work(_) => "calls the target",
         Timer::Timeout(_) => "gets no answer in time, and moves on or asks again",
-        Timer::Restart(_) => "restarts a worker",
+        Timer::Restart(_) => "resumes work",
         Timer::Drained => "finds that its disk has caught up",
     }
 }

@@ -48,8 +48,8 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Trigger::Note("lease-expired"),
-            "The job came back.",
-            "No ack came before its lease ran out. But what if a job can never succeed?",
+            "The broker took back an unfinished job.",
+            "Its lease ran out, so it was offered again. But what if a job can never succeed?",
         )
         .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])]),
         hint(

@@ -54,8 +54,8 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Trigger::Note("disconnected"),
-            "The sidecars carry on without it.",
-            "They run on their last config. Can they also handle a bad instance alone?",
+            "Calls go on without the control plane.",
+            "The sidecars use their last config. Can they also handle a bad instance alone?",
         )
         .with_actions(&[action("Break Instance 2", || vec![cmd::request("n2", Op::Fails)])]),
         hint(

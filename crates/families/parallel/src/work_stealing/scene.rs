@@ -92,7 +92,7 @@ impl StealingScene {
             }
         }
         let lanes = self.chart.lanes(lanes, blocks_us.into_iter().max().unwrap_or(0));
-        BoardPart::new("Tasks over time; dashed ones are waiting", Content::Lanes(lanes))
+        BoardPart::new("Tasks over time", Content::Lanes(lanes))
     }
 
     fn comparison(&self) -> BoardPart {

@@ -57,8 +57,8 @@ static INFO: LabInfo = LabInfo {
         ),
         hint(
             Trigger::Note("new-chain"),
-            "The chain is repaired.",
-            "No committed write is lost: each server has everything that its successors have.",
+            "The crashed server was removed.",
+            "No committed write was lost. Requests resume once everyone knows the new chain.",
         )
         .with_actions(&[action("Restart Server D", || vec![cmd::restart("n4")])]),
         hint(

@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "What if the cache goes down?",
-        "The database now sees only the misses. Can it serve every read by itself?",
+        "The cache answers most reads. Could the database serve them all by itself?",
     ),
     actions: &[action("Crash the cache", || vec![cmd::crash("n1")])
         .then_watch("The cache is down, so every read goes to the database. Watch its queue.")],

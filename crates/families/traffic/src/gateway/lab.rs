@@ -59,19 +59,19 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Trigger::Note("stalled"),
-            "One call stalls, and its page has to wait",
+            "One call stalls, and its page has to wait.",
             "The more calls per page, the more often one is slow. Fan-out amplifies tail latency.",
         )
         .with_actions(&[action("Hedge after 65 ms", || vec![cmd::set(Config::HEDGE_MS, 65)])]),
         hint(
             Trigger::Given("hedge-ms"),
-            "Hedging is on for new pages",
+            "Hedging is on for new pages.",
             "If a call is late, the gateway sends a second copy to another replica. Try it.",
         )
         .with_actions(&[action("Stall another call", stall_one_call)]),
         hint(
             Trigger::Note("hedged"),
-            "The gateway sent a hedged request",
+            "The gateway sent a hedged request.",
             "The first reply wins. If every replica is slow, though, only a timeout helps.",
         )
         .with_actions(&[action("Slow Ratings, add timeout", || {
@@ -79,7 +79,7 @@ static INFO: LabInfo = LabInfo {
         })]),
         hint(
             Trigger::Note("partial"),
-            "A partial page beats a late page",
+            "A partial page beats a late page.",
             "At the timeout, the gateway sent the parts it had. This is graceful degradation.",
         )
         .leads_to("the-slowest-part"),

@@ -60,7 +60,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Trigger::Note("timed-out"),
             "A timeout leaves the outcome unknown.",
-            "That call may or may not have run. Can a server fail calls without leaving doubt?",
+            "A caller cannot tell whether its call ran. Can a server fail calls without leaving doubt?",
         )
         .with_actions(&[action("Heal and shut down", || vec![cmd::heal_all(), cmd::request("n1", Op::ShutDown)])]),
         hint(

@@ -271,7 +271,7 @@ fn the_stage_and_the_explanation_follow_a_lost_value() {
     }
     let cards = session.stage().scene.unwrap().cards;
     let statuses: Vec<_> = cards[..3].iter().map(|card| card.status.as_ref().map(|it| it.text.as_str())).collect();
-    assert_eq!(statuses, [Some("Missing 7"), None, Some("Missing 7")]);
+    assert_eq!(statuses, [Some("Lacks value 7"), None, Some("Lacks value 7")]);
     assert_eq!(session.metrics()["client-lost-writes"], 1);
 
     let explanation = session.explain().unwrap();

@@ -28,7 +28,7 @@ fn value_of<'a>(server: &'a Server, config: &Config) -> &'a Value {
     }
 }
 
-/// Names what a node lacks: "Missing 7, 9", or "Off by -3" in a counter.
+/// Names what a node lacks: "Lacks values 7, 9", or "Off by -3" in a counter.
 pub(super) fn status(server: &Server, LabContext { world, oracle, .. }: LabContext<'_, ScriptLab>) -> Option<Status> {
     let (config, trail) = (world.config(), &oracle.trail);
     let value = value_of(server, config);
@@ -40,10 +40,11 @@ pub(super) fn status(server: &Server, LabContext { world, oracle, .. }: LabConte
         (!possible.contains(&error)).then(|| format!("Off by {}", error.clamp(-999_999, 999_999)))?
     } else {
         let missing: Vec<String> = trail.missing_from(value).iter().map(|add| add.value.to_string()).collect();
-        match format!("Missing {}", missing.join(", ")) {
+        let noun = if missing.len() == 1 { "value" } else { "values" };
+        match format!("Lacks {noun} {}", missing.join(", ")) {
             _ if missing.is_empty() => return None,
             text if text.len() <= STATUS_CHARS => text,
-            _ => format!("Missing {} values", missing.len()),
+            _ => format!("Lacks {} {noun}", missing.len()),
         }
     };
     Some(Status::new(if oracle.has_diverged(config) { StatusKind::Trouble } else { StatusKind::Blocked }, text))

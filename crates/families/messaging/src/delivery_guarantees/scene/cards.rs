@@ -49,7 +49,7 @@ fn processor(world: &World<Node>) -> Card {
         _ => Row::new("Job", format!("{} events", jobs.len())),
     };
     Card {
-        status: is_restarting.then(|| Status::new(StatusKind::Crashed, "Crashed worker")),
+        status: is_restarting.then(|| Status::new(StatusKind::Crashed, "Crashed")),
         ..card(PROCESSOR, 1, row).role("processor")
     }
 }

@@ -115,7 +115,7 @@ impl SceneModel<DeliveryLab> for DeliveryScene {
             SENDER => Identity::new("Sender", NodeKind::Client),
             RECEIVER => Identity::new("Receiver", NodeKind::Gateway),
             QUEUE => Identity::new("Queue", NodeKind::Queue),
-            PROCESSOR => Identity::new("Processor", NodeKind::Worker),
+            PROCESSOR => Identity::new("Worker", NodeKind::Worker),
             TARGET => Identity::new("Payments", NodeKind::Service),
             RESULTS => Identity::new("Results", NodeKind::Database),
             _ => Identity::new("Spare", NodeKind::Service),

@@ -17,8 +17,8 @@ use crate::threads::common::{endings, play, step_by_hand};
 use crate::threads::oracle::Replay;
 use crate::threads::{INSTRUCTION_US, Process, Step, Unused};
 
-/// The number of instructions in the chart of this interleaving.
-const STEPS_SHOWN: usize = 9;
+/// The number of instructions in the chart of this interleaving. With more, a phone has no room for their text.
+const STEPS_SHOWN: usize = 6;
 /// The ids of the histogram's columns start here. Those below are threads.
 const FIRST_COLUMN: u32 = 100;
 

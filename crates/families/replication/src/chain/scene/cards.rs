@@ -5,7 +5,6 @@ use algorithms::client::Job;
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::with_value;
 use crate::chain::lab::version;
 use crate::chain::{Node, Op, Server, View};
 
@@ -57,8 +56,8 @@ pub fn client(node: NodeId, outcomes: Option<&LastN<CallOutcome, 7>>, world: &Wo
 
 /// A server's card. Its role is the one that the config service has assigned, which it may not know yet.
 pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
-    let Position { label, duty, .. } = Position::of(node, view);
-    let rows = vec![Row::new(label, ""), Row::new("Clean", "")];
+    let label = Position::of(node, view).label;
+    let rows = vec![Row::new(label, "")];
     let mut card = Card { rows, ..Card::new(node.index(), SERVER_TIER) };
     let Some(server) = super::server(world, node) else { return card };
 
@@ -68,14 +67,8 @@ pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
         let text = format!("v{} {}", newest.version, if is_dirty { "dirty" } else { "clean" });
         card.rows[0] = Row::new(label, text).hue(hue(newest.version)).mark_if(!is_member, Mark::Stale);
     }
-    if let Some(clean) = history.clean {
-        let text = with_value(&version(clean.version), clean.value);
-        card.rows[1] = Row::new("Clean", text).hue(hue(clean.version)).mark_if(!is_member, Mark::Stale);
-    }
-    let valid = is_serving(node, server, world);
-    card.token = duty.map(|duty| Token { kind: TokenKind::Crown, label: duty.into(), hue: None, valid });
     // These follow the server's own view, which may be out of date.
-    let may_answer = server.may_answer(world.clock(node).monotonic_us(world.time_us()), world.config());
+    let may_answer = is_serving(node, server, world);
     card.role = Position::of(node, &server.view).role;
     (card.label, card.hue) = (version(history.version()), hue(history.version()));
     (card.in_charge, card.contends) = (server.view.tail() == Some(node) && may_answer, is_dirty);
@@ -87,7 +80,7 @@ pub fn server(node: NodeId, view: &View, world: &World<Node>) -> Card {
     let statuses = [
         (server.view.epoch == 0, StatusKind::Idle, "Starting"),
         (!server.joined, StatusKind::Blocked, "Joining"),
-        (!valid, StatusKind::Trouble, "Expired lease"),
+        (!may_answer, StatusKind::Trouble, "Expired lease"),
         (!is_member, StatusKind::Trouble, "Unfenced"),
     ];
     if !world.is_paused(node) {
@@ -105,18 +98,17 @@ pub fn is_serving(node: NodeId, server: &Server, world: &World<Node>) -> bool {
 struct Position {
     role: &'static str,
     label: &'static str,
-    duty: Option<&'static str>,
 }
 
 impl Position {
     fn of(node: NodeId, view: &View) -> Self {
-        let (role, label, duty) = match (view.head() == Some(node), view.tail() == Some(node)) {
-            (true, true) => ("head and tail", "Alone", Some("serves all")),
-            (true, false) => ("head", "Head", Some("takes writes")),
-            (false, true) => ("tail", "Tail", Some("serves reads")),
-            (false, false) if view.place(node).is_some() => ("middle", "Middle", None),
-            (false, false) => ("outside", "Out", None),
+        let (role, label) = match (view.head() == Some(node), view.tail() == Some(node)) {
+            (true, true) => ("head and tail", "Alone"),
+            (true, false) => ("head", "Head"),
+            (false, true) => ("tail", "Tail"),
+            (false, false) if view.place(node).is_some() => ("middle", "Middle"),
+            (false, false) => ("outside", "Out"),
         };
-        Self { role, label, duty }
+        Self { role, label }
     }
 }

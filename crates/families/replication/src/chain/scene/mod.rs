@@ -145,7 +145,6 @@ impl SceneModel<ChainLab> for ChainScene {
             Msg::Copy(_) => MessageLabel::new("catch up"),
             Msg::WhichVersion { .. } => MessageLabel::new("which version?"),
             Msg::Version { version, .. } => MessageLabel::new(format!("v{version} is clean")),
-            Msg::View { ref view, asked_us: 0 } if view.epoch > 1 => MessageLabel::new(format!("epoch {}", view.epoch)),
             _ => return None,
         })
     }
@@ -254,7 +253,7 @@ fn link(from: NodeId, to: NodeId, world: &World<Node>) -> Wire {
     Wire { hue, busy: true, ..Wire::new(from.index(), to.index()) }
 }
 
-/// Appends a value of x to a text, unless the result would be too long for a row or a message.
+/// Appends a value of x to a text, unless the result would be too long for a message.
 fn with_value(text: &str, value: i64) -> String {
     let full = format!("{text} x={value}");
     if full.len() <= 12 { full } else { text.to_owned() }

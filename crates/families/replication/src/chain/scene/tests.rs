@@ -23,13 +23,13 @@ fn ten_seconds_us() -> u64 {
 fn a_version_is_dirty_until_the_ack_comes_back() {
     let quiet = Scenario::<ChainLab>::new(&ENTRY).set("request-every-ms=0 latency-ms=10 disk-sync-ms=0");
     let mut session = quiet.at_ms(100, cmd::request("c1", Op::Write(7))).session_at_ms(125);
-    assert_eq!(values(&card(&session, "n1")), ["v1 dirty", ""]);
-    assert_eq!(values(&card(&session, "n4")), ["", ""]);
+    assert_eq!(values(&card(&session, "n1")), ["v1 dirty"]);
+    assert_eq!(values(&card(&session, "n4")), [""]);
     assert_eq!(message_labels(&session), ["v1 x=7"]);
     assert_eq!(headline_values(&session), ["25 ms", "–"]);
     session.seek(155_000);
-    assert_eq!(values(&card(&session, "n2")), ["v1 dirty", ""]);
-    assert_eq!(values(&card(&session, "n3")), ["v1 clean", "v1 x=7"]);
+    assert_eq!(values(&card(&session, "n2")), ["v1 dirty"]);
+    assert_eq!(values(&card(&session, "n3")), ["v1 clean"]);
     assert_eq!(headline_values(&session), ["50 ms", "–"]);
 }
 

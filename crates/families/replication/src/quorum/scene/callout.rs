@@ -52,7 +52,7 @@ impl QuorumScene {
             ),
             Some(_) => (
                 "Stale read: the quorums did not overlap.",
-                format!("{missed} was acknowledged, but only by replicas outside this read’s quorum."),
+                format!("The read’s replicas answered before the acknowledged {missed} had reached them."),
             ),
             _ if config.bugs.wall_clock_versions => (
                 "Stale read: the last write was lost.",

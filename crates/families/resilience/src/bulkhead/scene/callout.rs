@@ -80,7 +80,7 @@ impl Incidents {
         let config = world.config();
         let Some(caller) = world.node(CALLER).and_then(Node::caller) else {
             let text = "All pools live in one process, so bulkheads are no help against a crash.";
-            return Some(Callout::new(Target::Node(CALLER.index()), "Checkout is down", text));
+            return Some(Callout::new(Target::Node(CALLER.index()), "Checkout is down.", text));
         };
         let at = |kind, title: String, text: String| Some(Callout::new(pools::target(kind, config), title, text));
         let is_recent = |latest: Latest| latest.is_within(HOLD_US, world.time_us());
@@ -89,11 +89,11 @@ impl Incidents {
         };
         if caller.calls.values().any(|pooled| pooled.abandoned) {
             let text = "Its client has given up, but it still holds a thread or a queue slot.";
-            return Some(Callout::new(Target::Node(CALLER.index()), "A timed-out call is still in the pool", text));
+            return Some(Callout::new(Target::Node(CALLER.index()), "A timed-out call is still in the pool.", text));
         }
         if let Some(kind) = find(&|history| is_recent(history.starved)) {
             let text = format!("{} calls had to wait, because no thread is reserved for them.", pool_name(kind));
-            return at(kind, "The shared pool ran out of threads".into(), text);
+            return at(kind, "The shared pool ran out of threads.".into(), text);
         }
         if let Some(kind) = find(&|history| is_recent(history.rejected)) {
             let text = match find(&|history| is_recent(history.succeeded) && !is_recent(history.failed)) {
@@ -103,11 +103,11 @@ impl Incidents {
                 _ => "Calls that did not fit were rejected at once. This is load shedding.".into(),
             };
             let name = if config.bugs.shared_pool { "shared" } else { pool_name(kind) };
-            return at(kind, format!("The {name} pool filled up"), text);
+            return at(kind, format!("The {name} pool filled up."), text);
         }
         let is_slow = |kind: Kind| matches!(world.node(kind.service()), Some(Node::Service(Service::Slow(1..))));
         let kind = config.kinds().iter().copied().find(|&kind| is_slow(kind) && oracle.account(kind).busy > 0)?;
         let text = "Each call blocks a Checkout thread until it gets a reply or times out.";
-        Some(Callout::new(Target::Node(kind.service().index()), "A slow dependency ties up threads", text))
+        Some(Callout::new(Target::Node(kind.service().index()), "A slow dependency ties up threads.", text))
     }
 }

@@ -108,11 +108,11 @@ impl<'a> Levels<'a> {
             let cell = entry_cell(entry).state(state);
             (Cell { hue: cell.hue.or(NEW_HUE), ..cell }, position(entry.0))
         });
-        let result = match wanted {
+        let result = self.scene.lookup.as_ref().map(|lookup| match wanted {
             Some((_, value)) => self.result(Search::Found(value)),
-            None => (Verdict::Neutral, "absent".into()),
-        };
-        let result = self.scene.lookup.is_some().then_some(result).or_else(|| self.scan_result(0));
+            None => (Verdict::Neutral, format!("no {}", lookup.key)),
+        });
+        let result = result.or_else(|| self.scan_result(0));
         BarRow { label: "Memtable".into(), bars: Vec::new(), keys: keys.collect(), result }
     }
 

@@ -57,25 +57,25 @@ impl Symptoms {
         let load_ppm = theory::load_ppm(world.config());
         let is_recent = |at_us: Option<u64>| at_us.is_some_and(|at_us| world.time_us() < at_us + PACE.callout_us);
         let (target, title, text) = if !world.is_up(SERVER) {
-            (server, "The only server is down", "Its queue is lost, and no other machine can take the requests.")
+            (server, "The only server is down.", "Its queue is lost, and no other machine can take the requests.")
         } else if world.is_paused(SERVER) {
-            (server, "The server is paused", "Clients do not slow down, so their requests pile up until it resumes.")
+            (server, "The server is paused.", "Clients do not slow down, so their requests pile up until it resumes.")
         } else if sample.is_underreported() {
-            (server, "The reported latency is too low", "The server times only the work, and leaves out the queue.")
+            (server, "The reported latency is too low.", "The server times only the work, and leaves out the queue.")
         } else if is_recent(self.dropped_us) {
-            (queue, "The queue hit its limit", "The server dropped requests, and those will never be answered.")
+            (queue, "The queue hit its limit.", "The server dropped requests, and those will never be answered.")
         } else if (1..=CLIENTS).any(|client| !is_sending(world, NodeId(client))) {
-            (server, "Part of the load is missing", "A client is stopped or cut off, so the dot overstates the load.")
+            (server, "Part of the load is missing.", "A client is stopped or cut off, so the dot overstates the load.")
         } else if (1..=CLIENTS).any(|client| !world.net().link_up(SERVER, NodeId(client))) {
-            (server, "Responses are being lost", "The server does the work, but its link to a client is cut.")
+            (server, "Responses are being lost.", "The server does the work, but its link to a client is cut.")
         } else if load_ppm > FULL_PPM {
-            (queue, "Overload: more work than capacity", "Requests arrive faster than they leave, so the queue grows.")
+            (queue, "Overload: more work than capacity.", "Requests arrive faster than they leave, so the queue grows.")
         } else if load_ppm == FULL_PPM {
-            (queue, "No headroom is left", "At 100 % utilization, the server has no spare time to work off a burst.")
+            (queue, "No headroom is left.", "At 100 % utilization, the server has no spare time to work off a burst.")
         } else if self.has_backlog {
-            (queue, "The backlog outlasts the overload", "Only spare capacity drains it. New requests wait behind it.")
+            (queue, "The backlog outlasts the overload.", "Only spare capacity drains it. New requests wait behind it.")
         } else if is_recent(self.stranded_us) {
-            (queue, "Separate queues waste capacity", "A worker can sit idle while requests wait for another one.")
+            (queue, "Separate queues waste capacity.", "A worker can sit idle while requests wait for another one.")
         } else {
             return steep_curve(sample, world);
         };
@@ -100,5 +100,5 @@ fn steep_curve(sample: Sample, world: &World<Node>) -> Option<Callout> {
         let (measured, span) = (duration(measured_us), duration(world.time_us() - sample.started_us));
         text += &format!(" Measurements settle slowly: {measured} after {span}.");
     }
-    Some(Callout::new(Target::Board(Place::new(0, 0, 0)), "A little more load, much more latency", text))
+    Some(Callout::new(Target::Board(Place::new(0, 0, 0)), "A little more load, much more latency.", text))
 }

@@ -12,7 +12,7 @@ use super::oracle::{GatewayOracle, SLOW_US, Trace};
 use super::words::{TYPES, part_name, percent};
 use super::{GATEWAY, Msg, Node, Note, Outcome, SERVERS, SERVICES, Timer};
 use crate::serving::{CLIENTS, quantiles};
-use page::{is_notable, late_after_us, tile_place};
+use page::{is_held_up_by, is_notable, late_after_us, tile_place};
 
 /// The period that the headlines cover.
 const WINDOW_US: u64 = 1_000_000;
@@ -92,7 +92,7 @@ impl SceneModel<GatewayLab> for GatewayScene {
         };
         // The services are in the order of the page's rows.
         for node in SERVICES.into_iter().rev().filter(|&node| world.node_ids().any(|id| id == node)) {
-            scene.cards.push(service_card(node, world));
+            scene.cards.push(service_card(node, self.page.as_ref(), world));
             scene.wires.push(Wire::new(GATEWAY.index(), node.index()));
         }
         for node in world.node_ids().filter(|node| node.0 >= SERVERS) {
@@ -174,11 +174,11 @@ impl GatewayScene {
         if !world.is_up(GATEWAY) {
             Some(Callout::new(
                 gateway,
-                "The gateway is down",
+                "The gateway is down.",
                 "Pages in progress are lost, and requests get no answer.",
             ))
         } else if world.is_paused(GATEWAY) {
-            Some(Callout::new(gateway, "The gateway is paused", "Requests and replies pile up until it resumes."))
+            Some(Callout::new(gateway, "The gateway is paused.", "Requests and replies pile up until it resumes."))
         } else {
             self.page.as_ref().filter(|page| is_notable(page, now_us)).map(|page| page::explain(page, now_us))
         }
@@ -235,13 +235,14 @@ fn gateway_card(oracle: &GatewayOracle, idle_us: u64) -> Card {
     Card { chars: 18, rows, ..Card::new(GATEWAY.index(), 1).role("gateway") }
 }
 
-fn service_card(node: NodeId, world: &World<Node>) -> Card {
-    let config = world.config();
+/// A service straggles only while it holds up the page on the stage, so that its card agrees with the tiles.
+fn service_card(node: NodeId, page: Option<&Trace>, world: &World<Node>) -> Card {
     let is_slow = world.node(node).and_then(Node::service).is_some_and(|service| service.slow);
     let status = if is_slow {
         Some(Status::new(StatusKind::Trouble, "Slow"))
-    } else if !world.is_paused(node)
-        && world.timers(node).any(|call| world.time_us() > call.set_us + 2 * config.service_us)
+    } else if world.is_up(node)
+        && !world.is_paused(node)
+        && page.is_some_and(|page| is_held_up_by(page, node, world.time_us()))
     {
         Some(Status::new(StatusKind::Blocked, "Straggling"))
     } else {

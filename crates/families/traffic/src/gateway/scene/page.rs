@@ -5,7 +5,7 @@ use lab::scene::*;
 
 use crate::gateway::oracle::{SLOW_US, Trace};
 use crate::gateway::words::{counted, part_name};
-use crate::gateway::{GATEWAY, Outcome, SERVICES};
+use crate::gateway::{GATEWAY, Outcome, SERVICES, service_of};
 
 /// Up to this fan-out, tiles are large and have names.
 const NAMED_TILES_MAX: u32 = 12;
@@ -32,6 +32,13 @@ pub(super) fn is_notable(page: &Trace, now_us: u64) -> bool {
     age_us(page, now_us) > late_after_us(page)
         || !page.hedged.is_empty()
         || page.ended.is_some_and(|(_, outcome)| outcome != Outcome::Complete)
+}
+
+/// Whether a page is waiting for a late part from this service.
+pub(super) fn is_held_up_by(page: &Trace, service: NodeId, now_us: u64) -> bool {
+    page.ended.is_none()
+        && age_us(page, now_us) > late_after_us(page)
+        && (0..).zip(&page.parts).any(|(part, reply)| reply.is_none() && service_of(part) == service)
 }
 
 /// The second line and the look of a tile.
@@ -91,34 +98,34 @@ pub(super) fn explain(page: &Trace, now_us: u64) -> Callout {
     let hedge_won = page.parts.iter().flatten().any(|reply| reply.by_hedge);
     let (title, text) = match page.ended.map(|(_, outcome)| outcome) {
         None if !page.hedged.is_empty() => (
-            "The gateway hedges late calls",
+            "The gateway hedges late calls.",
             "A second copy of each late call goes to another replica. The first reply wins.".into(),
         ),
-        None if arrived == 0 => ("No part has arrived yet", "The page waits for replies until its timeout.".into()),
+        None if arrived == 0 => ("No part has arrived yet.", "The page waits for replies until its timeout.".into()),
         None => (
-            if arrived + 1 == parts { "One straggler holds up the page" } else { "Stragglers hold up the page" },
+            if arrived + 1 == parts { "One straggler holds up the page." } else { "Stragglers hold up the page." },
             format!("With {arrived} of {parts} parts in, the client still sees nothing."),
         ),
         Some(Outcome::Complete) if hedge_won => {
-            ("A hedged request won the race", format!("The page was ready in {age}, at the cost of {extra}."))
+            ("A hedged request won the race.", format!("The page was ready in {age}, at the cost of {extra}."))
         }
         Some(Outcome::Complete) if !page.hedged.is_empty() => {
-            ("Hedging did not help this page", format!("The original calls answered first, so {extra} went to waste."))
+            ("Hedging did not help this page.", format!("The original calls answered first, so {extra} went to waste."))
         }
         Some(Outcome::Complete) => (
-            "The slowest part set the page's latency",
+            "The slowest part set the page's latency.",
             format!("The fastest part took {}, but the page took {age}.", duration(page.fastest_us.unwrap_or(0))),
         ),
         Some(Outcome::Partial) if arrived == 0 => (
-            "Timeout: the gateway sent an empty page",
+            "Timeout: the gateway sent an empty page.",
             format!("No part arrived within {age}. To the client, that is a failure."),
         ),
         Some(Outcome::Partial) => (
-            "Timeout: the gateway sent a partial page",
+            "Timeout: the gateway sent a partial page.",
             format!("It stopped waiting after {age}, and sent {arrived} of {parts} parts."),
         ),
         Some(Outcome::Failed) => (
-            "Timeout: the whole page failed",
+            "Timeout: the whole page failed.",
             format!("The gateway had {arrived} of {parts} parts, but sent only an error."),
         ),
     };

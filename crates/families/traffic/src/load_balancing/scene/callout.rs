@@ -9,7 +9,7 @@ use crate::load_balancing::oracle::Loss;
 use crate::load_balancing::{BALANCER, Config, Health, Node, Sessions, Strategy};
 
 /// The time for which the end of a hotspot stays explained.
-const EVENED_OUT_NEWS_US: u64 = 5_000_000;
+const DRAINED_NEWS_US: u64 = 5_000_000;
 /// A stage has no room for the queues and sessions of more servers, so no callout explains them.
 const QUEUES_SHOWN_MAX: u32 = 16;
 
@@ -139,9 +139,9 @@ fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Callout> {
             Some(Callout::new(Target::Shelf(Config::server(number).index()), title, rule))
         }
         None => {
-            let is_news = world.time_us() < hotspots.last_seen_us? + EVENED_OUT_NEWS_US;
+            let is_news = world.time_us() < hotspots.last_seen_us? + DRAINED_NEWS_US;
             let has_fresh_counts = policy.compares_load() && world.config().counts_us == 0;
-            (is_news && has_fresh_counts).then(|| at_balancer("The queues have evened out.", rule))
+            (is_news && has_fresh_counts).then(|| at_balancer("The long queue has drained.", rule))
         }
     }
 }

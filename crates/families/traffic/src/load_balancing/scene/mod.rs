@@ -49,7 +49,7 @@ impl BalanceScene {
     fn load_slider(&self) -> Control {
         let speeds: u64 = (0..self.initial.servers as usize).map(|number| u64::from(self.initial.speed(number))).sum();
         let step = (speeds * 1_000_000 / self.initial.service_us / 20).clamp(1, ARRIVALS_MAX / 25);
-        Control::slider("arrivals-per-s", "Requests per second", (step, 25 * step), step)
+        Control::slider("arrivals-per-s", "Requests/s", (step, 25 * step), step)
     }
 }
 

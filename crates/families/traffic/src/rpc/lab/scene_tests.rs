@@ -6,7 +6,7 @@ use testkit::scene::{bug_run, callout_title, card, check, headline_values, save,
 
 use super::{ENTRY, Op, RpcLab};
 
-const LOOK_ALIKE: &str = "A lost request and a lost reply look alike";
+const LOOK_ALIKE: &str = "A lost request and a lost reply look alike.";
 
 fn quiet() -> Scenario<RpcLab> {
     Scenario::opening(&ENTRY).set("call-every-ms=0")
@@ -45,11 +45,11 @@ fn the_first_button_shows_both_losses_whenever_it_is_pressed() {
 #[test]
 fn a_retry_runs_again_unless_the_server_deduplicates() {
     let session = one_lost_reply().session_at_ms(520);
-    assert_eq!(callout_title(&session), "Bob's 2+3 ran only once");
+    assert_eq!(callout_title(&session), "Bob's 2+3 ran only once.");
     assert_eq!(scene(&session).shelves[0].cells.len(), 1);
     let session = one_lost_reply().set("mode=at-least-once").session_at_ms(520);
     save(&session, "twice");
-    assert_eq!(callout_title(&session), "Bob's 2+3 ran twice");
+    assert_eq!(callout_title(&session), "Bob's 2+3 ran twice.");
     assert_eq!(scene(&session).shelves[0].cells.len(), 2);
 }
 
@@ -69,10 +69,10 @@ fn a_crash_undoes_an_execution_that_is_not_on_disk() {
 #[test]
 fn each_bug_is_explained() {
     for (variant, ending) in [
-        ("no-timeout", "was lost"),
-        ("retry-without-dedup", "ran twice"),
-        ("error-swallowed", "returned 0"),
-        ("cache-lost-on-restart", "ran twice"),
+        ("no-timeout", "was lost."),
+        ("retry-without-dedup", "ran twice."),
+        ("error-swallowed", "returned 0."),
+        ("cache-lost-on-restart", "ran twice."),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);

@@ -55,25 +55,27 @@ fn wrong_outcome(calls: &Calls, world: &World<Node>) -> Option<Callout> {
             "The server does not check for duplicates. If this were a payment, it would charge again."
         };
         let times = if found.1.executions.len() == 2 { "twice" } else { "yet again" };
-        return Some(Callout::new(AT_SERVER, format!("{} ran {times}", subject(found)), text));
+        return Some(Callout::new(AT_SERVER, format!("{} ran {times}.", subject(found)), text));
     }
     let found = recent(calls, world, |call| matches!(call.end, Some(End::Swallowed(_))))?;
     Some(Callout::new(
         Target::Node(found.0.index()),
-        format!("{} returned 0", subject(found)),
+        format!("{} returned 0.", subject(found)),
         "The call failed, but the client hid the error. Its caller takes 0 for the sum.",
     ))
 }
 
 fn unavailable(world: &World<Node>) -> Option<Callout> {
     let (title, text) = match world.node(SERVER).and_then(Node::server).map(|server| server.phase) {
-        None => ("The server is down", "To a caller, a crash looks just like a lost message."),
+        None => ("The server is down.", "To a caller, a crash looks just like a lost message."),
         Some(_) if world.is_paused(SERVER) => {
-            ("The server is paused", "Callers hear nothing, but their requests can still run when it resumes.")
+            ("The server is paused.", "Callers hear nothing, but their requests can still run when it resumes.")
         }
-        Some(Phase::Drains) => ("The server is draining", "It refuses new calls and finishes the ones it has started."),
+        Some(Phase::Drains) => {
+            ("The server is draining.", "It refuses new calls and finishes the ones it has started.")
+        }
         Some(Phase::Stopped) => {
-            ("The server shut down gracefully", "New calls are refused. Unlike silence, a refusal is an answer.")
+            ("The server shut down gracefully.", "New calls are refused. Unlike silence, a refusal is an answer.")
         }
         Some(Phase::Runs) => return None,
     };
@@ -91,7 +93,7 @@ fn lost_message(calls: &Calls, world: &World<Node>) -> Option<Callout> {
             client_name(reply.0),
             short(reply.1.numbers)
         );
-        return Some(Callout::new(AT_SERVER, "A lost request and a lost reply look alike", text));
+        return Some(Callout::new(AT_SERVER, "A lost request and a lost reply look alike.", text));
     }
     if let Some(found) = reply.or(request) {
         let (lost, truth) = if reply.is_some() { ("The reply to", "has") } else { ("The request for", "has not") };
@@ -100,13 +102,13 @@ fn lost_message(calls: &Calls, world: &World<Node>) -> Option<Callout> {
             None if world.config().bugs.no_timeout => "With no timeout, the caller never retries.",
             None => "The caller cannot know that: it sees only silence.",
         };
-        let title = format!("{lost} {} was lost", subject(found));
+        let title = format!("{lost} {} was lost.", subject(found));
         return Some(Callout::new(link(found.0), title, format!("The call {truth} run. {next}")));
     }
     let found = recent(calls, world, |call| call.deduplicated && call.is_answered())?;
     Some(Callout::new(
         AT_SERVER,
-        format!("{} ran only once", subject(found)),
+        format!("{} ran only once.", subject(found)),
         "The server recognized the duplicate by its call ID and resent the saved reply.",
     ))
 }

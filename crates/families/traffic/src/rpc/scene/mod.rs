@@ -62,7 +62,7 @@ impl SceneModel<RpcLab> for RpcScene {
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(match *msg {
             Msg::Call { numbers, .. } => MessageLabel::new(format!("{}?", call_text(numbers, 17))).leaves(CALL_ROW),
-            Msg::Result { sum, .. } => MessageLabel::new(format!("= {sum}")).lands(RESULT_ROW),
+            Msg::Result { sum, .. } => MessageLabel::new(format!("reply {sum}")).lands(RESULT_ROW),
             Msg::Refused { .. } => MessageLabel::new("refused"),
             Msg::Pull { from, until, .. } => MessageLabel::new(format!("pull {from}–{until}")),
             Msg::Item { .. } => return None,
@@ -132,7 +132,7 @@ impl RpcScene {
                 0 if call.is_running(client, world) => "running".into(),
                 0 => "not run".into(),
                 1 => "ran once".into(),
-                2 => "ran twice".into(),
+                2 => "ran twice.".into(),
                 times => format!("ran {times}×"),
             };
             let row = Row::new(name, format!("{} {truth}", short(call.numbers)));

@@ -61,11 +61,11 @@ impl DiscoveryScene {
         let registry = Target::Node(REGISTRY.index());
         if !world.is_up(REGISTRY) {
             let text = "Lookups time out, and each client falls back on the last list that it got.";
-            return Some(Callout::new(registry, "The registry is down", text));
+            return Some(Callout::new(registry, "The registry is down.", text));
         }
         if world.is_paused(REGISTRY) {
             let text = "It handles no heartbeats or lookups. Clients time out and use their last list.";
-            return Some(Callout::new(registry, "The registry is paused", text));
+            return Some(Callout::new(registry, "The registry is paused.", text));
         }
         let found = (0..self.instances.len())
             .filter_map(|number| Some((self.situation(number, oracle.state(number), world)?, number)));
@@ -73,17 +73,17 @@ impl DiscoveryScene {
             let (instance, (title, text)) = (Config::instance(number), situation.words());
             let is_drawn = world.node_ids().any(|node| node == instance);
             let target = if is_drawn { Target::Node(instance.index()) } else { registry };
-            return Some(Callout::new(target, format!("{} {title}", self.name(instance)), text));
+            return Some(Callout::new(target, format!("{} {title}.", self.name(instance)), text));
         }
         if let Some((client, time_us)) = self.empty_list
             && is_recent(Some(time_us), world)
         {
             let text = "The client had not yet received a list with an instance on it.";
-            return Some(Callout::new(Target::Node(client.index()), "A call failed: no instance to call", text));
+            return Some(Callout::new(Target::Node(client.index()), "A call failed: no instance to call.", text));
         }
         is_recent(self.restarted_us, world).then(|| {
             let text = "Heartbeats make instances register again. Until then, clients keep their last list.";
-            Callout::new(registry, "The registry restarted with an empty list", text)
+            Callout::new(registry, "The registry restarted with an empty list.", text)
         })
     }
 

@@ -34,7 +34,7 @@ fn assert_drawable(session: &mut Session, until_us: u64, moments: u64) {
 fn the_showcase_ends_with_failed_calls_to_a_listed_instance() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Instance A is dead: calls to it time out");
+    assert_eq!(callout_title(&session), "Instance A is dead: calls to it time out.");
     assert_eq!(results(&session), ["dead, but listed", "alive", "alive", "alive"]);
     assert_eq!(card(&session, "c1").rows[0].value, "A (dead)");
     assert!(card(&session, "c1").outcomes.unwrap().contains(&CallOutcome::Failed));
@@ -47,7 +47,7 @@ fn the_bar_of_a_dead_instance_drains_until_its_entry_is_removed() {
     save(&session, "opening");
     assert_eq!(callout_title(&session), "");
     session.seek(2_000_000);
-    assert_eq!(callout_title(&session), "Instance A is dead, but still listed");
+    assert_eq!(callout_title(&session), "Instance A is dead, but still listed.");
     let width = |session: &Session| rows(session)[0].bars[0].high.1;
     let before = width(&session);
     session.seek(3_000_000);
@@ -57,7 +57,7 @@ fn the_bar_of_a_dead_instance_drains_until_its_entry_is_removed() {
     save(&session, "expired");
     assert_eq!(rows(&session)[0].bars[0].text, "Expired, until the next sweep");
     session.seek(7_600_000);
-    assert_eq!(callout_title(&session), "Instance A expired and was removed");
+    assert_eq!(callout_title(&session), "Instance A expired and was removed.");
     assert_eq!((rows(&session)[0].bars.len(), headline_values(&session)[1].as_str()), (0, "0"));
     assert_drawable(&mut crashing().session_at_ms(0), 15_000_000, 20);
 }
@@ -74,7 +74,7 @@ fn all_instances_stay_alive_until_the_reader_crashes_one() {
 #[test]
 fn a_graceful_shutdown_fails_no_call() {
     let mut session = stable().at_ms(7_000, cmd::request("n5", Op::Stop)).session_at_ms(7_500);
-    assert_eq!(callout_title(&session), "Instance D deregistered");
+    assert_eq!(callout_title(&session), "Instance D deregistered.");
     assert_eq!(card(&session, "n5").status.unwrap().text, "Draining");
     assert_drawable(&mut session, 10_000_000, 4);
     assert_eq!(headline_values(&session), ["0 %", "0"]);
@@ -83,38 +83,38 @@ fn a_graceful_shutdown_fails_no_call() {
 #[test]
 fn a_partition_removes_a_live_instance() {
     let mut session = stable().at_ms(2_000, cmd::cut("n1", "n3")).session_at_ms(10_500);
-    assert_eq!(callout_title(&session), "Instance B is alive, but was removed");
+    assert_eq!(callout_title(&session), "Instance B is alive, but was removed.");
     assert_drawable(&mut session, 11_000_000, 1);
 }
 
 #[test]
 fn a_cached_list_outlives_the_entry() {
     let mut session = crashing().set("cache-ms=20000").session_at_ms(8_500);
-    assert!(step_until(&mut session, 11_400_000, |it| callout_title(it) == "Instance A is unlisted, yet calls failed"));
+    assert!(step_until(&mut session, 11_400_000, |it| callout_title(it) == "Instance A is unlisted, yet calls failed."));
 }
 
 #[test]
 fn a_crash_empties_the_registry() {
     let restart = stable().at_ms(3_000, cmd::crash("n1")).at_ms(4_000, cmd::restart("n1"));
     let mut session = restart.session_at_ms(3_500);
-    assert_eq!(callout_title(&session), "The registry is down");
+    assert_eq!(callout_title(&session), "The registry is down.");
     assert_eq!(results(&session), ["unlisted"; 4]);
     assert_drawable(&mut session, 4_500_000, 3);
-    assert_eq!(callout_title(&session), "The registry restarted with an empty list");
+    assert_eq!(callout_title(&session), "The registry restarted with an empty list.");
 }
 
 #[test]
 fn a_paused_registry_explains_why_all_bars_run_out() {
     let mut session = stable().at_ms(3_000, cmd::pause("n1")).session_at_ms(9_000);
     assert!(rows(&session).iter().all(|row| row.bars[0].text == "Expired, until the next sweep"));
-    assert_eq!(callout_title(&session), "The registry is paused");
+    assert_eq!(callout_title(&session), "The registry is paused.");
     assert_drawable(&mut session, 9_500_000, 1);
 }
 
 #[test]
 fn a_client_that_never_got_a_list_has_no_instance_to_call() {
     let session = stable().at_ms(0, cmd::cut("n1", "c1")).session_at_ms(2_000);
-    assert_eq!(callout_title(&session), "A call failed: no instance to call");
+    assert_eq!(callout_title(&session), "A call failed: no instance to call.");
 }
 
 #[test]
@@ -129,8 +129,8 @@ fn a_hundred_instances_fit_all_but_the_smallest_window() {
 #[test]
 fn each_bug_has_its_callout() {
     for (variant, title) in [
-        ("never-expires", "Instance A is dead and never removed"),
-        ("duplicate-registration", "Instance B has duplicate entries"),
+        ("never-expires", "Instance A is dead and never removed."),
+        ("duplicate-registration", "Instance B has duplicate entries."),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         assert_drawable(&mut session, end_us, 5);

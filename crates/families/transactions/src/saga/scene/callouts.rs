@@ -55,7 +55,7 @@ fn in_progress(order: &OrderView, world: &World<Node>) -> Option<Callout> {
         let text = if world.config().route.place(step) == 1 {
             "This was the first step, so there is nothing to undo."
         } else {
-            "Earlier steps have already committed. The saga must compensate them, last one first."
+            "Earlier steps had already committed. A saga compensates such steps, last one first."
         };
         at(step, format!("{} declined order {id}.", NAMES[step as usize]), text)
     } else if order.history.timed_out.is_some() {

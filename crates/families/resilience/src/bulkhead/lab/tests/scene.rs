@@ -34,7 +34,7 @@ fn slow_shipping_fills_only_its_own_pool() {
     session.seek(session.time_us() + 50_000);
     save(&session, "key");
     let callout = scene(&session).callout.unwrap();
-    assert_eq!(callout.title, "The Shipping pool filled up");
+    assert_eq!(callout.title, "The Shipping pool filled up.");
     assert!(callout.text.ends_with("Payments has its own threads and keeps working."));
     assert_eq!(rows(&session)[2..], ["ship ship ship", "ship ship"]);
     assert_eq!(headline_values(&scenario.session_at_ms(5_000)), ["0 %", "100 %"]);
@@ -45,7 +45,7 @@ fn slow_shipping_fills_only_its_own_pool() {
 fn slow_shipping_starves_payments_in_a_shared_pool() {
     let session = opening().variant("shared-pool").at_ms(680, slow_shipping(SLOW_MS)).session_at_ms(1_930);
     save(&session, "shared");
-    assert_eq!(callout_title(&session), "The shared pool ran out of threads");
+    assert_eq!(callout_title(&session), "The shared pool ran out of threads.");
     assert!(scene(&session).headlines[0].warning);
     assert_eq!(scene(&session).controls[1].label, "Threads per service");
 }
@@ -53,7 +53,7 @@ fn slow_shipping_starves_payments_in_a_shared_pool() {
 #[test]
 fn calls_that_nobody_answers_count_as_bad() {
     let mut session = opening().at_ms(500, cmd::crash("n1")).session_at_ms(4_000);
-    assert_eq!(callout_title(&session), "Checkout is down");
+    assert_eq!(callout_title(&session), "Checkout is down.");
     assert_eq!(headline_values(&session), ["100 %", "100 %"]);
     assert_eq!(rows(&session), [""; 4]);
     check(&mut session, 4_100_000);
@@ -61,10 +61,10 @@ fn calls_that_nobody_answers_count_as_bad() {
 
 #[test]
 fn the_showcase_and_the_bug_runs_end_with_their_callouts() {
-    assert_eq!(callout_title(&still(&ENTRY)), "The Shipping pool filled up");
+    assert_eq!(callout_title(&still(&ENTRY)), "The Shipping pool filled up.");
     for (variant, title) in [
-        ("shared-pool", "The shared pool ran out of threads"),
-        ("zombie-work", "A timed-out call is still in the pool"),
+        ("shared-pool", "The shared pool ran out of threads."),
+        ("zombie-work", "A timed-out call is still in the pool."),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
