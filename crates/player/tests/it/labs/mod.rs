@@ -2,6 +2,7 @@
 
 mod caption;
 mod first_press;
+mod status;
 
 use lab::Entry;
 use netsplit_player::{Caption, Event, RunView, Side};
