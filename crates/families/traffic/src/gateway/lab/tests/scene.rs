@@ -37,19 +37,13 @@ fn one_straggler_holds_up_the_page() {
 }
 
 #[test]
-fn no_service_straggles_beside_a_finished_page() {
-    let mut session = still(&ENTRY);
-    play_to(&mut session, "The slowest part set the page's latency.");
-    assert!(scene(&session).cards.iter().all(|card| card.status.is_none()));
-}
-
-#[test]
 fn the_first_button_works_whenever_it_is_pressed() {
     for at_ms in [490, 600, 777, 1_300, 2_400] {
         let mut session = stalled_at(at_ms).session_at_ms(at_ms);
         // Chance may add a second straggler.
         play_to(&mut session, "up the page.");
         play_to(&mut session, "The slowest part set the page's latency.");
+        assert!(scene(&session).cards.iter().all(|card| card.status.is_none()), "a finished page has no straggler");
     }
 }
 
