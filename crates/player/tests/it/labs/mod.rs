@@ -3,6 +3,7 @@
 mod caption;
 mod core_lessons;
 mod first_press;
+mod status;
 
 use lab::Entry;
 use netsplit_player::{Caption, Event, RunView, Side};
