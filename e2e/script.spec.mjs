@@ -151,7 +151,7 @@ test("the opening bug is found, explained, fixed and confirmed", async ({ page }
   expect(found.script).toMatch(/\/\/ Edited$/);
   expect(found.set.clients).toBe(2);
   await expect(page.getByRole("region", { name: "Why it broke" })).toContainText(/sends broadcast 7.*n2 crashes.*never forwarded it/s);
-  await expect(page.locator(".stage svg").getByText("Missing 7").first()).toBeVisible();
+  await expect(page.locator(".stage svg").getByText("Lacks value 7").first()).toBeVisible();
 
   for (const [edit, words] of [
     ["new Set([])]", "Still broken. The same crash breaks your script."],
