@@ -50,8 +50,12 @@ fn rows(stage: &Stage, most: usize) -> Vec<Row> {
 #[component]
 pub fn Wire(shown: Memo<bool>) -> impl IntoView {
     let playground = use_playground();
-    let rows = Memo::new(move |_| {
+    let rows = Memo::new(move |before: Option<&Vec<Row>>| {
         playground.revision.track();
+        // A list that only screen readers get waits for the end of a scrub.
+        if !shown.get() && playground.scrubbing.get() {
+            return before.cloned().unwrap_or_default();
+        }
         let most = if shown.get() { ROWS_MAX } else { ROWS_HIDDEN_MAX };
         playground.stage.with_untracked(|stage| rows(stage, most))
     });
