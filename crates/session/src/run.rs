@@ -117,16 +117,19 @@ impl Run {
         Ok(self)
     }
 
-    /// Changes the variant. Only the correct one has a guide, so the settings that wait for it return to their defaults.
-    /// A plain setting that only adjusts one of the opening's stays.
+    /// Changes the variant. Only the correct one has a guide, so any other drops the settings of a plain opening. Values that the
+    /// user has chosen stay.
     #[must_use]
     pub fn with_variant(mut self, variant: &'static VariantInfo) -> Self {
-        let info = self.entry.info;
-        for param in info.params.iter().filter(|param| info.plain_settings.iter().any(|(key, _)| *key == param.key)) {
-            let waits_for_guide = info.opens_with.iter().all(|(key, _)| *key != param.key);
-            if waits_for_guide && variant.kind != VariantKind::Correct && self.settings.get(&[], param) != param.default
-            {
-                self.settings.put(param, param.default);
+        if variant.kind != VariantKind::Correct
+            && let Ok(opening) = Self::of_opening(self.entry)
+            && let Ok(plain) = opening.clone().into_plain()
+        {
+            for param in self.entry.info.params {
+                let [own, usual, plain] = [&self, &opening, &plain].map(|run| run.settings.get(&[], param));
+                if own == plain && own != usual {
+                    self.settings.put(param, usual);
+                }
             }
         }
         Self { variant, ..self }

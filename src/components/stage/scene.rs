@@ -64,7 +64,10 @@ pub fn Cards() -> impl IntoView {
 pub fn Annotations() -> impl IntoView {
     let playground = use_playground();
     let gestures = expect_context::<Gestures>();
-    let subject = Memo::new(move |_| playground.caption.with(|caption| caption.subject));
+    // The nodes at fault for a violation already have a red ring.
+    let subject = Memo::new(move |_| {
+        if playground.violation.with(Option::is_some) { None } else { playground.caption.with(|it| it.subject) }
+    });
     let halo = move |stage: &Stage, layout: &Layout| {
         playground.board_revision.track();
         subject.get().map(|subject| draw::halo(stage, layout, subject)).unwrap_or_default()

@@ -42,6 +42,7 @@ fn another_variant_keeps_the_names_and_does_not_wait_for_the_guide() {
     };
     assert_eq!(changed("")["names"]["n1"], "Paris");
     assert_eq!(changed("lab=gossip")["set"]["quiet-start"], "off");
+    assert_eq!(changed("lab=cap&set.customer-every-ms=77")["set"]["customer-every-ms"], 77);
 }
 
 #[test]

@@ -69,6 +69,8 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     opens_with: &[("post-every-ms", "200"), ("latency-ms", "35..50"), ("keep-entries", "12")],
+    // Five long logs would crowd the first screen.
+    plain_settings: &[("post-every-ms", "350")],
     ops: &[POST, READ],
     metrics: ReplicationMetrics::IDS,
     speed: 0.07,

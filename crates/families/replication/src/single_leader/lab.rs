@@ -153,8 +153,6 @@ static INFO: LabInfo = LabInfo {
 
 /// Where it opens, in µs: by then there are a few posts.
 const OPENING_US: u64 = 1_000_000;
-/// Majority commit shows five logs, so it opens while they are shorter.
-const MAJORITY_OPENING_US: u64 = 600_000;
 
 /// How long sweeps make faults, in µs, and how long they wait after that.
 const CHAOS_US: u64 = 6_000_000;
@@ -265,8 +263,7 @@ impl Lab for ReplicationLab {
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
-        let config = world.config();
-        config.delay_us + if config.mode == Mode::Majority { MAJORITY_OPENING_US } else { OPENING_US }
+        OPENING_US + world.config().delay_us
     }
 
     fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
