@@ -32,7 +32,7 @@ async function expectReplaced(page, old) {
   expect(elected.detail.term).toBeGreaterThan(stuck.detail.term);
   expect(now.nodes.filter((node) => node.role === "follower" && node.detail.leader === elected.id)).toHaveLength(3);
   await expect(page.getByRole("button", { name: `${old}, leader, term ${stuck.detail.term}, still believes it leads` })).toBeVisible();
-  await expect(page.getByRole("button", { name: new RegExp(`^${elected.id}, leader, term ${elected.detail.term}, holds a crown: term ${elected.detail.term},`) })).toBeVisible();
+  await expect(page.getByRole("button", { name: new RegExp(`^${elected.id}, leader, term ${elected.detail.term}, holds a crown: term ${elected.detail.term}(,|$)`) })).toBeVisible();
   expect(now.verdicts.filter((verdict) => verdict.status === "violated")).toEqual([]);
 }
 
