@@ -280,13 +280,13 @@ test.describe("on a phone", () => {
     expect(first.branch).toBe("a");
     expect(first.digest).not.toBe(second.digest);
     await expectAccessible(page, ".popover");
-    for (const name of ["Reset", "Step back", "Previous fault"]) expect((await button(page, name).boundingBox()).height, name).toBeGreaterThanOrEqual(44);
+    for (const name of ["Step", "Step back", "Previous fault"]) expect((await button(page, name).boundingBox()).height, name).toBeGreaterThanOrEqual(44);
     await page.locator("header .space").dispatchEvent("pointerdown");
     await expect(button(page, "Previous fault")).toBeHidden();
     // The bar stays low, and its buttons are large enough for a finger.
     const bar = await page.locator("footer").boundingBox();
     expect(bar.height).toBeLessThanOrEqual(60);
-    for (const name of ["Play", "Step", /^Speed: /]) {
+    for (const name of ["Play", /Details$/, /^Speed: /]) {
       const { width, height } = await button(page, name).boundingBox();
       expect(Math.min(width, height), String(name)).toBeGreaterThanOrEqual(44);
     }

@@ -121,7 +121,10 @@ fn a_setting_that_restarts_the_run_keeps_the_guides_button_pressed() {
     let clients = session.run().entry.info.params.iter().find(|param| param.key == "clients").unwrap();
     let mut restarted = session.restarted_with(clients, Setting::number(4)).open().unwrap();
     restarted.seek(3_000_000);
-    assert_eq!((restarted.goal().title.as_str(), restarted.is_free_play()), ("The wait-for graph has a cycle.", false));
+    assert_eq!(
+        (restarted.goal().title.as_str(), restarted.is_free_play()),
+        ("The transfers wait for each other in a cycle.", false)
+    );
 }
 
 #[test]

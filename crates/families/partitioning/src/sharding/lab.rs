@@ -56,7 +56,7 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Trigger::Note("hot-shard"),
-            "That is a hot shard.",
+            "The router sends the writes to a hot shard.",
             "Can you cool it down? Drag a boundary, or add a shard.",
         )
         .with_actions(&[action("Go to 5 shards", || vec![cmd::request("r1", Op::Reshard(5))])]),

@@ -57,7 +57,7 @@ static INFO: LabInfo = LabInfo {
         ),
         hint(
             Trigger::Note("new-chain"),
-            "The crashed server was removed.",
+            "The config service cut out the dead server.",
             "No committed write was lost. Requests resume once everyone knows the new chain.",
         )
         .with_actions(&[action("Restart Server D", || vec![cmd::restart("n4")])]),

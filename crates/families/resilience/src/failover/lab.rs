@@ -61,7 +61,7 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Trigger::Note("failed-over"),
-            "A standby has taken over.",
+            "A standby took over, with the writes it had.",
             "Any write that never reached it is lost. Can the primary move back without a loss?",
         )
         .with_actions(&[action("Repair US East", || {

@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
         ),
         hint(
             Trigger::Note("deadlocked"),
-            "The wait-for graph has a cycle.",
+            "The transfers wait for each other in a cycle.",
             "Nothing has crashed, but no transfer in the cycle can finish until one is aborted.",
         )
         .with_actions(&[action("Detect deadlocks", || vec![cmd::set(Config::STRATEGY, Strategy::Detect)])])

@@ -33,7 +33,7 @@ impl RaceScene {
             return Some(Callout::new(memory, format!("Thread {} overwrote another’s update.", thread + 1), text));
         }
         if let Some((thread, loaded)) = threads.clone().find_map(|it| Some((it, self.stale_value(it, world)?))) {
-            let text = format!("It loaded {loaded}, and the counter has changed since.");
+            let text = format!("It loaded {loaded} before the counter changed, and its result builds on that.");
             return Some(Callout::new(register(thread), format!("Thread {}’s register is stale.", thread + 1), text));
         }
         if threads.filter(|&thread| !held_locks(machine, program, thread).is_empty()).count() > 1 {

@@ -18,7 +18,10 @@ fn a_stale_register_overwrites_the_counter() {
     save(&session, "key");
     assert_eq!(callout_title(&session), "Thread 1’s register is stale.");
     // The tour asks what it will store.
-    assert_eq!(scene(&session).callout.unwrap().text, "It loaded 0, and the counter has changed since.");
+    assert_eq!(
+        scene(&session).callout.unwrap().text,
+        "It loaded 0 before the counter changed, and its result builds on that."
+    );
     assert_eq!(headline_values(&session), ["2 of 6", "0"]);
     session.seek(9_400);
     save(&session, "lost");

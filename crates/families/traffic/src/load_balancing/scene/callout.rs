@@ -141,7 +141,7 @@ fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Callout> {
         None => {
             let is_news = world.time_us() < hotspots.last_seen_us? + DRAINED_NEWS_US;
             let has_fresh_counts = policy.compares_load() && world.config().counts_us == 0;
-            (is_news && has_fresh_counts).then(|| at_balancer("The long queue has drained.", rule))
+            (is_news && has_fresh_counts).then(|| at_balancer("No single server is swamped any more.", rule))
         }
     }
 }

@@ -168,7 +168,7 @@ fn reply_callout(question: Reading, reply: Reading, names: &Names, shows_lamport
     let (order, clock, verdict) = match reply.wall_ms.cmp(&question.wall_ms) {
         Ordering::Less => ("sorts before", "slower clock", "Only by wall clock"),
         Ordering::Equal => ("ties with", "slower clock", "Only by wall clock"),
-        Ordering::Greater => ("sorts after", "clock", "Both clocks agree"),
+        Ordering::Greater => ("sorts after", "clock", "That holds on both clocks"),
     };
     let text = if shows_lamport {
         format!(

@@ -71,7 +71,7 @@ fn two_choices_show_within_seconds_however_long_the_run() {
         let mut session = switched.session_at_ms(press_ms);
         let before = scene(&session);
         assert_eq!(title(&before), "The balancer steers around long queues.");
-        while title(&scene(&session)) != "The long queue has drained." {
+        while title(&scene(&session)) != "No single server is swamped any more." {
             session.seek(session.time_us() + 50_000);
             assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 10e6, "after {press_ms} ms");
         }
