@@ -17,6 +17,8 @@ const STAGE_HEIGHT_MIN = 240;
 const TOUR_STAGE_HEIGHT_MIN = 200;
 
 const CONTROLS_MAX = 15;
+/** An editor opens with the panel, which adds its tabs, its close button and Find a bug. */
+const EDITOR_CONTROLS_MAX = CONTROLS_MAX + 3;
 
 /** What is wrong with the page as it stands. */
 function faults(stageMin) {
@@ -99,13 +101,15 @@ async function measure(page, sizes, stageMin = STAGE_HEIGHT_MIN) {
 }
 
 for (const { id } of selectedLabs) {
-  test(`${id} opens with at most ${CONTROLS_MAX} controls, and fits into every window`, PER_LAB, async ({ page }) => {
+  test(`${id} opens with few controls, and fits into every window`, PER_LAB, async ({ page }) => {
     await open(page, `?lab=${id}&paused=1`);
     await expect(page.getByRole("button", { name: /^Speed: / })).toBeVisible();
     await expect(statusChip(page)).toBeVisible();
     const names = await page.evaluate(visibleControls);
     expect(names).toEqual(expect.arrayContaining(["Play", "Time", "More", expect.stringContaining("Details")]));
-    expect.soft(names.length, names.join(", ")).toBeLessThanOrEqual(CONTROLS_MAX);
+    const hasEditor = await page.locator("#tab-script, #tab-system").isVisible();
+    expect(names.includes("Panel")).toBe(hasEditor);
+    expect.soft(names.length, names.join(", ")).toBeLessThanOrEqual(hasEditor ? EDITOR_CONTROLS_MAX : CONTROLS_MAX);
     // With the lab's own panes, whose columns are measured too.
     await openTab(page, "Inspect");
     expect(await measure(page, WINDOWS)).toEqual({});

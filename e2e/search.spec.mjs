@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { use } from "./controls.mjs";
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
 import { letThrough } from "./routes.mjs";
 import { PER_LAB, selectedLabs } from "./selection.mjs";
 import { filesOf } from "./systems.mjs";
@@ -96,7 +96,9 @@ test("no search inherits the settings of a recording or a tour, and the next run
     const recording = recordings.find(({ set = {} }) => Object.keys(set).length > 0);
     if (!recording) continue;
     await page.evaluate(({ lab, variant }) => netsplit.load({ lab, variant }), recording);
-    // Some variants have broken by their opening moment, and the violation then hides the button.
+    // Some variants have broken by their opening moment, and the violation then replaces the button.
+    await settled(page);
+    if (await page.locator("[data-source=violation]").count()) continue;
     await page.locator(".demonstrate").dispatchEvent("click");
     await page.waitForFunction(() => Object.keys(netsplit.run().set).length > 0);
     await page.evaluate(() => netsplit.pause());
