@@ -105,6 +105,7 @@ test("each has its own verdicts", async ({ page }) => {
   await seek(page, 0);
   await seek(page, run.end.time_us + 200_000);
   await second.getByRole("button", { name: "Causes" }).click();
+  await second.getByRole("button", { name: /^Result/ }).click();
   expect((await state(page)).time_us).toBe(run.end.time_us);
 });
 

@@ -119,6 +119,8 @@ test.describe("on a phone", () => {
   test("a selected card shows the details that it dropped", async ({ page }) => {
     await page.setViewportSize({ width: 390, height: 520 });
     await open(page, LAB);
+    await page.getByRole("switch", { name: "Stall before deciding" }).check();
+    await seek(page, 1_000_000);
     await expect(page.locator(".scene-node").nth(1)).not.toContainText("Pending");
     await expect(nodeButton(page, "n2")).toHaveAccessibleName(/^n2, Alice’s bank, .*Balance: \$\d+/);
     await nodeButton(page, "n2").tap();

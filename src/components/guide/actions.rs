@@ -44,7 +44,11 @@ fn button(action: Action, offered: Memo<Vec<Action>>) -> AnyView {
         Action::BackToGuide => "Back to the guide".to_owned(),
     };
     let leads_on = move |action: &Action| match action {
-        Action::Step(_) => playground.guide_step.with(|step| step.goal.pressed.is_empty()),
+        // After a press, only a later button leads on.
+        Action::Step(label) => playground.guide_step.with(|step| {
+            let position = |wanted| step.goal.actions.iter().position(|(label, _)| *label == wanted);
+            position(*label) > position(step.goal.pressed)
+        }),
         Action::BackToGuide => false,
         Action::TryAgain | Action::Tour(_) | Action::ShowBug => true,
     };
