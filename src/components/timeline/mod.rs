@@ -35,7 +35,7 @@ pub struct Axis {
     width: RwSignal<f64>,
     /// Somebody holds the slider, so nothing may move under the hand.
     held: RwSignal<bool>,
-    /// What the thing under the pointer or in focus is.
+    /// The tooltip for the hovered or focused mark or band.
     hint: RwSignal<Option<String>>,
     /// What came of a jump, and the time at which it is worth saying.
     notice: RwSignal<Option<(u64, String)>>,
