@@ -19,19 +19,31 @@ impl Session {
 
     /// The display names, or `None` if all nodes go by their ids.
     pub(super) fn unique_names(&self) -> Option<Names> {
-        let ids = (0..self.initial as u32).map(NodeId);
-        let name = |id| self.core.identity(id, &self.names).name;
-        let names: Vec<String> = ids.clone().map(name).collect();
-        let is_unique = |name: &String| !name.is_empty() && names.iter().filter(|other| *other == name).count() == 1;
-        names.iter().any(is_unique).then(|| {
-            // Nodes that are added later keep their ids, which must not be counted on from the display names.
-            let all = self.names.first(self.initial).with_added(lab::command::ADDED_MAX);
-            let shown = (0..all.len()).map(|index| match names.get(index).filter(|name| is_unique(name)) {
-                Some(name) => name.clone(),
-                None => all.of(NodeId(index as u32)).to_owned(),
-            });
-            check::Names::new(shown).into()
-        })
+        let name = |index| self.core.identity(NodeId(index), &self.names).name;
+        let names: Vec<String> = (0..self.names.len() as u32).map(name).collect();
+        let unique_name = |index: usize| {
+            let name = names.get(index)?;
+            // An added node takes no name away from an earlier one.
+            let uses = names.iter().take(self.initial.max(index + 1)).filter(|other| *other == name).count();
+            (!name.is_empty() && uses == 1).then_some(name.as_str())
+        };
+        (0..self.initial).find_map(unique_name)?;
+        // Nodes that are yet to be added have ids, which must not be counted on from the display names.
+        let all = self.names.first(self.initial).with_added(lab::command::ADDED_MAX);
+        let shown = (0..all.len()).map(|index| unique_name(index).unwrap_or(all.of(NodeId(index as u32))).to_owned());
+        Some(check::Names::new(shown).into())
+    }
+
+    /// Gives ids and display names to `count` more nodes.
+    pub(super) fn add_names(&mut self, count: usize) {
+        if count == 0 {
+            return;
+        }
+        self.names = self.names.with_added(count as u32);
+        self.renames = self.build_renames();
+        if self.display_names.is_some() {
+            self.display_names = self.unique_names();
+        }
     }
 
     /// The names that sentences use as their subjects, in id order.
@@ -84,7 +96,7 @@ impl Session {
         if !pairs.is_empty()
             && let Some(lab_names) = self.unique_names()
         {
-            for node in (0..self.initial as u32).map(NodeId) {
+            for node in (0..self.names.len() as u32).map(NodeId) {
                 let custom = pairs.iter().find(|(id, _)| id == self.names.of(node));
                 let name = custom.map_or(lab_names.of(node), |(_, name)| name).to_owned();
                 pairs.push((lab_names.of(node).to_owned(), name));
@@ -126,14 +138,14 @@ impl Session {
 }
 
 /// Replaces each word that is a node's id. Quoted text, keys (`n1=5`) and compound ids (`n1:3`, `n1.2`) are data, and stay.
-fn replace_ids(text: &str, ids: &check::Names, names: &check::Names) -> String {
+fn replace_ids(text: &str, ids: &Names, names: &check::Names) -> String {
     replace_words(text, &|rest| {
         let word = &rest[..word_length(rest)];
         // Ids without a number, such as `registry`, are ordinary words too.
         if !word.ends_with(|letter: char| letter.is_ascii_digit()) {
             return None;
         }
-        let name = names.of(NodeId(ids.first().position(|id| id == word)? as u32));
+        let name = names.of((0..ids.len() as u32).map(NodeId).find(|&node| ids.of(node) == word)?);
         (!text.contains(name)).then_some((word.len(), name))
     })
 }
@@ -142,7 +154,7 @@ fn replace_ids(text: &str, ids: &check::Names, names: &check::Names) -> String {
 mod tests {
     #[test]
     fn ids_become_names_and_data_stays() {
-        let (ids, names) = (check::Names::servers(2), check::Names::new(["Cache", "Store"].map(String::from)));
+        let (ids, names) = (check::Names::servers(2).into(), check::Names::new(["Cache", "Store"].map(String::from)));
         let replace = |text| super::replace_ids(text, &ids, &names);
         assert_eq!(replace("n1’s link n1→n2 is cut: ask n2."), "Cache’s link Cache→Store is cut: ask Store.");
         for data in ["n12 on1 n1=5 x=n1 n1:3", "the key “n1” and \"n2\"", "Cache (n1)"] {

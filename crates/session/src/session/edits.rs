@@ -213,7 +213,7 @@ impl Session {
         let fork_us = differ.map(|stamped| stamped.at_us).min().unwrap_or(fork_us);
         let more =
             (self.initial + command::added(&run.commands, self.initial) as usize).saturating_sub(self.names.len());
-        self.names = self.names.with_added(more as u32);
+        self.add_names(more);
         let info = self.run.entry.info;
         self.core.revise(&run.commands, fork_us, &self.names.with_added(ADDED_MAX), info)?;
         self.core.spans().fork(self.step_count(), self.time_us());

@@ -262,7 +262,7 @@ impl Session {
         self.check_capacity(1)?;
         if let Command::AddNode(node) = command {
             let more = (node.index() + 1).saturating_sub(self.names.len());
-            self.names = self.names.with_added(more as u32);
+            self.add_names(more);
         }
         if let Command::Message { id, .. } = &command {
             let kind = self.core.in_flight(None).into_iter().find(|in_flight| in_flight.flight.id == *id);

@@ -34,6 +34,14 @@ fn it_opens_with_the_papers_ring_fingers_and_lookup() {
 }
 
 #[test]
+fn an_added_node_goes_by_its_identifier() {
+    let mut session = ring().session_at_ms(10).with_display_names();
+    session.execute(&lab::command::NamedCommand::AddNode("n11".into())).unwrap();
+    assert_eq!(session.subjects()[10], "Node 26");
+    assert_eq!(session.with_names("n11 is down"), "Node 26 is down");
+}
+
+#[test]
 fn the_mean_path_is_about_half_the_logarithm() {
     for (nodes, bits) in [(8_u32, 16), (16, 16), (32, 16), (64, 16), (32, 6), (64, 6)] {
         let run = ring().set(&format!("nodes={nodes} bits={bits} lookup-ms=100")).run_until_ms(4_000);
