@@ -96,6 +96,18 @@ test("a move without an answer of its own gets the lab's callout, and can be und
   await expect(words(page)).toContainText("Draw a line");
 });
 
+test("the arrow keys turn the steps after a tap", async ({ page }) => {
+  const index = await openStep(page, "partitions-explained", "Buy in London");
+  const step = () => tour(page).then((it) => it.index);
+  await nodeButton(page, "n1").click();
+  await expect.poll(step).toBe(index + 1);
+  await expect(next(page)).toBeFocused();
+  await page.keyboard.press("ArrowLeft");
+  await expect.poll(step).toBe(index);
+  await page.keyboard.press("ArrowRight");
+  await expect.poll(step).toBe(index + 1);
+});
+
 test("the keyboard cuts the leader off link by link", async ({ page }) => {
   const index = await openStep(page, "elections-explained", "Cut Tokyo off");
   await page.getByRole("switch", { name: "Link n1–n3" }).press("Enter");

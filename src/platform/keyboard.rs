@@ -11,6 +11,9 @@ const FIELDS: &str = "input, select, textarea, [role=dialog], [role=menu], [role
 /// Elements that handle Space, Enter and the arrow keys, but no letters.
 const BUTTONS: &str = "button, a, summary, [role=button], [role=switch]";
 
+/// An explainer keeps the focus on its buttons, so those leave the arrow keys to its steps.
+const SLIDES: &str = ".explainer";
+
 /// Elements that have an undo of their own, or that hide the run.
 const EDITORS: &str =
     "input:not([type=range], [type=checkbox], [type=radio]), textarea, [contenteditable], dialog, [aria-modal]";
@@ -40,10 +43,10 @@ pub fn on_shortcut(then: impl Fn(&str) -> bool + 'static) -> Guard {
             return;
         }
         let key = event.key();
-        let presses = matches!(key.as_str(), " " | "Enter") || key.starts_with("Arrow");
         let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
         let within =
             |selector| target.as_ref().is_some_and(|element| element.closest(selector).ok().flatten().is_some());
+        let presses = matches!(key.as_str(), " " | "Enter") || key.starts_with("Arrow") && !within(SLIDES);
         let taken = within(FIELDS) || presses && within(BUTTONS);
         if !taken && then(&key) {
             event.prevent_default();
