@@ -80,6 +80,10 @@ impl Plot<'_> {
                 continue;
             }
             let path = &mut paths[class as usize];
+            if class == Class::Quiet && self.is_conversation && routes.len() <= ARROWS_SOME {
+                fine_arrow(path, route.from, route.until, message.to.is_some());
+                continue;
+            }
             let head = class != Class::Quiet && class != Class::Lost && !(class == Class::Dim && crowded);
             arrow(path, route.from, route.until, head && message.to.is_some());
             if class == Class::Lost {

@@ -82,12 +82,17 @@ impl<'a> Labeler<'a> {
         }
     }
 
-    /// Names a cut, just before its barrier starts.
+    /// Names a cut, just before its barrier starts, or beside the barrier if that covers fewer arrows.
     pub fn label_cut(&mut self, text: &str, from: f64, across: f64) {
         let size = (Font::SMALL_BOLD.width(text) + 12.0, 18.0);
-        let center = self.viewport.spot(from - self.viewport.along_across(size).0 / 2.0, across);
-        let rect = Rect::around(center, size.0, size.1).within(&self.bounds);
-        if self.is_free(&rect) {
+        let (length, thickness) = self.viewport.along_across(size);
+        let places =
+            [(from - length / 2.0, across), (from + length / 2.0, across + thickness)].map(|(along, across)| {
+                Rect::around(self.viewport.spot(along, across), size.0, size.1).within(&self.bounds)
+            });
+        if let Some(rect) =
+            places.into_iter().filter(|rect| self.is_free(rect)).min_by_key(|rect| self.arrows_under(rect))
+        {
             self.taken.push(rect);
             self.layers[0].rect(rect, 5.0, fill(Color::FaultGround).stroke(Color::Fault, 1.0));
             self.layers[0].text(rect.center(), text, Font::SMALL_BOLD, Anchor::Middle, Color::Fault);

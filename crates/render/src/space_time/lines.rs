@@ -90,8 +90,8 @@ impl Plot<'_> {
         barriers
     }
 
-    /// The position of the barrier at which a lost message ends, if it was sent over a cut link.
-    pub(super) fn blocking_cut(&self, message: &Message) -> Option<f64> {
+    /// The outage that blocked a lost message, and the position of the first barrier in its way.
+    pub(super) fn blocking_cut(&self, message: &Message) -> Option<(&Outage, f64)> {
         let (sent_us, outages) = (self.event(message.from?).time_us, &self.diagram.outages);
         let outage = outages[..outages.partition_point(|it| it.from_us <= sent_us)].last()?;
         if outage.until_us.is_some_and(|until_us| until_us < sent_us) || !outage.cuts(message.sender, message.receiver)
@@ -100,7 +100,7 @@ impl Plot<'_> {
         }
         let (from, to) = (self.lane(message.sender), self.lane(message.receiver));
         let crossed = self.barriers(outage).into_iter().filter(|across| (from.min(to)..from.max(to)).contains(across));
-        crossed.reduce(if from < to { f64::min } else { f64::max })
+        Some((outage, crossed.reduce(if from < to { f64::min } else { f64::max })?))
     }
 
     fn describe(&self, outage: &Outage) -> String {

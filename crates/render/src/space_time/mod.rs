@@ -234,21 +234,10 @@ impl Plot<'_> {
     /// The arrow of a message; none where nothing of it can be seen.
     fn route(&self, viewport: &Viewport, message: &Message) -> Option<Route> {
         let sent = self.moment(message.from?);
-        let (low, high) = (self.lane(message.sender), self.lane(message.receiver));
-        // Nothing is known of an end that is not there; a stub says so.
+        let high = self.lane(message.receiver);
         let (until, expected) = match (message.to, message.lost) {
             (Some(to), _) => (self.moment(to), None),
-            (None, true) => {
-                let begin = viewport.place(sent);
-                let far = begin + (high - low).abs() * if self.is_conversation { 1.0 } else { 0.35 };
-                if far < 0.0 || begin > viewport.along {
-                    return None;
-                }
-                let share = self.blocking_cut(message).map_or(STUB, |across| (across - low) / (high - low));
-                let end = (begin + (far - begin) * share, low + (high - low) * share);
-                let from = self.spot(viewport, message.from?);
-                return Some(Route { from, until: viewport.spot(end.0, end.1), expected: None });
-            }
+            (None, true) => return self.lost_route(viewport, message),
             (None, false) => match message.due_us.filter(|_| self.columns.is_empty()) {
                 Some(due_us) => (self.now.0.max(sent), Some(self.scale.moment(due_us as f64).max(self.now.0))),
                 None => (self.now.0.max(sent) + (viewport.until - viewport.from) * 0.02, None),
@@ -270,6 +259,25 @@ impl Plot<'_> {
         let end = viewport.spot(viewport.place(until), low + (high - low) * share);
         let goal = expected.map(|due| viewport.spot(viewport.place(due), high));
         Some(Route { from: viewport.spot(viewport.place(sent), low), until: end, expected: goal })
+    }
+
+    /// The stub of a lost message. It ends on the cut that blocked it, if any. In a conversation it never ends in the future.
+    fn lost_route(&self, viewport: &Viewport, message: &Message) -> Option<Route> {
+        let (low, high) = (self.lane(message.sender), self.lane(message.receiver));
+        let (begin, now) = (viewport.place(self.moment(message.from?)), viewport.place(self.now.0));
+        let length = (high - low).abs() * if self.is_conversation { 1.0 } else { 0.35 };
+        if begin + length < 0.0 || begin > viewport.along {
+            return None;
+        }
+        let cut = self.blocking_cut(message);
+        let share = cut.map_or(STUB, |(_, across)| (across - low) / (high - low));
+        let mut end = begin + length * share;
+        if self.is_conversation && self.columns.is_empty() && begin <= now {
+            let healed_us = cut.and_then(|(outage, _)| outage.until_us);
+            end = end.min(healed_us.map_or(now, |us| viewport.place(self.scale.moment(us as f64))));
+        }
+        let until = viewport.spot(end, low + (high - low) * share);
+        Some(Route { from: self.spot(viewport, message.from?), until, expected: None })
     }
 }
 

@@ -32,16 +32,19 @@ impl Plot<'_> {
             let first = line.partition_point(|&event| self.moment(event) < viewport.from).saturating_sub(LOOK_BACK);
             let end = line.partition_point(|&event| self.moment(event) <= viewport.until);
             let mut waits: Vec<(Wait, u32)> = Vec::new();
+            let mut intervals = Vec::new();
             for &event in line.iter().take(end).skip(first) {
                 let Some(annotation) = &self.event(event).annotation else { continue };
                 if let Some(interval) = annotation.interval {
-                    self.draw_interval(top, viewport, labeler, event, interval);
+                    intervals.push(self.draw_interval(viewport, labeler, event, interval));
                 }
                 for wait in waits.extract_if(.., |(wait, _)| Some(wait.id) == annotation.ends) {
                     self.draw_wait(&mut out, viewport, labeler, wait, self.moment(event));
                 }
                 waits.extend(annotation.starts.map(|wait| (wait, event)));
             }
+            // Of overlapping intervals, only the first has its label inside, so it goes on top.
+            top.0.extend(intervals.into_iter().rev().flatten());
             for wait in waits {
                 self.draw_wait(&mut out, viewport, labeler, wait, self.now.0);
             }
@@ -61,19 +64,19 @@ impl Plot<'_> {
 
     fn draw_interval(
         &self,
-        out: &mut Drawing,
         viewport: &Viewport,
         labeler: &mut Labeler<'_>,
         event: u32,
         interval: Interval,
-    ) {
+    ) -> Vec<Figure> {
+        let mut out = Drawing::default();
         let ((x, lane), process) = (self.spot(viewport, event), self.event(event).process);
         let [from, until] =
             [interval.from_us, interval.until_us].map(|us| viewport.place(self.scale.moment(us as f64)));
         // An interval of zero length stays visible.
         let (from, until) = ((from - 2.0).max(viewport.line_start()), (until + 2.0).min(viewport.along));
         if until <= from {
-            return;
+            return out.0;
         }
         let y = lane - self.interval_rise(viewport);
         let bar = Rect::new(from, y - BAR / 2.0, until - from, BAR);
@@ -92,6 +95,7 @@ impl Plot<'_> {
                 [0.0, BAR].map(|dx| (bar.center().0 + dx, y - BAR)).to_vec(),
             );
         }
+        out.0
     }
 
     fn draw_wait(

@@ -27,7 +27,7 @@ pub(super) fn arrow(path: &mut String, (x, y): Spot, (x2, y2): Spot, head: bool)
     );
 }
 
-/// A line with a small head, where there are many.
+/// A line with a small head, for a faint message or one among many.
 pub(super) fn fine_arrow(path: &mut String, (x, y): Spot, (x2, y2): Spot, head: bool) {
     let length = (x2 - x).hypot(y2 - y);
     if !head || length < 16.0 {

@@ -1,7 +1,7 @@
 //! Geometry, hit testing and size limits of the diagram.
 
 use super::*;
-use view::lens::space_time::Stamp;
+use view::lens::space_time::{Outage, Stamp};
 use view::narration::Weight;
 
 /// A1 sends to B; B2 receives; A3; C4; C5 receives from B2.
@@ -71,6 +71,22 @@ fn a_place_is_a_moment_and_back() {
         assert!((moved.place(moved.from) - viewport.place(0.0)).abs() < 1e-9);
         assert!((viewport.place(30.0) - moved.place(30.0) - 80.0).abs() < 1e-9);
     }
+}
+
+#[test]
+fn a_lost_message_ends_on_its_cut_and_not_in_the_future() {
+    let end = |now_us: f64, until_us| {
+        let mut diagram = five();
+        (diagram.messages[1].to, diagram.messages[1].lost) = (None, true);
+        diagram.outages.push(Outage { from_us: 0, until_us, links: vec![(1, 2)] });
+        let index = diagram.index();
+        let plot = plot(&diagram, &index, &[0.0, 100.0, 300.0], &[]);
+        let plot = Plot { now: (now_us, 6), is_conversation: true, ..plot };
+        plot.route(&wide(), &diagram.messages[1]).unwrap().until
+    };
+    assert_eq!(end(60.0, None), (wide().place(20.0) + 100.0, 200.0));
+    assert_eq!(end(21.0, None), (wide().place(21.0), 200.0));
+    assert_eq!(end(60.0, Some(22)), (wide().place(22.0), 200.0));
 }
 
 #[test]
