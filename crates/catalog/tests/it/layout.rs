@@ -233,3 +233,13 @@ fn the_latency_curve_takes_a_third_of_a_laptop_s_stage() {
     });
     assert!(axis.y - title.y > stage.placement.unwrap().size.1 / 3.0, "{title:?} {axis:?}");
 }
+
+#[test]
+fn a_tally_names_its_subject_on_a_phone() {
+    let mut session = Run::of_opening(crate::systems::entry("pbft")).unwrap().open().unwrap();
+    session.seek(85_000);
+    let mut stage = session.stage();
+    let layout = Arranger::default().arrange(&mut stage, Viewport::page(390.0, 412.0)).unwrap();
+    let figures = draw::node(&stage, &layout, 1);
+    assert!(figures.iter().any(|it| matches!(it, Figure::Text { text, .. } if text == "Pay Bob")));
+}

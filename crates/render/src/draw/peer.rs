@@ -13,6 +13,9 @@ use crate::marks;
 use crate::rect::Rect;
 use crate::text::Font;
 
+/// The distance between a tally's dots when they share one line with its subject.
+const COMPACT_PITCH: f64 = 13.0;
+
 pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
     let halted = card.status.as_ref().filter(|it| matches!(it.kind, StatusKind::Crashed | StatusKind::Paused));
@@ -48,6 +51,14 @@ fn draw_tally(out: &mut Drawing, tally: &Tally, hue: Option<u32>, note: Rect) {
         out.rect(Rect::around((x, y), text_width.max(dots_width), note.height), 7.0, fill(Color::Panel));
         out.text((x, y - 8.5), &tally.text, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         draw_dots(out, tally, hue, (x, y + 8.5), pitch);
+    } else if let Some((subject, _)) = tally.text.split_once(':')
+        && let dots_width = COMPACT_PITCH * tally.of as f64
+        && let line = Rect::around((x, y), Font::SMALL_BOLD.width(subject) + dots_width + 10.0, 20.0)
+        && line.width <= note.width
+    {
+        out.rect(line, 7.0, fill(Color::Panel));
+        out.text((line.x + 4.0, y), subject, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        draw_dots(out, tally, hue, (line.right() - 3.0 - dots_width / 2.0, y), COMPACT_PITCH);
     } else {
         out.rect(Rect::around((x, y), dots_width, 20.0), 7.0, fill(Color::Panel));
         draw_dots(out, tally, hue, (x, y), pitch);
