@@ -34,9 +34,7 @@ static INFO: LabInfo = LabInfo {
         "safe time",
     ],
     prompt: ("T2 starts after T1. Is its timestamp always larger?", "Drag a clock to skew it."),
-    actions: &[action("Skew both clocks", || {
-        vec![cmd::clock("n1", 6_000, 0), cmd::clock("n2", -6_000, 0), cmd::request("n1", Op::WriteAndCall(NodeId(1)))]
-    })],
+    actions: &[action("Skew both clocks", || with_skewed_clocks(cmd::request("n1", Op::WriteAndCall(NodeId(1)))))],
     prompt_allows: &["write-and-call"],
     hints: &[
         hint(
@@ -45,7 +43,7 @@ static INFO: LabInfo = LabInfo {
             "T1 stayed hidden until its timestamp had passed everywhere. That is commit wait.",
         )
         .allowing(&["write-and-call"])
-        .with_actions(&[action("Trust the clocks", || vec![cmd::set(Config::UNCERTAINTY_MS, 0)])]),
+        .with_actions(&[action("Trust the clocks", || with_skewed_clocks(cmd::set(Config::UNCERTAINTY_MS, 0)))]),
         hint(
             Trigger::Note("reversed"),
             "T2 came later, but its timestamp is smaller.",
@@ -104,6 +102,11 @@ static INFO: LabInfo = LabInfo {
     opening_lenses: &[LensKind::Pane(&SHARDS), LensKind::Checks],
     ..LabInfo::BASE
 };
+
+/// Both of the guide's first steps set the clocks, because a reader can pass the first with a write of their own.
+fn with_skewed_clocks(command: cmd::LabCommand) -> Vec<cmd::LabCommand> {
+    vec![cmd::clock("n1", 6_000, 0), cmd::clock("n2", -6_000, 0), command]
+}
 
 /// The end of the opening example.
 const EXAMPLE_END_US: u64 = 44_000;
