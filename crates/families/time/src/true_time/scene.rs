@@ -41,7 +41,7 @@ fn callout(Finished { node, transaction, .. }: Finished, world: &World<Region>) 
     };
     Some(Callout::new(
         Target::Node(node.index()),
-        format!("T1 took {}, and then T2 took {}.", ms(first), ms(transaction.timestamp)),
+        format!("T1 got timestamp {}, and then T2 got {}.", ms(first), ms(transaction.timestamp)),
         text,
     ))
 }

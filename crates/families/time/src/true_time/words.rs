@@ -60,7 +60,7 @@ fn started(
     event(format!("gives {name} the timestamp {timestamp}"))
         .because(format!("its clock says {} to {}", ms(now.earliest), ms(now.latest)))
         .drawn(
-            format!("{} takes {timestamp}", name.trim_start_matches("a ")),
+            format!("{} gets {timestamp}", name.trim_start_matches("a ")),
             Annotation { interval: Some(Interval { from_us, until_us, label }), starts, ..Dot::Bubble.into() },
         )
 }

@@ -61,7 +61,7 @@ fn draw_card(out: &mut Drawing, title: &str, position: u32, entries: &[Entry], r
         let y = card.y + TITLE_HEIGHT + (index as f64 + 0.5) * pitch;
         highlight(out, entry, Rect::around((card.center().0, y), card.width - 2.0 * PADDING, pitch - 2.0));
         out.text((left, y), &format!("{position} + {}", entry.offset), Font::BODY, Anchor::Start, Color::Ink);
-        out.text((right, y), &entry.target, Font::BODY_BOLD, Anchor::End, Color::Ink);
+        out.text((right, y), &format!("→ {}", entry.target), Font::BODY_BOLD, Anchor::End, Color::Ink);
     }
 }
 

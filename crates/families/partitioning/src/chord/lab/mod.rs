@@ -36,7 +36,7 @@ static INFO: LabInfo = LabInfo {
             "The key’s predecessor knows the owner. How does a new node get in?",
         )
         .allowing(&["lookup", "add-node"])
-        .with_actions(&[action("Add a node", || vec![cmd::with_next_node(cmd::add_node)])
+        .with_actions(&[action("Add a server", || vec![cmd::with_next_node(cmd::add_node)])
             .then_watch("It looks up its own identifier to find its place.")]),
         hint(
             Trigger::Note("new-successor"),
