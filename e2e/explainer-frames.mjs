@@ -16,7 +16,7 @@ async function pressThrough() {
 const browser = await launch();
 const page = await browser.newPage({ baseURL: url, serviceWorkers: "block", viewport: { width: 1366, height: 650 } });
 console.log("| Explainer | Median | Slowest step |\n| --- | ---: | ---: |");
-for (const subject of ["elections", "partitions", "hashing", "clocks"]) {
+for (const subject of ["elections", "partitions", "hashing", "clocks", "bully", "byzantine", "chord", "snapshots", "true-time", "broadcast"]) {
   await open(page, `?tour=${subject}-explained`);
   await page.locator(".explainer").waitFor();
   await page.waitForTimeout(1_000);
