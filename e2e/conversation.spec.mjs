@@ -1,5 +1,6 @@
 // The gestures on the clock labs' stages, by mouse, touch and keyboard.
 import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
+import { dragFinger } from "./stage.mjs";
 
 const commands = (page) => page.evaluate(() => window.netsplit.run().commands);
 const orders = (page) => page.locator(".st-panel p");
@@ -35,14 +36,7 @@ async function mouseDrag(page, from, to, beforeRelease) {
   await page.mouse.up();
 }
 
-async function touchDrag(page, [x, y], [toX, toY], beforeRelease) {
-  const client = await page.context().newCDPSession(page);
-  const touch = (type, ...touchPoints) => client.send("Input.dispatchTouchEvent", { type, touchPoints });
-  await touch("touchStart", { x, y });
-  for (const share of [0.25, 0.5, 0.75, 1]) await touch("touchMove", { x: x + (toX - x) * share, y: y + (toY - y) * share });
-  await beforeRelease?.();
-  await touch("touchEnd");
-}
+const touchDrag = (page, from, to, beforeRelease) => dragFinger(page, [from, to], beforeRelease);
 
 for (const [device, drag, options] of [
   ["mouse", mouseDrag, {}],

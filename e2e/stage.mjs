@@ -53,7 +53,7 @@ export async function dragMouse(page, points, release = true) {
 }
 
 /** Drags one finger through the points. Playwright has only taps, but the protocol below it has touches. */
-export async function dragFinger(page, points) {
+export async function dragFinger(page, points, beforeRelease) {
   const session = await page.context().newCDPSession(page);
   const touch = (type, ...touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
   await touch("touchStart", { x: points[0][0], y: points[0][1] });
@@ -61,6 +61,7 @@ export async function dragFinger(page, points) {
     const [[x, y], [toX, toY]] = [points[index - 1], points[index]];
     for (let part = 1; part <= 6; part += 1) await touch("touchMove", { x: x + ((toX - x) * part) / 6, y: y + ((toY - y) * part) / 6 });
   }
+  await beforeRelease?.();
   // A finger that lifts while it moves starts a fling, and Chromium swallows a tap that follows it.
   await new Promise((done) => setTimeout(done, 150));
   await touch("touchEnd");
