@@ -10,11 +10,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, open } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
 import { ADDRESSES, visit } from "./released/address.mjs";
-import { sampleCalls, sampleSystemCalls } from "./released/calls.mjs";
+import { sampleCalls, sampleScenarioCalls, sampleSystemCalls } from "./released/calls.mjs";
 import { observeAttributes, sampleElement, sampleExports } from "./released/embed.mjs";
-import { observeButtons, observeFences } from "./released/fence.mjs";
+import { observeButtons, observeFences, observeStories } from "./released/fence.mjs";
 import { exportProgress, observeRecording, observeReplay, observeTalk } from "./released/files.mjs";
-import { observePackage } from "./released/package.mjs";
+import { observeFigures, observePackage } from "./released/package.mjs";
 import { breaks, merge, shapeOf } from "./released/shapes.mjs";
 import { SCENARIOS, dumpStorage, restoreStorage } from "./released/storage.mjs";
 
@@ -70,6 +70,11 @@ test("window.netsplit keeps systems, display names and sides", async ({ page }) 
   await expectShapeKept("api", "systems, names and sides", await sampleSystemCalls(page));
 });
 
+test("window.netsplit keeps scenarios and explainers", async ({ page }) => {
+  await open(page, "?lab=raft-election&paused=1");
+  await expectShapeKept("api", "scenarios and explainers", await sampleScenarioCalls(page));
+});
+
 test("getState() keeps the shape of panes, scenes and work", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
   const states = await page.evaluate(async () => {
@@ -111,6 +116,11 @@ test("a fence keeps its fields and markup", async ({ page, host }) => {
   expect(observed).toMatchObject(await released("embed", "fences", () => observed));
 });
 
+test("a fence keeps playing scenarios and Mermaid diagrams", async ({ page, host, baseURL }) => {
+  const observed = await observeStories(page, host, baseURL);
+  expect(observed).toMatchObject(await released("embed", "stories", () => observed));
+});
+
 test("a figure keeps its buttons in the prose", async ({ page, host, baseURL }) => {
   const observed = await observeButtons(page, host, baseURL);
   expect(observed).toMatchObject(await released("embed", "buttons", () => observed));
@@ -121,10 +131,17 @@ test("the package netsplit keeps its commands and script types", async ({ reques
   expect(observed).toMatchObject(await released("package", "netsplit", () => observed));
 });
 
-test("a talk of format 1 opens each of its parts", async ({ page }) => {
-  const observed = await observeTalk(page);
-  expect(observed).toMatchObject(await released("files", "talk-format-1.toml", () => observed));
+test("the package netsplit keeps rendering and checking figures", async () => {
+  const observed = observeFigures(test.info().outputDir);
+  expect(observed).toMatchObject(await released("package", "figures", () => observed));
 });
+
+for (const [file, partCount] of [["talk-format-1.toml", 5], ["talk-with-scenario.toml", 3]]) {
+  test(`${file} opens each of its parts`, async ({ page }) => {
+    const observed = await observeTalk(page, file, partCount);
+    expect(observed).toMatchObject(await released("files", file, () => observed));
+  });
+}
 
 test("netsplit open reads a recording of netsplit test", async ({ request }) => {
   const observed = await observeRecording(request);

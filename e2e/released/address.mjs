@@ -4,6 +4,7 @@ import { expect, open } from "../fixtures.mjs";
 
 const TOUR = 'format = 2\nid = "hosted"\ntitle = "Hosted"\nsummary = "A tour."\nlab = "paxos"\n[[step]]\nwords = "First."\n';
 const TALK = readFileSync(new URL("../../docs/examples/talk.toml", import.meta.url));
+const SCENARIO = readFileSync(new URL("../../fixtures/released/inputs/outage.netsplit", import.meta.url));
 const LOG = readFileSync(new URL("../../fixtures/released/inputs/shiviz.log", import.meta.url));
 
 /** Addresses, and the effects that each one has. `host` is pinned with the embed protocol. */
@@ -35,10 +36,17 @@ export const ADDRESSES = {
   '?lab=raft-election&at=900ms&until=1.2s&speed=1&do=[{"at":"1s","do":"crash","node":"n1"}]&try={"heal":{"do":[{"do":"heal-all"}]}}': [
     "commands", "time_us", "playing", "problem",
   ],
+  "?page=labs": ["list", "problem"],
+  "?page=challenges": ["list", "problem"],
+  "?page=paths": ["list", "problem"],
+  "?lab=quorum&make=1": ["lab", "make", "problem"],
+  "?tour=elections-explained&step=2": ["tourStep", "explainer", "lab", "problem"],
+  "?tour=stories/outage.netsplit": ["scenario", "lab", "names", "problem"],
+  "#scenario=raft%3A%20Oslo%2C%20Paris%2C%20Tokyo%0Asay%3A%20%C3%9Cber%0Acrash%20Oslo": ["scenario", "lab", "names", "problem"],
 };
 
 /** Effects that come from an add-on or a file, later than `netsplit.ready`, and what shows that they have come. */
-const LATE = { tour: ".tour", editor: ".editor", dialog: "dialog[open]", log: ".st-search", challenge: '[aria-label="Challenge"]', caption: ".figure-row" };
+const LATE = { tour: ".tour", editor: ".editor", dialog: "dialog[open]", log: ".st-search", challenge: '[aria-label="Challenge"]', caption: ".figure-row", make: '[aria-label="Scenario"]', scenario: ".tour-words", explainer: ".tour-words" };
 
 /** Runs in the page. Returns all effects that an address can have. */
 function effects() {
@@ -69,6 +77,10 @@ function effects() {
     caption: document.body.innerText.includes("Pinned caption"),
     guide: shows(".guide .acts"),
     talk: history.state?.talk?.name,
+    list: root.getAttribute("data-home"),
+    make: Boolean(history.state?.scenario),
+    explainer: window.netsplit.getTour()?.explainer,
+    scenario: window.netsplit.getTour()?.scenario,
   };
 }
 
@@ -77,9 +89,10 @@ export async function visit(page, address) {
   await page.route("**/lessons/hosted.toml", (route) => route.fulfill({ body: TOUR }));
   await page.route("**/talks/example.toml", (route) => route.fulfill({ body: TALK }));
   await page.route("**/logs/hosted.log", (route) => route.fulfill({ body: LOG }));
+  await page.route("**/stories/outage.netsplit", (route) => route.fulfill({ body: SCENARIO }));
   await open(page, address);
   const names = ADDRESSES[address];
-  for (const name of names.filter((name) => name in LATE)) await expect(page.locator(LATE[name])).toBeVisible();
+  for (const name of names.filter((name) => name in LATE)) await expect(page.locator(LATE[name]).first()).toBeVisible();
   if (names.includes("talk")) await expect.poll(() => page.evaluate(() => history.state?.talk)).toBeDefined();
   await expect(page.locator(".figure-opening")).toHaveCount(0);
   if (address.includes("&until=")) await expect.poll(() => page.evaluate(effects).then(({ time_us, playing }) => time_us > 1_000_000 && !playing)).toBe(true);

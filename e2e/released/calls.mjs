@@ -100,5 +100,15 @@ async function callWithSystem([before, after]) {
 
 export const sampleSystemCalls = (page) => page.evaluate(callWithSystem, [systemText("Before"), systemText("After", "9ms")]);
 
+/** Runs in the page. Returns samples of a scenario and of an explainer. */
+async function callWithScenario(text) {
+  await netsplit.loadTour(text);
+  const samples = { "getTour() of a scenario": [netsplit.getTour()], "tourUrl() of a scenario": [await netsplit.tourUrl()] };
+  await netsplit.loadTour("elections-explained");
+  return { ...samples, "getTour() of an explainer": [netsplit.getTour()] };
+}
+
+export const sampleScenarioCalls = (page) => page.evaluate(callWithScenario, "raft: Oslo, Paris, Tokyo\ncrash Oslo: Oslo is down.\n");
+
 /** Calls every method of `api`, a handle or locator, and returns samples for `shapeOf`. */
 export const sampleCalls = (api) => api.evaluate(callAll, { tour: TOUR, bug: runOf("raft-election", "bugs/forgets-vote.json") });

@@ -32,6 +32,8 @@ const ELEMENTS = {
   challenge: 'challenge="race/end-at-two" loading="eager"',
   step: 'tour="cut-the-leader-off" step="3" loading="eager"',
   figure: 'lab="paxos" names="n1=Frankfurt n2=São Paulo" caption="A caption" loop="1s..5s" guide="false" query="at=2s" loading="eager"',
+  scenario: 'scenario="raft: Oslo, Paris, Tokyo&#10;crash Oslo" loading="eager"',
+  scenarioFile: 'tour="stories/outage.netsplit" loading="eager"',
   ownPoster: 'lab="paxos" poster="own.svg" loading="click"',
   labPoster: 'lab="paxos" theme="dark" loading="click"',
 };

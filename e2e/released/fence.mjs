@@ -1,6 +1,7 @@
 // Observes `fence.js`: the fields of a fence, the markup that it recognizes, and buttons in the prose.
 import { call, labOf, ready } from "../embed-helpers.mjs";
 import { expect } from "../fixtures.mjs";
+import { systemText } from "./calls.mjs";
 
 /** Fences that use every field between them. */
 const FENCES = {
@@ -27,6 +28,13 @@ const FENCES = {
   loop: 'lab = "paxos"\nloop = "1s..2s"\ncontrols = "minimal"',
   step: 'tour = "cut-the-leader-off"\nstep = 3\nguide = true',
   link: 'run = "https://example.org/#v1.abc"',
+  system: `system = '''\n${systemText("Inline")}'''`,
+};
+
+/** Fences that are not TOML, and so have no `id`. */
+const STORIES = {
+  scenario: "raft: Oslo, Paris, Tokyo\ncrash Oslo: Über ✓",
+  mermaid: "sequenceDiagram\n  A->>B: hello",
 };
 
 /** The attributes by which site generators mark a code block. */
@@ -48,6 +56,18 @@ export async function observeFences(page, host) {
     });
   }
   for (const mark of MARKS) observed[mark] = await page.locator(`pre[${mark}] + netsplit-lab`).count();
+  return observed;
+}
+
+/** Returns the lab and the steps' lines of the live figure that each of `STORIES` becomes. */
+export async function observeStories(page, host, baseURL) {
+  const observed = {};
+  for (const [name, text] of Object.entries(STORIES)) {
+    await host.open(`<pre><code class="language-netsplit">${text}</code></pre>`, `${baseURL}fence.js`);
+    const lab = labOf(page);
+    await ready(lab);
+    observed[name] = { lab: (await call(lab, "getState")).lab, lines: (await call(lab, "getTour")).scenario.lines };
+  }
   return observed;
 }
 

@@ -6,21 +6,21 @@ import { withServer } from "./server.mjs";
 
 const inRepository = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const OPEN_RECORDING = ["open", inRepository("fixtures/released/recordings/echo-1"), "--page", inRepository("dist"), "--port", "0", "--no-browser"];
-const TALK_PARTS = 5;
 
 /** Runs in the page. */
 function describePart() {
   const { lab, variant, seed, set, time_us, speed } = window.netsplit.getState();
   const tour = window.netsplit.getTour();
+  if (tour?.scenario) return { lab, lines: tour.scenario.lines };
   return tour ? { lab, tour: tour.id } : { lab, variant, seed, set, time_us, speed };
 }
 
-/** Steps through the talk, and returns the run or tour of each part. */
-export async function observeTalk(page) {
-  await page.route("**/talk.toml", (route) => route.fulfill({ path: inRepository("fixtures/released/talk-format-1.toml") }));
+/** Steps through a talk, and returns the run or tour of each part. */
+export async function observeTalk(page, file, partCount) {
+  await page.route("**/talk.toml", (route) => route.fulfill({ path: inRepository(`fixtures/released/${file}`) }));
   await open(page, "?present=1&paused=1&talk=talk.toml");
   const parts = [];
-  for (let part = 0; part < TALK_PARTS; part++) {
+  for (let part = 0; part < partCount; part++) {
     if (part > 0) {
       await page.keyboard.press("o");
       await page.getByRole("button", { name: new RegExp(`^${part + 1}`) }).first().click();

@@ -1,6 +1,6 @@
 // Observes the npm package `netsplit`: its command, and the type declarations for scripts.
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { withServer } from "./server.mjs";
@@ -39,5 +39,36 @@ export async function observePackage(request, outputDir) {
     written: setOf(["small/index.html", "small/fence.js", "netsplit.html", "long.html", "talk.html"].filter((file) => existsSync(join(outputDir, file)))),
     files: setOf(["dist", TYPES].filter((path) => files.includes(path))),
     declared: setOf([...read(TYPES).matchAll(/^(?:declare \w+|type| {2}readonly| ) (\w+)/gm)].map(([, name]) => name)),
+  };
+}
+
+/** Runs `render` and `check` with every option, and returns their exit codes, the files written, and the JSON without its prose. */
+export function observeFigures(outputDir) {
+  const program = join(ROOT, JSON.parse(read("package.json")).bin.netsplit);
+  const scenario = read("fixtures/released/inputs/outage.netsplit");
+  const fence = (text) => `\`\`\`netsplit\n${text}\`\`\`\n`;
+  mkdirSync(outputDir, { recursive: true });
+  writeFileSync(join(outputDir, "outage.netsplit"), scenario);
+  writeFileSync(join(outputDir, "post.md"), `${fence(scenario)}\n${fence('lab = "paxos"\nstill = "1s"\n')}`);
+  writeFileSync(join(outputDir, "wrong.md"), fence("raft\ncrash Nobody\n"));
+  const run = (line) => spawnSync(process.execPath, [program, ...line.split(" ")], { cwd: outputDir, input: scenario, encoding: "utf8" });
+
+  const lines = [
+    "render outage.netsplit --step 2 --theme dark --output outage.svg",
+    "render -",
+    "render post.md",
+    "render post.md -o README.md --base https://example.org/netsplit/ --json",
+    "check post.md outage.netsplit",
+    "check -",
+    "check wrong.md",
+    "check",
+  ];
+  const exitCodes = Object.fromEntries(lines.map((line) => [line, run(line).status]));
+  const figures = run("check post.md wrong.md --json").stdout.trim().split("\n").map((line) => JSON.parse(line));
+  return {
+    exitCodes,
+    written: setOf(["outage.svg", "post.rendered.md", "README.md", "README-1.svg", "README-2.svg"].filter((file) => existsSync(join(outputDir, file)))),
+    fields: setOf(figures.flatMap(Object.keys)),
+    figures: figures.map(({ file, line, lab, time_us, digest }) => ({ file, line, lab, time_us, digest })),
   };
 }

@@ -1,5 +1,5 @@
 // Scenarios that make the page write to the browser's storage, each with a way to observe what it reads back.
-import { openTab, use } from "../controls.mjs";
+import { openTab, statusChip, use } from "../controls.mjs";
 import { expect, open, settled } from "../fixtures.mjs";
 import { replaceTourText, tourFieldText } from "../tour-editor.mjs";
 import { systemText } from "./calls.mjs";
@@ -12,6 +12,7 @@ const TALK = `format = 1\ntitle = "A talk"\n[[part]]\nlab = "paxos"\n[[part]]\nt
 const button = (page, name) => page.getByRole("button", { name });
 const scriptField = (page) => page.getByRole("textbox", { name: /^Script/ });
 const systemField = (page) => page.getByRole("textbox", { name: /^System/ });
+const scenarioField = (page) => page.getByRole("textbox", { name: "Scenario" });
 const systemMenu = (page) => page.getByRole("combobox", { name: "New, open, save" });
 const soundSwitch = (page) => page.getByRole("switch", { name: /^Sound/ });
 const stored = (page, key) => page.evaluate((key) => localStorage.getItem(key), key);
@@ -30,6 +31,25 @@ function describeWork() {
   const { lab, variant, seed, set, time_us, branch, branches } = window.netsplit.getState();
   return { lab, variant, seed, set, time_us, branch, branches, commands: window.netsplit.run().commands };
 }
+
+const TOUR_DRAFTS = {
+  async write(page) {
+    await open(page, `${LAB}&edit=1`);
+    await replaceTourText(page, tourText("Older draft"));
+    await button(page, "Open…").click();
+    await button(page, "New tour of this run").click();
+    await replaceTourText(page, tourText("Newer draft"));
+  },
+  async read(page, address) {
+    await open(page, address);
+    await expect.poll(() => tourFieldText(page)).not.toBe("");
+    const current = await tourFieldText(page);
+    await button(page, "Open…").click();
+    await button(page, /^Older draft/).click();
+    await expect.poll(() => tourFieldText(page)).not.toBe(current);
+    return { current, other: await tourFieldText(page) };
+  },
+};
 
 /** `write` uses the page. `read` starts with only that storage, and returns what the page has made of it. */
 export const SCENARIOS = {
@@ -99,22 +119,41 @@ export const SCENARIOS = {
     },
   },
 
-  "drafts of tours": {
+  // Up to 0.3.0, each draft has a key of its own.
+  "drafts of tours": TOUR_DRAFTS,
+  "drafts of tours under one key": TOUR_DRAFTS,
+
+  "drafts of scenarios": {
     async write(page) {
-      await open(page, `${LAB}&edit=1`);
-      await replaceTourText(page, tourText("Older draft"));
-      await button(page, "Open…").click();
-      await button(page, "New tour of this run").click();
-      await replaceTourText(page, tourText("Newer draft"));
+      await open(page, "?lab=quorum&make=1");
+      await expect(scenarioField(page)).toContainText("quorum");
+      await scenarioField(page).press("ControlOrMeta+a");
+      await page.keyboard.insertText("quorum: A, B, C\nsay: Über ✓\ncrash Nobody");
+      await expect.poll(() => stored(page, "netsplit.scenario-drafts")).toContain("crash Nobody");
     },
     async read(page, address) {
+      const lines = () => scenarioField(page).locator(".cm-line").allTextContents();
       await open(page, address);
-      await expect.poll(() => tourFieldText(page)).not.toBe("");
-      const current = await tourFieldText(page);
-      await button(page, "Open…").click();
-      await button(page, /^Older draft/).click();
-      await expect.poll(() => tourFieldText(page)).not.toBe(current);
-      return { current, other: await tourFieldText(page) };
+      await expect(scenarioField(page)).toContainText("crash Nobody");
+      const current = await lines();
+      await button(page, "Examples").click();
+      await button(page, /Mermaid/).click();
+      await expect(scenarioField(page)).toContainText("sequenceDiagram");
+      await button(page, "Examples").click();
+      await button(page, /^quorum/).click();
+      await expect(scenarioField(page)).toContainText("crash Nobody");
+      return { current, listed: await lines() };
+    },
+  },
+
+  "an open panel": {
+    async write(page) {
+      await open(page, LAB);
+      await openTab(page, "Checks");
+    },
+    async read(page) {
+      await open(page, "?lab=paxos&paused=1");
+      return { expanded: await statusChip(page).getAttribute("aria-expanded") };
     },
   },
 

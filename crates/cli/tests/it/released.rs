@@ -1,7 +1,10 @@
 //! The released interface keeps working: ids, trace names, flags, exit codes, JSON shapes, runs and tours. Additions pass.
 //!
 //! To add a release to `fixtures/released`, run these tests in a checkout of it, with `NETSPLIT_RECORD` set to the path of
-//! its binary. Recording adds to `names.json`, `flags.json`, `cli.json` and `links.txt`, and removes nothing.
+//! its binary. Recording adds to `names.json`, `flags.json`, `cli.json`, `links.txt` and `scenarios.jsonl`, and
+//! removes nothing.
+
+mod scenarios;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -57,6 +60,13 @@ const CALLS: &[&str] = &[
     "run own-system --system inputs/system-format-1.toml --for 2s --json",
     "explore own-system --system inputs/small-system.toml --single-faults --json",
     "render paxos --frames 0s..100ms@10 --scale 1 -o {tmp}/released.gif",
+    "run inputs/outage.netsplit --json",
+    "tour inputs/outage.netsplit --check --link",
+    "trace inputs/outage.netsplit --format jsonl",
+    "render inputs/outage.netsplit --step 2",
+    "compare-clocks [1,0] [1,2]",
+    "replay inputs/run-of-large-system.json --json",
+    "run own-system --system inputs/large-system.toml --for 2s --json",
 ];
 
 /// The fields of a trace whose values are names.
@@ -231,7 +241,7 @@ fn names_of(lab: &Value) -> BTreeSet<String> {
 #[test]
 fn ids_defaults_and_trace_names_are_kept() {
     let labs = call("list --json").1.remove(0);
-    assert_kept("names.json", 63, &items(&labs).map(|lab| (id(lab).to_owned(), names_of(lab))).collect());
+    assert_kept("names.json", 69, &items(&labs).map(|lab| (id(lab).to_owned(), names_of(lab))).collect());
 }
 
 /// A command's flags with their short forms, defaults and possible values, from its help.
@@ -298,7 +308,7 @@ fn exit_codes_and_json_shapes_are_kept() {
 #[test]
 fn the_link_of_each_variant_opens_and_replays() {
     let links = links();
-    assert!(links.len() >= 414);
+    assert!(links.len() >= 460);
     for [lab, variant, link] in links {
         let run =
             session::link::decode(catalog::catalog(), &link).unwrap_or_else(|error| panic!("{lab} {variant}: {error}"));
@@ -331,12 +341,22 @@ fn a_tour_of_each_format_plays_to_its_end() {
     }
 }
 
-#[test]
-fn the_released_raft_ring_and_clock_tours_play_to_their_ends() {
-    let tours: Vec<_> = std::fs::read_dir(folder().join("tours/format-3")).unwrap().collect();
-    assert!(tours.len() >= 18);
+fn assert_tours_play(subfolder: &str, tours_min: usize) {
+    let tours: Vec<_> = std::fs::read_dir(folder().join(subfolder)).unwrap().collect();
+    assert!(tours.len() >= tours_min);
+
     for tour in tours {
         let name = tour.unwrap().file_name().into_string().unwrap();
-        assert_eq!(call(&format!("tour tours/format-3/{name} --check")).0, 0, "{name}");
+        assert_eq!(call(&format!("tour {subfolder}/{name} --check")).0, 0, "{name}");
     }
+}
+
+#[test]
+fn the_released_raft_ring_and_clock_tours_play_to_their_ends() {
+    assert_tours_play("tours/format-3", 18);
+}
+
+#[test]
+fn the_released_explainers_play_to_their_ends() {
+    assert_tours_play("tours/format-6", 10);
 }

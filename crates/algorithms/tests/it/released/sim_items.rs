@@ -1,4 +1,4 @@
-//! The public items of `sim` in 0.3.0, by module: names, signatures, fields and variants. It only has to compile.
+//! The public items of `sim` in 0.4.0, by module: names, signatures, fields and variants. It only has to compile.
 
 mod root {
     use sim::{
@@ -30,6 +30,7 @@ mod clock {
         let _: fn(&Clock) -> i32 = Clock::drift_ppm;
         let _: fn(&Clock, u64) -> u64 = Clock::monotonic_us;
         let _: fn(&Clock, u64) -> u64 = Clock::wall_us;
+        let _: fn(&Clock, u64) -> i64 = Clock::signed_wall_us;
         let _: fn(&Clock, u64, u64) -> u64 = Clock::true_time_of;
         let _: fn(&mut Clock, u64, i64, i32) = Clock::adjust;
         let _: fn(u64, u64, u64) -> u64 = scale;
@@ -419,6 +420,7 @@ mod protocol {
         let _: fn(&Fx<'a, P>) -> u32 = Fx::<'a, P>::nodes;
         let _: fn(&Fx<'a, P>) -> u64 = Fx::<'a, P>::monotonic_us;
         let _: fn(&Fx<'a, P>) -> u64 = Fx::<'a, P>::wall_us;
+        let _: fn(&Fx<'a, P>) -> i64 = Fx::<'a, P>::signed_wall_us;
         let _: fn(&mut Fx<'a, P>, u32, u64, u64) -> u64 = Fx::<'a, P>::draw;
         let _: fn(&mut Fx<'a, P>, sim::NodeId, P::Msg) = Fx::<'a, P>::send;
         let _: fn(&mut Fx<'a, P>, sim::NodeId, P::Msg) = Fx::<'a, P>::send_durable;
@@ -563,6 +565,7 @@ mod world {
         let _: fn(&Net) -> u64 = Net::seed;
         let _: fn(&Net) -> &ClusterConfig = Net::cluster;
         let _: fn(&Net) -> u64 = Net::time_us;
+        let _: fn(&Net, sim::NodeId) -> Option<sim::RequestId> = Net::last_request;
         let _: fn(&Net) -> bool = Net::is_idle;
         let _: fn(&Net) -> u64 = Net::step_count;
         let _: fn(&Net, u64) -> u32 = Net::events_at;

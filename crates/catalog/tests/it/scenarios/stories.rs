@@ -2,7 +2,7 @@
 
 use tours::Tour;
 
-use super::{compile, digest, errors, step_ends};
+use super::{compile, errors, step_ends};
 
 fn stories() -> impl Iterator<Item = &'static str> {
     include_str!("stories.txt").split("\n\n")
@@ -31,13 +31,6 @@ fn false_claims_are_refuted() {
             );
         }
     }
-}
-
-/// Scenarios are stored in documents, so the same text must keep giving the same run.
-#[test]
-fn stories_keep_their_runs() {
-    let digests = ["raft:", "quorum:", "two-phase-commit:", "distributed-lock:"].map(|lab| digest(story(lab)));
-    assert_eq!(digests, ["0e0e85da808482e4", "1fc2a5241af8257a", "601b71cb1dcac1fe", "f1db1b5f2d0bb3f0"]);
 }
 
 #[test]
