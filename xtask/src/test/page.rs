@@ -103,7 +103,7 @@ pub fn trunk(report: &mut Report) {
     let Some(trunk) = setup::on_path(&["trunk"]) else { return report.not_run("trunk", "it is not on the PATH") };
     let page = paths::page_work().join("trunk");
     let mut build = proc::command(trunk);
-    build.args(["build", "--locked", "--cargo-profile", "draft", "--dist"]).arg(&page);
+    build.args(["build", "--locked", "--dist"]).arg(&page);
     if report.step("trunk build", build) {
         report.suite("trunk", playwright(&page, UNSPLIT, &["smoke"]), count_playwright);
     }
