@@ -16,7 +16,10 @@ fn package(name: impl AsRef<str>) -> String {
 }
 
 fn test() -> Command {
-    proc::cargo(&["test", "--locked", "--no-fail-fast"])
+    let mut cargo = proc::cargo(&["test", "--locked", "--no-fail-fast"]);
+    // Every suite builds the interpreter first, so the player's tests can include the lab that runs scripts.
+    cargo.env("NETSPLIT_TEST_SCRIPTS", "1");
+    cargo
 }
 
 /// The tests of all native crates but the families.

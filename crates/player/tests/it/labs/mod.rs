@@ -15,12 +15,19 @@ fn entry(lab: &str) -> &'static Entry {
     catalog::catalog().find(lab).unwrap().entry().unwrap()
 }
 
-/// The labs in the comma-separated list `NETSPLIT_LAB`, or all labs.
+/// The labs in the comma-separated list `NETSPLIT_LAB`, or else the whole catalog.
+///
+/// A lab that runs scripts needs the interpreter that `cargo xtask` builds, so a plain `cargo test` leaves it out. xtask sets
+/// `NETSPLIT_TEST_SCRIPTS` to include it.
 fn entries() -> Vec<&'static Entry> {
-    match std::env::var("NETSPLIT_LAB") {
-        Ok(list) if !list.is_empty() => list.split(',').map(entry).collect(),
-        _ => catalog::catalog().iter().map(|lab| lab.entry().unwrap()).collect(),
+    let list = std::env::var("NETSPLIT_LAB").unwrap_or_default();
+    if !list.is_empty() {
+        return list.split(',').map(entry).collect();
     }
+
+    let with_scripts = std::env::var_os("NETSPLIT_TEST_SCRIPTS").is_some();
+    let all = catalog::catalog().iter().map(|lab| lab.entry().unwrap());
+    all.filter(|entry| with_scripts || !entry.info.takes_script()).collect()
 }
 
 impl Page {
