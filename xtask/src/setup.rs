@@ -15,15 +15,30 @@ use crate::{files, paths, proc};
 
 const NODE_MAJOR_MIN: u32 = 20;
 
-/// Checks Node.js, and installs the project's npm packages.
+/// The packages of a folder's lock file to install.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NpmScope {
+    /// Only those of its own `package.json`.
+    Root,
+    /// Those of its workspaces too.
+    All,
+}
+
+/// Checks Node.js, and installs the npm packages that the page and the quick tests need.
 pub fn node_packages() -> Result<(), String> {
     static INSTALLED: OnceLock<Result<(), String>> = OnceLock::new();
-    INSTALLED.get_or_init(|| check_node().and_then(|()| npm_packages(&paths::root()))).clone()
+    INSTALLED.get_or_init(|| check_node().and_then(|()| npm_packages(&paths::root(), NpmScope::Root))).clone()
+}
+
+/// Like [`node_packages`], with the linters and browser drivers of `tools/checks/`.
+pub fn check_tools() -> Result<(), String> {
+    check_node()?;
+    npm_packages(&paths::root(), NpmScope::All)
 }
 
 /// Installs the tools that build the sites in `docs/examples/`, and returns the path of mdBook.
 pub fn example_tools() -> Result<PathBuf, String> {
-    npm_packages(&paths::root().join("docs/examples"))?;
+    npm_packages(&paths::root().join("docs/examples"), NpmScope::All)?;
     mdbook()
 }
 
@@ -56,19 +71,33 @@ pub fn wasm_target() -> Result<(), String> {
     proc::show(rustup, "adding the target wasm32-unknown-unknown with rustup")
 }
 
-/// `npm ci` when the lock file has changed since the last time.
-fn npm_packages(root: &Path) -> Result<(), String> {
+/// Installs a folder's packages, unless those of the same lock file are there already.
+fn npm_packages(root: &Path, scope: NpmScope) -> Result<(), String> {
     let _lock = files::lock(&paths::target().join("npm.lock"))?;
-    let wanted = Fnv::new().tree(&root.join("package.json"))?.tree(&root.join("package-lock.json"))?.hex();
-    let stamp = root.join("node_modules").join(".netsplit-stamp");
-    if fs::read_to_string(&stamp).is_ok_and(|found| found == wanted) {
+    let manifests = Fnv::new().tree(&root.join("package.json"))?.tree(&root.join("package-lock.json"))?.hex();
+    let stamp = |scope| match scope {
+        NpmScope::Root => format!("{manifests} without workspaces"),
+        NpmScope::All => manifests.clone(),
+    };
+    let stamp_file = root.join("node_modules").join(".netsplit-stamp");
+    let installed = fs::read_to_string(&stamp_file).unwrap_or_default();
+    if installed == stamp(scope) || installed == stamp(NpmScope::All) {
         return Ok(());
     }
-    println!("setup: npm ci");
+
+    let args: &[&str] = match scope {
+        NpmScope::Root => &["ci", "--workspaces=false"],
+        // `npm ci` would first remove the packages, which a build in another process may be using.
+        NpmScope::All if installed == stamp(NpmScope::Root) => &["install", "--no-save"],
+        NpmScope::All => &["ci"],
+    };
+    let description = format!("npm {}", args.join(" "));
+    println!("setup: {description}");
     let mut npm = proc::command(proc::npm_program("npm"));
-    npm.args(["ci", "--no-audit", "--no-fund"]).current_dir(root);
-    proc::show(npm, "npm ci")?;
-    fs::write(&stamp, wanted).map_err(|error| format!("{} cannot be written: {error}", stamp.display()))
+    npm.args(args).args(["--no-audit", "--no-fund"]).current_dir(root);
+    proc::show(npm, &description)?;
+
+    files::write(&stamp_file, stamp(scope).as_bytes())
 }
 
 /// The mdBook that is installed where there is none.

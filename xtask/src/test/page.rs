@@ -81,6 +81,7 @@ pub fn parity(report: &mut Report) {
 
 /// All journeys in Chromium, and parity.
 pub fn all_journeys(report: &mut Report, profile: BuildProfile) -> Result<(), String> {
+    setup::check_tools()?;
     if report.act("page build", || build::page(profile)) && native::cli(report) {
         let mut node = playwright(&paths::dist(), if profile == BuildProfile::Publish { SPLIT } else { UNSPLIT }, &[])?;
         node.env("NETSPLIT_MDBOOK", setup::example_tools()?);

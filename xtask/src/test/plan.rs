@@ -5,7 +5,7 @@ use super::report::Report;
 use super::{native, page};
 use crate::build::{self, BuildProfile};
 use crate::systems::{self, System};
-use crate::{bundle, sandbox};
+use crate::{bundle, sandbox, setup};
 
 /// The parts that CI always runs.
 pub const FIXED_PARTS: [&str; 2] = ["lints", "published"];
@@ -43,6 +43,7 @@ impl Plan {
     }
 
     pub fn run(&self, report: &mut Report) -> Result<(), String> {
+        setup::check_tools()?;
         sandbox::build()?;
         bundle::share_native_build();
         let needs_page =

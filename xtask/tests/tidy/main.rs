@@ -306,9 +306,10 @@ fn machine_paths(path: &str, text: &str) -> Vec<String> {
     complaints
 }
 
-/// npm's lock file says what was installed, not from where.
+/// npm's lock file says what was installed, not from where. Only the link to the workspace has a `resolved`.
 fn registry_hosts(path: &str, text: &str) -> Vec<String> {
-    let found = text.lines().position(|line| line.trim_start().starts_with("\"resolved\""));
+    let is_address = |line: &str| line.starts_with("\"resolved\"") && line != "\"resolved\": \"tools/checks\",";
+    let found = text.lines().map(str::trim).position(is_address);
     found.map(|index| format!("{path}:{}: `resolved` records a registry's host", index + 1)).into_iter().collect()
 }
 
@@ -537,6 +538,7 @@ fn a_path_of_a_machine_is_seen() {
 #[test]
 fn a_registrys_host_is_seen() {
     assert_eq!(registry_hosts("package-lock.json", "  \"resolved\": \"x\",\n").len(), 1);
+    none(registry_hosts("package-lock.json", "  \"resolved\": \"tools/checks\",\n"));
     none(registry_hosts("package-lock.json", "  \"version\": \"1.0.0\",\n"));
 }
 
