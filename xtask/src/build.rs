@@ -29,6 +29,7 @@ const INPUTS: &[&str] = &[
     "xtask/src/addons.mjs",
     "xtask/src/build.rs",
     "xtask/src/bundle.rs",
+    "xtask/src/draft-site.mjs",
     "xtask/src/embed.mjs",
     "xtask/src/labs.mjs",
     "xtask/src/notices.mjs",

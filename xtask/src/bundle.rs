@@ -72,6 +72,11 @@ pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
     embed.arg("xtask/src/embed.mjs").arg(&page.fresh);
     proc::show(embed, "making the embed loader and posters")?;
     systems::gather(&page.fresh)?;
+    if matches!(profile, BuildProfile::Draft | BuildProfile::Starter) {
+        let mut node = proc::command("node");
+        node.arg("xtask/src/draft-site.mjs").arg(&page.fresh);
+        stopwatch::time("static pages", || proc::show(node, "writing the articles and the manual"))?;
+    }
     page.keep_older_builds(&paths::dist(), profile)?;
     if profile == BuildProfile::Publish {
         let mut notices = proc::command("node");

@@ -5,7 +5,7 @@ import { TomlError, parse } from "smol-toml";
 import { BUILT_IN_ACTIONS, FenceError, parseFence } from "../../../packages/embed/fence/parse.js";
 import { labs as allLabs } from "../labs.mjs";
 import { escaped, source } from "./built.mjs";
-import { figureHtml } from "./figure.mjs";
+import { figureHtml, liveFigureHtml } from "./figure.mjs";
 import { readTours } from "./tours.mjs";
 
 /** @typedef {ReturnType<typeof markdown.parse>[number]} Token */
@@ -112,7 +112,7 @@ function appAddress({ query, commands, scenario, at_us = 0 }) {
 }
 
 /**
- * @param {import("./figure.mjs").Files} files
+ * @param {import("./figure.mjs").Files | undefined} files The folder with the stills. A draft has none.
  * @param {Article} article
  */
 export function articleHtml(files, { title, explainer, tokens, figures }) {
@@ -127,6 +127,7 @@ export function articleHtml(files, { title, explainer, tokens, figures }) {
     const anchors = buttonTargets(figure);
     const isFirst = !explainer && figure === figures[0];
     const attributes = { figure: token.content, ...(figure.scenario && { id: figure.id, label: caption }) };
+    if (!files) return liveFigureHtml(attributes);
     return figureHtml(files, { file, startFile, caption, anchors, address: appAddress(figure), attributes, isFirst });
   };
   renderer.rules.heading_open = (all, index) => {

@@ -11,8 +11,21 @@ export const source = (path) => readFileSync(new URL(`../../../${path}`, import.
 /** Text as it may stand in HTML or XML. */
 export const escaped = (text) => text.replace(/[&<>"]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 
-export function built(folder) {
+/** @param {string} folder */
+export function folderOf(folder) {
   const read = (file) => readFileSync(join(folder, file));
+  return {
+    read,
+    text: (file) => read(file).toString(),
+    write(file, content) {
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), content);
+    },
+  };
+}
+
+export function built(folder) {
+  const { read, text, write } = folderOf(folder);
   const list = (inside) => readdirSync(join(folder, inside)).sort().map((name) => `${inside}/${name}`);
   const [, newest] = read("builds.txt").toString().split("\nbuild\n");
   if (!newest) throw new Error(`${folder} is not a published build: \`cargo xtask build\` makes one`);
@@ -26,10 +39,7 @@ export function built(folder) {
     filesIn: (inside) =>
       readdirSync(join(folder, inside), { withFileTypes: true }).filter((entry) => entry.isFile()).map(({ name }) => posix.join(inside, name)).sort(),
     read,
-    text: (file) => read(file).toString(),
-    write(file, content) {
-      mkdirSync(dirname(join(folder, file)), { recursive: true });
-      writeFileSync(join(folder, file), content);
-    },
+    text,
+    write,
   };
 }

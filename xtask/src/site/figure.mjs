@@ -27,6 +27,15 @@ function sourcesHtml(files, file, imageAttributes) {
 <img src="${name}.svg" ${sizeAttributes(files.text(`${file}.svg`))} ${imageAttributes}>`;
 }
 
+/** @param {Record<string, string | undefined>} attributes */
+const attributesHtml = (attributes) => Object.entries(attributes).map(([key, value]) => `${key}="${escaped(value)}"`).join(" ");
+
+/**
+ * A figure without a still, which starts as the reader gets near.
+ * @param {Record<string, string | undefined>} attributes
+ */
+export const liveFigureHtml = (attributes) => `<netsplit-lab class="without-still" ${attributesHtml(attributes)}></netsplit-lab>\n`;
+
 /**
  * @param {Files} files
  * @param {Figure} figure
@@ -34,11 +43,10 @@ function sourcesHtml(files, file, imageAttributes) {
 export function figureHtml(files, { file, startFile, caption, address, attributes, isFirst, anchors = [] }) {
   // The description is XML text, so only its quotes may still need escaping.
   const alt = files.text(`${file}.svg`).match(/<desc[^>]*>([^<]+)</)?.[1].replaceAll('"', "&#34;") ?? escaped(caption);
-  const lab = Object.entries(attributes).map(([key, value]) => `${key}="${escaped(value)}"`);
   return `<figure>${anchors.map((id) => `<span id="${escaped(id)}"></span>`).join("")}
 ${startFile ? `<picture class="start">${sourcesHtml(files, startFile, 'loading="lazy" alt=""')}</picture>` : ""}
 <picture class="result">${sourcesHtml(files, file, `${isFirst ? 'fetchpriority="high"' : 'loading="lazy"'} alt="${alt}"`)}</picture>
-<netsplit-lab loading="click" inert ${lab.join(" ")}></netsplit-lab>
+<netsplit-lab loading="click" inert ${attributesHtml(attributes)}></netsplit-lab>
 <figcaption><button type="button">Play</button> <span>${escaped(caption)}</span> <a href="../../?${escaped(address)}">Open in the lab</a></figcaption>
 </figure>
 `;

@@ -1,0 +1,26 @@
+// Adds the articles, the course guides and the manual to a draft of the page: `node draft-site.mjs FOLDER`.
+// It must run before the files of older builds are added. The labs' own pages need pictures, so their addresses lead to the app.
+import { readdirSync } from "node:fs";
+import { plainName } from "../../packages/netsplit/contents.mjs";
+import { labs } from "./labs.mjs";
+import { folderOf, replaced } from "./site/built.mjs";
+import { writeAssets } from "./site/layout.mjs";
+import { writeReading } from "./site/reading.mjs";
+
+const folder = process.argv[2];
+const files = readdirSync(folder);
+const page = { ...folderOf(folder), named: (/** @type {string} */ plain) => files.find((file) => plainName(file) === plain) };
+
+/** @type {(path: string, address: string) => void} */
+function writeRedirect(path, address) {
+  page.write(`${path}index.html`, `<!doctype html><html lang="en"><meta http-equiv="refresh" content="0; url=${address}"><title>netsplit</title></html>\n`);
+}
+
+writeReading(page, { labs: [], hasPictures: false });
+writeAssets(page);
+writeRedirect("labs/", "../?page=labs");
+for (const { id } of labs) writeRedirect(`labs/${id}/`, `../../?lab=${id}`);
+
+// The app links to these pages only if the flag is set.
+page.write("labs/articles.js", "window.netsplitArticles = true;\n");
+page.write("index.html", replaced(page.text("index.html"), "</title>", '</title>\n    <script src="./labs/articles.js"></script>'));

@@ -1,0 +1,45 @@
+// Writes the pages that drafts and published builds both have: the articles, the course guides and the manual.
+import { articleHtml, readArticles } from "./articles.mjs";
+import { source } from "./built.mjs";
+import { courseHtml, readCourses } from "./courses.mjs";
+import { FIGURE_SCRIPTS, HOME, article, lines, repository, shelf, site, writePage } from "./layout.mjs";
+import { readManual, renderManualPage } from "./manual.mjs";
+
+/** @import { Entry, Page } from "./layout.mjs" */
+/** @typedef {Entry & { family: string }} Lab */
+
+export const articles = readArticles();
+export const courses = readCourses();
+export const manual = readManual();
+
+/**
+ * Writes all three kinds of page. A draft has no pictures, so its figures have no stills and its pages no link previews.
+ * @type {(page: Page, build: { labs: Lab[], hasPictures: boolean }) => void}
+ */
+export function writeReading(page, { labs, hasPictures }) {
+  const image = (/** @type {string} */ path) => (hasPictures ? `${path}preview.png` : undefined);
+
+  for (const entry of articles) {
+    const path = `articles/${entry.id}/`;
+    const own = entry.labs.flatMap((id) => labs.filter((lab) => lab.id === id));
+    const related = [shelf("Related labs", own, "../../labs/"), shelf("More articles", articles.filter((other) => other !== entry), "../")];
+    const main = article(own[0]?.family ?? "Article", entry.title, articleHtml(hasPictures ? page : undefined, entry), related);
+    writePage(page, { path, about: entry, image: image(path), main, script: lines(FIGURE_SCRIPTS) });
+  }
+
+  for (const course of courses) {
+    const main = courseHtml(course, shelf("More course guides", courses.filter((other) => other !== course), "../"));
+    const script = '<script defer src="../../labs/progress.js"></script>';
+    writePage(page, { path: `courses/${course.id}/`, about: course, image: image(""), main, script });
+  }
+
+  for (const entry of manual) {
+    const { html, attachments } = renderManualPage(entry, { pages: manual, address: site, repository });
+    for (const file of attachments) page.write(file, source(file));
+    const others = shelf("More in the manual", manual.filter((other) => other !== entry), "../");
+    const main = `<article class="manual">${html}<footer>${others}</footer></article>`;
+    writePage(page, { path: `docs/${entry.id}/`, about: entry, image: image(""), main, script: FIGURE_SCRIPTS[0] });
+  }
+  const contents = `<h1>Manual</h1>${shelf("Using netsplit", manual, "")}`;
+  writePage(page, { path: "docs/", about: { ...HOME, title: "Manual" }, image: image(""), main: contents });
+}
