@@ -1,4 +1,4 @@
-//! The one way in which a protocol tests a bug flag.
+//! The [`bug!`](crate::bug) macro, through which a protocol tests its bug flags.
 
 /// Tests whether a bug is enabled, by reading a field of the configuration's `bugs`, which derives
 /// [`Flags`](macro@crate::Flags).
@@ -28,7 +28,7 @@
 /// Do not store it in a variable or pass it on. An `if` statement of its own reads best.
 #[macro_export]
 macro_rules! bug {
-    // The name comes twice: once to compare it with `fx`, and once to refer to the caller's variable.
+    // The name is passed twice: once to compare it with `fx`, and once to refer to the caller's variable.
     (@named fx $fx:ident, $flag:ident) => {
         $fx.config().bugs.$flag
     };

@@ -3,7 +3,7 @@
 /// Reads a cell of a [`Disk`](crate::Disk) by its enum variant, so that a misspelled cell does not compile. The result is
 /// `None` if the cell has never been saved.
 ///
-/// A variant with one field yields a reference to that field. For any other, give a pattern and the value to make of it.
+/// A variant with one field yields a reference to that field. For any other, give a pattern and a result expression.
 ///
 /// ```text
 /// let acceptor = cell!(disk, Cell::Acceptor).cloned().unwrap_or_default();

@@ -1,8 +1,8 @@
 //! A node's clocks: a monotonic clock that may drift, and a wall clock that may also be offset.
 //!
 //! Timers run on the monotonic clock, as they do on real machines; only the wall reading carries
-//! the offset. A change of drift bends the monotonic clock from that moment on and never makes it
-//! jump.
+//! the offset. A change of drift alters the monotonic clock's rate from that moment on, and never
+//! makes it jump.
 
 /// Largest drift that is accepted, in parts per million: a clock at half or one and a half speed.
 pub const DRIFT_PPM_MAX: i32 = 500_000;
@@ -24,7 +24,9 @@ const MILLION: u64 = 1_000_000;
 pub struct Clock {
     offset_us: i64,
     drift_ppm: i32,
+    /// The true time of the last change of drift, in µs.
     anchor_us: u64,
+    /// The monotonic reading at that time, in µs.
     anchor_monotonic_us: u64,
 }
 
@@ -79,11 +81,12 @@ impl Clock {
     ///
     /// # Panics
     ///
-    /// When the drift is outside ±[`DRIFT_PPM_MAX`]; commands are checked before they get here.
+    /// If the drift is outside ±[`DRIFT_PPM_MAX`]. Commands are validated before they get here.
     pub fn adjust(&mut self, now_us: u64, offset_us: i64, drift_ppm: i32) {
-        assert!(drift_ppm.abs() <= DRIFT_PPM_MAX, "a drift of {drift_ppm} ppm is out of range");
+        assert!(drift_ppm.abs() <= DRIFT_PPM_MAX, "expected a drift within ±{DRIFT_PPM_MAX} ppm, found {drift_ppm}");
+
         self.offset_us = offset_us;
-        // A new anchor rounds; without a new drift it would only lose fractions.
+        // Moving the anchor rounds the reading down, so move it only if the drift changes.
         if self.drift_ppm != drift_ppm {
             self.anchor_monotonic_us = self.monotonic_us(now_us);
             self.anchor_us = now_us;
@@ -102,7 +105,7 @@ impl Clock {
 ///
 /// # Panics
 ///
-/// When the denominator is 0.
+/// If the denominator is 0.
 #[inline]
 #[must_use]
 pub fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
@@ -138,22 +141,26 @@ mod tests {
     fn scaling_is_exact_on_both_sides_of_64_bits() {
         let edges: Vec<u64> = (0..64).flat_map(|bit| [(1 << bit) - 1, 1 << bit]).chain([u64::MAX]).collect();
         let narrow = |wide: u128| u64::try_from(wide).unwrap_or(u64::MAX);
+
         for (&value, &numerator) in edges.iter().flat_map(|value| edges.iter().map(move |other| (value, other))) {
             for denominator in [1, 3, 500, MILLION, u64::MAX] {
-                let (product, by) = (u128::from(value) * u128::from(numerator), u128::from(denominator));
-                assert_eq!(scale(value, numerator, denominator), narrow(product / by));
-                assert_eq!(scale_up(value, numerator, denominator), narrow(product.div_ceil(by)));
+                let product = u128::from(value) * u128::from(numerator);
+                let divisor = u128::from(denominator);
+                assert_eq!(scale(value, numerator, denominator), narrow(product / divisor));
+                assert_eq!(scale_up(value, numerator, denominator), narrow(product.div_ceil(divisor)));
             }
         }
     }
 
     #[test]
-    fn drift_bends_and_never_jumps() {
+    fn changing_the_drift_never_makes_the_clock_jump() {
         let mut clock = Clock::default();
         assert_eq!(clock.monotonic_us(1_000), 1_000);
+
         clock.adjust(1_000_000, 0, 10_000);
         assert_eq!(clock.monotonic_us(1_000_000), 1_000_000);
         assert_eq!(clock.monotonic_us(2_000_000), 2_010_000);
+
         clock.adjust(2_000_000, -50, -10_000);
         assert_eq!(clock.monotonic_us(2_000_000), 2_010_000);
         assert_eq!(clock.wall_us(2_000_000), 2_009_950);
@@ -168,14 +175,14 @@ mod tests {
             for after in [1u64, 2, 3, 999, 150_001] {
                 let due = clock.monotonic_us(now) + after;
                 let at = clock.true_time_of(due, now);
-                assert!(clock.monotonic_us(at) >= due, "early");
-                assert!(at == now || clock.monotonic_us(at - 1) < due, "a microsecond late");
+                assert!(clock.monotonic_us(at) >= due, "the timer fires early");
+                assert!(at == now || clock.monotonic_us(at - 1) < due, "the timer fires late");
             }
         }
     }
 
     #[test]
-    fn the_wall_stops_at_zero() {
+    fn a_wall_clock_set_back_past_zero_reads_zero() {
         let mut clock = Clock::default();
         clock.adjust(0, -1_000, 0);
         assert_eq!(clock.wall_us(400), 0);

@@ -184,14 +184,16 @@ impl<Op> Stamped<Op> {
 }
 
 impl<Op> Command<Op> {
-    /// Restricts the command to the nodes for which `comes` returns `true`.
+    /// Restricts the command to the nodes for which `keep` returns `true`.
     ///
     /// A partition drops the other nodes from its groups. For any other command, returns `false` if it refers to one of
     /// them.
-    pub fn keep_nodes(&mut self, comes: &dyn Fn(NodeId) -> bool) -> bool {
+    pub fn keep_nodes(&mut self, keep: &dyn Fn(NodeId) -> bool) -> bool {
         match self {
             Self::Partition(groups) => {
-                groups.iter_mut().for_each(|group| keep_nodes(group, comes));
+                for group in groups {
+                    keep_nodes(group, keep);
+                }
                 true
             }
             Self::HealAll | Self::Set { .. } => true,
@@ -204,13 +206,13 @@ impl<Op> Command<Op> {
             | Self::Disk { node, .. }
             | Self::AddNode(node)
             | Self::RemoveNode(node)
-            | Self::Move { node, .. } => comes(*node),
+            | Self::Move { node, .. } => keep(*node),
             Self::Cut { from, to, .. }
             | Self::Heal { from, to, .. }
             | Self::Link { from, to, .. }
             | Self::Hold { from, to, .. }
-            | Self::Release { from, to, .. } => comes(*from) && comes(*to),
-            Self::Message { id, .. } => comes(id.from) && comes(id.to),
+            | Self::Release { from, to, .. } => keep(*from) && keep(*to),
+            Self::Message { id, .. } => keep(id.from) && keep(id.to),
         }
     }
 
@@ -266,8 +268,8 @@ impl<Op> Command<Op> {
     }
 }
 
-/// Not generic, so that all labs share it.
+/// Removes the nodes that `keep` rejects from a group. It is neither generic nor inlined, so all labs share one copy.
 #[inline(never)]
-fn keep_nodes(group: &mut Vec<NodeId>, comes: &dyn Fn(NodeId) -> bool) {
-    group.retain(|&node| comes(node));
+fn keep_nodes(group: &mut Vec<NodeId>, keep: &dyn Fn(NodeId) -> bool) {
+    group.retain(|&node| keep(node));
 }

@@ -77,7 +77,7 @@ pub struct Disk<P: Protocol> {
     files: Map<u64, P::Cell>,
     first: u64,
     entries: Vec<P::Entry>,
-    /// With a corrupt record at the end: what was appended behind it, where nobody can read it.
+    /// If the log has a torn record, the entries appended after it, which cannot be read.
     unreadable: Option<Vec<P::Entry>>,
 }
 
@@ -91,7 +91,7 @@ impl<P: Protocol> Hash for Disk<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         let Self { cells, files, first, entries, unreadable } = self;
         (cells, first, entries, unreadable).hash(state);
-        // Recorded digests of disks without files do not include an empty list.
+        // Skip an empty file map, so that the recorded digests of disks without files stay valid.
         if !files.is_empty() {
             files.hash(state);
         }
@@ -147,7 +147,7 @@ impl<P: Protocol> Disk<P> {
     fn apply(&mut self, write: Write<P>) {
         match write {
             Write::Save(cell) => match P::storage(&cell) {
-                Storage::Cell => match self.cells.binary_search_by(|known| known.name().cmp(cell.name())) {
+                Storage::Cell => match self.cells.binary_search_by(|existing| existing.name().cmp(cell.name())) {
                     Ok(position) => self.cells[position] = cell,
                     Err(position) => self.cells.insert(position, cell),
                 },
@@ -155,32 +155,38 @@ impl<P: Protocol> Disk<P> {
                 Storage::DeleteFile(number) => _ = self.files.remove(&number),
             },
             Write::Append(entry) => self.unreadable.as_mut().unwrap_or(&mut self.entries).push(entry),
-            Write::Truncate { from } => {
-                let end = self.end();
-                match &mut self.unreadable {
-                    Some(behind) if from > end => {
-                        let kept = (from - end).min(behind.len() as u64);
-                        behind.truncate(kept as usize);
-                    }
-                    unreadable => {
-                        *unreadable = None;
-                        let kept = from.saturating_sub(self.first).min(self.entries.len() as u64);
-                        self.entries.truncate(kept as usize);
-                    }
-                }
+            Write::Truncate { from } => self.truncate(from),
+            Write::Discard { before } => self.discard(before),
+        }
+    }
+
+    fn truncate(&mut self, from: u64) {
+        let end = self.end();
+        match &mut self.unreadable {
+            // Truncating after a torn record leaves the record in place.
+            Some(unreadable) if from > end => {
+                let kept = (from - end).min(unreadable.len() as u64);
+                unreadable.truncate(kept as usize);
             }
-            Write::Discard { before } => {
-                // A corrupt record in the part that goes is gone with it.
-                if before > self.end()
-                    && let Some(behind) = self.unreadable.take()
-                {
-                    self.entries.extend(behind);
-                }
-                let gone = before.saturating_sub(self.first).min(self.entries.len() as u64);
-                self.entries.drain(..gone as usize);
-                self.first += gone;
+            _ => {
+                self.unreadable = None;
+                let kept = from.saturating_sub(self.first).min(self.entries.len() as u64);
+                self.entries.truncate(kept as usize);
             }
         }
+    }
+
+    fn discard(&mut self, before: u64) {
+        // Discarding a torn record makes the entries after it readable.
+        if before > self.end()
+            && let Some(unreadable) = self.unreadable.take()
+        {
+            self.entries.extend(unreadable);
+        }
+
+        let discarded = before.saturating_sub(self.first).min(self.entries.len() as u64);
+        self.entries.drain(..discarded as usize);
+        self.first += discarded;
     }
 }
 
@@ -206,30 +212,43 @@ pub enum DiskMode {
 #[doc(alias = "DiskSettings")]
 pub type DiskManners = (DiskMode, Option<(u64, u64)>);
 
+/// The arguments of [`DiskDrive::issue`] that describe the write.
+pub(crate) struct NewWrite<P: Protocol> {
+    pub(crate) write: Write<P>,
+    /// The extra time for the write's size, in µs.
+    pub(crate) transfer_us: u64,
+    /// The sequence number for the queue entry of its sync.
+    pub(crate) sequence: u64,
+    /// The step that issues the write.
+    pub(crate) cause: u64,
+}
+
 /// A write that is not synced yet.
 #[derive(Clone, Debug)]
 struct Pending<P: Protocol> {
     write: Write<P>,
-    /// How long it takes by itself, in µs.
-    length_us: u64,
-    /// When it will be durable, in µs; never, while the disk is full.
+    /// The time that the write takes once it has started, in µs.
+    duration_us: u64,
+    /// The time at which the write becomes durable in µs, or `u64::MAX` while the disk is full.
     due_us: u64,
-    /// The queue entry that stands for it.
+    /// The sequence number of the queue entry for its sync.
     sequence: u64,
-    /// The step that issued it.
+    /// The step that issued the write.
     cause: u64,
 }
 
-/// A disk with its writes under way; the world's side of [`Disk`].
+/// The simulator's side of a [`Disk`]: the durable contents and the pending writes.
 #[derive(Clone, Debug)]
 pub(crate) struct DiskDrive<P: Protocol> {
     pub(crate) durable: Disk<P>,
     pub(crate) mode: DiskMode,
-    /// How long it takes to sync a write, where a command has said so.
+    /// The sync time range in µs, if a command has overridden the cluster's default.
     pub(crate) sync_us: Option<(u64, u64)>,
     /// Writes that were issued and are not synced yet, oldest first.
     pending: VecDeque<Pending<P>>,
+    /// The number of writes issued so far. Writes are numbered from 1.
     issued: u64,
+    /// The number of writes that were synced, or lost in a crash.
     synced: u64,
 }
 
@@ -250,90 +269,98 @@ impl<P: Protocol> Hash for DiskDrive<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         let Self { durable, mode, sync_us, pending, issued, synced } = self;
         (durable, mode, sync_us, issued, synced).hash(state);
-        for Pending { write, length_us, due_us, sequence: _, cause } in pending {
-            (write, length_us, due_us, cause).hash(state);
+        for Pending { write, duration_us, due_us, sequence: _, cause } in pending {
+            (write, duration_us, due_us, cause).hash(state);
         }
     }
 }
 
-/// When the oldest write is due, and which queue entry stands for it.
-pub(crate) type Head = Option<(u64, u64)>;
+/// The sync that a drive completes next.
+pub(crate) struct ScheduledSync {
+    pub(crate) due_us: u64,
+    /// The sequence number of its queue entry.
+    pub(crate) sequence: u64,
+}
 
 impl<P: Protocol> DiskDrive<P> {
-    /// The number of the last write that was issued; a durable effect waits for it.
-    pub(crate) const fn last_issued(&self) -> Option<u64> {
+    /// Returns the number of the newest write, or `None` if all are synced. A durable effect waits for this write.
+    pub(crate) const fn last_unsynced(&self) -> Option<u64> {
         if self.issued == self.synced { None } else { Some(self.issued) }
     }
 
-    /// The number of the last write that is durable.
+    /// Returns the number of the last write that is no longer pending.
     pub(crate) const fn last_synced(&self) -> u64 {
         self.synced
     }
 
-    /// How many writes are not synced yet.
+    /// Returns the number of unsynced writes.
     pub(crate) fn pending(&self) -> usize {
         self.pending.len()
     }
 
-    /// The write that the disk is busy with; none when it is full.
-    pub(crate) fn head(&self) -> Head {
+    /// Returns the next sync, or `None` if no write is pending or the disk is full.
+    pub(crate) fn next_sync(&self) -> Option<ScheduledSync> {
         match self.pending.front() {
-            Some(head) if self.mode != DiskMode::Full => Some((head.due_us, head.sequence)),
+            Some(oldest) if self.mode != DiskMode::Full => {
+                Some(ScheduledSync { due_us: oldest.due_us, sequence: oldest.sequence })
+            }
             _ => None,
         }
     }
 
-    /// Issues a write; returns when it will be durable. `sync_us` is what the cluster's disks need, and
-    /// `transfer_us` the extra time for this write's size.
+    /// Issues a write and returns the time at which it will be durable. `default_sync_us` is the cluster's sync time.
     pub(crate) fn issue(
         &mut self,
-        (write, transfer_us): (Write<P>, u64),
+        new_write: NewWrite<P>,
         now_us: u64,
         seed: u64,
         node: NodeId,
-        sync_us: (u64, u64),
-        (sequence, cause): (u64, u64),
+        default_sync_us: (u64, u64),
     ) -> u64 {
+        let NewWrite { write, transfer_us, sequence, cause } = new_write;
         self.issued += 1;
+
         let factor = if self.mode == DiskMode::Slow { SLOW_FACTOR } else { 1 };
-        let (low, high) = self.sync_us.unwrap_or((sync_us.0 * factor, sync_us.1 * factor));
-        let length_us = if low == high {
+        let (low, high) = self.sync_us.unwrap_or((default_sync_us.0 * factor, default_sync_us.1 * factor));
+        let sync_us = if low == high {
             low
         } else {
             let bits = random::keyed(seed, Domain::DiskSync, &[u64::from(node.0), self.issued]);
             random::in_range(bits, low, high)
         };
-        let length_us = length_us.saturating_add(transfer_us.saturating_mul(factor));
-        // One head: a write starts when the one before it is done.
+        let duration_us = sync_us.saturating_add(transfer_us.saturating_mul(factor));
+
+        // The disk handles one write at a time, so this one starts when the previous one finishes.
         let start_us = self.pending.back().map_or(now_us, |last| last.due_us);
-        let due_us = if self.mode == DiskMode::Full { u64::MAX } else { start_us.saturating_add(length_us) };
-        self.pending.push_back(Pending { write, length_us, due_us, sequence, cause });
+        let due_us = if self.mode == DiskMode::Full { u64::MAX } else { start_us.saturating_add(duration_us) };
+        self.pending.push_back(Pending { write, duration_us, due_us, sequence, cause });
         due_us
     }
 
-    /// Makes the oldest write durable; returns the step that issued it.
+    /// Makes the oldest write durable and returns the step that issued it.
     pub(crate) fn sync_one(&mut self) -> u64 {
-        let Pending { write, cause, .. } = self.pending.pop_front().expect("the head is scheduled while there is one");
+        let Pending { write, cause, .. } = self.pending.pop_front().expect("a sync needs a pending write");
         self.durable.apply(write);
         self.synced += 1;
         cause
     }
 
-    /// Changes how the disk behaves. A disk that was full, or is now, sets its writes anew.
-    pub(crate) fn behave(&mut self, mode: DiskMode, sync_us: Option<(u64, u64)>, now_us: u64) {
-        let was = std::mem::replace(&mut self.mode, mode);
+    /// Sets the failure mode and sync time. Entering or leaving [`DiskMode::Full`] reschedules the pending writes.
+    pub(crate) fn set_mode(&mut self, mode: DiskMode, sync_us: Option<(u64, u64)>, now_us: u64) {
+        let old_mode = std::mem::replace(&mut self.mode, mode);
         self.sync_us = sync_us;
-        if (was == DiskMode::Full) == (mode == DiskMode::Full) {
+        if (old_mode == DiskMode::Full) == (mode == DiskMode::Full) {
             return;
         }
+
         let mut start_us = now_us;
         for write in &mut self.pending {
-            write.due_us = if mode == DiskMode::Full { u64::MAX } else { start_us.saturating_add(write.length_us) };
+            write.due_us = if mode == DiskMode::Full { u64::MAX } else { start_us.saturating_add(write.duration_us) };
             start_us = write.due_us;
         }
     }
 
-    /// The machine stops. Returns how many unsynced writes were lost.
+    /// Simulates a crash, and returns the number of unsynced writes that were lost.
     pub(crate) fn crash(&mut self, seed: u64, node: NodeId, incarnation: u32) -> u32 {
         let pending = self.pending.len() as u64;
         let kept = match self.mode {
@@ -343,6 +370,7 @@ impl<P: Protocol> DiskDrive<P> {
                 random::in_range(random::keyed(seed, Domain::DiskCrash, &key), 0, pending)
             }
         };
+
         for _ in 0..kept {
             self.sync_one();
         }
@@ -353,7 +381,7 @@ impl<P: Protocol> DiskDrive<P> {
         (pending - kept) as u32
     }
 
-    /// The oldest write under way leaves a corrupt record behind, if it was to append one.
+    /// Leaves a torn record at the end of the log, if the oldest pending write is an append.
     pub(crate) fn tear(&mut self) {
         let torn = matches!(self.pending.front(), Some(Pending { write: Write::Append(_), .. }));
         if torn && self.durable.unreadable.is_none() {
@@ -361,7 +389,7 @@ impl<P: Protocol> DiskDrive<P> {
         }
     }
 
-    /// Nothing comes of the writes under way.
+    /// Discards all pending writes.
     pub(crate) fn lose_unsynced(&mut self) {
         self.pending.clear();
         self.synced = self.issued;

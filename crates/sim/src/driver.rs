@@ -48,7 +48,7 @@ impl<P: Protocol, O: Observer<P>> Driver<P, O> {
         Self { world, observer, applied: 0 }
     }
 
-    /// A cluster in the middle of a run, watched by somebody else from now on.
+    /// Creates a driver that continues a run after `applied` commands, with a new observer.
     pub(crate) const fn resume(world: World<P>, observer: O, applied: usize) -> Self {
         Self { world, observer, applied }
     }
@@ -62,10 +62,11 @@ impl<P: Protocol, O: Observer<P>> Driver<P, O> {
     /// Returns whether the next step is a command that is due at or before `horizon_us`.
     pub fn command_is_next(&mut self, commands: &[Stamped<P::Op>], horizon_us: u64) -> bool {
         let next_us = self.world.next_event_us();
-        commands.get(self.applied).is_some_and(|next| next.at_us <= horizon_us && self.comes_first(next, next_us))
+        commands.get(self.applied).is_some_and(|next| next.at_us <= horizon_us && self.precedes_event(next, next_us))
     }
 
-    fn comes_first(&self, command: &Stamped<P::Op>, next_us: Option<u64>) -> bool {
+    /// Returns whether a command runs before the next event, which is due at `next_us`.
+    fn precedes_event(&self, command: &Stamped<P::Op>, next_us: Option<u64>) -> bool {
         let Some(next_us) = next_us else { return true };
         let at_us = command.at_us;
         at_us < next_us || (at_us == next_us && self.world.events_at(at_us) >= command.after)
@@ -78,7 +79,7 @@ impl<P: Protocol, O: Observer<P>> Driver<P, O> {
     pub fn step(&mut self, commands: &[Stamped<P::Op>], horizon_us: u64) -> bool {
         let next_us = self.world.next_event_us();
         if let Some(next) = commands.get(self.applied)
-            && self.comes_first(next, next_us)
+            && self.precedes_event(next, next_us)
         {
             if next.at_us > horizon_us {
                 return false;
@@ -87,6 +88,7 @@ impl<P: Protocol, O: Observer<P>> Driver<P, O> {
             self.applied += 1;
             return true;
         }
+
         match next_us {
             Some(next_us) if next_us <= horizon_us => {
                 self.world.run_next(next_us, &mut self.observer);

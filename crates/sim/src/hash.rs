@@ -1,9 +1,9 @@
-//! A hasher whose result is the same on every machine.
+//! A hasher whose results are the same on every platform.
 //!
-//! `std`'s derive of `Hash` feeds a hasher widths that depend on the platform (`usize` lengths,
-//! `isize` discriminants). [`StableHasher`] widens them to 64 bits and mixes little-endian words,
-//! so a digest made in wasm32 equals one made on a 64-bit machine. State that gets hashed still
-//! must not contain `Vec<usize>`: slices of integers are hashed as raw memory.
+//! Derived `Hash` implementations write integers whose width depends on the platform (`usize` lengths, `isize`
+//! discriminants). [`StableHasher`] widens them to 64 bits and mixes little-endian words, so a digest computed in
+//! wasm32 equals one computed on a 64-bit machine. Hashed state still must not contain a `Vec<usize>`, because slices
+//! of integers are hashed as raw memory.
 
 use std::hash::{Hash, Hasher};
 
@@ -61,10 +61,11 @@ impl Hasher for StableHasher {
         for word in words {
             self.word(u64::from_le_bytes(*word));
         }
+
         if !rest.is_empty() {
             let mut last = [0; 8];
             last[..rest.len()].copy_from_slice(rest);
-            // The length keeps "ab" apart from "ab\0".
+            // The length distinguishes "ab" from "ab\0".
             self.word(u64::from_le_bytes(last));
             self.word(rest.len() as u64);
         }
@@ -95,7 +96,7 @@ impl Hasher for StableHasher {
     fn write_usize(&mut self, value: usize) {
         self.word(value as u64);
     }
-    // The signed widths funnel into one sign-extended form.
+    // Signed integers are sign-extended to 64 bits.
     #[inline]
     fn write_i8(&mut self, value: i8) {
         self.word(i64::from(value) as u64);
@@ -131,8 +132,8 @@ mod tests {
 
     #[test]
     fn golden_values_hold_on_every_platform() {
-        // Committed numbers: when one changes, every recorded run changes with it, and the engine's
-        // version has to grow.
+        // If one of these values changes, every recorded run changes with it, and the engine version must be
+        // incremented.
         assert_eq!(StableHasher::of(&0u64), 0x569b_4582_1041_e465);
         assert_eq!(StableHasher::of(&Shape::Empty), StableHasher::of(&0i64));
         assert_eq!(StableHasher::of(&Shape::Pair(7, Some(3))), 0x56a1_a0ae_f82a_0814);
@@ -142,27 +143,31 @@ mod tests {
 
     #[test]
     fn each_bit_of_the_input_reaches_each_bit_of_the_hash() {
-        const TRIES: u64 = 512;
+        const TRIALS: u64 = 512;
         let hash = |words: [u64; 3]| StableHasher::of(&words.map(Some));
-        for place in 0..3 {
+
+        for word in 0..3 {
             for bit in 0..64 {
                 let mut flips = [0u64; 64];
-                for n in 0..TRIES {
+                for n in 0..TRIALS {
                     let words = [mix(3 * n), mix(3 * n + 1), mix(3 * n + 2)];
                     let mut other = words;
-                    other[place] ^= 1 << bit;
-                    let differ = hash(words) ^ hash(other);
-                    (0..64).for_each(|at| flips[at] += differ >> at & 1);
+                    other[word] ^= 1 << bit;
+                    let changed = hash(words) ^ hash(other);
+                    for (position, count) in flips.iter_mut().enumerate() {
+                        *count += changed >> position & 1;
+                    }
                 }
-                // Half of them, give or take seven standard deviations.
-                let fair = TRIES / 2 - 80..=TRIES / 2 + 80;
-                assert!(flips.iter().all(|count| fair.contains(count)), "bit {bit} of word {place}: {flips:?}");
+
+                // Each output bit flips in half of the trials, give or take seven standard deviations.
+                let expected = TRIALS / 2 - 80..=TRIALS / 2 + 80;
+                assert!(flips.iter().all(|count| expected.contains(count)), "bit {bit} of word {word}: {flips:?}");
             }
         }
     }
 
     #[test]
-    fn neighbours_differ() {
+    fn similar_inputs_have_different_hashes() {
         let mut seen = std::collections::BTreeSet::new();
         for value in 0..10_000u64 {
             assert!(seen.insert(StableHasher::of(&value)), "two values share a hash");

@@ -116,41 +116,42 @@ impl<K, V> Map<K, V> {
         (!self.entries.is_empty()).then(|| self.entries.remove(0))
     }
 
-    /// Keeps only the entries for which `stays` returns `true`.
-    pub fn retain(&mut self, mut stays: impl FnMut(&K, &mut V) -> bool) {
-        self.entries.retain_mut(|(key, value)| stays(key, value));
+    /// Keeps only the entries for which `keep` returns `true`.
+    pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
+        self.entries.retain_mut(|(key, value)| keep(key, value));
     }
 }
 
 impl<K: Ord, V> Map<K, V> {
-    /// Where a key is, or where it belongs.
-    fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
+    /// Returns the index of `key`, or else the index at which to insert it.
+    fn search<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
     {
-        self.entries.binary_search_by(|(known, _)| known.borrow().cmp(key))
+        self.entries.binary_search_by(|(existing, _)| existing.borrow().cmp(key))
     }
 
-    /// The same for a key that is probably new: of keys that count up it is seen at once that they belong at the end.
-    fn place_of_new(&self, key: &K) -> Result<usize, usize> {
+    /// Like [`Self::search`], with a fast path for ascending insertion: a key above the last one needs no search.
+    fn search_for_insert(&self, key: &K) -> Result<usize, usize> {
         match self.entries.last() {
-            Some((last, _)) if last >= key => self.place(key),
+            Some((last, _)) if last >= key => self.search(key),
             _ => Err(self.len()),
         }
     }
 
-    /// The places of the keys in a range; none where it begins behind its end.
-    fn places(&self, range: &impl RangeBounds<K>) -> Range<usize> {
-        let before = |key| self.place(key).unwrap_or_else(|place| place);
-        let behind = |key| self.place(key).map_or_else(|place| place, |place| place + 1);
+    /// Returns the indices of the keys in a range. An inverted range is empty.
+    fn index_range(&self, range: &impl RangeBounds<K>) -> Range<usize> {
+        let lower_bound = |key| self.search(key).unwrap_or_else(|index| index);
+        let upper_bound = |key| self.search(key).map_or_else(|index| index, |index| index + 1);
+
         let start = match range.start_bound() {
-            Bound::Included(start) => before(start),
-            Bound::Excluded(start) => behind(start),
+            Bound::Included(start) => lower_bound(start),
+            Bound::Excluded(start) => upper_bound(start),
             Bound::Unbounded => 0,
         };
         let end = match range.end_bound() {
-            Bound::Included(end) => behind(end),
-            Bound::Excluded(end) => before(end),
+            Bound::Included(end) => upper_bound(end),
+            Bound::Excluded(end) => lower_bound(end),
             Bound::Unbounded => self.len(),
         };
         start..end.max(start)
@@ -162,7 +163,7 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.place(key).ok().map(|place| &self.entries[place].1)
+        self.search(key).ok().map(|index| &self.entries[index].1)
     }
 
     /// Returns a mutable reference to the value for `key`.
@@ -170,7 +171,7 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.place(key).ok().map(|place| &mut self.entries[place].1)
+        self.search(key).ok().map(|index| &mut self.entries[index].1)
     }
 
     /// Returns whether the map contains `key`.
@@ -179,15 +180,15 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.place(key).is_ok()
+        self.search(key).is_ok()
     }
 
     /// Inserts a value and returns the key's previous value, if any.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        match self.place_of_new(&key) {
-            Ok(place) => Some(std::mem::replace(&mut self.entries[place].1, value)),
-            Err(place) => {
-                self.entries.insert(place, (key, value));
+        match self.search_for_insert(&key) {
+            Ok(index) => Some(std::mem::replace(&mut self.entries[index].1, value)),
+            Err(index) => {
+                self.entries.insert(index, (key, value));
                 None
             }
         }
@@ -198,28 +199,28 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.place(key).ok().map(|place| self.entries.remove(place).1)
+        self.search(key).ok().map(|index| self.entries.remove(index).1)
     }
 
     /// Returns the entry for `key`, for in-place insertion or update.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        let place = self.place_of_new(&key);
-        Entry { map: self, key, place }
+        let index = self.search_for_insert(&key);
+        Entry { map: self, key, index }
     }
 
     /// Iterates over the entries in a key range. An inverted range is empty.
     pub fn range(&self, range: impl RangeBounds<K>) -> Iter<'_, K, V> {
-        Iter(self.entries[self.places(&range)].iter())
+        Iter(self.entries[self.index_range(&range)].iter())
     }
 
-    /// Lazily removes and yields the entries in a key range for which `goes` returns `true`.
+    /// Lazily removes and yields the entries in a key range for which `predicate` returns `true`.
     pub fn extract_if(
         &mut self,
         range: impl RangeBounds<K>,
-        mut goes: impl FnMut(&K, &mut V) -> bool,
+        mut predicate: impl FnMut(&K, &mut V) -> bool,
     ) -> impl Iterator<Item = (K, V)> {
-        let range = self.places(&range);
-        self.entries.extract_if(range, move |(key, value)| goes(key, value))
+        let range = self.index_range(&range);
+        self.entries.extract_if(range, move |(key, value)| predicate(key, value))
     }
 }
 
@@ -228,7 +229,7 @@ impl<K: Ord, V> Map<K, V> {
 pub struct Entry<'a, K, V> {
     map: &'a mut Map<K, V>,
     key: K,
-    place: Result<usize, usize>,
+    index: Result<usize, usize>,
 }
 
 impl<'a, K, V> Entry<'a, K, V> {
@@ -239,12 +240,12 @@ impl<'a, K, V> Entry<'a, K, V> {
 
     /// Returns the entry's value, inserting the result of `make` if it is vacant.
     pub fn or_insert_with(self, make: impl FnOnce() -> V) -> &'a mut V {
-        let Self { map: Map { entries }, key, place } = self;
-        let place = place.unwrap_or_else(|place| {
-            entries.insert(place, (key, make()));
-            place
+        let Self { map: Map { entries }, key, index } = self;
+        let index = index.unwrap_or_else(|index| {
+            entries.insert(index, (key, make()));
+            index
         });
-        &mut entries[place].1
+        &mut entries[index].1
     }
 
     /// Returns the entry's value, inserting the default if it is vacant.
@@ -337,7 +338,7 @@ impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for Map<K, V> {
 
     /// # Panics
     ///
-    /// If the key is not there.
+    /// If the key is not in the map.
     fn index(&self, key: &Q) -> &V {
         self.get(key).expect("no entry found for key")
     }
@@ -351,9 +352,11 @@ impl<K, V> Default for Map<K, V> {
 
 impl<K: Hash, V: Hash> Hash for Map<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // What `BTreeMap` writes.
+        // Hash exactly like `BTreeMap`.
         state.write_usize(self.len());
-        self.iter().for_each(|entry| entry.hash(state));
+        for entry in self {
+            entry.hash(state);
+        }
     }
 }
 
@@ -392,19 +395,19 @@ impl<T> Set<T> {
         self.items.iter()
     }
 
-    /// Keeps only the elements for which `stays` returns `true`.
-    pub fn retain(&mut self, stays: impl FnMut(&T) -> bool) {
-        self.items.retain(stays);
+    /// Keeps only the elements for which `keep` returns `true`.
+    pub fn retain(&mut self, keep: impl FnMut(&T) -> bool) {
+        self.items.retain(keep);
     }
 }
 
 impl<T: Ord> Set<T> {
-    /// Where something is, or where it belongs.
-    fn place<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
+    /// Returns the index of `item`, or else the index at which to insert it.
+    fn search<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
     where
         T: Borrow<Q>,
     {
-        self.items.binary_search_by(|known| known.borrow().cmp(item))
+        self.items.binary_search_by(|existing| existing.borrow().cmp(item))
     }
 
     /// Returns whether the set contains `item`.
@@ -413,19 +416,19 @@ impl<T: Ord> Set<T> {
     where
         T: Borrow<Q>,
     {
-        self.place(item).is_ok()
+        self.search(item).is_ok()
     }
 
     /// Inserts an element and returns whether it was new.
     pub fn insert(&mut self, item: T) -> bool {
-        let place = match self.items.last() {
-            Some(last) if *last >= item => self.place(&item),
+        let index = match self.items.last() {
+            Some(last) if *last >= item => self.search(&item),
             _ => Err(self.len()),
         };
-        if let Err(place) = place {
-            self.items.insert(place, item);
+        if let Err(index) = index {
+            self.items.insert(index, item);
         }
-        place.is_err()
+        index.is_err()
     }
 
     /// Removes an element and returns whether it was present.
@@ -433,7 +436,7 @@ impl<T: Ord> Set<T> {
     where
         T: Borrow<Q>,
     {
-        self.place(item).map(|place| self.items.remove(place)).is_ok()
+        self.search(item).map(|index| self.items.remove(index)).is_ok()
     }
 
     /// Iterates over the elements that are in both sets.
@@ -501,9 +504,11 @@ impl<T> Default for Set<T> {
 
 impl<T: Hash> Hash for Set<T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // What `BTreeSet` writes: one by one, where a slice of numbers would go in at one go.
+        // Hash exactly like `BTreeSet`: item by item, whereas a slice of integers would be written as one block.
         state.write_usize(self.len());
-        self.iter().for_each(|item| item.hash(state));
+        for item in self {
+            item.hash(state);
+        }
     }
 }
 

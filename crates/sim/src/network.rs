@@ -14,7 +14,7 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use crate::random::Source;
+use crate::random::{Domain, Source};
 
 /// A zero-based node id. Display names, such as `n1` or `c1`, are assigned by the lab.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -60,19 +60,21 @@ impl MessageId {
         self.number == 0 && self.copy != 0
     }
 
-    /// Hashes the name in one word, together with what it is part of. Names differ in it as long as
-    /// a link carries fewer than 2³⁶ messages; steps are hashed one after the other anyway.
+    /// Hashes the id as a single word, together with a `tag` for the event or outcome that contains it.
+    ///
+    /// Ids map to distinct words as long as a link carries fewer than 2³⁶ messages. Beyond that, the digest still tells
+    /// steps apart by their order.
     #[inline]
-    pub(crate) fn hash_in<H: Hasher>(self, what: u64, state: &mut H) {
-        let ends = (u64::from(self.from.0) << 46) ^ (u64::from(self.to.0) << 36);
+    pub(crate) fn hash_tagged<H: Hasher>(self, tag: u64, state: &mut H) {
+        let endpoints = (u64::from(self.from.0) << 46) ^ (u64::from(self.to.0) << 36);
         let copy = u64::from(self.copy).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-        state.write_u64((what << 56) ^ ends ^ self.number ^ copy);
+        state.write_u64((tag << 56) ^ endpoints ^ self.number ^ copy);
     }
 }
 
 impl Hash for MessageId {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.hash_in(0, state);
+        self.hash_tagged(0, state);
     }
 }
 
@@ -131,37 +133,56 @@ impl LinkChange {
             duplicate_ppm: self.duplicate_ppm.unwrap_or(profile.duplicate_ppm),
             reorder_ppm: self.reorder_ppm.unwrap_or(profile.reorder_ppm),
             bandwidth_bps: self.bandwidth_bps.unwrap_or(profile.bandwidth_bps),
-            // Who gives a link a latency means it.
+            // An explicit latency overrides the delays for distance and asymmetry.
             distance_us: if self.latency_us.is_some() { 0 } else { profile.distance_us },
             towards: if self.latency_us.is_some() { None } else { profile.towards },
         }
     }
 }
 
-/// The end of a list of slots.
+/// Marks the end of a list of message slots.
 pub(crate) const NO_SLOT: u32 = u32::MAX;
 
 /// One direction of a link.
 #[derive(Clone, Debug)]
 pub(crate) struct Link {
+    /// Whether the link carries messages. A cut clears it.
     pub(crate) up: bool,
     pub(crate) held: bool,
-    /// Its own profile, where a command has given it one; otherwise it has the cluster's.
+    /// The link's own profile, if a command has changed it. Otherwise the cluster's default applies.
     pub(crate) profile: Option<Box<LinkProfile>>,
-    /// Whether a command has given it a latency: then neither distance nor uneven ways count on it.
-    pub(crate) own_latency: bool,
+    /// Whether a command has set the latency, which disables the delays for distance and asymmetry.
+    pub(crate) latency_overridden: bool,
+    /// The number of messages sent on this link.
     pub(crate) sent: u64,
-    /// When what has been sent will have left the sender, in µs; matters with a bandwidth.
+    /// The time at which the last message finishes leaving the sender, in µs. Used only with a bandwidth limit.
     pub(crate) busy_until_us: u64,
-    /// The messages on it are a list through the slots of the world.
-    pub(crate) first: u32,
+    /// The head of the list of this link's messages, or [`NO_SLOT`].
+    pub(crate) first_slot: u32,
     pub(crate) source: Source,
 }
 
-/// What follows from the state is left out: the list of messages and the source of draws.
+impl Link {
+    /// Creates a link that is up and has the cluster's default profile.
+    pub(crate) fn new(seed: u64, from: usize, to: usize) -> Self {
+        let source = Source::new(seed, Domain::Link, &[from as u64, to as u64]);
+        Self {
+            up: true,
+            held: false,
+            profile: None,
+            latency_overridden: false,
+            sent: 0,
+            busy_until_us: 0,
+            first_slot: NO_SLOT,
+            source,
+        }
+    }
+}
+
+/// Leaves out the message list and the random source, which are derived from other state.
 impl Hash for Link {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        let flags = u64::from(self.up) | u64::from(self.held) << 1 | u64::from(self.own_latency) << 2;
+        let flags = u64::from(self.up) | u64::from(self.held) << 1 | u64::from(self.latency_overridden) << 2;
         state.write_u64(flags | self.sent << 3);
         state.write_u64(self.busy_until_us);
         if let Some(profile) = &self.profile {
@@ -183,12 +204,14 @@ pub struct Flight {
     pub latency_us: u64,
     /// The arrival time, in µs. For a held message, the time at which it would have arrived.
     pub due_us: u64,
+    /// Whether the message is held because its link is.
     pub(crate) held_by_link: bool,
-    pub(crate) held_by_hand: bool,
-    /// What was left of the way when it was stopped, in µs.
+    /// Whether a command holds this particular message.
+    pub(crate) held_individually: bool,
+    /// The latency that remained when the message was held, in µs.
     pub(crate) remaining_us: u64,
-    /// The queue entry that stands for it; 0 while it is held, so that entries from before are
-    /// void.
+    /// The sequence number of the message's queue entry. It is 0 while the message is held, which makes earlier entries
+    /// stale.
     pub(crate) sequence: u64,
 }
 
@@ -196,7 +219,7 @@ impl Flight {
     /// Returns whether the message is held.
     #[must_use]
     pub const fn held(&self) -> bool {
-        self.held_by_link || self.held_by_hand
+        self.held_by_link || self.held_individually
     }
 
     /// Returns the fraction of the trip completed at `now_us`, in parts per million.

@@ -55,6 +55,7 @@ impl Argument for Vec<NodeId> {
         if let [Arg::Nodes(_), ..] = args.as_slice() {
             return args.next().and_then(|arg| if let Arg::Nodes(nodes) = arg { Some(nodes) } else { None });
         }
+
         let mut nodes = Self::new();
         while let [Arg::Node(node), ..] = *args.as_slice() {
             nodes.push(node);

@@ -13,7 +13,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_of_a_pair_weighs_more() {
+    fn pairs_sort_by_first_element_then_by_second() {
         let pairs = [(2, 0), (0, u32::MAX), (1, 7), (u32::MAX, 1), (0, 3), (1, 7)];
         assert_eq!(sorted_pairs(pairs), [(0, 3), (0, u32::MAX), (1, 7), (1, 7), (2, 0), (u32::MAX, 1)]);
     }

@@ -23,10 +23,12 @@ impl ParamKey {
     /// Computes the key for a parameter name (FNV-1a, then mixed). A test checks the labs' parameters for collisions.
     #[must_use]
     pub const fn of(name: &str) -> Self {
-        let (bytes, mut hash, mut place) = (name.as_bytes(), 0xcbf2_9ce4_8422_2325_u64, 0);
-        while place < bytes.len() {
-            hash = (hash ^ bytes[place] as u64).wrapping_mul(0x0100_0000_01b3);
-            place += 1;
+        let bytes = name.as_bytes();
+        let mut hash = 0xcbf2_9ce4_8422_2325_u64;
+        let mut index = 0;
+        while index < bytes.len() {
+            hash = (hash ^ bytes[index] as u64).wrapping_mul(0x0100_0000_01b3);
+            index += 1;
         }
         Self(mix(hash))
     }

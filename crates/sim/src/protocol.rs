@@ -192,7 +192,7 @@ pub enum Effect<P: Protocol> {
     Note(P::Note),
 }
 
-/// Counts a node's draws by purpose; restarts with each incarnation.
+/// The number of random draws that a node has made for each purpose. Each incarnation starts from zero.
 pub(crate) type DrawCounters = Vec<(u32, u64)>;
 
 /// A handler's access to the simulator: configuration, clocks, randomness, network, disk and timers.
@@ -289,13 +289,14 @@ impl<'a, P: Protocol> Fx<'a, P> {
     ///
     /// If `low > high`, or the range spans more than 2³² values.
     pub fn draw(&mut self, purpose: u32, low: u64, high: u64) -> u64 {
-        let position = match self.counters.iter().position(|&(known, _)| known == purpose) {
+        let position = match self.counters.iter().position(|&(other, _)| other == purpose) {
             Some(position) => position,
             None => {
                 self.counters.push((purpose, 0));
                 self.counters.len() - 1
             }
         };
+
         let count = &mut self.counters[position].1;
         *count += 1;
         random::in_range(self.source.draw(purpose, *count), low, high)

@@ -55,7 +55,7 @@ pub fn keyed(seed: u64, domain: Domain, key: &[u64]) -> u64 {
     mix(word)
 }
 
-/// Odd, so that multiples of it visit every word.
+/// The increment between draws. It is odd, so its multiples cover all 64-bit values.
 const STEP: u64 = 0xd6e8_feb8_6659_fd93;
 
 /// A random-access generator for one link or node: SplitMix64, seeded with the hash of a key prefix and indexed by draw
@@ -88,7 +88,7 @@ impl Source {
 ///
 /// # Panics
 ///
-/// When `low > high` or the range spans more than 2³² values: both are defects of the caller.
+/// If `low > high`, or the range spans more than 2³² values.
 #[inline]
 #[must_use]
 pub fn in_range(bits: u64, low: u64, high: u64) -> u64 {
@@ -98,7 +98,7 @@ pub fn in_range(bits: u64, low: u64, high: u64) -> u64 {
     low + (((bits >> 32) * (high - low + 1)) >> 32)
 }
 
-/// Out of line, so that a draw is small enough to be inlined.
+/// Panics on an invalid range. It is out of line, so that [`in_range`] is small enough to be inlined.
 #[cold]
 #[inline(never)]
 fn bad_range(low: u64, high: u64) -> ! {
@@ -164,42 +164,51 @@ mod tests {
     use super::*;
 
     #[test]
-    fn draws_are_uniform_enough_to_simulate_with() {
-        // Chi-squared over 64 cells and 64,000 draws: the 99.9 % quantile for 63 degrees of
-        // freedom is 103.4. The keys are the worst kind: small consecutive integers.
-        let uniform = |what: &str, bits: &dyn Fn(u64) -> u64| {
+    fn draws_pass_a_chi_squared_test() {
+        // Chi-squared over 64 cells and 64,000 draws: the 99.9 % quantile for 63 degrees of freedom is 103.4. The keys
+        // are the worst case: small consecutive integers.
+        let assert_uniform = |label: &str, bits: &dyn Fn(u64) -> u64| {
             let mut cells = [0u64; 64];
             for number in 0..64_000 {
                 cells[in_range(bits(number), 0, 63) as usize] += 1;
             }
             let chi_squared: u64 = cells.iter().map(|&count| count.abs_diff(1_000).pow(2)).sum::<u64>() / 1_000;
-            assert!(chi_squared < 104, "{what}: chi-squared is {chi_squared}");
+            assert!(chi_squared < 104, "{label}: chi-squared is {chi_squared}");
         };
+
         for domain in [Domain::Link, Domain::Faults, Domain::Node] {
-            uniform(&format!("{domain:?}"), &|number| keyed(1, domain, &[0, 1, number, 0]));
+            assert_uniform(&format!("{domain:?}"), &|number| keyed(1, domain, &[0, 1, number, 0]));
         }
+
         for pair in [[0, 1], [1, 0], [7, 7]] {
             let source = Source::new(1, Domain::Link, &pair);
             for purpose in [Purpose::Latency, Purpose::Loss] {
-                uniform(&format!("{pair:?}, {purpose:?}"), &|number| source.draw(purpose as u32, number));
+                assert_uniform(&format!("{pair:?}, {purpose:?}"), &|number| source.draw(purpose as u32, number));
             }
         }
-        // The first draws of many sources are as good as many draws of one.
-        uniform("first draws", &|link| Source::new(1, Domain::Link, &[link % 250, link / 250]).draw(1, 1));
+
+        // The first draws of many sources are as uniform as many draws from one source.
+        assert_uniform("first draws", &|link| Source::new(1, Domain::Link, &[link % 250, link / 250]).draw(1, 1));
     }
 
     #[test]
-    fn a_bell_has_the_moments_of_a_normal_distribution() {
-        let draws =
+    fn bell_draws_are_approximately_normal() {
+        let deviations =
             (0..100_000).map(|number| in_bell(keyed(1, Domain::Link, &[number]), 3_000, 17_000).abs_diff(10_000));
-        let (mut squares, mut within) = (0, [0; 3]);
-        for far in draws {
-            assert!(far <= 7_000);
-            squares += far * far;
-            (0..3).for_each(|sigma| within[sigma] += u64::from(far <= 2_021 * (sigma as u64 + 1)));
+
+        let mut squares = 0;
+        let mut within = [0; 3];
+        for deviation in deviations {
+            assert!(deviation <= 7_000);
+            squares += deviation * deviation;
+            for (sigmas, count) in (1..).zip(&mut within) {
+                *count += u64::from(deviation <= 2_021 * sigmas);
+            }
         }
-        assert!((4_000_000..4_170_000).contains(&(squares / 100_000)), "2.02 squared, not {squares}");
-        // Of a normal one 68.3, 95.4 and 99.7 %.
+
+        let variance = squares / 100_000;
+        assert!((4_000_000..4_170_000).contains(&variance), "expected a variance near 2,021², found {variance}");
+        // A normal distribution has 68.3, 95.4 and 99.7 % within one, two and three standard deviations.
         assert!((67_000..69_500).contains(&within[0]) && within[1] > 95_000 && within[2] > 99_600, "{within:?}");
     }
 
@@ -231,15 +240,15 @@ mod tests {
         for part in 0..4 {
             let mut key = [1, 2, 3, 0];
             key[part] += 1;
-            assert_ne!(base, keyed(1, Domain::Link, &key), "part {part} does not matter");
+            assert_ne!(base, keyed(1, Domain::Link, &key), "part {part} of the key is ignored");
         }
-        assert_ne!(base, keyed(1, Domain::Link, &[2, 1, 3, 0]), "order does not matter");
+        assert_ne!(base, keyed(1, Domain::Link, &[2, 1, 3, 0]), "the order of the parts is ignored");
     }
 
     #[test]
-    fn a_probability_is_kept() {
+    fn happens_is_true_at_the_requested_rate() {
         let hits = (0..100_000).filter(|&n| happens(keyed(9, Domain::Link, &[n]), 50_000)).count();
-        assert!((4_700..5_300).contains(&hits), "5 % came out as {hits} of 100,000");
+        assert!((4_700..5_300).contains(&hits), "expected about 5,000 hits, found {hits}");
         assert!(!(0..1_000).any(|n| happens(keyed(9, Domain::Link, &[n]), 0)));
         assert!((0..1_000).all(|n| happens(keyed(9, Domain::Link, &[n]), 1_000_000)));
     }

@@ -6,13 +6,13 @@
 //! Durable messages and replies are returned immediately and marked as [`durable`](field@Sent::durable). Writes stay
 //! unsynced until [`Bench::sync`].
 
-use crate::disk::{Disk, DiskDrive, Write};
+use crate::disk::{Disk, DiskDrive, NewWrite, Write};
 use crate::map::Map;
 use crate::network::NodeId;
 use crate::protocol::{DrawCounters, Effect, Fx, Protocol, RequestId};
 use crate::random::{Domain, Source};
 
-/// The seed of draws on the bench.
+/// The seed for a bench's random draws.
 const SEED: u64 = 1;
 
 /// The fate of unsynced writes in [`Bench::reboot`].
@@ -57,7 +57,7 @@ impl<P: Protocol> Effects<P> {
     /// Returns the sent messages.
     #[must_use]
     pub fn sent(&self) -> Vec<Sent<P::Msg>> {
-        self.pick(|effect| match effect {
+        self.filter_map(|effect| match effect {
             Effect::Send { to, msg, durable } => Some(Sent { to: *to, msg: msg.clone(), durable: *durable }),
             _ => None,
         })
@@ -72,7 +72,7 @@ impl<P: Protocol> Effects<P> {
     /// Returns the responses with their request ids.
     #[must_use]
     pub fn replies(&self) -> Vec<(RequestId, &P::Ret)> {
-        self.pick(|effect| match effect {
+        self.filter_map(|effect| match effect {
             Effect::Reply { id, ret, .. } => Some((*id, ret)),
             _ => None,
         })
@@ -81,7 +81,7 @@ impl<P: Protocol> Effects<P> {
     /// Returns the reported notes.
     #[must_use]
     pub fn notes(&self) -> Vec<&P::Note> {
-        self.pick(|effect| match effect {
+        self.filter_map(|effect| match effect {
             Effect::Note(note) => Some(note),
             _ => None,
         })
@@ -90,7 +90,7 @@ impl<P: Protocol> Effects<P> {
     /// Returns the disk writes.
     #[must_use]
     pub fn writes(&self) -> Vec<&Write<P>> {
-        self.pick(|effect| match effect {
+        self.filter_map(|effect| match effect {
             Effect::Write(write) => Some(write),
             _ => None,
         })
@@ -107,8 +107,8 @@ impl<P: Protocol> Effects<P> {
         last.flatten()
     }
 
-    fn pick<'a, T>(&'a self, choose: impl Fn(&'a Effect<P>) -> Option<T>) -> Vec<T> {
-        self.0.iter().filter_map(choose).collect()
+    fn filter_map<'a, T>(&'a self, select: impl Fn(&'a Effect<P>) -> Option<T>) -> Vec<T> {
+        self.0.iter().filter_map(select).collect()
     }
 }
 
@@ -147,6 +147,7 @@ pub struct Bench<P: Protocol> {
     pub config: P::Config,
     node: Option<P>,
     drive: DiskDrive<P>,
+    /// The deadline of each running timer, in µs.
     timers: Map<P::Timer, u64>,
     counters: DrawCounters,
     incarnation: u32,
@@ -177,7 +178,7 @@ impl<P: Protocol> Bench<P> {
 
     /// Returns the node's state.
     pub fn node(&self) -> &P {
-        self.node.as_ref().expect("a node on the bench runs")
+        self.node.as_ref().expect("the node has booted")
     }
 
     /// Returns the durable contents of the node's disk.
@@ -185,7 +186,7 @@ impl<P: Protocol> Bench<P> {
         &self.drive.durable
     }
 
-    /// Returns the time on its clocks, in µs.
+    /// Returns the time on the node's clocks, in µs.
     pub const fn now_us(&self) -> u64 {
         self.now_us
     }
@@ -236,6 +237,7 @@ impl<P: Protocol> Bench<P> {
             Unsynced::Torn => self.drive.tear(),
         }
         self.drive.lose_unsynced();
+
         self.node = None;
         self.timers.clear();
         self.counters.clear();
@@ -251,11 +253,12 @@ impl<P: Protocol> Bench<P> {
         effects
     }
 
-    fn handle(&mut self, act: impl FnOnce(&mut P, &mut Fx<'_, P>)) -> Effects<P> {
-        self.with_fx(|node, fx| act(node.as_mut().expect("a node on the bench runs"), fx))
+    fn handle(&mut self, handler: impl FnOnce(&mut P, &mut Fx<'_, P>)) -> Effects<P> {
+        self.with_fx(|node, fx| handler(node.as_mut().expect("the node has booted"), fx))
     }
 
-    fn with_fx(&mut self, act: impl FnOnce(&mut Option<P>, &mut Fx<'_, P>)) -> Effects<P> {
+    /// Runs a handler, applies its timer and disk effects, and returns all of its effects.
+    fn with_fx(&mut self, handler: impl FnOnce(&mut Option<P>, &mut Fx<'_, P>)) -> Effects<P> {
         let mut effects = Vec::new();
         let mut fx = Fx {
             me: self.me,
@@ -268,14 +271,16 @@ impl<P: Protocol> Bench<P> {
             counters: &mut self.counters,
             effects: &mut effects,
         };
-        act(&mut self.node, &mut fx);
+        handler(&mut self.node, &mut fx);
+
         for effect in &effects {
             match effect {
                 Effect::SetTimer { timer, after_us } => drop(self.timers.insert(*timer, self.now_us + after_us)),
                 Effect::CancelTimer(timer) => drop(self.timers.remove(timer)),
                 Effect::Write(write) => {
                     self.writes += 1;
-                    self.drive.issue((write.clone(), 0), self.now_us, SEED, self.me, (0, 0), (self.writes, 0));
+                    let new_write = NewWrite { write: write.clone(), transfer_us: 0, sequence: self.writes, cause: 0 };
+                    self.drive.issue(new_write, self.now_us, SEED, self.me, (0, 0));
                 }
                 Effect::Send { .. } | Effect::Reply { .. } | Effect::Note(_) => {}
             }

@@ -20,16 +20,17 @@ use crate::world::{ClusterConfig, World};
 /// The maximum number of keyframes per branch. Beyond it, every other keyframe is dropped.
 pub const KEYFRAMES_MAX: usize = 128;
 
-/// The most that the keyframes of a branch may take, by [`Protocol::keyframe_bytes`].
+/// The memory budget for the keyframes of one branch, as measured by [`Protocol::keyframe_bytes`].
 const KEYFRAME_BYTES_MAX: usize = 64 << 20;
 
-/// Steps between keyframes of a fresh branch.
+/// The initial number of steps between keyframes.
 const SPACING_STEPS: u64 = 256;
 
-/// The [extra work](Observer::extra_work) that brings the next keyframe one step closer. Keyframes of such runs are expensive too.
+/// The amount of [extra work](Observer::extra_work) that counts as one step toward the next keyframe. It is large,
+/// because the keyframes of such runs are expensive too.
 const WORK_PER_SPACING_STEP: u64 = 32;
 
-/// Most records that are kept for readers.
+/// The capacity of a [`RecordCache`].
 const RECORDS_MAX: usize = 4_096;
 
 /// After a seek, reading the records of this many steps before the present does not repeat a long replay.
@@ -39,36 +40,65 @@ pub const RECENT_STEPS: u64 = 768;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct BranchId(pub u32);
 
-/// One course of events.
+/// One history of a run: its commands, and keyframes of the part that has been simulated.
 #[derive(Debug)]
 struct Branch<P: Protocol, O> {
     parent: Option<BranchId>,
     forked_at_us: u64,
     commands: Vec<Stamped<P::Op>>,
     keyframes: Vec<Rc<Driver<P, O>>>,
+    /// The number of steps between keyframes. It doubles whenever the keyframes are thinned.
     spacing_steps: u64,
-    /// The furthest that this branch has been simulated.
+    /// The furthest time that this branch has been simulated to, in µs.
     explored_us: u64,
+    /// The last step that has been simulated.
     explored_step: u64,
-    /// How many of the commands had been applied there; the rest is planned.
+    /// The number of commands applied by that step. The rest are still scheduled.
     explored_commands: usize,
 }
 
-/// Returns the number of keyframes that a branch may keep of a world like this one.
+impl<P: Protocol, O: Observer<P>> Branch<P, O> {
+    /// Saves the driver's state as a keyframe if enough steps and work have passed since the last one.
+    #[inline]
+    fn add_keyframe_if_due(&mut self, driver: &Driver<P, O>) {
+        let newest = self.keyframes.last().expect("a branch starts with a keyframe");
+        let work = driver.observer.extra_work().saturating_sub(newest.observer.extra_work());
+        if driver.world.step_count() + work / WORK_PER_SPACING_STEP < newest.world.step_count() + self.spacing_steps {
+            return;
+        }
+
+        self.keyframes.push(Rc::new(driver.clone()));
+        if self.keyframes.len() > keyframes_max(&driver.world) {
+            self.thin_keyframes();
+        }
+    }
+
+    /// Drops every other keyframe, keeping the first, and doubles the spacing.
+    fn thin_keyframes(&mut self) {
+        let mut index = 0;
+        self.keyframes.retain(|_| {
+            index += 1;
+            index % 2 == 1
+        });
+        self.spacing_steps *= 2;
+    }
+}
+
+/// Returns the number of keyframes that a branch may keep for a world of this size.
 fn keyframes_max<P: Protocol>(world: &World<P>) -> usize {
     let bytes: usize = world.node_ids().filter_map(|id| world.node(id)).map(P::keyframe_bytes).sum();
     KEYFRAME_BYTES_MAX.checked_div(bytes).map_or(KEYFRAMES_MAX, |count| count.clamp(2, KEYFRAMES_MAX))
 }
 
-/// Keeps the newest records.
+/// An observer that caches the most recent records.
 #[derive(Clone, Debug)]
-struct Newest<P: Protocol> {
-    /// Earlier steps are not worth keeping.
+struct RecordCache<P: Protocol> {
+    /// The first step to cache.
     from: u64,
     records: VecDeque<Rc<Record<P>>>,
 }
 
-impl<P: Protocol> Observer<P> for Newest<P> {
+impl<P: Protocol> Observer<P> for RecordCache<P> {
     fn observe(&mut self, record: &Record<P>, _world: &World<P>) {
         if record.step >= self.from {
             if self.records.len() == RECORDS_MAX {
@@ -79,19 +109,36 @@ impl<P: Protocol> Observer<P> for Newest<P> {
     }
 }
 
-impl<P: Protocol> Newest<P> {
-    /// The record of a step, if it is among them.
-    fn of(&self, step: u64) -> Option<&Rc<Record<P>>> {
+impl<P: Protocol> RecordCache<P> {
+    /// Returns the record of a step, if it is cached.
+    fn get(&self, step: u64) -> Option<&Rc<Record<P>>> {
         let first = self.records.front()?.step;
         self.records.get(usize::try_from(step.checked_sub(first)?).ok()?)
     }
 }
 
-/// Simulates again what has been simulated before, to see what happened.
+/// A replay of a part of a branch that has already been simulated, used to recompute its records.
 #[derive(Debug)]
 struct Reader<P: Protocol> {
     branch: BranchId,
-    driver: Driver<P, Newest<P>>,
+    driver: Driver<P, RecordCache<P>>,
+}
+
+/// A pause that was applied together with a scheduled resume. See [`Timeline::pause_for`].
+#[derive(Debug, PartialEq, Eq)]
+struct TimedPause {
+    node: NodeId,
+    start_us: u64,
+    end_us: u64,
+}
+
+/// The condition under which a seek restores a keyframe.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Restore {
+    /// The target cannot be reached by stepping forward from the current position.
+    Always,
+    /// The target is ahead, so a keyframe helps only if it skips steps.
+    IfAhead,
 }
 
 /// Memory statistics of a [`Timeline`].
@@ -143,11 +190,10 @@ pub struct Timeline<P: Protocol, O> {
     branches: Vec<Branch<P, O>>,
     current: BranchId,
     driver: Driver<P, O>,
-    /// The boots at the beginning, which happen before there is a keyframe.
-    boots: Newest<P>,
+    /// The records of the initial boots, which precede the first keyframe.
+    boots: RecordCache<P>,
     reader: RefCell<Option<Reader<P>>>,
-    /// Pauses that were given together with their end: the node, from when and until when, in µs.
-    timed: Vec<(NodeId, u64, u64)>,
+    timed_pauses: Vec<TimedPause>,
 }
 
 impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
@@ -159,9 +205,10 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         observer: O,
         commands: Vec<Stamped<P::Op>>,
     ) -> Self {
-        let boots = Newest { from: 1, records: VecDeque::new() };
+        let boots = RecordCache { from: 1, records: VecDeque::new() };
         let Driver { world, observer: (observer, boots), .. } = Driver::new(seed, config, cluster, (observer, boots));
         let driver = Driver::resume(world, observer, 0);
+
         let branch = Branch {
             parent: None,
             forked_at_us: 0,
@@ -178,7 +225,7 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
             driver,
             boots,
             reader: RefCell::new(None),
-            timed: Vec::new(),
+            timed_pauses: Vec::new(),
         }
     }
 
@@ -214,14 +261,14 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     /// Returns whether applying a command now would start a branch, because a later moment has already been simulated.
     #[must_use]
     pub fn would_fork(&self) -> bool {
-        let here = self.here();
-        self.world().time_us() < here.explored_us || self.world().step_count() < here.explored_step
+        let branch = self.current_branch();
+        self.world().time_us() < branch.explored_us || self.world().step_count() < branch.explored_step
     }
 
     /// Returns the commands of the current branch, applied or not, in order.
     #[must_use]
     pub fn commands(&self) -> &[Stamped<P::Op>] {
-        &self.here().commands
+        &self.current_branch().commands
     }
 
     /// Returns the number of commands applied up to the current position.
@@ -233,19 +280,19 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     /// Returns the furthest time that the current branch has been simulated to, in µs.
     #[must_use]
     pub fn explored_us(&self) -> u64 {
-        self.here().explored_us
+        self.current_branch().explored_us
     }
 
     /// Returns the last step of the current branch that has been simulated.
     #[must_use]
     pub fn explored_step(&self) -> u64 {
-        self.here().explored_step
+        self.current_branch().explored_step
     }
 
     /// Returns the number of keyframes in the current branch.
     #[must_use]
     pub fn keyframe_count(&self) -> usize {
-        self.here().keyframes.len()
+        self.current_branch().keyframes.len()
     }
 
     /// Returns the record of a step on the current branch, or `None` if it has not been simulated.
@@ -253,32 +300,38 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     /// The record is recomputed by replay. Reading consecutive records costs one step each.
     #[must_use]
     pub fn record(&self, step: u64) -> Option<Rc<Record<P>>> {
-        let here = self.here();
-        if step > here.explored_step {
+        let current = self.current_branch();
+        if step > current.explored_step {
             return None;
         }
-        if let Some(boot) = self.boots.of(step) {
+        if let Some(boot) = self.boots.get(step) {
             return Some(Rc::clone(boot));
         }
+
         let mut reader = self.reader.borrow_mut();
-        if let Some(found) = reader.as_ref().filter(|reader| reader.branch == self.current)
-            && let Some(record) = found.driver.observer.of(step)
+        if let Some(reader) = reader.as_ref()
+            && reader.branch == self.current
+            && let Some(record) = reader.driver.observer.get(step)
         {
             return Some(Rc::clone(record));
         }
-        let position = here.keyframes.partition_point(|keyframe| keyframe.world.step_count() < step);
-        let keyframe = &here.keyframes[position.checked_sub(1)?];
+
+        // Continue with the existing reader if it is between the previous keyframe and the step. Otherwise start a new
+        // one.
+        let position = current.keyframes.partition_point(|keyframe| keyframe.world.step_count() < step);
+        let keyframe = &current.keyframes[position.checked_sub(1)?];
         let from = keyframe.world.step_count();
-        let goes_on = |reader: &Reader<P>| {
+        let can_continue = |reader: &Reader<P>| {
             let reached = reader.driver.world.step_count();
             reader.branch == self.current && (from..step).contains(&reached)
         };
-        if !reader.as_ref().is_some_and(goes_on) {
+        if !reader.as_ref().is_some_and(can_continue) {
             *reader = Some(self.reader_at(keyframe, step.saturating_sub(RECORDS_MAX as u64 / 2)));
         }
-        let driver = &mut reader.as_mut().expect("a reader was just made").driver;
-        while driver.world.step_count() < step && driver.step(&here.commands, u64::MAX) {}
-        driver.observer.of(step).cloned()
+
+        let driver = &mut reader.as_mut().expect("the reader exists by now").driver;
+        while driver.world.step_count() < step && driver.step(&current.commands, u64::MAX) {}
+        driver.observer.get(step).cloned()
     }
 
     /// Returns the world just after a step on the current branch, by replaying from the previous keyframe.
@@ -286,14 +339,15 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     /// Returns `None` if the step has not been simulated or precedes the last initial boot.
     #[must_use]
     pub fn world_after(&self, step: u64) -> Option<World<P>> {
-        let here = self.here();
-        if step > here.explored_step {
+        let current = self.current_branch();
+        if step > current.explored_step {
             return None;
         }
-        let position = here.keyframes.partition_point(|keyframe| keyframe.world.step_count() <= step);
-        let keyframe = &here.keyframes[position.checked_sub(1)?];
+
+        let position = current.keyframes.partition_point(|keyframe| keyframe.world.step_count() <= step);
+        let keyframe = &current.keyframes[position.checked_sub(1)?];
         let mut driver = Driver::resume(keyframe.world.clone(), (), keyframe.applied());
-        while driver.world.step_count() < step && driver.step(&here.commands, u64::MAX) {}
+        while driver.world.step_count() < step && driver.step(&current.commands, u64::MAX) {}
         Some(driver.world)
     }
 
@@ -314,32 +368,24 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         if !self.driver.step(&branch.commands, horizon_us) {
             return false;
         }
+
         let step = self.driver.world.step_count();
         branch.explored_us = branch.explored_us.max(self.driver.world.time_us());
         branch.explored_step = branch.explored_step.max(step);
         branch.explored_commands = branch.explored_commands.max(self.driver.applied());
-        let newest = branch.keyframes.last().expect("a branch starts with a keyframe");
-        let work = self.driver.observer.extra_work().saturating_sub(newest.observer.extra_work());
-        if step + work / WORK_PER_SPACING_STEP >= newest.world.step_count() + branch.spacing_steps {
-            branch.keyframes.push(Rc::new(self.driver.clone()));
-            if branch.keyframes.len() > keyframes_max(&self.driver.world) {
-                let mut index = 0;
-                branch.keyframes.retain(|_| {
-                    index += 1;
-                    index % 2 == 1
-                });
-                branch.spacing_steps *= 2;
-            }
-        }
+
+        branch.add_keyframe_if_due(&self.driver);
         true
     }
 
     /// Returns the [placeholder id](crate::MessageId::any) for the caller to resolve, if the next step is a command
     /// that has one and is due at or before `horizon_us`.
     pub fn next_pick(&mut self, horizon_us: u64) -> Option<&mut crate::MessageId> {
-        let (commands, next) = (&mut self.branches[self.current.0 as usize].commands, self.driver.applied());
+        let commands = &mut self.branches[self.current.0 as usize].commands;
+        let next = self.driver.applied();
         let is_any = matches!(commands.get(next)?.command, Command::Message { id, .. } if id.is_any());
         let is_next = is_any && self.driver.command_is_next(commands, horizon_us);
+
         match &mut commands[next].command {
             Command::Message { id, .. } if is_next => Some(id),
             _ => None,
@@ -364,7 +410,7 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
 
     /// Returns the time of the next event or command, in µs.
     pub fn next_us(&mut self) -> Option<u64> {
-        let command_us = self.here().commands.get(self.driver.applied()).map(|next| next.at_us);
+        let command_us = self.current_branch().commands.get(self.driver.applied()).map(|next| next.at_us);
         match (command_us, self.driver.world.next_event_us()) {
             (Some(command_us), Some(event_us)) => Some(command_us.min(event_us)),
             (command_us, event_us) => command_us.or(event_us),
@@ -373,10 +419,13 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
 
     /// Seeks forward or backward to `time_us`, just after everything that is due at that time.
     pub fn seek(&mut self, time_us: u64) {
-        self.approach(time_us < self.world().time_us(), |world| world.time_us() <= time_us);
-        // The records just before the target are usually read next, so on a long replay the reader follows, one to
-        // two times `RECENT_STEPS` behind. After a short one, the reader that we have is at least as useful.
-        let (mut steps, mut next_reader) = (0u64, None);
+        let restore = if time_us < self.world().time_us() { Restore::Always } else { Restore::IfAhead };
+        self.restore_keyframe(restore, |world| world.time_us() <= time_us);
+
+        // The records just before the target are usually read next, so during a long replay the reader follows, one to
+        // two times `RECENT_STEPS` behind. After a short replay, the existing reader is at least as useful.
+        let mut steps = 0u64;
+        let mut next_reader = None;
         while self.step_until(time_us) {
             steps += 1;
             if steps.is_multiple_of(RECENT_STEPS)
@@ -387,14 +436,17 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
                 self.reader.replace(Some(reader));
             }
         }
+
         self.settle(time_us);
     }
 
     /// Seeks forward or backward to just after `step`, clamped between the last initial boot and the end of the run.
     pub fn seek_step(&mut self, step: u64) {
         let idle = self.world().is_idle();
-        let back = step < self.world().step_count() || (step == self.world().step_count() && idle);
-        self.approach(back, |world| world.step_count() <= step);
+        let backward = step < self.world().step_count() || (step == self.world().step_count() && idle);
+        let restore = if backward { Restore::Always } else { Restore::IfAhead };
+        self.restore_keyframe(restore, |world| world.step_count() <= step);
+
         while self.world().step_count() < step && self.step() {}
     }
 
@@ -404,24 +456,28 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     /// beyond the simulated part stay scheduled.
     pub fn apply(&mut self, command: Command<P::Op>) {
         self.fork();
+
         let now_us = self.world().time_us();
         let applied = self.driver.applied();
         let after = self.world().events_at(now_us);
         let branch = &mut self.branches[self.current.0 as usize];
         branch.commands.insert(applied, Stamped { at_us: now_us, after, command });
+
         let stepped = self.step_until(now_us);
-        debug_assert!(stepped, "a command that is due now applies now");
+        debug_assert!(stepped, "the inserted command is due immediately");
     }
 
     /// Pauses a node and schedules it to resume after `length_us` (at least 1). Until it resumes, [`Timeline::undo`]
     /// removes both commands.
     pub fn pause_for(&mut self, node: NodeId, length_us: u64) {
         self.apply(Command::Pause(node));
-        let at_us = self.world().time_us() + length_us.max(1);
-        self.timed.push((node, self.world().time_us(), at_us));
+        let start_us = self.world().time_us();
+        let end_us = start_us + length_us.max(1);
+        self.timed_pauses.push(TimedPause { node, start_us, end_us });
+
         let commands = &mut self.branches[self.current.0 as usize].commands;
-        let later = commands.iter().position(|stamped| stamped.at_us > at_us).unwrap_or(commands.len());
-        commands.insert(later, Stamped { at_us, after: 0, command: Command::Resume(node) });
+        let position = commands.iter().position(|stamped| stamped.at_us > end_us).unwrap_or(commands.len());
+        commands.insert(position, Stamped::at(end_us, Command::Resume(node)));
     }
 
     /// Starts a branch at the current position, without the commands that were applied later, and keeps the old branch.
@@ -431,21 +487,25 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         if !self.would_fork() {
             return;
         }
+
         let now_us = self.world().time_us();
         let step = self.world().step_count();
         let applied = self.driver.applied();
-        let here = self.here();
-        let planned = &here.commands[here.explored_commands..];
-        let mut commands = here.commands[..applied].iter().chain(planned).cloned().collect();
-        let initial = self.world().cluster().nodes;
-        drop_orphans(&mut commands, applied, &here.commands[applied..here.explored_commands], initial);
-        let keyframes = here.keyframes.iter().filter(|keyframe| keyframe.world.step_count() <= step).cloned().collect();
+        let current = self.current_branch();
+
+        let planned = &current.commands[current.explored_commands..];
+        let mut commands = current.commands[..applied].iter().chain(planned).cloned().collect();
+        let initial_nodes = self.world().cluster().nodes;
+        drop_orphans(&mut commands, applied, &current.commands[applied..current.explored_commands], initial_nodes);
+
+        let keyframes =
+            current.keyframes.iter().filter(|keyframe| keyframe.world.step_count() <= step).cloned().collect();
         let branch = Branch {
             parent: Some(self.current),
             forked_at_us: now_us,
             commands,
             keyframes,
-            spacing_steps: here.spacing_steps,
+            spacing_steps: current.spacing_steps,
             explored_us: now_us,
             explored_step: step,
             explored_commands: applied,
@@ -457,18 +517,20 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     /// Starts a branch with a new command list and seeks to the latest keyframe that it shares with the current branch,
     /// which is kept.
     ///
-    /// `commands` must match the current list before `parts_us`.
-    pub fn revise(&mut self, commands: Vec<Stamped<P::Op>>, parts_us: u64) {
-        let here = self.here();
-        let common = here.keyframes.partition_point(|keyframe| keyframe.world.time_us() < parts_us).max(1);
-        let keyframes = here.keyframes[..common].to_vec();
+    /// `commands` must match the current list before `diverges_at_us`.
+    pub fn revise(&mut self, commands: Vec<Stamped<P::Op>>, diverges_at_us: u64) {
+        let current = self.current_branch();
+        let shared_count =
+            current.keyframes.partition_point(|keyframe| keyframe.world.time_us() < diverges_at_us).max(1);
+        let keyframes = current.keyframes[..shared_count].to_vec();
         let newest = Rc::clone(keyframes.last().expect("a branch starts with a keyframe"));
+
         let branch = Branch {
             parent: Some(self.current),
-            forked_at_us: parts_us,
+            forked_at_us: diverges_at_us,
             commands,
             keyframes,
-            spacing_steps: here.spacing_steps,
+            spacing_steps: current.spacing_steps,
             explored_us: newest.world.time_us(),
             explored_step: newest.world.step_count(),
             explored_commands: newest.applied(),
@@ -482,12 +544,13 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     ///
     /// # Panics
     ///
-    /// When there is no such branch.
+    /// If the branch does not exist.
     pub fn switch(&mut self, branch: BranchId) {
         let now_us = self.world().time_us();
         assert!((branch.0 as usize) < self.branches.len(), "there is no branch {branch:?}");
+
         self.current = branch;
-        self.approach(true, |world| world.time_us() <= now_us);
+        self.restore_keyframe(Restore::Always, |world| world.time_us() <= now_us);
         self.run_until(now_us);
     }
 
@@ -498,31 +561,23 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
     pub fn undo(&mut self) -> bool {
         let Some(position) = self.driver.applied().checked_sub(1) else { return false };
         let now_us = self.world().time_us();
-        let index = self.current.0 as usize;
-        let branch = &mut self.branches[index];
-        if let Stamped { at_us, command: Command::Pause(node), .. } = branch.commands[position] {
-            // What was planned to end this pause would end the next one.
-            let ends = |stamped: &Stamped<P::Op>| {
-                matches!(stamped.command, Command::Resume(resumed) if resumed == node)
-                    && self.timed.contains(&(node, at_us, stamped.at_us))
-            };
-            let end = branch.commands[position..].iter().position(ends).map(|behind| position + behind);
-            if let Some(end) = end.filter(|&end| end >= branch.explored_commands) {
-                branch.commands.remove(end);
-            }
-        }
+
+        self.cancel_timed_resume(position);
+        let branch = &mut self.branches[self.current.0 as usize];
         let undone = branch.commands.remove(position);
-        let initial = self.driver.world.cluster().nodes;
-        drop_orphans(&mut branch.commands, position, std::slice::from_ref(&undone), initial);
+        let initial_nodes = self.driver.world.cluster().nodes;
+        drop_orphans(&mut branch.commands, position, std::slice::from_ref(&undone), initial_nodes);
+
         branch.keyframes.retain(|keyframe| keyframe.applied() <= position);
-        let newest = Rc::clone(branch.keyframes.last().expect("the first keyframe has applied nothing"));
-        // A branch point that lay later moves back with it.
+        let newest = Rc::clone(branch.keyframes.last().expect("the first keyframe precedes all commands"));
+        // If the branch forked after the undone command, it now diverges at that command.
         branch.forked_at_us = branch.forked_at_us.min(undone.at_us);
         branch.explored_us = newest.world.time_us();
         branch.explored_step = newest.world.step_count();
         branch.explored_commands = newest.applied();
+
         self.driver = (*newest).clone();
-        // It may have read on in a future that is no more.
+        // The reader may have cached records from the discarded future.
         self.reader.replace(None);
         self.run_until(now_us);
         true
@@ -536,6 +591,7 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         let all = self.branches.iter().flat_map(|branch| &branch.keyframes);
         let keyframes: Vec<_> = all.filter(|keyframe| seen.insert(Rc::as_ptr(keyframe).cast::<u8>())).collect();
         let reader = self.reader.borrow();
+
         Facts {
             queue: self.world().queue_len(),
             keyframes: keyframes.len(),
@@ -548,52 +604,72 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         }
     }
 
-    fn here(&self) -> &Branch<P, O> {
+    fn current_branch(&self) -> &Branch<P, O> {
         &self.branches[self.current.0 as usize]
     }
 
-    /// A reader that starts where `driver` is, and keeps the records from step `from` on.
-    fn reader_at(&self, driver: &Driver<P, O>, from: u64) -> Reader<P> {
-        let newest = Newest { from, records: VecDeque::new() };
-        Reader { branch: self.current, driver: Driver::resume(driver.world.clone(), newest, driver.applied()) }
+    /// If the command at `position` started a timed pause, removes its resume, unless that has been simulated.
+    ///
+    /// Otherwise the resume would end a later pause of the same node.
+    fn cancel_timed_resume(&mut self, position: usize) {
+        let branch = &mut self.branches[self.current.0 as usize];
+        let Stamped { at_us: start_us, command: Command::Pause(node), .. } = branch.commands[position] else { return };
+
+        let ends_pause = |stamped: &Stamped<P::Op>| {
+            matches!(stamped.command, Command::Resume(resumed) if resumed == node)
+                && self.timed_pauses.contains(&TimedPause { node, start_us, end_us: stamped.at_us })
+        };
+        if let Some(offset) = branch.commands[position..].iter().position(ends_pause)
+            && position + offset >= branch.explored_commands
+        {
+            branch.commands.remove(position + offset);
+        }
     }
 
-    /// Goes to the newest keyframe of the current branch that fits, if it is behind us and we have
-    /// to go back, or if it lies on the way ahead.
-    fn approach(&mut self, back: bool, fits: impl Fn(&World<P>) -> bool) {
-        let keyframes = &self.here().keyframes;
-        let position = keyframes.partition_point(|keyframe| fits(&keyframe.world));
+    /// Creates a reader that starts at the driver's position and caches the records from step `from` on.
+    fn reader_at(&self, driver: &Driver<P, O>, from: u64) -> Reader<P> {
+        let cache = RecordCache { from, records: VecDeque::new() };
+        Reader { branch: self.current, driver: Driver::resume(driver.world.clone(), cache, driver.applied()) }
+    }
+
+    /// Restores the current branch's latest keyframe that is not past the target, if `restore` calls for it.
+    fn restore_keyframe(&mut self, restore: Restore, not_past_target: impl Fn(&World<P>) -> bool) {
+        let keyframes = &self.current_branch().keyframes;
+        let position = keyframes.partition_point(|keyframe| not_past_target(&keyframe.world));
         let keyframe = &keyframes[position.saturating_sub(1)];
-        if back || keyframe.world.step_count() > self.world().step_count() {
+        if restore == Restore::Always || keyframe.world.step_count() > self.world().step_count() {
             self.driver = (**keyframe).clone();
         }
     }
 }
 
-/// Takes from the commands at `from` and behind what is about machines that only `gone` has added
-/// to the `initial` ones: such a plan has lost its object, and a run that names it could not be read again.
-fn drop_orphans<Op>(commands: &mut Vec<Stamped<Op>>, from: usize, gone: &[Stamped<Op>], initial: u32) {
+/// Drops the commands from index `from` on that refer to a node that will now never be added.
+///
+/// Such a node is not among the `initial_nodes`, and only the `removed` commands added it. A run that refers to it
+/// could not be parsed again.
+fn drop_orphans<Op>(commands: &mut Vec<Stamped<Op>>, from: usize, removed: &[Stamped<Op>], initial_nodes: u32) {
     let adds =
         |node: NodeId, stamped: &Stamped<Op>| matches!(stamped.command, Command::AddNode(added) if added == node);
-    let mut lost: Vec<NodeId> = Vec::new();
-    for stamped in gone {
+    let mut missing: Vec<NodeId> = Vec::new();
+    for stamped in removed {
         if let Command::AddNode(node) = stamped.command
-            && node.0 >= initial
+            && node.0 >= initial_nodes
             && !commands[..from].iter().any(|stamped| adds(node, stamped))
         {
-            lost.push(node);
+            missing.push(node);
         }
     }
-    if lost.is_empty() {
+    if missing.is_empty() {
         return;
     }
+
     let mut next = from;
     while let Some(Stamped { command, .. }) = commands.get_mut(next) {
-        // From there on it comes after all.
+        // If a later command adds the node again, the commands from there on are valid.
         if let Command::AddNode(node) = *command {
-            lost.retain(|&known| known != node);
+            missing.retain(|&other| other != node);
         }
-        if command.keep_nodes(&|node| !lost.contains(&node)) {
+        if command.keep_nodes(&|node| !missing.contains(&node)) {
             next += 1;
         } else {
             commands.remove(next);

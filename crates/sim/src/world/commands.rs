@@ -6,16 +6,16 @@ use crate::hash::StableHasher;
 use crate::network::{LossReason, MessageId, NodeId};
 use crate::params::ParamKey;
 use crate::protocol::Protocol;
-use crate::queue::Due;
+use crate::queue::EntryKind;
 use crate::world::record::{Event, Observer, Outcome};
 
-use super::net::pairs_apart;
+use super::links::links_between_groups;
 use super::{Node, Presence, World};
 
 impl<P: Protocol> World<P> {
-    /// Applies a command at `at_us`, or now if that is past. Nothing may be due before.
+    /// Applies a command at `at_us`, or now if that time has passed. No event may be due earlier.
     pub(crate) fn command_at(&mut self, at_us: u64, command: &Command<P::Op>, observer: &mut impl Observer<P>) {
-        self.net.enter(at_us.max(self.time_us));
+        self.net.advance_to(at_us.max(self.time_us));
         self.command(command, observer);
     }
 
@@ -23,11 +23,11 @@ impl<P: Protocol> World<P> {
     pub fn command(&mut self, command: &Command<P::Op>, observer: &mut impl Observer<P>) {
         self.net.idle = false;
         self.net.step += 1;
-        self.intervene(command);
-        self.finish_step(None, Event::Command(command.clone()), observer);
+        self.apply_command(command);
+        self.record_step_outlined(None, Event::Command(command.clone()), observer);
     }
 
-    fn intervene(&mut self, command: &Command<P::Op>) {
+    fn apply_command(&mut self, command: &Command<P::Op>) {
         match command {
             Command::Request { node, op } => self.request(*node, op),
             Command::Crash(node) => self.crash(*node),
@@ -44,22 +44,30 @@ impl<P: Protocol> World<P> {
             Command::Resume(node) => self.resume(*node),
             Command::Cut { from, to, both } => self.cut(self.directions(*from, *to, *both)),
             Command::Partition(groups) => {
-                let apart = pairs_apart(groups).into_iter();
-                let joined: Vec<_> = apart.filter(|&(from, to)| self.joined(from, to)).collect();
-                self.cut(joined.into_iter());
+                let crossing = links_between_groups(groups).into_iter();
+                let links: Vec<_> = crossing.filter(|&(from, to)| self.has_link(from, to)).collect();
+                self.cut(links.into_iter());
             }
             Command::Heal { from, to, both } => {
-                self.directions(*from, *to, *both).for_each(|(from, to)| self.net.heal(from, to));
+                for (from, to) in self.directions(*from, *to, *both) {
+                    self.net.heal(from, to);
+                }
             }
             Command::HealAll => self.net.heal_all(),
             Command::Link { from, to, both, change } => {
-                self.directions(*from, *to, *both).for_each(|(from, to)| self.net.change_link(from, to, change));
+                for (from, to) in self.directions(*from, *to, *both) {
+                    self.net.change_link(from, to, change);
+                }
             }
             Command::Hold { from, to, both } => {
-                self.directions(*from, *to, *both).for_each(|(from, to)| self.net.set_link_held(from, to, true));
+                for (from, to) in self.directions(*from, *to, *both) {
+                    self.net.set_link_held(from, to, true);
+                }
             }
             Command::Release { from, to, both } => {
-                self.directions(*from, *to, *both).for_each(|(from, to)| self.net.set_link_held(from, to, false));
+                for (from, to) in self.directions(*from, *to, *both) {
+                    self.net.set_link_held(from, to, false);
+                }
             }
             Command::Message { id, act } => self.act_on_message(*id, *act),
             Command::Clock { node, offset_us, drift_ppm } => {
@@ -69,7 +77,7 @@ impl<P: Protocol> World<P> {
             }
             Command::Disk { node, mode, sync_us } => {
                 if self.is_present(*node) {
-                    self.nodes[node.index()].drive.behave(*mode, *sync_us, self.net.time_us);
+                    self.nodes[node.index()].drive.set_mode(*mode, *sync_us, self.net.time_us);
                     self.schedule_sync(*node);
                 }
             }
@@ -92,7 +100,8 @@ impl<P: Protocol> World<P> {
     /// Restarts each [`Protocol::load_timer`] that has lapsed.
     fn resume_load(&mut self) {
         for index in 0..self.nodes.len() {
-            let (id, node) = (NodeId(index as u32), &self.nodes[index]);
+            let id = NodeId(index as u32);
+            let node = &self.nodes[index];
             if let Some((timer, after_us)) = node.state.as_ref().and_then(|state| state.load_timer(id, &self.config))
                 && node.timers.iter().all(|slot| slot.timer != timer)
             {
@@ -114,33 +123,36 @@ impl<P: Protocol> World<P> {
         if cluster.set(key, value) {
             return cluster != self.net.cluster;
         }
+
         let mut config = self.config.clone();
         P::set(&mut config, &mut cluster.link, key, value);
         cluster != self.net.cluster || StableHasher::of(&config) != StableHasher::of(&self.config)
     }
 
-    /// Cuts these directions; what is on them is lost.
+    /// Cuts these directed links and drops the messages on them.
     fn cut(&mut self, directions: impl Iterator<Item = (NodeId, NodeId)>) {
         for (from, to) in directions {
             let slots = self.net.cut(from, to);
-            self.lose(slots, LossReason::Cut);
+            self.drop_messages(slots, LossReason::Cut);
         }
     }
 
     fn adjust_clock(&mut self, node: NodeId, offset_us: i64, drift_ppm: i32) {
         let now_us = self.net.time_us;
         let clock = &mut self.net.machines[node.index()].clock;
-        let drifts_as_before = clock.drift_ppm() == drift_ppm;
+        let drift_unchanged = clock.drift_ppm() == drift_ppm;
         clock.adjust(now_us, offset_us, drift_ppm);
-        if drifts_as_before {
+        if drift_unchanged {
             return;
         }
+
+        // Timers run on the node's clock, so a new drift moves their deadlines in true time.
         for slot in &mut self.nodes[node.index()].timers {
-            slot.sequence = self.net.queue.number();
+            slot.sequence = self.net.queue.next_sequence();
             slot.due_us = clock.true_time_of(slot.due_monotonic_us, now_us);
-            slot.queued = slot.sequence;
+            slot.queued_sequence = slot.sequence;
             slot.queued_us = slot.due_us;
-            self.net.queue.push(slot.due_us, slot.sequence, Due::Timer(node));
+            self.net.queue.push(slot.due_us, slot.sequence, EntryKind::Timer(node));
         }
     }
 
@@ -149,27 +161,30 @@ impl<P: Protocol> World<P> {
             self.outcomes.push(Outcome::Missed(id));
             return;
         };
+
         match act {
-            MessageAct::Drop => self.lose(vec![slot], LossReason::Dropped),
-            MessageAct::Hold => self.net.hold_message(slot, |flight| flight.held_by_hand = true),
-            MessageAct::Release => self.net.hold_message(slot, |flight| flight.held_by_hand = false),
+            MessageAct::Drop => self.drop_messages(vec![slot], LossReason::Dropped),
+            MessageAct::Hold => self.net.update_hold(slot, |flight| flight.held_individually = true),
+            MessageAct::Release => self.net.update_hold(slot, |flight| flight.held_individually = false),
             MessageAct::Deliver => self.net.deliver_now(slot),
-            MessageAct::Duplicate => {
-                // It may have reached the machine of a paused process before the link was cut.
-                let there = self.flights[slot as usize].as_ref().zip(self.messages[slot as usize].clone());
-                if let Some((flight, msg)) = there
-                    && self.link_up(id.from, id.to)
-                {
-                    let (cause, now_us) = (flight.cause, self.net.time_us);
-                    let copy = self.net.copy_by_hand(id);
-                    self.depart(copy, msg, cause, now_us);
-                }
-            }
+            MessageAct::Duplicate => self.duplicate(id, slot),
+        }
+    }
+
+    fn duplicate(&mut self, id: MessageId, slot: u32) {
+        let original = self.flights[slot as usize].as_ref().zip(self.messages[slot as usize].clone());
+        // The link can be down: a message that reached a paused process before a cut is still in its slot.
+        if let Some((flight, msg)) = original
+            && self.link_up(id.from, id.to)
+        {
+            let cause = flight.cause;
+            let copy = self.net.next_copy_id(id);
+            self.depart(copy, msg, cause, self.net.time_us);
         }
     }
 
     fn request(&mut self, node: NodeId, op: &P::Op) {
-        let Some(id) = self.net.number_request(node) else { return };
+        let Some(id) = self.net.next_request_id(node) else { return };
         if self.is_up(node) && !self.is_paused(node) {
             self.handle(node, |state, fx| state.on_request(id, op.clone(), fx));
         } else {
@@ -181,28 +196,31 @@ impl<P: Protocol> World<P> {
         if !self.is_up(node) {
             return;
         }
+
         let incarnation = self.incarnation(node);
-        let this = &mut self.nodes[node.index()];
-        this.state = None;
-        this.timers.clear();
-        this.waiting.clear();
-        let writes_lost = this.drive.crash(self.net.seed, node, incarnation);
+        let crashed = &mut self.nodes[node.index()];
+        crashed.state = None;
+        crashed.timers.clear();
+        crashed.deferred.clear();
+
+        let writes_lost = crashed.drive.crash(self.net.seed, node, incarnation);
         if writes_lost > 0 {
             self.outcomes.push(Outcome::WritesLost(writes_lost));
         }
-        let unread = self.net.stop(node);
-        self.lose(unread, LossReason::ReceiverDown);
+
+        let unread = self.net.stop_machine(node);
+        self.drop_messages(unread, LossReason::ReceiverDown);
     }
 
     fn resume(&mut self, node: NodeId) {
         if self.is_paused(node) {
             self.net.unpause(node);
-            self.release_parcels(node);
+            self.release_deferred(node);
         }
     }
 
     fn add_node(&mut self, node: NodeId) {
-        if self.net.add(node) {
+        if self.net.add_machine(node) {
             self.nodes.resize_with(self.net.machines.len(), Node::default);
             self.boot(node);
         }
@@ -212,11 +230,13 @@ impl<P: Protocol> World<P> {
         if !self.is_present(node) {
             return;
         }
+
         self.crash(node);
         for other in self.node_ids().collect::<Vec<_>>() {
             let both = other != node;
             self.cut(self.directions(node, other, both));
         }
+
         self.net.machines[node.index()].presence = Presence::Removed;
         self.nodes[node.index()].drive = DiskDrive::default();
     }

@@ -1,22 +1,23 @@
-//! Which messages are on which link: a doubly linked list of slots for each link, which holds its first slot.
+//! The messages on each link, as doubly linked lists of slots. Each link stores the head of its list.
 //!
-//! Whether a message has neighbours is a coin toss that the processor cannot predict. So [`NO_SLOT`] has a dummy
-//! element, and the ends of a list are updated like its middle, without a branch.
+//! The processor cannot predict whether a message has neighbors. So [`NO_SLOT`] maps to a sentinel element, and the
+//! ends of a list are updated like its middle, without a branch.
 
 use std::hint::select_unpredictable;
 
 use crate::network::NO_SLOT;
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Neighbours {
+pub(super) struct Neighbors {
     previous: u32,
     next: u32,
 }
 
-/// The neighbours of the dummy, then those of each slot.
+/// The neighbors of the sentinel, followed by those of each slot.
 #[derive(Clone, Debug)]
-pub(super) struct SlotLists(Vec<Neighbours>);
+pub(super) struct SlotLists(Vec<Neighbors>);
 
+/// Maps [`NO_SLOT`] to 0, the sentinel, and slot `n` to `n + 1`.
 #[inline]
 const fn index(slot: u32) -> usize {
     slot.wrapping_sub(NO_SLOT) as usize
@@ -24,30 +25,31 @@ const fn index(slot: u32) -> usize {
 
 impl SlotLists {
     pub(super) fn new() -> Self {
-        Self(vec![Neighbours::default()])
+        Self(vec![Neighbors::default()])
     }
 
     pub(super) fn add_slot(&mut self) {
-        self.0.push(Neighbours::default());
+        self.0.push(Neighbors::default());
     }
 
     #[inline]
-    pub(super) fn push_front(&mut self, first: &mut u32, slot: u32) {
-        let (all, next) = (&mut self.0[..], std::mem::replace(first, slot));
-        all[index(slot)] = Neighbours { previous: NO_SLOT, next };
-        all[index(next)].previous = slot;
+    pub(super) fn push_front(&mut self, head: &mut u32, slot: u32) {
+        let neighbors = &mut self.0[..];
+        let next = std::mem::replace(head, slot);
+        neighbors[index(slot)] = Neighbors { previous: NO_SLOT, next };
+        neighbors[index(next)].previous = slot;
     }
 
     #[inline]
-    pub(super) fn remove(&mut self, first: &mut u32, slot: u32) {
-        let all = &mut self.0[..];
-        let Neighbours { previous, next } = all[index(slot)];
-        all[index(next)].previous = previous;
-        all[index(previous)].next = next;
-        *first = select_unpredictable(previous == NO_SLOT, next, *first);
+    pub(super) fn remove(&mut self, head: &mut u32, slot: u32) {
+        let neighbors = &mut self.0[..];
+        let Neighbors { previous, next } = neighbors[index(slot)];
+        neighbors[index(next)].previous = previous;
+        neighbors[index(previous)].next = next;
+        *head = select_unpredictable(previous == NO_SLOT, next, *head);
     }
 
-    /// The slot after this one in its list, or [`NO_SLOT`].
+    /// Returns the next slot in the same list, or [`NO_SLOT`] at its end.
     pub(super) fn next(&self, slot: u32) -> u32 {
         self.0[index(slot)].next
     }

@@ -5,7 +5,11 @@
 
 mod commands;
 mod digest;
+mod effects;
+mod flights;
+mod links;
 mod lists;
+mod machines;
 mod net;
 pub mod record;
 mod step;
@@ -70,10 +74,10 @@ impl ClusterConfig {
     /// Sets one of the simulator's built-in parameters, or returns `false` for any other key. A single number is a
     /// range with equal ends.
     pub fn set(&mut self, key: ParamKey, (low, high): (u64, u64)) -> bool {
-        let in_us = (low.saturating_mul(1_000), high.saturating_mul(1_000));
+        let range_us = (low.saturating_mul(1_000), high.saturating_mul(1_000));
         match key {
-            ParamKey::LATENCY_MS => self.link.latency_us = in_us,
-            ParamKey::DISK_SYNC_MS => self.disk_sync_us = in_us,
+            ParamKey::LATENCY_MS => self.link.latency_us = range_us,
+            ParamKey::DISK_SYNC_MS => self.disk_sync_us = range_us,
             ParamKey::DISTANCE_US => self.link.distance_us = u32::try_from(low).unwrap_or(u32::MAX),
             ParamKey::IN_ORDER => self.in_order = low > 0,
             _ => return false,
@@ -93,18 +97,25 @@ pub enum Presence {
     Removed,
 }
 
+/// The simulator's state for a running timer.
 #[derive(Clone, Debug)]
 struct TimerSlot<T> {
     timer: T,
-    /// The queue entry that would stand for it.
+    /// The sequence number of the current deadline.
     sequence: u64,
-    /// The queue entry that does: the same, or an earlier one that makes it scheduled anew when it
-    /// comes up. A timer that is moved again and again, as timeouts are, so costs no entry each time.
-    queued: u64,
+    /// The sequence number of the timer's entry in the event queue.
+    ///
+    /// It differs from `sequence` if the timer was postponed. The old entry then stays, and is requeued when it reaches
+    /// the front. A timeout that is reset again and again therefore does not add an entry each time.
+    queued_sequence: u64,
+    /// The time of that entry, in µs.
     queued_us: u64,
+    /// The deadline on the node's monotonic clock, in µs.
     due_monotonic_us: u64,
     set_us: u64,
+    /// The deadline in true time, in µs.
     due_us: u64,
+    /// The step that set the timer.
     cause: u64,
 }
 
@@ -119,39 +130,41 @@ pub struct RunningTimer<T> {
     pub due_us: u64,
 }
 
-/// A durable message, answer or timer that waits for the disk.
+/// A message, reply or timer that takes effect only once all earlier writes are synced.
 #[derive(Clone, Debug, Hash)]
-enum Parcel<P: Protocol> {
+enum DurableEffect<P: Protocol> {
     Message { to: NodeId, msg: P::Msg },
     Reply { id: RequestId, ret: P::Ret },
     Timer { timer: P::Timer, after_us: u64 },
 }
 
+/// A [`DurableEffect`] that is waiting for the disk.
 #[derive(Clone, Debug)]
-struct Waiting<P: Protocol> {
-    write: u64,
+struct Deferred<P: Protocol> {
+    /// The number of the write that must be synced first.
+    write_number: u64,
+    /// The step that emitted the effect.
     cause: u64,
-    parcel: Parcel<P>,
+    effect: DurableEffect<P>,
 }
 
-/// What a machine's protocol remembers, and what waits for its disk.
+/// The state of a node that depends on the protocol: its memory, timers, disk and deferred effects.
 #[derive(Clone, Debug)]
 struct Node<P: Protocol> {
     /// `None` while the machine is down.
     state: Option<P>,
     timers: Vec<TimerSlot<P::Timer>>,
     drive: DiskDrive<P>,
-    waiting: VecDeque<Waiting<P>>,
+    deferred: VecDeque<Deferred<P>>,
 }
 
 impl<P: Protocol> Default for Node<P> {
     fn default() -> Self {
-        Self { state: None, timers: Vec::new(), drive: DiskDrive::default(), waiting: VecDeque::new() }
+        Self { state: None, timers: Vec::new(), drive: DiskDrive::default(), deferred: VecDeque::new() }
     }
 }
 
-/// Room that steps use again and again, so that a step allocates nothing. It is empty between
-/// steps and no part of the state.
+/// A buffer that steps reuse, so that they do not allocate. It is empty between steps, and not part of the state.
 struct Scratch<T>(Vec<T>);
 
 impl<T> Clone for Scratch<T> {
@@ -176,7 +189,7 @@ impl<T> Scratch<T> {
         std::mem::take(&mut self.0)
     }
 
-    fn give_back(&mut self, mut items: Vec<T>) {
+    fn restore(&mut self, mut items: Vec<T>) {
         items.clear();
         self.0 = items;
     }
@@ -214,9 +227,10 @@ impl<T> Scratch<T> {
 pub struct World<P: Protocol> {
     net: Net,
     config: P::Config,
-    rolling: StableHasher,
+    /// A rolling hash of all steps so far.
+    step_hasher: StableHasher,
     nodes: Vec<Node<P>>,
-    /// What the messages say that are on their way, by their slots.
+    /// The payloads of the messages in flight, indexed by slot.
     messages: Vec<Option<P::Msg>>,
     effects: Scratch<Effect<P>>,
     outcomes: Scratch<Outcome<P>>,
@@ -238,21 +252,23 @@ impl<P: Protocol> World<P> {
     ///
     /// If `cluster.nodes` is 0 or above [`NODES_MAX`]. Labs validate their parameters first.
     pub fn new(seed: u64, config: P::Config, cluster: ClusterConfig, observer: &mut impl Observer<P>) -> Self {
-        assert!((1..=NODES_MAX).contains(&cluster.nodes), "a cluster of {} nodes", cluster.nodes);
+        assert!((1..=NODES_MAX).contains(&cluster.nodes), "expected 1 to {NODES_MAX} nodes, found {}", cluster.nodes);
+
         let nodes = cluster.nodes;
         let mut world = Self {
             net: Net::new(seed, cluster),
             config,
-            rolling: StableHasher::new(seed),
+            step_hasher: StableHasher::new(seed),
             nodes: (0..nodes).map(|_| Node::default()).collect(),
             messages: Vec::new(),
             effects: Scratch(Vec::new()),
             outcomes: Scratch(Vec::new()),
         };
+
         for node in (0..nodes).map(NodeId) {
             world.net.step += 1;
             world.boot(node);
-            world.finish_step(None, Event::Boot(node), observer);
+            world.record_step_outlined(None, Event::Boot(node), observer);
         }
         world
     }

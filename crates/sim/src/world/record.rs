@@ -52,17 +52,17 @@ impl<P: Protocol> Event<P> {
     }
 }
 
-/// Every step is hashed into the digest, so hashing packs what it can into few words.
+/// Every step is hashed into the digest, so the fields are packed into as few words as possible.
 impl<P: Protocol> Hash for Event<P> {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::Deliver { id, msg } => {
-                id.hash_in(1, state);
+                id.hash_tagged(1, state);
                 msg.hash(state);
             }
             Self::Vanish { id, msg } => {
-                id.hash_in(2, state);
+                id.hash_tagged(2, state);
                 msg.hash(state);
             }
             Self::Timer { node, timer } => {
@@ -145,11 +145,11 @@ impl<P: Protocol> Hash for Outcome<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::Sent { id, due_us, slot: _ } => {
-                id.hash_in(1, state);
+                id.hash_tagged(1, state);
                 state.write_u64(*due_us);
             }
             Self::Lost { id, msg, why, passed_ppm: _ } => {
-                id.hash_in(2 + ((*why as u64) << 4), state);
+                id.hash_tagged(2 + ((*why as u64) << 4), state);
                 msg.hash(state);
             }
             Self::Waiting => state.write_u64(3 << 56),
@@ -174,7 +174,7 @@ impl<P: Protocol> Hash for Outcome<P> {
                 state.write_u64(9 << 56);
                 note.hash(state);
             }
-            Self::Missed(id) => id.hash_in(10, state),
+            Self::Missed(id) => id.hash_tagged(10, state),
         }
     }
 }
@@ -200,7 +200,7 @@ pub struct Record<P: Protocol> {
     /// The step that sent the message, set the timer or issued the write. Boots and commands have
     /// no cause inside the run.
     pub cause: Option<u64>,
-    /// The event that triggered a step.
+    /// The event that triggered the step.
     pub event: Event<P>,
     /// The results of the step, in order.
     pub outcomes: Vec<Outcome<P>>,
@@ -209,8 +209,7 @@ pub struct Record<P: Protocol> {
 impl<P: Protocol> Hash for Record<P> {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // Which step it is follows from those before; how many outcomes there are keeps what
-        // belongs to them apart from the next step.
+        // The step number follows from the earlier steps. The outcome count separates this step's data from the next.
         state.write_u64(self.time_us);
         state.write_u64(self.cause.unwrap_or(0) << 16 | (self.outcomes.len() as u64 & 0xffff));
         self.event.hash(state);
@@ -231,7 +230,8 @@ impl<P: Protocol> Record<P> {
 
     /// Iterates over the notes reported in this step, each with its node.
     pub fn noted(&self) -> impl Iterator<Item = (NodeId, &P::Note)> {
-        self.event.node().into_iter().flat_map(|node| self.notes().map(move |note| (node, note)))
+        let node = self.event.node();
+        self.notes().filter_map(move |note| Some((node?, note)))
     }
 
     /// Returns the first response to a client in this step, if any.
