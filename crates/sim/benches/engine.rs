@@ -1,13 +1,12 @@
-//! How many messages a second the engine moves, beside a bare heap-and-RNG loop in the same run.
+//! Measures the engine's message throughput against a bare heap-and-RNG loop in the same run.
 //!
-//! Every node keeps a few typed messages going: a ping is answered, an answer is followed by the
-//! next ping to the next peer. One message is one delivery and one sending. The floor does as much
-//! as no simulator can do without: it pops a time from a heap, draws a latency and pushes again,
-//! with as many entries in the heap. Ratios to the floor count, not absolute times.
+//! Every node keeps a few typed messages in flight: a ping gets a pong, and a pong triggers a ping to the next peer.
+//! Each message costs one delivery and one send. The floor does only what every simulator must: it pops a time from a
+//! heap of the same size, draws a latency and pushes a new entry. Compare ratios to the floor, not absolute times.
 //!
 //! `cargo xtask bench engine` prints the results as a table; `docs/BENCHMARKS.md` explains the rows.
 
-// The short name, as the workspace has it.
+// The derive macros expect the crate under this name.
 extern crate netsplit_sim as sim;
 
 #[path = "common/measure.rs"]
@@ -32,13 +31,13 @@ enum Msg {
     Pong { n: u64 },
 }
 
-/// For what this workload has no use for.
+/// A placeholder for the associated types that this workload does not use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
-struct Nothing;
+struct Unused;
 
 #[derive(Clone, Debug, Hash)]
 struct Pinger {
-    heard: u64,
+    received: u64,
     next: u32,
 }
 
@@ -55,15 +54,15 @@ impl Pinger {
 impl Protocol for Pinger {
     type Config = ();
     type Msg = Msg;
-    type Timer = Nothing;
-    type Op = Nothing;
+    type Timer = Unused;
+    type Op = Unused;
     type Ret = ();
-    type Cell = Nothing;
+    type Cell = Unused;
     type Entry = ();
-    type Note = Nothing;
+    type Note = Unused;
 
     fn boot(_disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-        let mut node = Self { heard: 0, next: fx.me().0 };
+        let mut node = Self { received: 0, next: fx.me().0 };
         for n in 0..WINDOW {
             node.ping(n, fx);
         }
@@ -71,15 +70,15 @@ impl Protocol for Pinger {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
-        self.heard += 1;
+        self.received += 1;
         match msg {
             Msg::Ping { n } => fx.send(from, Msg::Pong { n }),
             Msg::Pong { n } => self.ping(n + WINDOW, fx),
         }
     }
 
-    fn on_timer(&mut self, _: Nothing, _: &mut Fx<'_, Self>) {}
-    fn on_request(&mut self, _: RequestId, _: Nothing, _: &mut Fx<'_, Self>) {}
+    fn on_timer(&mut self, _: Unused, _: &mut Fx<'_, Self>) {}
+    fn on_request(&mut self, _: RequestId, _: Unused, _: &mut Fx<'_, Self>) {}
 }
 
 fn cluster(nodes: u32) -> ClusterConfig {
@@ -87,7 +86,7 @@ fn cluster(nodes: u32) -> ClusterConfig {
     ClusterConfig { link, ..ClusterConfig::of(nodes) }
 }
 
-/// Keeps the newest records.
+/// Keeps the most recent records in a ring buffer.
 #[derive(Clone)]
 struct Trace {
     ring: Vec<Record<Pinger>>,
@@ -103,10 +102,10 @@ impl Observer<Pinger> for Trace {
     }
 }
 
-/// Checks that each answer is for a ping that was delivered and is still unanswered.
+/// Checks that each pong answers a ping that was delivered and is still unanswered.
 #[derive(Clone)]
 struct Oracle {
-    /// By sender and place in its window.
+    /// The unanswered pings, indexed by sender and by position in the sender's window.
     unanswered: Vec<[Option<u64>; WINDOW as usize]>,
 }
 
@@ -120,7 +119,7 @@ impl Observer<Pinger> for Oracle {
     }
 }
 
-/// What is left when everything that makes it a simulation is taken away.
+/// The baseline: an event loop with only a heap and a random number generator.
 fn floor(nodes: u64) -> u64 {
     let mut heap = BinaryHeap::new();
     let mut state = 1u64;
@@ -129,12 +128,14 @@ fn floor(nodes: u64) -> u64 {
         *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
         LATENCY_US.0 + (((mix(*state) >> 32) * (LATENCY_US.1 - LATENCY_US.0 + 1)) >> 32)
     };
+
     for _ in 0..nodes * WINDOW {
         sequence += 1;
         heap.push(Reverse((draw(&mut state), sequence, sequence)));
     }
+
     for _ in 0..MESSAGES {
-        let Reverse((now_us, _, payload)) = heap.pop().expect("it never runs empty");
+        let Reverse((now_us, _, payload)) = heap.pop().expect("every pop is followed by a push");
         sequence += 1;
         heap.push(Reverse((now_us + draw(&mut state), sequence, payload)));
     }
@@ -164,6 +165,7 @@ fn main() {
         let bench = |name, baseline, work: &dyn Fn() -> u64| {
             ping::report(nodes, name, best_of(20, || cpu_ms(work)), baseline);
         };
+
         bench("floor", "", &|| floor(black_box(nodes.into())));
         bench("engine", "floor", &|| engine(nodes, ()));
         bench("with trace", "engine", &|| engine(nodes, trace()));

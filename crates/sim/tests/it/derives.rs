@@ -1,4 +1,4 @@
-//! What things are called: derived names, flags by name, operations by name and arguments.
+//! The derive macros: names, flags, parameters, operations and variant accessors.
 
 use sim::{Arg, Flag, Flags, Named, NodeId, Operation, Param, ParamKey, Params, Shared, Variants};
 
@@ -52,7 +52,7 @@ enum Op {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Flags)]
-struct Mistakes {
+struct Bugs {
     /// The vote is kept in memory only:
     /// it is forgotten.
     #[title("forgets its vote")]
@@ -64,7 +64,7 @@ struct Mistakes {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Param)]
-enum Way {
+enum Mode {
     Short,
     #[default]
     Long,
@@ -83,23 +83,23 @@ struct Settings {
     #[param]
     pre_vote: bool,
     #[param]
-    way: Way,
-    mistakes: Mistakes,
+    mode: Mode,
+    bugs: Bugs,
 }
 
 #[derive(Shared)]
 #[shared(tx: u64)]
 #[shared(key: &str)]
 #[allow(dead_code)]
-enum About {
+enum Access {
     Read { tx: u64, key: String },
     Write { key: String, tx: u64, value: i64 },
 }
 
 #[test]
-fn what_all_variants_have_is_handed_out() {
-    let all = [About::Read { tx: 1, key: "x".into() }, About::Write { key: "y".into(), tx: 2, value: 3 }];
-    assert_eq!(all.each_ref().map(|about| (about.tx(), about.key())), [(1, "x"), (2, "y")]);
+fn shared_generates_accessors_for_common_fields() {
+    let all = [Access::Read { tx: 1, key: "x".into() }, Access::Write { key: "y".into(), tx: 2, value: 3 }];
+    assert_eq!(all.each_ref().map(|access| (access.tx(), access.key())), [(1, "x"), (2, "y")]);
 }
 
 #[derive(Variants)]
@@ -109,39 +109,48 @@ enum Kind {
 }
 
 #[test]
-fn what_is_in_a_variant_is_lent_to_who_asks_for_it() {
-    let (small, large) = (Kind::Small(1), Kind::VeryLarge(Box::new(2)));
+fn variants_generates_an_accessor_for_each_variant() {
+    let small = Kind::Small(1);
+    let large = Kind::VeryLarge(Box::new(2));
     assert_eq!((small.small(), small.very_large()), (Some(&1), None));
     assert_eq!((large.small(), large.very_large()), (None, Some(&2)));
 }
 
 #[test]
-fn a_configuration_takes_parameters_by_their_keys_and_in_its_own_units() {
-    assert_eq!(Settings::KEYS, ["nodes", "wait-ms", "pause-ms", "serve-us", "pre-vote", "way"]);
+fn params_sets_fields_by_key_and_converts_units() {
+    assert_eq!(Settings::KEYS, ["nodes", "wait-ms", "pause-ms", "serve-us", "pre-vote", "mode"]);
+
     let mut settings = Settings::default();
     let mut set = |key, low, high| settings.set(ParamKey::of(key), (low, high));
     assert!(set("nodes", 5, 5) && set("wait-ms", 7, 9) && set("pause-ms", 1, 2) && set("serve-us", 3, 3));
-    assert!(set("pre-vote", 1, 1) && set("way", 0, 0));
-    assert!(!set("wait-us", 1, 1) && !set("mistakes", 1, 1), "these are no parameters");
-    let wanted = Settings {
+    assert!(set("pre-vote", 1, 1) && set("mode", 0, 0));
+    assert!(!set("wait-us", 1, 1) && !set("bugs", 1, 1), "only declared keys are accepted");
+
+    let expected = Settings {
         nodes: 5,
         wait_us: 7_000,
         pause_us: (1_000, 2_000),
         serve_us: 3,
         pre_vote: true,
-        way: Way::Short,
-        mistakes: Mistakes::default(),
+        mode: Mode::Short,
+        bugs: Bugs::default(),
     };
-    assert_eq!(settings, wanted);
+    assert_eq!(settings, expected);
+
     settings.set(ParamKey::of("wait-ms"), (u64::MAX, u64::MAX));
     settings.set(ParamKey::of("nodes"), (u64::MAX, u64::MAX));
-    settings.set(ParamKey::of("way"), (2, 2));
-    assert_eq!((settings.wait_us, settings.nodes, settings.way), (u64::MAX, u32::MAX, Way::Long), "nothing overflows");
+    settings.set(ParamKey::of("mode"), (2, 2));
+    assert_eq!(
+        (settings.wait_us, settings.nodes, settings.mode),
+        (u64::MAX, u32::MAX, Mode::Long),
+        "out-of-range values saturate or use the default"
+    );
 }
 
 #[test]
-fn a_value_is_named_after_its_variant_or_as_it_says() {
+fn named_uses_the_variant_name_unless_overridden() {
     assert_eq!(PlainMove.name(), "plain-move");
+
     let all = [
         Outer::Unit,
         Outer::WithFields { a: 1 },
@@ -152,28 +161,29 @@ fn a_value_is_named_after_its_variant_or_as_it_says() {
         Outer::Inside(Inner::TwoWords),
     ];
     let names = all.map(|value| value.name());
+
     assert_eq!(names, ["unit", "with-fields", "other", "vote-yes", "vote-no", "one", "two-words"]);
 }
 
 #[test]
-fn a_flag_is_found_by_its_name_and_no_other() {
-    let (forgets_vote, other) = (true, true);
-    assert_eq!(Mistakes::only("forgets-vote"), Some(Mistakes { forgets_vote, ..Mistakes::default() }));
-    assert_eq!(Mistakes::only("called-otherwise"), Some(Mistakes { other, ..Mistakes::default() }));
+fn a_flag_is_found_only_by_its_exact_name() {
+    assert_eq!(Bugs::only("forgets-vote"), Some(Bugs { forgets_vote: true, ..Bugs::default() }));
+    assert_eq!(Bugs::only("called-otherwise"), Some(Bugs { other: true, ..Bugs::default() }));
+
     for unknown in ["forgets_vote", "other", "correct", ""] {
-        assert_eq!(Mistakes::only(unknown), None);
+        assert_eq!(Bugs::only(unknown), None);
     }
 }
 
 #[test]
-fn what_people_are_told_of_a_flag_is_its_documentation() {
+fn a_flags_summary_is_its_doc_comment() {
     let summary = "The vote is kept in memory only: it is forgotten.";
-    assert_eq!(Mistakes::FORGETS_VOTE, Flag { name: "forgets-vote", title: "forgets its vote", summary });
-    assert_eq!(Mistakes::OTHER, Flag { name: "called-otherwise", title: "another", summary: "Something else." });
+    assert_eq!(Bugs::FORGETS_VOTE, Flag { name: "forgets-vote", title: "forgets its vote", summary });
+    assert_eq!(Bugs::OTHER, Flag { name: "called-otherwise", title: "another", summary: "Something else." });
 }
 
 #[test]
-fn an_operation_is_its_name_and_its_fields() {
+fn an_operation_round_trips_through_its_name_and_arguments() {
     let [n1, n2, n3] = [0, 1, 2].map(NodeId);
     for op in [
         Op::Key(KeyOp::Get("x".into())),
@@ -183,11 +193,14 @@ fn an_operation_is_its_name_and_its_fields() {
     ] {
         assert_eq!(Op::read(op.name(), &mut op.args().into_iter()), Some(op));
     }
+
     let read = |name: &str, args: Vec<Arg>| Op::read(name, &mut args.into_iter());
-    let (number, text) = (Arg::Number(7), Arg::Text("x".into()));
-    let one_by_one = [n1, n2, n3].map(Arg::Node).into_iter().chain([number.clone()]).collect::<Vec<_>>();
-    assert_eq!(read("transfer", one_by_one), Some(Op::Transfer { from: n1, to: vec![n2, n3], each: 7 }));
-    // What does not fit is nothing.
+    let number = Arg::Number(7);
+    let text = Arg::Text("x".into());
+    let separate_nodes = [n1, n2, n3].map(Arg::Node).into_iter().chain([number.clone()]).collect::<Vec<_>>();
+    assert_eq!(read("transfer", separate_nodes), Some(Op::Transfer { from: n1, to: vec![n2, n3], each: 7 }));
+
+    // An unknown name or mismatched arguments yield `None`.
     assert_eq!(read("put", vec![text.clone(), number.clone()]), None);
     assert_eq!(read("put-if", vec![text]), None);
     assert_eq!(read("get", vec![number]), None);

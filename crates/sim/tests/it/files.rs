@@ -30,7 +30,7 @@ enum Op {
     Cancel,
 }
 
-/// Remembers when its timer fired.
+/// A node that records the times at which its timer fired.
 #[derive(Clone, Debug, Hash)]
 struct Store(Vec<u64>);
 
@@ -78,7 +78,7 @@ impl Protocol for Store {
     }
 }
 
-/// Applies the commands at time 0, on a disk that syncs in 100 µs, and runs until nothing is left to do.
+/// Applies the commands at time 0, on a disk that syncs in 100 µs, and runs until no event is left.
 fn run(byte_us: u64, commands: &[Command<Op>]) -> World<Store> {
     let cluster = ClusterConfig { disk_sync_us: (100, 100), ..ClusterConfig::of(1) };
     let mut world = World::new(1, Config { byte_us }, cluster, &mut ());
@@ -89,12 +89,12 @@ fn run(byte_us: u64, commands: &[Command<Op>]) -> World<Store> {
     world
 }
 
-fn ask(op: Op) -> Command<Op> {
+fn request(op: Op) -> Command<Op> {
     Command::Request { node: N1, op }
 }
 
 fn file(number: u64, text: &'static str) -> Command<Op> {
-    ask(Op::Save(Cell::File(number, text)))
+    request(Op::Save(Cell::File(number, text)))
 }
 
 fn fired(world: &World<Store>) -> &[u64] {
@@ -103,7 +103,7 @@ fn fired(world: &World<Store>) -> &[u64] {
 
 #[test]
 fn files_are_written_once_and_can_be_deleted() {
-    let delete = |number| ask(Op::Save(Cell::Delete(number)));
+    let delete = |number| request(Op::Save(Cell::Delete(number)));
     let world = run(0, &[file(7, "a"), file(2, "b"), file(7, "c"), delete(2), delete(9), file(2, "d")]);
     assert_eq!(world.disk(N1).files().values().collect::<Vec<_>>(), [&Cell::File(2, "d"), &Cell::File(7, "a")]);
     assert!(world.disk(N1).cells().is_empty());
@@ -117,26 +117,27 @@ fn files_are_part_of_a_machines_state() {
 
 #[test]
 fn a_crash_loses_unsynced_files_and_the_timer_that_waits_for_them() {
-    let lose = Command::Disk { node: N1, mode: DiskMode::LoseUnsynced, sync_us: None };
-    let world = run(0, &[lose, file(1, "a"), ask(Op::Sync), Command::Crash(N1), Command::Restart(N1)]);
+    let lose_unsynced = Command::Disk { node: N1, mode: DiskMode::LoseUnsynced, sync_us: None };
+    let world = run(0, &[lose_unsynced, file(1, "a"), request(Op::Sync), Command::Crash(N1), Command::Restart(N1)]);
     assert!(world.disk(N1).files().is_empty() && fired(&world).is_empty());
 }
 
 #[test]
 fn a_timer_waits_for_earlier_writes_only() {
-    assert_eq!(fired(&run(0, &[ask(Op::Sync)])), [0]);
-    assert_eq!(fired(&run(0, &[file(1, "a"), file(2, "b"), ask(Op::Sync), file(3, "c")])), [200]);
+    assert_eq!(fired(&run(0, &[request(Op::Sync)])), [0]);
+    assert_eq!(fired(&run(0, &[file(1, "a"), file(2, "b"), request(Op::Sync), file(3, "c")])), [200]);
 }
 
 #[test]
-fn a_waiting_timer_can_be_moved_and_cancelled() {
-    assert_eq!(fired(&run(0, &[file(1, "a"), ask(Op::Sync), file(2, "b"), ask(Op::Sync)])), [200]);
-    assert_eq!(fired(&run(0, &[file(1, "a"), ask(Op::Sync), ask(Op::Cancel)])), [0; 0]);
+fn a_waiting_timer_can_be_rescheduled_and_canceled() {
+    assert_eq!(fired(&run(0, &[file(1, "a"), request(Op::Sync), file(2, "b"), request(Op::Sync)])), [200]);
+    assert_eq!(fired(&run(0, &[file(1, "a"), request(Op::Sync), request(Op::Cancel)])), [0; 0]);
 }
 
 #[test]
 fn a_larger_write_takes_longer() {
-    assert_eq!(fired(&run(10, &[file(1, "abcde"), ask(Op::Sync)])), [150]);
+    assert_eq!(fired(&run(10, &[file(1, "abcde"), request(Op::Sync)])), [150]);
+
     let slow = Command::Disk { node: N1, mode: DiskMode::Slow, sync_us: None };
-    assert_eq!(fired(&run(10, &[slow, file(1, "abcde"), ask(Op::Sync)])), [150 * sim::disk::SLOW_FACTOR]);
+    assert_eq!(fired(&run(10, &[slow, file(1, "abcde"), request(Op::Sync)])), [150 * sim::disk::SLOW_FACTOR]);
 }

@@ -1,4 +1,4 @@
-//! `bug!` and `cell!`, in a voter that keeps its vote on disk.
+//! The `bug!` and `cell!` macros, tested with a voter that persists its vote.
 
 use sim::testing::{Bench, Unsynced};
 use sim::{Disk, Flags, Fx, Named, NodeId, Params, Protocol, RequestId, bug, cell};
@@ -82,6 +82,7 @@ fn a_bug_branch_runs_only_under_its_flag() {
 fn a_cell_is_read_by_its_variant_and_is_none_until_saved() {
     let empty = Disk::<Voter>::default();
     assert_eq!(cell!(empty, Cell::Boots), None);
+
     let bench = restarted_after_voting(Bugs::default());
     assert_eq!(cell!(bench.disk(), Cell::Boots), Some(&2));
     assert_eq!(cell!(bench.disk(), Cell::Vote { term, candidate } => (*term, *candidate)), Some((7, CANDIDATE)));

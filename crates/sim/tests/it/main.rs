@@ -1,14 +1,16 @@
-//! The simulator's promises, each held by a toy protocol; see [`toy`].
+//! Tests of the simulator's guarantees, mostly using the protocol in [`toy`].
 //!
-//! One test binary, because linking is what tests wait for.
+//! They form one binary, because linking dominates the time to run them.
 
-// The short name, as the workspace has it.
+// The derive macros expect the crate under this name.
 extern crate netsplit_sim as sim;
 
+mod asymmetry;
 mod bench;
 mod causes;
 mod clocks;
 mod commands;
+mod derives;
 mod determinism;
 mod disks;
 mod distance;
@@ -19,10 +21,8 @@ mod machines;
 mod macros;
 mod maps;
 mod messages;
-mod names;
 mod pauses;
 mod plans;
 mod scrubbing;
 mod timelines;
 mod toy;
-mod uneven;

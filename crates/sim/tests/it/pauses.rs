@@ -1,8 +1,8 @@
-//! A paused process does nothing at all; its machine, its disk and the network go on.
+//! Pauses: a paused process handles no events, while its disk and the network keep running.
 
 use sim::{Command, Event, Outcome, Stamped};
 
-use crate::toy::{N1, N2, N3, Note, Op, Straight, at, quiet, request, send};
+use crate::toy::{N1, N2, N3, Note, Op, Run, at, quiet, request, send};
 
 fn pause(at_us: u64) -> Stamped<Op> {
     at(at_us, Command::Pause(N2))
@@ -12,8 +12,8 @@ fn resume(at_us: u64) -> Stamped<Op> {
     at(at_us, Command::Resume(N2))
 }
 
-fn heard_by_n2(run: &Straight) -> Vec<(u64, u64)> {
-    run.heard().into_iter().filter(|(_, _, to, _)| *to == N2).map(|(time_us, _, _, n)| (time_us, n)).collect()
+fn received_by_n2(run: &Run) -> Vec<(u64, u64)> {
+    run.received().into_iter().filter(|(_, _, to, _)| *to == N2).map(|(time_us, _, _, n)| (time_us, n)).collect()
 }
 
 fn alarm(at_us: u64, name: u32, after_us: u64) -> Stamped<Op> {
@@ -21,8 +21,8 @@ fn alarm(at_us: u64, name: u32, after_us: u64) -> Stamped<Op> {
 }
 
 #[test]
-fn what_came_due_waits_and_is_handled_in_order() {
-    let plan = [
+fn events_due_during_a_pause_run_in_order_on_resume() {
+    let mut plan = [
         alarm(0, 1, 1_600),
         pause(10),
         send(1_000, N1, N2, 1),
@@ -30,34 +30,39 @@ fn what_came_due_waits_and_is_handled_in_order() {
         send(800, N1, N2, 3),
         resume(5_000),
     ];
-    let mut plan = plan.to_vec();
     plan.sort_by_key(|stamped| stamped.at_us);
+
     let run = quiet().run(&plan, 20_000);
-    let told: Vec<_> = run.notes().into_iter().filter(|(_, node, _)| *node == N2).collect();
-    let heard = |from, n| Note::Heard { from, n };
+    let notes: Vec<_> = run.notes().into_iter().filter(|(_, node, _)| *node == N2).collect();
+    let received = |from, n| Note::Received { from, n };
     assert_eq!(
-        told,
-        [(5_000, N2, heard(N3, 2)), (5_000, N2, Note::Rang(1)), (5_000, N2, heard(N1, 3)), (5_000, N2, heard(N1, 1)),]
+        notes,
+        [
+            (5_000, N2, received(N3, 2)),
+            (5_000, N2, Note::AlarmFired(1)),
+            (5_000, N2, received(N1, 3)),
+            (5_000, N2, received(N1, 1)),
+        ]
     );
 }
 
 #[test]
-fn what_is_not_due_yet_when_the_process_goes_on_keeps_its_time() {
-    // Nothing else is in the queue, so the simulator sees the message long before it is due.
+fn events_due_after_the_resume_keep_their_times() {
+    // Nothing else is in the queue, so the message reaches the front long before it is due.
     let plan = [send(0, N1, N2, 1), alarm(0, 1, 2_000), pause(10), resume(500)];
     let run = quiet().run(&plan, 20_000);
-    assert_eq!(heard_by_n2(&run), [(1_000, 1)]);
-    assert!(run.notes().contains(&(2_000, N2, Note::Rang(1))));
+    assert_eq!(received_by_n2(&run), [(1_000, 1)]);
+    assert!(run.notes().contains(&(2_000, N2, Note::AlarmFired(1))));
 }
 
 #[test]
-fn a_pause_while_a_message_waits_to_arrive_does_not_stop_it_for_a_later_life() {
+fn a_message_in_flight_survives_a_pause_crash_and_restart_of_its_receiver() {
     let plan = [send(0, N1, N2, 1), pause(10), at(400, Command::Crash(N2)), at(600, Command::Restart(N2))];
-    assert_eq!(heard_by_n2(&quiet().run(&plan, 20_000)), [(1_000, 1)]);
+    assert_eq!(received_by_n2(&quiet().run(&plan, 20_000)), [(1_000, 1)]);
 }
 
 #[test]
-fn a_crash_while_paused_loses_what_was_waiting() {
+fn a_crash_while_paused_drops_the_queued_events() {
     let plan = [
         send(0, N1, N2, 1),
         alarm(0, 1, 500),
@@ -65,15 +70,16 @@ fn a_crash_while_paused_loses_what_was_waiting() {
         at(4_000, Command::Crash(N2)),
         at(5_000, Command::Restart(N2)),
     ];
+
     let run = quiet().run(&plan, 20_000);
-    assert_eq!(heard_by_n2(&run), []);
+    assert_eq!(received_by_n2(&run), []);
     assert!(run.notes().is_empty());
-    assert!(run.world.is_up(N2) && !run.world.is_paused(N2), "a restart is no longer paused");
+    assert!(run.world.is_up(N2) && !run.world.is_paused(N2), "a restart ends the pause");
     assert!(run.world.flights().is_empty());
 }
 
 #[test]
-fn a_paused_process_sends_nothing_though_its_disk_goes_on() {
+fn a_paused_process_sends_nothing_while_its_disk_keeps_syncing() {
     let plan = [
         request(0, N2, Op::SendDurable { to: N1, n: 1 }),
         request(0, N2, Op::Save(1)),
@@ -84,20 +90,23 @@ fn a_paused_process_sends_nothing_though_its_disk_goes_on() {
     ];
     let paused = quiet().run(&plan[..5], 4_000);
     assert_eq!((paused.world.unsynced_writes(N2), paused.world.disk(N2).entries()), (0, &[3][..]));
+
     let run = quiet().run(&plan, 20_000);
-    let from_n2: Vec<_> = run.heard().into_iter().filter(|(_, from, _, _)| *from == N2).collect();
+    let from_n2: Vec<_> = run.received().into_iter().filter(|(_, from, _, _)| *from == N2).collect();
     assert_eq!(from_n2, [(1_000, N2, N1, 1), (6_000, N2, N1, 2)]);
+
     let replied: Vec<u64> = run
         .log
         .iter()
         .filter(|record| record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Replied { .. })))
         .map(|record| record.time_us)
         .collect();
+
     assert_eq!(replied, [5_000]);
 }
 
 #[test]
-fn nothing_happens_at_a_paused_node() {
+fn a_paused_node_takes_no_steps() {
     let plan = [alarm(0, 1, 100), send(0, N1, N2, 1), pause(50)];
     let run = quiet().run(&plan, 50_000);
     let after = run.log.iter().filter(|record| record.time_us > 50);
@@ -106,18 +115,20 @@ fn nothing_happens_at_a_paused_node() {
 }
 
 #[test]
-fn a_link_that_is_cut_during_a_pause_kills_only_what_is_still_on_the_wire() {
+fn a_cut_during_a_pause_drops_only_messages_that_have_not_arrived() {
     let cut = |at_us| at(at_us, Command::Cut { from: N1, to: N2, both: true });
     let early = quiet().run(&[send(0, N1, N2, 1), pause(10), cut(500), resume(3_000)], 20_000);
-    assert_eq!(heard_by_n2(&early), []);
+    assert_eq!(received_by_n2(&early), []);
+
     let late = quiet().run(&[send(0, N1, N2, 1), pause(10), cut(1_500), resume(3_000)], 20_000);
-    assert_eq!(heard_by_n2(&late), [(3_000, 1)], "it had reached the machine");
+    assert_eq!(received_by_n2(&late), [(3_000, 1)], "the message had already reached the machine");
 }
 
 #[test]
-fn pausing_twice_is_pausing_once() {
+fn a_second_pause_or_resume_has_no_effect() {
     let plan = [send(0, N1, N2, 1), pause(10), pause(2_000), resume(3_000), resume(4_000)];
-    assert_eq!(heard_by_n2(&quiet().run(&plan, 20_000)), [(3_000, 1)]);
+    assert_eq!(received_by_n2(&quiet().run(&plan, 20_000)), [(3_000, 1)]);
+
     let run = quiet().run(&plan, 20_000);
     assert_eq!(run.log.iter().filter(|record| matches!(record.event, Event::Command(_))).count(), 5);
 }

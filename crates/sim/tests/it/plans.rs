@@ -5,19 +5,20 @@ use sim::{Command, DiskMode, LinkChange, MessageAct, MessageId, NodeId, ParamKey
 
 use crate::toy::{Op, SET_LATENCY, SET_TICK};
 
-/// Commands act within this time, in µs.
+/// All commands are scheduled before this time, in µs.
 pub const SPAN_US: u64 = 30_000;
 
-/// Mostly the three that are there from the start.
+/// Generates a node id, usually one of the three initial nodes.
 fn node() -> impl Strategy<Value = NodeId> {
     prop_oneof![8 => 0u32..3, 1 => 3u32..6].prop_map(NodeId)
 }
 
+/// Generates two distinct nodes, and whether a command applies in both directions.
 fn link() -> impl Strategy<Value = (NodeId, NodeId, bool)> {
     let nodes = prop_oneof![8 => Just(3u32), 1 => Just(6)];
-    (nodes, 0u32..6, 1u32..6, any::<bool>()).prop_map(|(nodes, from, ahead, both)| {
+    (nodes, 0u32..6, 1u32..6, any::<bool>()).prop_map(|(nodes, from, offset, both)| {
         let from = from % nodes;
-        (NodeId(from), NodeId((from + 1 + ahead % (nodes - 1)) % nodes), both)
+        (NodeId(from), NodeId((from + 1 + offset % (nodes - 1)) % nodes), both)
     })
 }
 
@@ -37,7 +38,7 @@ fn op() -> impl Strategy<Value = Op> {
     ]
 }
 
-/// One command of any kind.
+/// Generates a command of any kind.
 pub fn command() -> impl Strategy<Value = Command<Op>> {
     let act = prop_oneof![
         Just(MessageAct::Drop),
@@ -46,16 +47,9 @@ pub fn command() -> impl Strategy<Value = Command<Op>> {
         Just(MessageAct::Duplicate),
         Just(MessageAct::Deliver),
     ];
-    let latency_us = proptest::option::of((0u64..2_000, 0u64..2_000).prop_map(|(low, more)| (low, low + more)));
+
+    let latency_us = proptest::option::of((0u64..2_000, 0u64..2_000).prop_map(|(low, width)| (low, low + width)));
     let ppm = || proptest::option::of(0u32..=600_000);
-    let mode = prop::sample::select(vec![
-        DiskMode::Normal,
-        DiskMode::LoseUnsynced,
-        DiskMode::Torn,
-        DiskMode::Slow,
-        DiskMode::Full,
-    ]);
-    let sync_us = proptest::option::of((0u64..500, 0u64..500).prop_map(|(low, more)| (low, low + more)));
     let bandwidth_bps = proptest::option::of(prop_oneof![Just(0u64), 1_000u64..10_000_000]);
     let change = prop_oneof![
         1 => Just(LinkChange::default()),
@@ -69,7 +63,17 @@ pub fn command() -> impl Strategy<Value = Command<Op>> {
             }
         ),
     ];
-    let key = prop::sample::select(vec![SET_TICK, SET_LATENCY, ParamKey::of("nobody-knows-it")]);
+
+    let mode = prop::sample::select(vec![
+        DiskMode::Normal,
+        DiskMode::LoseUnsynced,
+        DiskMode::Torn,
+        DiskMode::Slow,
+        DiskMode::Full,
+    ]);
+    let sync_us = proptest::option::of((0u64..500, 0u64..500).prop_map(|(low, width)| (low, low + width)));
+    let key = prop::sample::select(vec![SET_TICK, SET_LATENCY, ParamKey::of("unknown")]);
+
     prop_oneof![
         3 => (node(), op()).prop_map(|(node, op)| Command::Request { node, op }),
         2 => node().prop_map(Command::Crash),
@@ -90,11 +94,11 @@ pub fn command() -> impl Strategy<Value = Command<Op>> {
             Command::Clock { node, offset_us, drift_ppm }
         }),
         2 => (node(), mode, sync_us).prop_map(|(node, mode, sync_us)| Command::Disk { node, mode, sync_us }),
-        // Gaps, and numbers that are taken.
+        // Includes ids that leave a gap, and ids that are already in use.
         1 => (2u32..6).prop_map(|id| Command::AddNode(NodeId(id))),
         1 => node().prop_map(Command::RemoveNode),
-        1 => (key, 50u64..1_500, 0u64..1_500).prop_map(|(key, low, more)| {
-            Command::Set { key, value: (low, low + more) }
+        1 => (key, 50u64..1_500, 0u64..1_500).prop_map(|(key, low, width)| {
+            Command::Set { key, value: (low, low + width) }
         }),
         1 => (prop::sample::select(vec![ParamKey::DISTANCE_US, ParamKey::LATENCY_MS, ParamKey::DISK_SYNC_MS]), 0u64..9)
             .prop_map(|(key, low)| Command::Set { key, value: (low, low) }),
@@ -102,7 +106,7 @@ pub fn command() -> impl Strategy<Value = Command<Op>> {
     ]
 }
 
-/// A list of commands, ordered by time; several often share an instant.
+/// Generates a list of commands sorted by time. Several often share an instant.
 pub fn plan() -> impl Strategy<Value = Vec<Stamped<Op>>> {
     let at_us = prop_oneof![0..SPAN_US, (0..SPAN_US / 1_000).prop_map(|ms| ms * 1_000)];
     let after = prop_oneof![4 => Just(0u32), 1 => 0u32..4, 1 => Just(u32::MAX)];
@@ -113,8 +117,8 @@ pub fn plan() -> impl Strategy<Value = Vec<Stamped<Op>>> {
     })
 }
 
-/// How hard a property test tries; `PROPTEST_CASES` overrides it.
-pub fn effort(cases: u32) -> ProptestConfig {
+/// Configures a property test to run `cases` cases, unless `PROPTEST_CASES` overrides it.
+pub fn proptest_cases(cases: u32) -> ProptestConfig {
     let default = ProptestConfig::default();
     let cases = if std::env::var_os("PROPTEST_CASES").is_some() { default.cases } else { cases };
     ProptestConfig { cases, failure_persistence: None, ..default }

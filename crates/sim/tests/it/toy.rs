@@ -1,7 +1,9 @@
 //! A toy protocol that uses every effect, and helpers to run it.
 //!
-//! With `tick_us` set a node talks on its own: at every tick it saves a counter and pings two
-//! others, one of them durably. Without it a node does only what operations tell it to.
+//! With `tick_us` set, a node generates its own traffic: at every tick it saves a counter and pings two peers, one of
+//! them durably. Otherwise it acts only on client operations.
+
+use std::collections::BTreeMap;
 
 use sim::hash::StableHasher;
 use sim::{
@@ -15,9 +17,10 @@ pub const N3: NodeId = NodeId(2);
 
 #[derive(Clone, Debug, Default, Hash, Params)]
 pub struct Config {
+    /// The range of the interval between ticks, in µs.
     pub tick_us: Option<(u64, u64)>,
-    /// Whether boot cuts off a corrupt record.
-    pub mends: bool,
+    /// Whether a booting node truncates a torn record from its log.
+    pub repairs_log: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
@@ -44,7 +47,7 @@ pub enum Op {
     },
     Save(u64),
     Append(u32),
-    /// Append, and answer once it is on disk.
+    /// Appends an entry, and replies once it is durable.
     Put(u32),
     Truncate(u64),
     Discard(u64),
@@ -65,8 +68,8 @@ pub struct Counter(pub u64);
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 pub enum Note {
     Booted { counter: u64, first: u64, entries: Vec<u32>, torn: bool },
-    Heard { from: NodeId, n: u64 },
-    Rang(u32),
+    Received { from: NodeId, n: u64 },
+    AlarmFired(u32),
     Drew(u64),
     Clock { monotonic_us: u64, wall_us: u64 },
 }
@@ -74,7 +77,7 @@ pub enum Note {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Toy {
     pub ticks: u64,
-    pub heard: u64,
+    pub received: u64,
 }
 
 impl Protocol for Toy {
@@ -95,22 +98,23 @@ impl Protocol for Toy {
             entries: disk.entries().to_vec(),
             torn: disk.torn_tail(),
         });
-        if disk.torn_tail() && fx.config().mends {
+
+        if disk.torn_tail() && fx.config().repairs_log {
             fx.truncate(disk.end());
         }
         set_tick(fx);
-        Self { ticks: counter, heard: 0 }
+        Self { ticks: counter, received: 0 }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
-        self.heard += 1;
+        self.received += 1;
         match msg {
             Msg::Ping { n, .. } => {
-                fx.note(Note::Heard { from, n });
+                fx.note(Note::Received { from, n });
                 fx.send(from, Msg::Pong { n });
             }
             Msg::Pong { n } => {
-                fx.note(Note::Heard { from, n });
+                fx.note(Note::Received { from, n });
                 if n.is_multiple_of(3) {
                     fx.append(n as u32);
                 }
@@ -120,15 +124,17 @@ impl Protocol for Toy {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Self>) {
         match timer {
-            Timer::Alarm(name) => fx.note(Note::Rang(name)),
+            Timer::Alarm(name) => fx.note(Note::AlarmFired(name)),
             Timer::Tick => {
                 self.ticks += 1;
                 fx.save(Counter(self.ticks));
+
                 let drawn = fx.draw(7, 0, 999);
                 let peers: Vec<NodeId> = fx.peers().collect();
-                let at = |n: u64| peers[(n % peers.len() as u64) as usize];
-                fx.send(at(self.ticks), Msg::Ping { n: self.ticks, drawn });
-                fx.send_durable(at(self.ticks + 1), Msg::Ping { n: self.ticks, drawn });
+                let peer = |n: u64| peers[(n % peers.len() as u64) as usize];
+                fx.send(peer(self.ticks), Msg::Ping { n: self.ticks, drawn });
+                fx.send_durable(peer(self.ticks + 1), Msg::Ping { n: self.ticks, drawn });
+
                 set_tick(fx);
             }
         }
@@ -165,7 +171,7 @@ impl Protocol for Toy {
         }
     }
 
-    /// As many bytes as the number says, so that tests can tell.
+    /// A message's size equals its number, so that tests can choose it.
     fn size_bytes(msg: &Msg) -> u64 {
         match msg {
             Msg::Ping { n, .. } | Msg::Pong { n } => *n,
@@ -173,8 +179,9 @@ impl Protocol for Toy {
     }
 }
 
-/// Keys of live parameters.
+/// The live parameter for the tick interval.
 pub const SET_TICK: ParamKey = ParamKey::of("tick-us");
+/// The live parameter for the default latency, in µs.
 pub const SET_LATENCY: ParamKey = ParamKey::of("latency-us");
 
 fn set_tick(fx: &mut Fx<'_, Toy>) {
@@ -184,7 +191,7 @@ fn set_tick(fx: &mut Fx<'_, Toy>) {
     }
 }
 
-/// Keeps every record.
+/// An observer that keeps every record.
 #[derive(Clone, Default)]
 pub struct Log(pub Vec<Record<Toy>>);
 
@@ -194,111 +201,111 @@ impl Observer<Toy> for Log {
     }
 }
 
-/// What a run is made of.
+/// The seed and configuration of a run.
 #[derive(Clone, Debug)]
 pub struct Setup {
     pub seed: u64,
     pub tick_us: Option<(u64, u64)>,
-    pub mends: bool,
+    pub repairs_log: bool,
     pub cluster: ClusterConfig,
 }
 
-/// Three silent nodes, each message 1,000 µs on its way, each write 100 µs.
+/// Three idle nodes. Each message takes 1,000 µs, and each write 100 µs.
 pub fn quiet() -> Setup {
     let link = LinkProfile { latency_us: (1_000, 1_000), ..LinkProfile::default() };
     Setup {
         seed: 1,
         tick_us: None,
-        mends: true,
+        repairs_log: true,
         cluster: ClusterConfig { link, disk_sync_us: (100, 100), ..ClusterConfig::of(3) },
     }
 }
 
-/// Three nodes that talk all the time.
+/// Three nodes that constantly exchange messages, with random latencies and sync times.
 pub fn busy(seed: u64) -> Setup {
     let link = LinkProfile { latency_us: (100, 3_000), ..LinkProfile::default() };
     let cluster = ClusterConfig { link, disk_sync_us: (50, 900), ..ClusterConfig::of(3) };
-    Setup { seed, tick_us: Some((500, 2_500)), mends: true, cluster }
+    Setup { seed, tick_us: Some((500, 2_500)), repairs_log: true, cluster }
 }
 
 impl Setup {
     pub fn config(&self) -> Config {
-        Config { tick_us: self.tick_us, mends: self.mends }
+        Config { tick_us: self.tick_us, repairs_log: self.repairs_log }
     }
 
     pub fn driver(&self) -> Driver<Toy, Log> {
         Driver::new(self.seed, self.config(), self.cluster.clone(), Log::default())
     }
 
-    /// The run under `commands` up to `until_us`.
-    pub fn run(&self, commands: &[Stamped<Op>], until_us: u64) -> Straight {
+    /// Runs the cluster with `commands` until `until_us`.
+    pub fn run(&self, commands: &[Stamped<Op>], until_us: u64) -> Run {
         let mut driver = self.driver();
         let mut digests = vec![driver.world.digest()];
         while driver.step(commands, until_us) {
             digests.push(driver.world.digest());
         }
         driver.run_until(commands, until_us);
-        Straight { world: driver.world, log: driver.observer.0, digests }
+        Run { world: driver.world, log: driver.observer.0, digests }
     }
 }
 
-/// A run that went straight from the beginning to the end.
-pub struct Straight {
+/// The result of a run from start to end, without seeking or branching.
+pub struct Run {
     pub world: World<Toy>,
     pub log: Vec<Record<Toy>>,
-    /// After the boots, and after each step from then on.
+    /// The digest after the initial boots, and after each later step.
     pub digests: Vec<u64>,
 }
 
-impl Straight {
-    /// The digest right after a step.
+impl Run {
+    /// Returns the digest just after a step.
     pub fn digest(&self, step: u64) -> u64 {
         let boots = self.log.iter().filter(|record| matches!(record.event, Event::Boot(_))).count() as u64;
         self.digests[step.saturating_sub(boots) as usize]
     }
 
-    /// Hashes of the records up to a step.
+    /// Returns the hash of each record up to `step`.
     pub fn trace(&self, step: u64) -> Vec<u64> {
         self.log.iter().take_while(|record| record.step <= step).map(StableHasher::of).collect()
     }
 
-    /// What nodes said, each with its time and node, boots left out.
+    /// Returns the time, node and content of each note, except [`Note::Booted`].
     pub fn notes(&self) -> Vec<(u64, NodeId, Note)> {
         let mut notes = Vec::new();
         for record in &self.log {
             for note in record.notes().filter(|note| !matches!(note, Note::Booted { .. })) {
-                notes.push((record.time_us, record.event.node().expect("only nodes note"), note.clone()));
+                notes.push((record.time_us, record.event.node().expect("a step with notes has a node"), note.clone()));
             }
         }
         notes
     }
 
-    /// The newest thing that boot saw on a node's disk.
+    /// Returns the [`Note::Booted`] of a node's latest boot, which describes its disk.
     pub fn booted(&self, node: NodeId) -> Note {
         let boots = self.log.iter().filter(|record| record.event.node() == Some(node)).flat_map(Record::notes);
         boots.filter(|note| matches!(note, Note::Booted { .. })).last().expect("every node boots").clone()
     }
 
-    /// When each message is heard: time, sender, receiver, number.
-    pub fn heard(&self) -> Vec<(u64, NodeId, NodeId, u64)> {
-        let heard = self.notes().into_iter().filter_map(|(time_us, to, note)| match note {
-            Note::Heard { from, n } => Some((time_us, from, to, n)),
+    /// Returns the time, sender, receiver and number of each message that was received.
+    pub fn received(&self) -> Vec<(u64, NodeId, NodeId, u64)> {
+        let received = self.notes().into_iter().filter_map(|(time_us, to, note)| match note {
+            Note::Received { from, n } => Some((time_us, from, to, n)),
             _ => None,
         });
-        heard.collect()
+        received.collect()
     }
 
-    /// Each message that left and how long its way is.
-    pub fn latencies(&self) -> std::collections::BTreeMap<MessageId, u64> {
-        let mut found = std::collections::BTreeMap::new();
+    /// Returns the latency of each message that was sent, in µs.
+    pub fn latencies(&self) -> BTreeMap<MessageId, u64> {
+        let mut latencies = BTreeMap::new();
         for record in &self.log {
             for outcome in &record.outcomes {
                 if let Outcome::Sent { id, due_us, .. } = outcome {
-                    found.insert(*id, due_us - record.time_us);
+                    latencies.insert(*id, due_us - record.time_us);
                 }
             }
         }
-        found
+        latencies
     }
 }
 
@@ -310,6 +317,7 @@ pub fn request(at_us: u64, node: NodeId, op: Op) -> Stamped<Op> {
     at(at_us, Command::Request { node, op })
 }
 
+/// Makes `from` send a ping with number `n` to `to`, which answers with a pong.
 pub fn send(at_us: u64, from: NodeId, to: NodeId, n: u64) -> Stamped<Op> {
     request(at_us, from, Op::Send { to, n })
 }
