@@ -1,13 +1,14 @@
-//! Consistent hashing with bounded loads: a ring whose nodes take no more than a little above the mean; what
-//! a node has no room for goes on clockwise.
+//! Consistent hashing with bounded loads: each node has a capacity slightly above the mean load, and a key whose node
+//! is full moves on clockwise.
 //!
 //! Vahab Mirrokni, Mikkel Thorup, Morteza Zadimoghaddam, "Consistent Hashing with Bounded Loads", SODA 2018
-//! (arXiv:1608.01350, 2016). A node has room for ⌈c · keys · weight / weights⌉; the paper rounds some nodes
-//! down so that capacities add up exactly, and allows for keys that leave, which is left out here.
+//! (arXiv:1608.01350, 2016). A node's capacity is ⌈c · keys · weight / total weight⌉.
+//!
+//! Left out: the paper rounds some capacities down so that they add up exactly, and supports removing keys.
 
 use super::{HashKind, Node, Placement, Ring, in_order};
 
-/// A ring with room to spare, but not much.
+/// A hash ring that limits each node's load.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Bounded {
     ring: Ring,
@@ -16,66 +17,70 @@ pub struct Bounded {
 }
 
 impl Bounded {
-    /// How full a node may be, in percent of the mean, unless somebody says otherwise.
+    /// The default load limit, in percent of the mean load.
     pub const PERCENT: u32 = 125;
 
-    /// A ring as [`Ring::new`] makes it, on which nobody has more than `percent` of what is their due, which is
-    /// 100 at least.
+    /// Creates a ring like [`Ring::new`], on which no node gets more than `percent` percent of its fair share. A value
+    /// below 100 counts as 100.
     #[must_use]
-    pub fn new(nodes: Vec<Node>, hash: HashKind, per_share: u32, percent: u32) -> Self {
+    pub fn new(nodes: Vec<Node>, hash: HashKind, vnodes_per_weight: u32, percent: u32) -> Self {
         let nodes = in_order(nodes);
         let shares = nodes.iter().map(Node::shares).collect();
-        Self { ring: Ring::new(nodes, hash, per_share), shares, percent: percent.max(100) }
+        Self { ring: Ring::new(nodes, hash, vnodes_per_weight), shares, percent: percent.max(100) }
     }
 
-    /// For how many of `keys` keys each node has room.
+    /// Returns each node's capacity when there are `keys` keys in total.
     #[must_use]
     pub fn room(&self, keys: u64) -> Vec<u64> {
-        let all: u128 = self.shares.iter().copied().map(u128::from).sum();
-        let room = |&shares: &u32| {
-            let due = u128::from(self.percent) * u128::from(keys) * u128::from(shares);
-            due.div_ceil((100 * all).max(1)) as u64
+        let total_weight: u128 = self.shares.iter().copied().map(u128::from).sum();
+        let capacity = |&shares: &u32| {
+            let scaled = u128::from(self.percent) * u128::from(keys) * u128::from(shares);
+            scaled.div_ceil((100 * total_weight).max(1)) as u64
         };
-        self.shares.iter().map(room).collect()
+        self.shares.iter().map(capacity).collect()
     }
 }
 
 impl Placement for Bounded {
-    /// A key that comes alone finds room at once.
+    /// A single key never meets a full node, so its owners are those of the plain ring.
     fn owners(&self, key: &[u8], count: usize) -> Vec<u32> {
         self.ring.owners(key, count)
     }
 
-    /// Only the first owner counts against a node's room.
+    /// A key counts only against the capacity of its primary owner.
     fn place(&self, keys: &[&[u8]], count: usize) -> Vec<Vec<u32>> {
-        let mut room = self.room(keys.len() as u64);
-        // By which key, counted from 1, a node was passed last: a walk goes only as far as it has to.
-        let mut passed = vec![0usize; room.len()];
-        let mut number = 0;
-        let mut place = |key: &&[u8]| {
-            number += 1;
-            let (mut full, mut found) = (Vec::new(), Vec::new());
+        let mut free_capacity = self.room(keys.len() as u64);
+        // For each node, the number of the last key whose walk visited it. With this, a walk can skip repeated
+        // nodes and stop early, instead of going around the whole ring.
+        let mut last_visit = vec![0usize; free_capacity.len()];
+        let mut placements = Vec::with_capacity(keys.len());
+
+        for (key_number, key) in (1..).zip(keys) {
+            let mut full_nodes = Vec::new();
+            let mut owners = Vec::new();
             for node in self.ring.walk(self.ring.hash().of(key)) {
-                if std::mem::replace(&mut passed[node as usize], number) == number {
+                if std::mem::replace(&mut last_visit[node as usize], key_number) == key_number {
                     continue;
                 }
-                if found.is_empty() && room[node as usize] == 0 {
-                    full.push(node);
+                if owners.is_empty() && free_capacity[node as usize] == 0 {
+                    full_nodes.push(node);
                     continue;
                 }
-                found.push(node);
-                if found.len() >= count {
+                owners.push(node);
+                if owners.len() >= count {
                     break;
                 }
             }
-            if let Some(&owner) = found.first() {
-                room[owner as usize] -= 1;
-                found.extend(full);
+
+            if let Some(&primary) = owners.first() {
+                free_capacity[primary as usize] -= 1;
+                // The skipped nodes can still hold replicas, and come last.
+                owners.extend(full_nodes);
             }
-            found.truncate(count);
-            found
-        };
-        keys.iter().map(&mut place).collect()
+            owners.truncate(count);
+            placements.push(owners);
+        }
+        placements
     }
 }
 
@@ -84,66 +89,73 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_has_more_than_its_room_and_every_key_a_place() {
+    fn every_key_is_placed_and_no_node_exceeds_its_capacity() {
         let nodes: Vec<Node> = (0..7).map(|number| Node::new(format!("n{number}"), 1 + number % 2)).collect();
         let keys: Vec<String> = (0..1_000).map(|number| format!("k{number}")).collect();
         let keys: Vec<&[u8]> = keys.iter().map(String::as_bytes).collect();
+
         for percent in [100, 110, 125, 400] {
             let bounded = Bounded::new(nodes.clone(), HashKind::Sha1, 3, percent);
-            let room = bounded.room(1_000);
+            let capacity = bounded.room(1_000);
             let mut loads = [0u64; 7];
             for owners in bounded.place(&keys, 2) {
                 assert_eq!(owners.len(), 2);
                 assert_ne!(owners[0], owners[1]);
                 loads[owners[0] as usize] += 1;
             }
-            assert!(loads.iter().zip(&room).all(|(load, room)| load <= room), "{loads:?} {room:?}");
+            assert!(loads.iter().zip(&capacity).all(|(load, capacity)| load <= capacity), "{loads:?} {capacity:?}");
             assert_eq!(loads.iter().sum::<u64>(), 1_000);
         }
-        // With room for everybody it is the ring itself.
-        let (loose, ring) =
-            (Bounded::new(nodes.clone(), HashKind::Sha1, 3, 1_000_000), Ring::new(nodes, HashKind::Sha1, 3));
+
+        // With ample capacity, the placement equals that of the plain ring.
+        let loose = Bounded::new(nodes.clone(), HashKind::Sha1, 3, 1_000_000);
+        let ring = Ring::new(nodes, HashKind::Sha1, 3);
         assert_eq!(loose.place(&keys, 3), ring.place(&keys, 3));
     }
 
-    /// The same by walking round the whole ring for each key.
-    fn by_whole_rounds(bounded: &Bounded, keys: &[&[u8]], count: usize) -> Vec<Vec<u32>> {
-        let mut room = bounded.room(keys.len() as u64);
+    /// A reference implementation that walks the whole ring for each key.
+    fn place_by_full_walks(bounded: &Bounded, keys: &[&[u8]], count: usize) -> Vec<Vec<u32>> {
+        let mut free_capacity = bounded.room(keys.len() as u64);
         let mut place = |key: &&[u8]| {
-            let walk = bounded.ring.owners(key, room.len());
-            let first = walk.iter().position(|&node| room[node as usize] > 0).expect("somebody has room");
-            room[walk[first] as usize] -= 1;
+            let walk = bounded.ring.owners(key, free_capacity.len());
+            let first =
+                walk.iter().position(|&node| free_capacity[node as usize] > 0).expect("some node has free capacity");
+            free_capacity[walk[first] as usize] -= 1;
             walk[first..].iter().chain(&walk[..first]).copied().take(count).collect()
         };
         keys.iter().map(&mut place).collect()
     }
 
     #[test]
-    fn a_walk_that_ends_early_finds_the_same() {
+    fn ending_the_walk_early_gives_the_same_owners_and_stays_fast() {
         let nodes = |count: u32| (0..count).map(|number| Node::new(format!("n{number}"), 1 + number % 3)).collect();
         let keys: Vec<String> = (0..20_000).map(|number| format!("k{number}")).collect();
         let keys: Vec<&[u8]> = keys.iter().map(String::as_bytes).collect();
+
         for (percent, count) in [(100, 1), (100, 4), (105, 9), (125, 3), (125, 12)] {
             let bounded = Bounded::new(nodes(9), HashKind::Sha1, 4, percent);
-            assert_eq!(bounded.place(&keys[..900], count), by_whole_rounds(&bounded, &keys[..900], count));
+            assert_eq!(bounded.place(&keys[..900], count), place_by_full_walks(&bounded, &keys[..900], count));
         }
-        // Of a thousand nodes a key meets a few, so it takes a few times as long as without bounds. By whole rounds it is
-        // hundreds of times: 3·10⁹ steps.
+
+        // A key visits only a few of the 1,000 nodes, so placement takes a few times as long as without bounds. Full
+        // walks would take hundreds of times as long: 3·10⁹ steps.
         let time = |place: &dyn Fn() -> Vec<Vec<u32>>| {
             let started = std::time::Instant::now();
             assert_eq!(place().len(), 20_000);
             started.elapsed()
         };
         let bounded = Bounded::new(nodes(1_000), HashKind::Sha1, 75, Bounded::PERCENT);
-        let (plain, took) = (time(&|| bounded.ring.place(&keys, 2)), time(&|| bounded.place(&keys, 2)));
-        assert!(took < plain * 50, "{plain:?} without bounds, {took:?} with them");
+        let unbounded_time = time(&|| bounded.ring.place(&keys, 2));
+        let bounded_time = time(&|| bounded.place(&keys, 2));
+        assert!(bounded_time < unbounded_time * 50, "{unbounded_time:?} without bounds, {bounded_time:?} with them");
     }
 
     #[test]
-    fn a_full_node_passes_on_clockwise() {
+    fn a_full_node_passes_keys_on_clockwise() {
         let nodes: Vec<Node> = ["a", "b"].iter().map(|name| Node::new(*name, 1)).collect();
         let bounded = Bounded::new(nodes, HashKind::Sha1, 1, 100);
-        // The same key four times: two each, in the order in which they came.
+
+        // Place the same key four times. Each node takes two, in order of arrival.
         let first = bounded.owners(b"x", 1)[0];
         let placed = bounded.place(&[b"x", b"x", b"x", b"x"], 1);
         assert_eq!(placed, [[first], [first], [1 - first], [1 - first]]);

@@ -1,25 +1,26 @@
-//! The hash functions that keys and virtual nodes are hashed with. SHA-1, CRC-32, MD5 and Murmur3 come
-//! from crates; FNV-1a with 32 bits has no such crate and is five lines.
+//! The hash functions for keys and virtual nodes.
+//!
+//! SHA-1, CRC-32, MD5 and Murmur3 come from crates. No suitable crate has the 32-bit FNV-1a, which takes only a few
+//! lines.
 
 use crc::{CRC_32_ISO_HDLC, Crc};
 use md5::Md5;
 use sha1::{Digest, Sha1};
 
-/// A table of a kilobyte: faster ways have larger ones, which do not compress.
+/// Uses a 1 KB lookup table. The faster variants need larger tables, which do not compress.
 const CRC32: Crc<u32> = Crc::<u32>::new(&CRC_32_ISO_HDLC);
 
-/// A hash function with 32 bits.
+/// A 32-bit hash function.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, sim::Param)]
 pub enum HashKind {
-    /// SHA-1 (FIPS 180-4), its first four bytes as a big-endian number.
+    /// The first four bytes of SHA-1 (FIPS 180-4), as a big-endian number.
     #[default]
     #[choice("sha-1", "SHA-1")]
     Sha1,
-    /// CRC-32 with the polynomial of IEEE 802.3, as in zlib. It is no good hash: similar keys lie close
-    /// together.
+    /// CRC-32 with the IEEE 802.3 polynomial, as in zlib. It is a poor hash function: similar keys cluster together.
     #[choice("crc-32", "CRC-32")]
     Crc32,
-    /// FNV-1a with 32 bits (Fowler, Noll, Vo; RFC 9923).
+    /// The 32-bit FNV-1a (Fowler, Noll, Vo; RFC 9923).
     #[choice("fnv-1a", "FNV-1a")]
     Fnv1a,
     /// MurmurHash3 x86_32 with seed 0 (Appleby).
@@ -28,10 +29,10 @@ pub enum HashKind {
 }
 
 impl HashKind {
-    /// All of them, in the order in which parameters count them.
+    /// All hash functions, in the order of their parameter values.
     pub const ALL: [Self; 4] = [Self::Sha1, Self::Crc32, Self::Fnv1a, Self::Murmur3];
 
-    /// Its stable name.
+    /// Returns the function's stable name.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -42,7 +43,7 @@ impl HashKind {
         }
     }
 
-    /// The hash of some bytes.
+    /// Hashes `bytes`.
     #[must_use]
     pub fn of(self, bytes: &[u8]) -> u32 {
         match self {
@@ -59,16 +60,17 @@ impl HashKind {
     }
 }
 
-/// The MD5 digest of some bytes (RFC 1321), for [`Ketama`](super::Ketama).
+/// Returns the MD5 digest of `bytes` (RFC 1321), for [`Ketama`](super::Ketama).
 pub(super) fn md5(bytes: &[u8]) -> [u8; 16] {
     Md5::digest(bytes).into()
 }
 
-/// A label such as `n1#7`, without the machinery of `format!`.
-pub(super) fn label(name: &str, mark: u8, number: u32) -> Vec<u8> {
+/// Builds a virtual node's label, such as `n1#7`, without the overhead of `format!`.
+pub(super) fn label(name: &str, separator: u8, number: u32) -> Vec<u8> {
     let mut label = Vec::with_capacity(name.len() + 11);
     label.extend_from_slice(name.as_bytes());
-    label.push(mark);
+    label.push(separator);
+
     let mut digits = [0u8; 10];
     let mut rest = number;
     let mut start = digits.len();
@@ -80,6 +82,7 @@ pub(super) fn label(name: &str, mark: u8, number: u32) -> Vec<u8> {
             break;
         }
     }
+
     label.extend_from_slice(&digits[start..]);
     label
 }
@@ -89,9 +92,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn published_vectors() {
-        // FIPS 180-4 appendix "abc"; the check value of CRC-32; draft-eastlake-fnv, appendix C;
-        // SMHasher's MurmurHash3 of the empty text and of "hello"; RFC 1321 A.5.
+    fn hashes_match_their_published_test_vectors() {
+        // Sources, in order: the "abc" example of FIPS 180-4; the CRC-32 check value; draft-eastlake-fnv, appendix C;
+        // SMHasher's MurmurHash3 of the empty string and of "hello"; RFC 1321 A.5.
         assert_eq!(HashKind::Sha1.of(b"abc"), 0xa999_3e36);
         assert_eq!(HashKind::Crc32.of(b"123456789"), 0xcbf4_3926);
         for (text, hash) in [("", 0x811c_9dc5), ("a", 0xe40c_292c), ("foobar", 0xbf9c_f968)] {
@@ -104,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn labels() {
+    fn a_label_joins_the_name_the_separator_and_the_decimal_number() {
         for (number, text) in [(0, "n1#0"), (9, "n1#9"), (10, "n1#10"), (u32::MAX, "n1#4294967295")] {
             assert_eq!(label("n1", b'#', number), text.as_bytes());
         }

@@ -1,9 +1,10 @@
-//! The hash modulo the number of nodes: what consistent hashing was invented against. When a node comes or
-//! goes, about N of N + 1 keys move.
+//! Modulo hashing: a key's node is its hash modulo the number of nodes.
+//!
+//! This is the problem that consistent hashing solves: when a node joins or leaves, about N of every N + 1 keys move.
 
 use super::{HashKind, Node, Placement, in_order};
 
-/// Nodes in a row, without weights.
+/// Placement by hash modulo the number of nodes. It ignores weights.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Modulo {
     hash: HashKind,
@@ -11,7 +12,7 @@ pub struct Modulo {
 }
 
 impl Modulo {
-    /// Gives keys to these nodes in turn.
+    /// Creates a placement over these nodes.
     #[must_use]
     pub fn new(nodes: Vec<Node>, hash: HashKind) -> Self {
         Self { hash, nodes: in_order(nodes).len() as u32 }
@@ -19,10 +20,9 @@ impl Modulo {
 }
 
 impl Placement for Modulo {
-    /// Further owners are the nodes that come next in the order of names.
+    /// Replicas go to the next nodes in name order.
     fn owners(&self, key: &[u8], count: usize) -> Vec<u32> {
-        let first = self.hash.of(key).checked_rem(self.nodes);
-        let walk = |first: u32| (first..self.nodes).chain(0..first).take(count).collect();
-        first.map_or_else(Vec::new, walk)
+        let Some(primary) = self.hash.of(key).checked_rem(self.nodes) else { return Vec::new() };
+        (primary..self.nodes).chain(0..primary).take(count).collect()
     }
 }

@@ -1,4 +1,4 @@
-//! The hash ring: nodes at many points of a circle, and a key belongs to the next point.
+//! The hash ring: each node has several points on a circle, and a key belongs to the next point clockwise.
 //!
 //! Karger et al., STOC 1997; virtual nodes and preference lists as in DeCandia et al., "Dynamo: Amazon's
 //! Highly Available Key-value Store", SOSP 2007, §4.2 and §4.3.
@@ -8,34 +8,34 @@ use sim::order::sorted_pairs;
 use super::functions::label;
 use super::{HashKind, Node, Placement, distinct, in_order};
 
-/// A virtual node: a place on the circle, and whose it is.
+/// A virtual node: a position on the ring, and the node that owns it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Point {
-    /// The place.
+    /// The position on the ring.
     pub token: u32,
-    /// The node, by its position in the order of names. Where two virtual nodes fall on one place the
-    /// lower name comes first, and so owns what falls there.
+    /// The owner's index in name order. If two virtual nodes have the same token, the lower name comes first and gets
+    /// the keys.
     pub node: u32,
 }
 
-/// Points in their order.
+/// Sorts points by token, and then by node.
 pub(super) fn clockwise(points: &[Point]) -> Vec<Point> {
     let pairs = points.iter().map(|point| (point.token, point.node));
     sorted_pairs(pairs).into_iter().map(|(token, node)| Point { token, node }).collect()
 }
 
-/// A virtual node that somebody has moved.
+/// An override that pins a virtual node to a chosen token.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Spot {
     /// The node's name.
     pub name: String,
-    /// Which of its virtual nodes, from 0.
+    /// The virtual node's index within its node, from 0.
     pub index: u32,
-    /// Where it is now.
+    /// The virtual node's new position on the ring.
     pub token: u32,
 }
 
-/// A ring.
+/// A consistent hash ring with virtual nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Ring {
     hash: HashKind,
@@ -43,63 +43,65 @@ pub struct Ring {
 }
 
 impl Ring {
-    /// A ring on which each node has `per_share` virtual nodes for each share of its weight, at the hashes
-    /// of `NAME#0`, `NAME#1` and so on.
+    /// Builds a ring on which each node has `vnodes_per_weight` virtual nodes per unit of weight. Their tokens are the
+    /// hashes of `NAME#0`, `NAME#1` and so on.
     #[must_use]
-    pub fn new(nodes: Vec<Node>, hash: HashKind, per_share: u32) -> Self {
-        Self::with_spots(nodes, hash, per_share, &[])
+    pub fn new(nodes: Vec<Node>, hash: HashKind, vnodes_per_weight: u32) -> Self {
+        Self::with_spots(nodes, hash, vnodes_per_weight, &[])
     }
 
-    /// The same, but for the virtual nodes that somebody has moved.
+    /// Like [`Ring::new`], but the virtual nodes in `spots` get the given tokens instead of their hashes.
     #[must_use]
-    pub fn with_spots(nodes: Vec<Node>, hash: HashKind, per_share: u32, spots: &[Spot]) -> Self {
+    pub fn with_spots(nodes: Vec<Node>, hash: HashKind, vnodes_per_weight: u32, spots: &[Spot]) -> Self {
         let nodes = in_order(nodes);
         let mut points = Vec::new();
         for (node, Node { name, weight }) in (0u32..).zip(&nodes) {
-            for index in 0..(*weight).max(1).saturating_mul(per_share.max(1)) {
-                let moved = spots.iter().find(|spot| spot.index == index && spot.name == *name);
-                let token = moved.map_or_else(|| hash.of(&label(name, b'#', index)), |spot| spot.token);
+            for index in 0..(*weight).max(1).saturating_mul(vnodes_per_weight.max(1)) {
+                let pinned = spots.iter().find(|spot| spot.index == index && spot.name == *name);
+                let token = pinned.map_or_else(|| hash.of(&label(name, b'#', index)), |spot| spot.token);
                 points.push(Point { token, node });
             }
         }
         Self { hash, points: clockwise(&points) }
     }
 
-    /// Its points, clockwise from 0.
+    /// Returns the points, clockwise from 0.
     #[must_use]
     pub fn points(&self) -> &[Point] {
         &self.points
     }
 
-    /// Which hash it goes by.
+    /// Returns the ring's hash function.
     #[must_use]
     pub const fn hash(&self) -> HashKind {
         self.hash
     }
 
-    /// The position of the first point at or after `token`; the circle closes behind the last.
+    /// Returns the index of the first point at or after `token`, wrapping around after the last.
     #[must_use]
     pub fn at(&self, token: u32) -> usize {
         let position = self.points.partition_point(|point| point.token < token);
         if position == self.points.len() { 0 } else { position }
     }
 
-    /// The nodes that come clockwise from `token` on, each as often as it has points.
+    /// Iterates once around the ring, clockwise from `token`, and yields the node of each point.
     pub fn walk(&self, token: u32) -> impl Iterator<Item = u32> {
         let start = self.at(token);
         self.points[start..].iter().chain(&self.points[..start]).map(|point| point.node)
     }
 
-    /// How much of the circle each of `nodes` nodes owns; together 2³².
+    /// Returns the total length of the arcs that each node owns. `nodes` is the number of nodes. The lengths add up to
+    /// 2³².
     #[must_use]
     pub fn arcs(&self, nodes: usize) -> Vec<u64> {
         let mut arcs = vec![0u64; nodes];
         let Some(last) = self.points.last() else { return arcs };
-        // The first point owns what lies behind the last.
-        let mut before = i64::from(last.token) - (1 << 32);
+
+        // The first point also owns the arc after the last point.
+        let mut previous = i64::from(last.token) - (1 << 32);
         for point in &self.points {
-            arcs[point.node as usize] += (i64::from(point.token) - before) as u64;
-            before = i64::from(point.token);
+            arcs[point.node as usize] += (i64::from(point.token) - previous) as u64;
+            previous = i64::from(point.token);
         }
         arcs
     }
@@ -119,15 +121,15 @@ mod tests {
         names.iter().map(|name| Node::new(*name, 1)).collect()
     }
 
-    /// The same by looking at all points, unsorted, again and again.
-    fn by_scanning(points: &[Point], token: u32, count: usize) -> Vec<u32> {
-        let mut left: Vec<Point> = points.to_vec();
+    /// A reference implementation that scans all points for each owner, without relying on their order.
+    fn owners_by_linear_scan(points: &[Point], token: u32, count: usize) -> Vec<u32> {
+        let mut remaining: Vec<Point> = points.to_vec();
         let mut found = Vec::new();
-        while found.len() < count && !left.is_empty() {
+        while found.len() < count && !remaining.is_empty() {
             let distance = |point: &Point| (point.token.wrapping_sub(token), point.node);
-            let next = *left.iter().min_by_key(|point| distance(point)).unwrap();
+            let next = *remaining.iter().min_by_key(|point| distance(point)).unwrap();
             found.push(next.node);
-            left.retain(|point| point.node != next.node);
+            remaining.retain(|point| point.node != next.node);
         }
         found
     }
@@ -135,24 +137,28 @@ mod tests {
     #[test]
     fn lookup_agrees_with_a_linear_scan() {
         for hash in HashKind::ALL {
-            for per_share in [1, 2, 7] {
-                let ring = Ring::new(nodes(&["a", "b", "c", "d", "e"]), hash, per_share);
+            for vnodes_per_weight in [1, 2, 7] {
+                let ring = Ring::new(nodes(&["a", "b", "c", "d", "e"]), hash, vnodes_per_weight);
                 for number in 0..2_000u32 {
                     let token = number.wrapping_mul(0x9e37_79b9);
                     for count in 0..=6 {
                         let found = distinct(ring.walk(token), count);
-                        assert_eq!(found, by_scanning(ring.points(), token, count), "{hash:?} {token}");
+                        assert_eq!(found, owners_by_linear_scan(ring.points(), token, count), "{hash:?} {token}");
                     }
                 }
+
                 for point in ring.points() {
-                    assert_eq!(ring.walk(point.token).next(), by_scanning(ring.points(), point.token, 1).pop());
+                    assert_eq!(
+                        ring.walk(point.token).next(),
+                        owners_by_linear_scan(ring.points(), point.token, 1).pop()
+                    );
                 }
             }
         }
     }
 
     #[test]
-    fn a_key_at_a_point_belongs_to_it_and_the_circle_closes() {
+    fn a_point_owns_its_own_token_and_the_ring_wraps_around() {
         let spots = [("a", 10), ("b", 20)].map(|(name, token)| Spot { name: name.into(), index: 0, token });
         let ring = Ring::with_spots(nodes(&["a", "b"]), HashKind::Sha1, 1, &spots);
         for (token, owner) in [(0, 0), (10, 0), (11, 1), (20, 1), (21, 0), (u32::MAX, 0)] {
@@ -162,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn where_two_points_meet_the_lower_name_owns() {
+    fn the_lower_name_wins_a_token_collision() {
         let spots = [("a", 5), ("b", 5)].map(|(name, token)| Spot { name: name.into(), index: 0, token });
         for names in [["a", "b"], ["b", "a"]] {
             let ring = Ring::with_spots(nodes(&names), HashKind::Sha1, 1, &spots);
@@ -180,8 +186,8 @@ mod tests {
 
     #[test]
     fn arcs_add_up_to_the_circle() {
-        for per_share in [1, 10] {
-            let ring = Ring::new(nodes(&["a", "b", "c"]), HashKind::Murmur3, per_share);
+        for vnodes_per_weight in [1, 10] {
+            let ring = Ring::new(nodes(&["a", "b", "c"]), HashKind::Murmur3, vnodes_per_weight);
             assert_eq!(ring.arcs(3).iter().sum::<u64>(), 1 << 32);
         }
     }

@@ -16,10 +16,10 @@ pub const SLOTS: u32 = 120;
 /// The number of points that each shard has on the ring of [`Strategy::Tokens`].
 const TOKENS_PER_SHARD: u32 = 8;
 
-/// The number of 32-bit hashes.
-const HASHES: u64 = 1 << 32;
+/// The number of distinct 32-bit hashes.
+const HASH_SPACE: u64 = 1 << 32;
 
-/// Computes the 32-bit FNV-1 hash. It multiplies before the XOR, and FNV-1a after.
+/// Computes the 32-bit FNV-1 hash. FNV-1 multiplies before the XOR, while FNV-1a multiplies after it.
 #[must_use]
 pub fn fnv1(bytes: &[u8]) -> u32 {
     bytes.iter().fold(0x811c_9dc5, |hash: u32, &byte| hash.wrapping_mul(0x0100_0193) ^ u32::from(byte))
@@ -41,7 +41,7 @@ pub enum Strategy {
     /// A table that maps [`SLOTS`] hash slots to shards.
     #[choice("Directory")]
     Directory,
-    /// Equal ranges of the hash of the key's first part, so that keys which share it stay together.
+    /// Equal ranges of the hash of the key's first part, so that keys with the same first part stay together.
     #[choice("Compound key")]
     Compound,
     /// Consistent hashing: a key belongs to the next token on a ring.
@@ -86,8 +86,9 @@ impl ShardMap {
         let equal_ranges = |points: u64| {
             (0..shards).map(|shard| ((u64::from(shard) * points).div_ceil(shards.into()), shard)).collect()
         };
+
         let starts = match strategy {
-            Strategy::HashRange | Strategy::Compound => equal_ranges(HASHES),
+            Strategy::HashRange | Strategy::Compound => equal_ranges(HASH_SPACE),
             Strategy::Modulo => equal_ranges(shards.into()),
             Strategy::KeyRange => equal_ranges(keys.into()),
             Strategy::Directory => equal_ranges(SLOTS.into()),
@@ -107,7 +108,7 @@ impl ShardMap {
         match self.strategy {
             Strategy::Modulo => self.starts.len() as u64,
             Strategy::Directory => SLOTS.into(),
-            _ => HASHES,
+            _ => HASH_SPACE,
         }
     }
 
@@ -151,7 +152,8 @@ impl ShardMap {
         self.starts.iter().map(|&(_, shard)| shard).collect()
     }
 
-    /// Returns the shards that a scan of the ranks `first..=last` must ask. Only key ranges can rule any out.
+    /// Returns the shards that a scan of the ranks `first..=last` must query. Only [`Strategy::KeyRange`] can skip
+    /// shards.
     #[must_use]
     pub fn shards_between(&self, first: u32, last: u32) -> sim::Set<Shard> {
         if self.strategy != Strategy::KeyRange {
@@ -161,7 +163,8 @@ impl ShardMap {
         self.ranges().filter(overlaps).map(|range| range.shard).collect()
     }
 
-    /// Returns a map with the shards `0..shards`. A directory moves as few slots as possible; other maps are cut anew.
+    /// Returns a map with the shards `0..shards`. A directory moves as few slots as possible. Other maps are rebuilt
+    /// from scratch.
     #[must_use]
     pub fn resharded(&self, shards: u32, keys: u32) -> Self {
         if self.strategy != Strategy::Directory {
@@ -173,14 +176,16 @@ impl ShardMap {
     }
 
     /// Gives the upper half of a shard's widest range to the lowest unused shard number. Returns `None` under
-    /// [`Strategy::Modulo`], or if the shard has no range of two points.
+    /// [`Strategy::Modulo`], or if the shard has no range with at least two points.
     #[must_use]
     pub fn split(&self, shard: Shard, keys: u32) -> Option<Self> {
         let width = |range: &Range| range.end.min(self.extent(keys)).saturating_sub(range.start);
-        let own = self.ranges().enumerate().filter(|(_, range)| range.shard == shard && width(range) >= 2);
-        let (index, range) = own.max_by_key(|(_, range)| width(range))?;
+        let splittable = self.ranges().enumerate().filter(|(_, range)| range.shard == shard && width(range) >= 2);
+        let (index, range) = splittable.max_by_key(|(_, range)| width(range))?;
+
         let shards = self.shards();
         let unused = (0..=Shard::MAX).find(|shard| !shards.contains(shard))?;
+
         let mut starts = self.starts.clone();
         starts.insert(index + 1, (range.start + width(&range) / 2, unused));
         Some(self.with_starts(starts))
@@ -193,20 +198,23 @@ impl ShardMap {
         if self.strategy == Strategy::Modulo {
             return None;
         }
+
         let index = self.starts.iter().position(|&(_, owner)| owner == shard)?;
-        let (_, heir) = *self.starts.get(if index == 0 { 1 } else { index - 1 })?;
-        let inherit = |&(start, owner): &(u64, Shard)| (start, if owner == shard { heir } else { owner });
-        Some(self.with_starts(self.starts.iter().map(inherit).collect()))
+        let (_, neighbor) = *self.starts.get(if index == 0 { 1 } else { index - 1 })?;
+        let reassign = |&(start, owner): &(u64, Shard)| (start, if owner == shard { neighbor } else { owner });
+        Some(self.with_starts(self.starts.iter().map(reassign).collect()))
     }
 
     /// Moves the start of the range with this index. Returns `None` under [`Strategy::Modulo`], if there is no such
     /// boundary, or if either neighbor would be empty.
     #[must_use]
     pub fn with_boundary(&self, index: usize, point: u64) -> Option<Self> {
-        let (left, right) = (self.ranges().nth(index.checked_sub(1)?)?, self.ranges().nth(index)?);
+        let left = self.ranges().nth(index.checked_sub(1)?)?;
+        let right = self.ranges().nth(index)?;
         if self.strategy == Strategy::Modulo || point <= left.start || point >= right.end {
             return None;
         }
+
         let mut moved = self.clone();
         moved.starts[index].0 = point;
         Some(moved)
@@ -219,6 +227,7 @@ impl ShardMap {
         if (self.strategy, self.points()) != (next.strategy, next.points()) {
             return None;
         }
+
         let cuts: sim::Set<u64> = self.starts.iter().chain(&next.starts).map(|&(start, _)| start).collect();
         let ends = cuts.iter().copied().skip(1).chain([self.points()]);
         let piece = |(&start, end)| (Range { start, end, shard: self.shard_at(start) }, next.shard_at(start));
@@ -238,6 +247,7 @@ fn token_ranges(shards: u32) -> Vec<(u64, Shard)> {
     let nodes = (0..shards).map(|shard| Node::new(format!("shard-{shard:03}"), 1)).collect();
     let ring = Ring::new(nodes, HashKind::Murmur3, TOKENS_PER_SHARD);
     let points = ring.points();
+
     // A token owns the hashes up to and including its own. The first token also owns those after the last.
     let starts = [0].into_iter().chain(points.iter().map(|point| u64::from(point.token) + 1));
     let mut ranges: Vec<_> = starts.zip(points.iter().cycle().map(|point| point.node)).collect();
@@ -247,25 +257,30 @@ fn token_ranges(shards: u32) -> Vec<(u64, Shard)> {
 
 /// Evens out a slot table over `shards` shards with the fewest changes.
 fn rebalance(table: &mut [Shard], shards: u32) {
-    let mut held = vec![0; shards as usize];
+    let mut slot_counts = vec![0; shards as usize];
     for &shard in table.iter().filter(|&&shard| shard < shards) {
-        held[shard as usize] += 1;
+        slot_counts[shard as usize] += 1;
     }
+
     // The slots that do not divide evenly stay with the shards that hold the most.
     let quota = |shard: usize| {
-        let fuller = (0..held.len()).filter(|&other| (held[other], shard) > (held[shard], other)).count();
-        SLOTS / shards + u32::from(fuller < (SLOTS % shards) as usize)
+        let larger_shards =
+            (0..slot_counts.len()).filter(|&other| (slot_counts[other], shard) > (slot_counts[shard], other)).count();
+        SLOTS / shards + u32::from(larger_shards < (SLOTS % shards) as usize)
     };
-    let mut room: Vec<u32> = (0..held.len()).map(quota).collect();
+    let mut remaining_quota: Vec<u32> = (0..slot_counts.len()).map(quota).collect();
+
+    // Each shard keeps slots up to its quota. Its other slots go to the shards that are below theirs.
     let mut surplus = Vec::new();
     for shard in table {
-        match room.get_mut(*shard as usize) {
-            Some(room) if *room > 0 => *room -= 1,
+        match remaining_quota.get_mut(*shard as usize) {
+            Some(remaining) if *remaining > 0 => *remaining -= 1,
             _ => surplus.push(shard),
         }
     }
-    let takers = (0..).zip(room).flat_map(|(shard, room)| (0..room).map(move |_| shard));
-    for (slot, taker) in surplus.into_iter().zip(takers) {
-        *slot = taker;
+
+    let recipients = (0..).zip(remaining_quota).flat_map(|(shard, missing)| (0..missing).map(move |_| shard));
+    for (slot, recipient) in surplus.into_iter().zip(recipients) {
+        *slot = recipient;
     }
 }
