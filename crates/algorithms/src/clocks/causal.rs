@@ -1,4 +1,4 @@
-//! Causal delivery: a broadcast waits until everything that it may depend on has been delivered.
+//! Causal delivery: a broadcast is buffered until all its causal predecessors have been delivered.
 //!
 //! Kenneth Birman, André Schiper, Pat Stephenson, "Lightweight Causal and Atomic Group Multicast", TOCS 9(3), 1991:
 //! the CBCAST rule. The vectors count broadcasts, not events.
@@ -7,89 +7,92 @@ use sim::NodeId;
 
 use super::VectorClock;
 
-/// A broadcast, as it is received.
+/// A broadcast message with its vector timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Broadcast<T> {
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
-    /// The sender's vector: the broadcasts it had delivered, with this one counted among its own.
+    /// The number of broadcasts that the sender had delivered from each process. Its own entry includes this one.
     pub clock: VectorClock,
-    /// What it says.
+    /// The payload.
     pub body: T,
 }
 
-/// There is no room for another broadcast that has to wait.
+/// The error for a broadcast that must wait when the buffer is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Full;
 
-/// What one process has delivered, and what waits.
+/// One process's delivery state: the number of broadcasts that it has delivered, and the broadcasts that must still
+/// wait.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct CausalBuffer<T> {
     delivered: VectorClock,
     waiting: Vec<Broadcast<T>>,
-    waiting_max: u32,
+    capacity: u32,
 }
 
 impl<T> CausalBuffer<T> {
-    /// An empty buffer that keeps at most so many that wait.
+    /// Creates an empty buffer that holds at most `capacity` waiting broadcasts.
     #[must_use]
-    pub const fn new(waiting_max: u32) -> Self {
-        Self { delivered: VectorClock::EMPTY, waiting: Vec::new(), waiting_max }
+    pub const fn new(capacity: u32) -> Self {
+        Self { delivered: VectorClock::EMPTY, waiting: Vec::new(), capacity }
     }
 
-    /// A broadcast of one's own: it counts as delivered to oneself at once.
+    /// Creates a broadcast from `me`. It counts as delivered locally at once.
     pub fn broadcast(&mut self, me: NodeId, body: T) -> Broadcast<T> {
         self.delivered.tick(me);
         Broadcast { from: me, clock: self.delivered.clone(), body }
     }
 
-    /// Takes what has arrived; returns what can be delivered now, in order. What was delivered before, or waits
-    /// already, is left out.
+    /// Accepts a broadcast, and returns all broadcasts that can now be delivered, in causal order. A duplicate of a
+    /// delivered or waiting broadcast is ignored.
     ///
     /// # Errors
     ///
-    /// [`Full`] when it would have to wait and there is no room; nothing has changed then.
+    /// Returns [`Full`] and changes nothing if the broadcast must wait and the buffer is full.
     pub fn receive(&mut self, arrived: Broadcast<T>) -> Result<Vec<Broadcast<T>>, Full> {
-        let again = |other: &Broadcast<T>| other.from == arrived.from && other.number() == arrived.number();
-        if arrived.number() <= self.delivered.get(arrived.from) || self.waiting.iter().any(again) {
+        let is_duplicate = |other: &Broadcast<T>| other.from == arrived.from && other.number() == arrived.number();
+        if arrived.number() <= self.delivered.get(arrived.from) || self.waiting.iter().any(is_duplicate) {
             return Ok(Vec::new());
         }
-        if !self.ready(&arrived) && self.waiting.len() >= self.waiting_max as usize {
+        if !self.is_deliverable(&arrived) && self.waiting.len() >= self.capacity as usize {
             return Err(Full);
         }
         self.waiting.push(arrived);
-        let mut out = Vec::new();
-        while let Some(place) = self.waiting.iter().position(|waiting| self.ready(waiting)) {
-            let next = self.waiting.remove(place);
+
+        let mut deliverable = Vec::new();
+        while let Some(index) = self.waiting.iter().position(|waiting| self.is_deliverable(waiting)) {
+            let next = self.waiting.remove(index);
             self.delivered.merge(&VectorClock::of([(next.from, next.number())]));
-            out.push(next);
+            deliverable.push(next);
         }
-        Ok(out)
+        Ok(deliverable)
     }
 
-    /// How many broadcasts of each process were delivered.
+    /// Returns the number of broadcasts delivered from each process.
     #[must_use]
     pub const fn delivered(&self) -> &VectorClock {
         &self.delivered
     }
 
-    /// How many wait.
+    /// Returns the number of waiting broadcasts.
     #[must_use]
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
-    /// It is the sender's next, and whatever else its sender had delivered is delivered here.
-    fn ready(&self, broadcast: &Broadcast<T>) -> bool {
+    /// The CBCAST rule: the broadcast is the next one from its sender, and everything else that the sender had
+    /// delivered has been delivered here.
+    fn is_deliverable(&self, broadcast: &Broadcast<T>) -> bool {
         broadcast.clock.entries().all(|(node, count)| {
-            let here = self.delivered.get(node);
-            if node == broadcast.from { count == here.saturating_add(1) } else { count <= here }
+            let delivered = self.delivered.get(node);
+            if node == broadcast.from { count == delivered.saturating_add(1) } else { count <= delivered }
         })
     }
 }
 
 impl<T> Broadcast<T> {
-    /// Counts the sender's broadcasts, from 1.
+    /// Returns the broadcast's sequence number at its sender, from 1.
     #[must_use]
     pub fn number(&self) -> u64 {
         self.clock.get(self.from)

@@ -1,43 +1,45 @@
-//! Dotted version vectors: which write is this, and which ones had its writer seen.
+//! Dotted version vectors: a version carries the id of its write (the dot) separately from its causal past.
 //!
 //! Nuno Preguiça, Carlos Baquero, Paulo Sérgio Almeida, Victor Fonte, Ricardo Gonçalves, "Brief Announcement: Efficient
 //! Causality Tracking in Distributed Storage Systems with Dotted Version Vectors", PODC 2012 (in full: "Dotted Version
-//! Vectors: Logical Clocks for Optimistic Replication", 2010). One entry for each server suffices, whatever the number
-//! of clients: two clients that write through one server with the same context get different dots, and both values
-//! stay, where a plain version vector for each server would let the second swallow the first.
+//! Vectors: Logical Clocks for Optimistic Replication", 2010).
+//!
+//! One entry per server is enough for any number of clients. Two clients that write through the same server with the
+//! same context get different dots, so both values survive as siblings. With a plain per-server version vector, the
+//! second write would overwrite the first.
 
 use sim::NodeId;
 
 use super::{Order, VectorClock};
 
-/// One write: the n-th of a server, counted from 1.
+/// The unique id of a write: a server and a sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Dot {
-    /// The server that took it.
+    /// The server that accepted the write.
     pub node: NodeId,
-    /// Counts its writes.
+    /// The write's sequence number at that server, from 1.
     pub number: u64,
 }
 
 impl Dot {
-    /// Whether somebody who knows of so many writes of each server knows of this one.
+    /// Returns whether the version vector `known` includes this write.
     #[must_use]
     pub fn is_in(&self, known: &VectorClock) -> bool {
         self.number <= known.get(self.node)
     }
 }
 
-/// The clock of one version of a value.
+/// A dotted version vector: the clock of one version of a value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Dotted {
-    /// The write itself.
+    /// The write that created the version.
     pub dot: Dot,
-    /// The writes that its writer had seen.
+    /// The causal past: the writes that the writer had seen.
     pub past: VectorClock,
 }
 
 impl Dotted {
-    /// How two versions stand to each other: whether one's dot lies in the other's past.
+    /// Compares two versions. One precedes the other if its dot is in the other's past.
     #[must_use]
     pub fn compare(&self, other: &Self) -> Order {
         if self.dot == other.dot {
@@ -46,41 +48,42 @@ impl Dotted {
         Order::of(self.dot.is_in(&other.past), other.dot.is_in(&self.past))
     }
 
-    /// The same write as a version vector with an entry for each server has it: that entry counts this write, and so
-    /// all before it at that server, whether its writer had seen them or not.
+    /// Degrades the clock to a plain per-server version vector. Its past then includes all earlier writes at the same
+    /// server, whether or not the writer had seen them.
     #[must_use]
     pub fn without_dot(mut self) -> Self {
         self.past.merge(&VectorClock::of([(self.dot.node, self.dot.number.saturating_sub(1))]));
         self
     }
 
-    /// The least version vector that has seen this version and its past.
+    /// Returns the smallest version vector that includes this version and its past.
     #[must_use]
     pub fn ceiling(&self) -> VectorClock {
-        let mut all = self.past.clone();
-        all.merge(&VectorClock::of([(self.dot.node, self.dot.number)]));
-        all
+        let mut vector = self.past.clone();
+        vector.merge(&VectorClock::of([(self.dot.node, self.dot.number)]));
+        vector
     }
 }
 
-/// What two replicas have together: versions that one of them has seen overwritten go (`sync` in the paper).
+/// Merges the versions of two replicas, and drops those that another version supersedes (`sync` in the paper). The
+/// result is sorted by dot.
 #[must_use]
 pub fn sync(first: &[Dotted], second: &[Dotted]) -> Vec<Dotted> {
-    let mut all: Vec<Dotted> = Vec::new();
+    let mut siblings: Vec<Dotted> = Vec::new();
     for version in first.iter().chain(second) {
-        let known = all.iter().any(|other| other.dot == version.dot);
-        let overwritten =
+        let is_duplicate = siblings.iter().any(|other| other.dot == version.dot);
+        let is_superseded =
             first.iter().chain(second).any(|other| other.dot != version.dot && version.compare(other) == Order::Before);
-        if !known && !overwritten {
-            let place = all.partition_point(|other| other.dot < version.dot);
-            all.insert(place, version.clone());
+        if !is_duplicate && !is_superseded {
+            let index = siblings.partition_point(|other| other.dot < version.dot);
+            siblings.insert(index, version.clone());
         }
     }
-    all
+    siblings
 }
 
-/// The clock of a new write that `node` takes from a client which has read `context`, where it holds `stored`
-/// (`update` in the paper).
+/// Returns the clock of a new write (`update` in the paper). The client has read `context`, and writes through the
+/// server `node`, which holds the versions `stored`.
 #[must_use]
 pub fn update(context: &VectorClock, stored: &[Dotted], node: NodeId) -> Dotted {
     let newest = stored.iter().map(|version| version.ceiling().get(node)).max().unwrap_or(0).max(context.get(node));

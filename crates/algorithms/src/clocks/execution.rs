@@ -1,9 +1,8 @@
-//! An execution as a graph, and whether one event happened before another: by search, so that clocks can be held
-//! against it.
+//! An execution as a graph of events. It decides happened-before by graph search, as a reference for testing clocks.
 
 use super::Order;
 
-/// Events and what directly precedes them.
+/// A graph of events and their direct causal predecessors.
 #[derive(Clone, Debug, Default)]
 pub struct Execution {
     events: Vec<Event>,
@@ -12,56 +11,61 @@ pub struct Execution {
 #[derive(Clone, Debug)]
 struct Event {
     process: u32,
+    /// The preceding event of the same process.
     previous: Option<u32>,
+    /// For a receive event, the event that sent the message.
     received: Option<u32>,
 }
 
 impl Execution {
-    /// Adds an event to a process: a receipt when `received` says which event sent the message. Returns its number.
+    /// Appends an event to a process, and returns the event's number. For a receive event, `received` is the number of
+    /// the send event.
     ///
     /// # Panics
     ///
-    /// When `received` is not the number of an event.
+    /// If `received` is not the number of an existing event.
     pub fn add(&mut self, process: u32, received: Option<u32>) -> u32 {
         let number = self.events.len() as u32;
-        assert!(received.is_none_or(|sent| sent < number), "a message is sent before it is received");
-        let previous = self.events.iter().rposition(|event| event.process == process).map(|place| place as u32);
+        assert!(received.is_none_or(|sent| sent < number), "expected `received` to be an existing event");
+
+        let previous = self.events.iter().rposition(|event| event.process == process).map(|index| index as u32);
         self.events.push(Event { process, previous, received });
         number
     }
 
-    /// How many events there are.
+    /// Returns the number of events.
     #[must_use]
     pub fn len(&self) -> usize {
         self.events.len()
     }
 
-    /// Whether nothing has happened.
+    /// Returns whether there are no events.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.events.is_empty()
     }
 
-    /// Whether one happened before the other.
+    /// Returns whether the event `first` happened before the event `second`.
     #[must_use]
     pub fn happened_before(&self, first: u32, second: u32) -> bool {
-        let mut seen = vec![false; self.events.len()];
-        let mut open = vec![second];
-        while let Some(number) = open.pop() {
+        let mut visited = vec![false; self.events.len()];
+        let mut stack = vec![second];
+
+        while let Some(number) = stack.pop() {
             let event = &self.events[number as usize];
-            for before in [event.previous, event.received].into_iter().flatten() {
-                if before == first {
+            for predecessor in [event.previous, event.received].into_iter().flatten() {
+                if predecessor == first {
                     return true;
                 }
-                if !std::mem::replace(&mut seen[before as usize], true) {
-                    open.push(before);
+                if !std::mem::replace(&mut visited[predecessor as usize], true) {
+                    stack.push(predecessor);
                 }
             }
         }
         false
     }
 
-    /// How two events stand to each other.
+    /// Returns the causal order of two events.
     #[must_use]
     pub fn order(&self, first: u32, second: u32) -> Order {
         if first == second {

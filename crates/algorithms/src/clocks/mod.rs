@@ -1,20 +1,24 @@
-//! Clocks that order events, as plain types: Lamport's, vector, hybrid logical, dotted version vectors, matrix.
+//! Logical clocks as plain types: Lamport, vector, hybrid logical and matrix clocks, and dotted version vectors.
 //!
-//! An event a happened before b (a → b) when both are of one process and a came first, when a sends a message that b
-//! receives, or by way of others (Leslie Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System",
-//! CACM 21(7), 1978). Two different events of which neither happened before the other are concurrent.
+//! An event a *happened before* b (a → b) if a precedes b in the same process, if a sends a message that b receives, or
+//! by transitivity (Leslie Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7),
+//! 1978). Two distinct events are *concurrent* if neither happened before the other.
 //!
-//! A clock is consistent with that order when a → b implies C(a) < C(b); all clocks here are. It characterizes the
-//! order when C(a) < C(b) also implies a → b: vector clocks do (Colin Fidge, "Timestamps in Message-Passing Systems
-//! That Preserve the Partial Ordering", 1988; Friedemann Mattern, "Virtual Time and Global States of Distributed
-//! Systems", 1989). A clock whose values are all comparable cannot: C(a) < C(b) only says that b did not happen
-//! before a, so that of most pairs that are concurrent it cannot tell. Only where it is equal at two different events are
-//! they known to be concurrent: one that happened before the other would have the smaller value.
+//! A clock is *consistent* with causality if a → b implies C(a) < C(b). All clocks here are. It *characterizes*
+//! causality if the converse holds too, as it does for vector clocks (Colin Fidge, "Timestamps in Message-Passing
+//! Systems That Preserve the Partial Ordering", 1988; Friedemann Mattern, "Virtual Time and Global States of
+//! Distributed Systems", 1989).
 //!
-//! The rules are those that textbooks agree on: tick on a local event; tick, then attach, on a send; merge by
-//! maximum, then tick, on a receipt.
+//! A totally ordered clock cannot characterize causality. C(a) < C(b) only rules out b → a, so most concurrent pairs go
+//! undetected. The exception is two distinct events with equal timestamps, which must be concurrent.
 //!
-//! Left out: interval tree clocks, plausible clocks, compression of vectors on the wire.
+//! The update rules are the usual ones:
+//!
+//! - On a local event, tick.
+//! - On a send, tick and attach the new value to the message.
+//! - On a receive, merge by taking the maximum, and then tick.
+//!
+//! Left out: interval tree clocks, plausible clocks, and compression of vectors on the wire.
 
 mod causal;
 mod dotted;
@@ -32,21 +36,21 @@ pub use lamport::LamportClock;
 pub use matrix::MatrixClock;
 pub use vector::VectorClock;
 
-/// How two events stand to each other, or their clocks.
+/// The result of comparing two events or their timestamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Order {
-    /// The first comes first.
+    /// The first precedes the second.
     Before,
-    /// The second comes first.
+    /// The second precedes the first.
     After,
-    /// They are the same. That is not "before": what orders itself before itself replaces what it has by a copy.
+    /// Both are the same. This must not be treated as `Before`, or a value would be replaced by its own copy.
     Equal,
-    /// Neither comes first.
+    /// Neither precedes the other.
     Concurrent,
 }
 
 impl Order {
-    /// From whether each is at most the other.
+    /// Derives the order from whether `first ≤ second` and whether `second ≤ first`.
     #[must_use]
     pub const fn of(first_at_most: bool, second_at_most: bool) -> Self {
         match (first_at_most, second_at_most) {
@@ -57,13 +61,13 @@ impl Order {
         }
     }
 
-    /// Of values that are all comparable; never [`Order::Concurrent`].
+    /// Compares two totally ordered values. The result is never [`Order::Concurrent`].
     #[must_use]
     pub fn total<T: Ord>(first: &T, second: &T) -> Self {
         Self::of(first <= second, second <= first)
     }
 
-    /// The same, asked the other way round.
+    /// Returns the order with the operands swapped.
     #[must_use]
     pub const fn reversed(self) -> Self {
         match self {
@@ -74,7 +78,7 @@ impl Order {
         }
     }
 
-    /// The word for it.
+    /// Returns the order's name in lowercase.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {

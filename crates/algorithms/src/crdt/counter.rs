@@ -1,27 +1,27 @@
-//! Counters: each replica counts for itself, and the value is the sum (RR-7506, §3.1).
+//! Counters: each replica increments only its own entry, and the value is the sum of all entries (RR-7506, §3.1).
 
 use sim::NodeId;
 
 use super::Join;
 use crate::clocks::VectorClock;
 
-/// A counter that only grows (G-counter). It is a vector of what each replica has added; merging takes the larger entries.
+/// A grow-only counter (G-Counter). It has one entry per replica, and merging takes the entrywise maximum.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct GCounter(VectorClock);
 
 impl GCounter {
-    /// Adds so much at the replica `me`.
+    /// Adds `amount` at the replica `me`.
     pub fn add(&mut self, me: NodeId, amount: u64) {
         self.0.raise(me, self.0.get(me).saturating_add(amount));
     }
 
-    /// What a replica has added.
+    /// Returns the total that one replica has added.
     #[must_use]
     pub fn of(&self, replica: NodeId) -> u64 {
         self.0.get(replica)
     }
 
-    /// The sum of all that was added.
+    /// Returns the sum over all replicas.
     #[must_use]
     pub fn value(&self) -> u64 {
         self.0.entries().fold(0, |sum, (_, count)| sum.saturating_add(count))
@@ -34,24 +34,24 @@ impl Join for GCounter {
     }
 }
 
-/// A counter that grows and shrinks (PN-counter): two that only grow. One alone would not do, because the larger of two entries
-/// would undo what was subtracted.
+/// A counter that can also decrease (PN-Counter), built from two G-Counters. A single one would not work, because
+/// taking the maximum would undo decrements.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PnCounter {
-    /// What was added.
+    /// The increments.
     pub added: GCounter,
-    /// What was subtracted.
+    /// The decrements.
     pub subtracted: GCounter,
 }
 
 impl PnCounter {
-    /// Adds so much at the replica `me`; subtracts what is below 0.
+    /// Adds `amount` at the replica `me`. A negative amount is a decrement.
     pub fn add(&mut self, me: NodeId, amount: i64) {
-        let part = if amount < 0 { &mut self.subtracted } else { &mut self.added };
-        part.add(me, amount.unsigned_abs());
+        let counter = if amount < 0 { &mut self.subtracted } else { &mut self.added };
+        counter.add(me, amount.unsigned_abs());
     }
 
-    /// What was added, without what was subtracted.
+    /// Returns the increments minus the decrements.
     #[must_use]
     pub fn value(&self) -> i64 {
         let difference = i128::from(self.added.value()) - i128::from(self.subtracted.value());

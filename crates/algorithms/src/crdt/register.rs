@@ -1,37 +1,37 @@
-//! Registers: the last write wins (RR-7506, §3.2).
+//! The last-writer-wins register (RR-7506, §3.2).
 
 use sim::NodeId;
 
 use super::Join;
 
-/// When a value was written, and where. No two writes have the same stamp.
+/// The unique timestamp of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Stamp {
-    /// By the writer's wall clock, in µs; later than the value that it replaced, whatever the clock says.
+    /// The writer's wall clock time, in µs. It is raised if necessary to exceed that of the value being replaced.
     pub time_us: u64,
-    /// The writer. It decides between equal times.
+    /// The writer, which breaks ties between equal times.
     pub node: NodeId,
 }
 
 impl Default for Stamp {
-    /// Before all writes.
+    /// Returns a timestamp that precedes all writes.
     fn default() -> Self {
         Self { time_us: 0, node: NodeId(0) }
     }
 }
 
-/// One value, the one with the latest stamp (LWW-register). Replicas agree because all of them drop the same writes: of two
-/// that did not know of each other one is lost, and nobody is told.
+/// A last-writer-wins register, which keeps the value with the latest timestamp. Replicas converge because they all
+/// discard the same writes: of two concurrent writes, one is silently lost.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LwwRegister<T> {
-    /// When the value was written.
+    /// The timestamp of the winning write.
     pub stamp: Stamp,
     /// The value.
     pub value: T,
 }
 
 impl<T> LwwRegister<T> {
-    /// Writes a value at the replica `me`, whose wall clock shows `wall_us`.
+    /// Writes a value at the replica `me`, whose wall clock reads `wall_us`.
     pub fn write(&mut self, me: NodeId, wall_us: u64, value: T) {
         let time_us = wall_us.max(self.stamp.time_us.saturating_add(1));
         *self = Self { stamp: Stamp { time_us, node: me }, value };

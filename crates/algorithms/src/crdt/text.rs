@@ -1,74 +1,74 @@
-//! A text that several people edit at once.
+//! A text CRDT for collaborative editing: the replicated growable array (RGA).
 //!
-//! Hyun-Gul Roh, Myeongjae Jeon, Jin-Soo Kim, Joonwon Lee, "Replicated abstract data types: Building blocks for collaborative
-//! applications", JPDC 71(3), 2011: the replicated growable array (RGA), here with Lamport's clock for its timestamps, as in
-//! RR-7506, §3.5.
+//! Hyun-Gul Roh, Myeongjae Jeon, Jin-Soo Kim, Joonwon Lee, "Replicated abstract data types: Building blocks for
+//! collaborative applications", JPDC 71(3), 2011. This version uses Lamport timestamps, as in RR-7506, §3.5.
 
 use sim::NodeId;
 
-/// Names a letter for ever: when it was typed, by Lamport's clock, and where.
+/// The unique, permanent id of a character: a Lamport timestamp and a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LetterId {
-    /// Larger than those of all letters that its author had.
+    /// The Lamport timestamp. It exceeds that of every character that the author had seen.
     pub time: u64,
-    /// The replica at which it was typed.
+    /// The replica that inserted the character.
     pub node: NodeId,
 }
 
-/// A letter of a text.
+/// One character of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Letter {
-    /// Its name.
+    /// The character's id.
     pub id: LetterId,
-    /// The letter itself.
+    /// The character.
     pub letter: char,
-    /// It was deleted. It stays as a tombstone, because somebody may be typing behind it.
+    /// Whether the character was deleted. It stays as a tombstone, because a concurrent insert may refer to it.
     pub deleted: bool,
 }
 
-/// What is sent of a change. Positions would mean something else at each replica, so it names letters.
+/// An operation to send to the other replicas. It refers to characters by id, because positions differ between
+/// replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Edit {
-    /// Letters one behind the other.
+    /// Inserts consecutive characters.
     Insert {
-        /// The letter before them; none at the beginning.
+        /// The preceding character, or `None` at the start of the text.
         after: Option<LetterId>,
-        /// The name of the first one. The others' count up from there.
+        /// The id of the first new character. The others have consecutive timestamps.
         first: LetterId,
-        /// The letters.
+        /// The new characters.
         text: String,
     },
-    /// These letters go.
+    /// Deletes the characters with these ids.
     Delete(Vec<LetterId>),
 }
 
-/// A text (RGA). Positions are in letters that are not deleted; those beyond the end mean the end.
+/// A replicated text. Positions count only visible characters, and a position past the end means the end.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rga {
     letters: Vec<Letter>,
-    /// The latest time of any letter.
+    /// The Lamport clock, which is at least the timestamp of every character.
     time: u64,
 }
 
 impl Rga {
-    /// All letters in order, with those that are deleted.
+    /// Returns all characters in order, including tombstones.
     #[must_use]
     pub fn letters(&self) -> &[Letter] {
         &self.letters
     }
 
-    /// The letters that are not deleted.
+    /// Iterates over the visible characters.
     pub fn shown(&self) -> impl Iterator<Item = &Letter> {
         self.letters.iter().filter(|letter| !letter.deleted)
     }
 
-    /// The text.
+    /// Returns the visible text.
     #[must_use]
     pub fn text(&self) -> String {
         self.shown().map(|letter| letter.letter).collect()
     }
 
-    /// Types something at the replica `me`, and returns what the others have to apply.
+    /// Inserts `text` at the position `at` on the replica `me`. Returns the edit for the other replicas to apply.
     pub fn insert(&mut self, me: NodeId, at: usize, text: &str) -> Edit {
         let after = self.shown().take(at).last().map(|letter| letter.id);
         let first = LetterId { time: self.time.saturating_add(1), node: me };
@@ -77,46 +77,57 @@ impl Rga {
         edit
     }
 
-    /// Deletes so many letters, and returns what the others have to apply.
+    /// Deletes `count` characters from the position `at`. Returns the edit for the other replicas to apply.
     pub fn delete(&mut self, at: usize, count: usize) -> Edit {
         let edit = Edit::Delete(self.shown().skip(at).take(count).map(|letter| letter.id).collect());
         self.apply(&edit);
         edit
     }
 
-    /// Applies what somebody has done, once, and after all that they had applied before. Returns false where a letter is
-    /// missing, which cannot happen then: nothing is inserted, and what is there is deleted.
+    /// Applies an edit. Each edit must be applied exactly once, in causal order.
+    ///
+    /// Returns false if the edit refers to an unknown character, which causal delivery rules out. In that case an
+    /// insert does nothing, and a delete still removes the characters that are known.
     pub fn apply(&mut self, edit: &Edit) -> bool {
         match edit {
             Edit::Insert { after, first, text } => {
-                let Some(place) = after.map_or(Some(0), |id| self.place(id).map(|place| place + 1)) else {
+                let Some(start) = after.map_or(Some(0), |id| self.index_of(id).map(|index| index + 1)) else {
                     return false;
                 };
-                // Of those who typed at the same place the latest comes first, everywhere. What was typed behind a letter is
-                // later than that letter, so it is passed over with it.
-                let later = self.letters[place..].iter().take_while(|letter| letter.id > *first).count();
-                let place = place + later;
+
+                // Every replica orders concurrent inserts at the same position by descending id. Characters that
+                // were inserted after a skipped character have even larger ids, so they are skipped with it.
+                let skipped = self.letters[start..].iter().take_while(|letter| letter.id > *first).count();
+                let index = start + skipped;
+
                 let times = first.time..u64::MAX;
                 let letter = |(time, letter)| Letter { id: LetterId { time, ..*first }, letter, deleted: false };
-                self.letters.splice(place..place, times.zip(text.chars()).map(letter));
+                self.letters.splice(index..index, times.zip(text.chars()).map(letter));
                 self.time = self.time.max(first.time.saturating_add(text.chars().count() as u64));
                 true
             }
             Edit::Delete(ids) => {
-                let places = ids.iter().map(|id| self.place(*id)).collect::<Vec<_>>();
-                places.iter().flatten().for_each(|&place| self.letters[place].deleted = true);
-                places.iter().all(Option::is_some)
+                let mut all_known = true;
+                for &id in ids {
+                    match self.index_of(id) {
+                        Some(index) => self.letters[index].deleted = true,
+                        None => all_known = false,
+                    }
+                }
+                all_known
             }
         }
     }
 
-    /// Forgets the letters that are deleted. That is right only where each replica has applied exactly what this one has: what
-    /// is typed from then on names none of them, and is later than all letters here.
+    /// Discards all tombstones.
+    ///
+    /// This is safe only when every replica has applied exactly the same edits as this one. Later edits then refer to
+    /// no tombstone, and have larger timestamps than all existing characters.
     pub fn forget_deleted(&mut self) {
         self.letters.retain(|letter| !letter.deleted);
     }
 
-    fn place(&self, id: LetterId) -> Option<usize> {
+    fn index_of(&self, id: LetterId) -> Option<usize> {
         self.letters.iter().position(|letter| letter.id == id)
     }
 }

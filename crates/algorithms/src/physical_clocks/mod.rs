@@ -1,192 +1,225 @@
-//! Setting physical clocks by messages, as plain types: Cristian, Berkeley, NTP's offset and filter, slewing.
+//! Physical clock synchronization: Cristian's algorithm, Berkeley, NTP's offset and clock filter, PTP, and slewing.
 //!
-//! Papers: Flaviu Cristian, "Probabilistic Clock Synchronization", Distributed Computing 3, 1989; Riccardo Gusella, Stefano
-//! Zatti, "The Accuracy of the Clock Synchronization Achieved by TEMPO in Berkeley UNIX 4.3BSD", IEEE TSE 15(7), 1989;
-//! David Mills et al., RFC 5905, 2010 (on-wire protocol §8, clock filter §10, clock discipline §11.3); IEEE Std 1588-2008
-//! (delay request-response mechanism, two-step).
+//! Papers: Flaviu Cristian, "Probabilistic Clock Synchronization", Distributed Computing 3, 1989; Riccardo Gusella,
+//! Stefano Zatti, "The Accuracy of the Clock Synchronization Achieved by TEMPO in Berkeley UNIX 4.3BSD", IEEE TSE
+//! 15(7), 1989; David Mills et al., RFC 5905, 2010 (on-wire protocol §8, clock filter §10, clock discipline §11.3);
+//! IEEE Std 1588-2008 (delay request-response mechanism, two-step).
 //!
-//! All times are readings in µs; offsets say how far another clock is ahead of one's own.
+//! All times are clock readings in µs. An offset is positive if the remote clock is ahead of the local one.
 //!
-//! What no exchange of messages can find out is how the round trip divides into its two ways. Whoever takes half of it
-//! for each is wrong by half of the difference, and nothing that is measured shows it.
+//! No exchange of messages can reveal how a round trip splits into its two one-way delays. Assuming that they are equal
+//! gives an error of half their difference, and no measurement shows that error.
 //!
-//! The lab `physical-clocks` runs all this. Left out: peer selection, the discipline of frequency.
+//! The lab `physical-clocks` runs these algorithms. Left out: peer selection and frequency discipline.
 
 use sim::clock::{scale, scale_up};
 
-/// How many measurements NTP's filter keeps (RFC 5905 §10).
+/// The number of samples that NTP's clock filter keeps (RFC 5905 §10).
 pub const FILTER_STAGES: usize = 8;
 
-/// What one exchange says of another clock.
+/// A sample of a remote clock, from one exchange of messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Measured {
-    /// How far the other clock is ahead, in µs.
+    /// The estimated offset, in µs. Positive means that the remote clock is ahead.
     pub offset_us: i64,
-    /// How long both ways took together, in µs.
+    /// The round-trip delay, in µs.
     pub delay_us: u64,
-    /// What each way takes at least, as far as that is known, in µs.
+    /// A known lower bound on the one-way delay, in µs.
     pub way_min_us: u64,
 }
 
 impl Measured {
-    /// The true offset lies within this of the measured one, either way, however the delay divides into two ways, in µs.
+    /// Returns the error bound, in µs. The true offset is within this distance of the estimate, however asymmetric the
+    /// delays are.
     #[must_use]
     pub const fn error_max_us(&self) -> u64 {
         self.delay_us.div_ceil(2).saturating_sub(self.way_min_us)
     }
 }
 
+/// Returns `a - b`, saturating at the bounds of `i64`.
 fn difference(a: u64, b: u64) -> i64 {
     i64::try_from(i128::from(a) - i128::from(b)).unwrap_or(if a > b { i64::MAX } else { i64::MIN })
 }
 
-/// Cristian: one's own clock showed `asked_us` and `answered_us`, and the server's `server_us` at some moment in between,
-/// which is taken for the middle. What the server needs for its answer counts as part of the ways, because only one
-/// reading of its clock is known. A message takes at least `way_min_us`: the reading was made that long after the question
-/// and that long before the answer, or longer, so that the error is at most half of the round trip less that.
+/// Estimates a server's offset with Cristian's algorithm.
+///
+/// The local clock read `sent_us` when the request left and `received_us` when the response arrived. The server's clock
+/// read `server_us` at some moment in between, which is assumed to be the midpoint. With only one server reading, the
+/// server's processing time counts as network delay.
+///
+/// Every message takes at least `one_way_min_us`, so the server read its clock at least that long after the request
+/// left and before the response arrived. The error is therefore at most half the round trip minus `one_way_min_us`.
 #[must_use]
-pub fn cristian(asked_us: u64, server_us: u64, answered_us: u64, way_min_us: u64) -> Measured {
-    let delay_us = answered_us.saturating_sub(asked_us);
+pub fn cristian(sent_us: u64, server_us: u64, received_us: u64, one_way_min_us: u64) -> Measured {
+    let delay_us = received_us.saturating_sub(sent_us);
     let server_now_us = i128::from(server_us) + i128::from(delay_us / 2);
-    let offset_us = i64::try_from(server_now_us - i128::from(answered_us)).unwrap_or(0);
-    Measured { offset_us, delay_us, way_min_us }
+    let offset_us = i64::try_from(server_now_us - i128::from(received_us)).unwrap_or(0);
+    Measured { offset_us, delay_us, way_min_us: one_way_min_us }
 }
 
-/// NTP: T1 and T4 by one's own clock, T2 and T3 by the server's, for the question and the answer. What the server
-/// needs in between does not count.
+/// Estimates a server's offset with NTP's on-wire protocol.
+///
+/// The request leaves at `t1_us` and the response arrives at `t4_us`, by the local clock. The server receives the
+/// request at `t2_us` and responds at `t3_us`, by its own clock. The server's processing time does not count as delay.
 #[must_use]
 pub fn ntp(t1_us: u64, t2_us: u64, t3_us: u64, t4_us: u64) -> Measured {
-    let (there, back) = (i128::from(difference(t2_us, t1_us)), i128::from(difference(t3_us, t4_us)));
+    let request_offset = i128::from(difference(t2_us, t1_us));
+    let response_offset = i128::from(difference(t3_us, t4_us));
     let round_trip = i128::from(difference(t4_us, t1_us)) - i128::from(difference(t3_us, t2_us));
-    let offset_us = i64::try_from((there + back).div_euclid(2)).unwrap_or(0);
+    let offset_us = i64::try_from((request_offset + response_offset).div_euclid(2)).unwrap_or(0);
     Measured { offset_us, delay_us: u64::try_from(round_trip).unwrap_or(0), way_min_us: 0 }
 }
 
-/// PTP, two-step: a sync message left the master at `t1_us` by its clock and arrived at `t2_us` by one's own; a delay
-/// request left at `t3_us` and arrived at `t4_us`. The same four readings as NTP's, taken in another order: so what one
-/// way takes longer than the other goes into the offset in the same way.
+/// Estimates a master's offset with two-step PTP.
+///
+/// A sync message leaves the master at `t1_us` by the master's clock, and arrives at `t2_us` by the local clock. A
+/// delay request leaves at `t3_us` and reaches the master at `t4_us`. These are NTP's four timestamps in a different
+/// order, so asymmetric delays bias the offset in the same way.
 #[must_use]
 pub fn ptp(t1_us: u64, t2_us: u64, t3_us: u64, t4_us: u64) -> Measured {
     ntp(t3_us, t4_us, t1_us, t2_us)
 }
 
-/// NTP's clock filter: of the last eight measurements the one with the smallest delay counts, because there least can
-/// have come between.
+/// NTP's clock filter. Of the last eight samples it selects the one with the lowest delay, because that one suffered
+/// the least queueing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Filter {
-    /// Measurements, and when they were made by one's own clock, in µs.
-    newest_last: Vec<(Measured, u64)>,
+    /// Each sample with its local time in µs, oldest first.
+    samples: Vec<(Measured, u64)>,
 }
 
 impl Filter {
-    /// Takes a measurement, and says which one counts.
+    /// Adds a sample, and returns the best one.
     pub fn add(&mut self, measured: Measured) -> Measured {
         self.add_at(measured, 0).0
     }
 
-    /// Takes a measurement made at `at_us`, and says which one counts and when that was made.
+    /// Adds a sample that was taken at `at_us`. Returns the best sample and the time at which it was taken.
     pub fn add_at(&mut self, measured: Measured, at_us: u64) -> (Measured, u64) {
-        if self.newest_last.len() == FILTER_STAGES {
-            self.newest_last.remove(0);
+        if self.samples.len() == FILTER_STAGES {
+            self.samples.remove(0);
         }
-        self.newest_last.push((measured, at_us));
-        // Of equals the newest.
-        self.newest_last.iter().rev().min_by_key(|(known, _)| known.delay_us).copied().unwrap_or((measured, at_us))
+        self.samples.push((measured, at_us));
+
+        // Ties go to the newest sample.
+        self.samples.iter().rev().min_by_key(|(sample, _)| sample.delay_us).copied().unwrap_or((measured, at_us))
     }
 
-    /// Whether nothing has been measured.
+    /// Returns whether the filter has no samples.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.newest_last.is_empty()
+        self.samples.is_empty()
     }
 
-    /// Forgets all, because the clock was set: what was measured says nothing about it any more.
+    /// Discards all samples. Call it after setting the clock, which makes them stale.
     pub fn clear(&mut self) {
-        self.newest_last.clear();
+        self.samples.clear();
     }
 }
 
-/// Berkeley: a coordinator has measured how far others are ahead of it. The largest set of clocks, its own (0) among all,
-/// of which no two differ by more than `gamma_us` is averaged; everybody is told what to add: itself first, then the
-/// others in order. Of sets that are as large the one whose clocks are closest together counts, and of those the one
-/// closest to the coordinator's clock, which Gusella and Zatti leave open.
+/// Computes the corrections for one round of the Berkeley algorithm.
+///
+/// `offsets_us` holds the other clocks' offsets from the coordinator, whose own offset is 0. The target is the average
+/// of the largest set of clocks in which no two differ by more than `gamma_us`. Returns the amount that each clock must
+/// add: the coordinator's first, then the others' in order.
+///
+/// Gusella and Zatti do not say how to choose among sets of equal size. Here the set with the smallest spread wins, and
+/// then the one closest to the coordinator's clock.
 #[must_use]
 pub fn berkeley(offsets_us: &[i64], gamma_us: u64) -> Vec<i64> {
-    let asked: Vec<i64> = std::iter::once(0).chain(offsets_us.iter().copied()).collect();
-    let mut sorted = asked.clone();
+    let all_offsets: Vec<i64> = std::iter::once(0).chain(offsets_us.iter().copied()).collect();
+    let mut sorted = all_offsets.clone();
     sorted.sort_unstable();
-    // Such a set is a stretch of the sorted clocks; here each one begins a stretch.
-    let stretches = (0..sorted.len()).map(|first| {
-        let near = sorted[first..].iter().take_while(|offset| offset.abs_diff(sorted[first]) <= gamma_us);
-        &sorted[first..first + near.count()]
+
+    // The set is a contiguous window of the sorted offsets. Try the longest window that starts at each one.
+    let windows = (0..sorted.len()).map(|first| {
+        let within_gamma = sorted[first..].iter().take_while(|offset| offset.abs_diff(sorted[first]) <= gamma_us);
+        &sorted[first..first + within_gamma.count()]
     });
-    let average = |set: &[i64]| set.iter().copied().map(i128::from).sum::<i128>().div_euclid(set.len() as i128);
-    let agreed = stretches.min_by_key(|set| {
+
+    let best = windows.min_by_key(|set| {
         let spread_us = set[set.len() - 1].abs_diff(set[0]);
         (std::cmp::Reverse(set.len()), spread_us, average(set).unsigned_abs())
     });
-    let average = agreed.map_or(0, average);
-    asked.into_iter().map(|offset| i64::try_from(average - i128::from(offset)).unwrap_or(0)).collect()
+
+    let target = best.map_or(0, average);
+    all_offsets.into_iter().map(|offset| i64::try_from(target - i128::from(offset)).unwrap_or(0)).collect()
 }
 
-/// A clock that is never set back: it runs a little faster or slower until the difference is gone.
+/// Returns the mean of a non-empty set of offsets, rounded down.
+fn average(offsets_us: &[i64]) -> i128 {
+    offsets_us.iter().copied().map(i128::from).sum::<i128>().div_euclid(offsets_us.len() as i128)
+}
+
+/// A clock that is corrected by slewing: it runs slightly faster or slower until the offset is gone, so it never jumps
+/// back.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Slewed {
-    /// What still has to be added, in µs.
-    left_us: i64,
-    /// What has been added so far, in µs.
-    added_us: i64,
-    /// Up to which reading of the raw clock that counts.
+    /// The correction that is still to be applied, in µs.
+    remaining_us: i64,
+    /// The total correction applied so far, in µs.
+    applied_us: i64,
+    /// The raw clock's reading up to which `applied_us` is current.
     raw_us: u64,
-    /// By how much it runs faster or slower meanwhile, in parts per million.
+    /// The slew rate, in parts per million.
     rate_ppm: u64,
 }
 
 impl Slewed {
-    /// The most that is added or held back in a million by Unix kernels, and RFC 5905's frequency tolerance: 500.
+    /// The default slew rate, 500 ppm. It is the maximum in Unix kernels, and RFC 5905's frequency tolerance.
     pub const RATE_PPM: u64 = 500;
 
-    /// From now on, while the raw clock shows `raw_us`, the difference to make up for is this.
+    /// Starts slewing by `offset_us` when the raw clock reads `raw_us`. This replaces any unfinished correction.
     pub fn correct(&mut self, raw_us: u64, offset_us: i64) {
         self.correct_by(raw_us, offset_us, Self::RATE_PPM);
     }
 
-    /// The same, at another rate, which has to be less than a million: at that the clock would stand.
+    /// Like [`Slewed::correct`], but at the given rate. The rate must be below 1,000,000 ppm, at which the clock would
+    /// stop.
     pub fn correct_by(&mut self, raw_us: u64, offset_us: i64, rate_ppm: u64) {
         self.read(raw_us);
-        *self = Self { left_us: offset_us, added_us: self.added_us, raw_us, rate_ppm };
+        *self = Self { remaining_us: offset_us, applied_us: self.applied_us, raw_us, rate_ppm };
     }
 
-    /// From now on it shows so much more, or less, at once.
+    /// Steps the clock by `offset_us` at once, and cancels any unfinished correction.
     pub fn step(&mut self, raw_us: u64, offset_us: i64) {
         self.read(raw_us);
-        *self = Self { left_us: 0, added_us: self.added_us.saturating_add(offset_us), raw_us, rate_ppm: self.rate_ppm };
+        *self = Self {
+            remaining_us: 0,
+            applied_us: self.applied_us.saturating_add(offset_us),
+            raw_us,
+            rate_ppm: self.rate_ppm,
+        };
     }
 
-    /// What it shows while the raw clock shows `raw_us`, which must not go back.
+    /// Returns the corrected time when the raw clock reads `raw_us`. The raw readings must not decrease.
     pub fn read(&mut self, raw_us: u64) -> u64 {
-        let (elapsed_us, step_us) = (raw_us.saturating_sub(self.raw_us), self.due_us(raw_us));
-        self.left_us -= step_us;
-        self.added_us = self.added_us.saturating_add(step_us);
-        // What is too little for a whole microsecond counts at the next reading. Rounded up, or time that has been
-        // made use of would count again.
+        let elapsed_us = raw_us.saturating_sub(self.raw_us);
+        let step_us = self.pending_us(raw_us);
+        self.remaining_us -= step_us;
+        self.applied_us = self.applied_us.saturating_add(step_us);
+
+        // Raw time that is too short to yield a whole microsecond of correction carries over to the next reading. The
+        // time used is rounded up, so that none of it counts twice.
         let used_us = scale_up(step_us.unsigned_abs(), 1_000_000, self.rate_ppm.max(1)).min(elapsed_us);
-        self.raw_us = if self.left_us == 0 { raw_us } else { self.raw_us.saturating_add(used_us) };
-        raw_us.saturating_add_signed(self.added_us)
+        self.raw_us = if self.remaining_us == 0 { raw_us } else { self.raw_us.saturating_add(used_us) };
+
+        raw_us.saturating_add_signed(self.applied_us)
     }
 
-    /// What has been added while the raw clock shows `raw_us`, and what is still to be added, in µs.
+    /// Returns the applied and the remaining correction when the raw clock reads `raw_us`, in µs.
     #[must_use]
     pub fn added_and_left(&self, raw_us: u64) -> (i64, i64) {
-        let step_us = self.due_us(raw_us);
-        (self.added_us.saturating_add(step_us), self.left_us - step_us)
+        let step_us = self.pending_us(raw_us);
+        (self.applied_us.saturating_add(step_us), self.remaining_us - step_us)
     }
 
-    /// What is added between the last reading and one at `raw_us`.
-    fn due_us(&self, raw_us: u64) -> i64 {
-        let room_us = scale(raw_us.saturating_sub(self.raw_us), self.rate_ppm, 1_000_000);
-        let room_us = i64::try_from(room_us).unwrap_or(i64::MAX);
-        self.left_us.clamp(-room_us, room_us)
+    /// Returns the correction that accrues between the last reading and `raw_us`.
+    fn pending_us(&self, raw_us: u64) -> i64 {
+        let limit_us = scale(raw_us.saturating_sub(self.raw_us), self.rate_ppm, 1_000_000);
+        let limit_us = i64::try_from(limit_us).unwrap_or(i64::MAX);
+        self.remaining_us.clamp(-limit_us, limit_us)
     }
 }
 
@@ -200,180 +233,220 @@ mod tests {
         Measured { offset_us, delay_us, way_min_us: 0 }
     }
 
-    /// A question at the true time 1 s, with these ways; the server is `ahead_us` ahead and needs 3 ms.
-    fn exchange(there_us: u64, back_us: u64, ahead_us: i64) -> Measured {
-        let arrives_us = 1_000_000 + there_us;
-        let server = |true_us: u64| true_us.saturating_add_signed(ahead_us);
-        ntp(1_000_000, server(arrives_us), server(arrives_us + 3_000), arrives_us + 3_000 + back_us)
+    /// Simulates an NTP exchange that starts at the true time 1 s, with the given one-way delays. The server's clock is
+    /// `ahead_us` ahead, and the server takes 3 ms to respond.
+    fn exchange(outbound_us: u64, inbound_us: u64, ahead_us: i64) -> Measured {
+        let arrives_us = 1_000_000 + outbound_us;
+        let server_clock = |true_us: u64| true_us.saturating_add_signed(ahead_us);
+        ntp(1_000_000, server_clock(arrives_us), server_clock(arrives_us + 3_000), arrives_us + 3_000 + inbound_us)
     }
 
     #[test]
-    fn equal_ways_give_the_offset_and_unequal_ones_half_their_difference() {
+    fn ntp_is_exact_with_symmetric_delays_and_otherwise_off_by_half_their_difference() {
         assert_eq!(exchange(10_000, 10_000, 7_000), measured(7_000, 20_000));
-        // The clocks agree. 60 ms there and 10 ms back, and it reports 25 ms with a straight face.
+        // The clocks agree, but delays of 60 ms out and 10 ms back make NTP report an offset of 25 ms.
         assert_eq!(exchange(60_000, 10_000, 0), measured(25_000, 70_000));
-        // The other way round: 25 ms wrong, and it reports perfect agreement.
+        // The reverse: the clocks are 25 ms apart, but NTP reports no offset.
         assert_eq!(exchange(60_000, 10_000, -25_000).offset_us, 0);
     }
 
     #[test]
-    fn the_error_is_never_more_than_half_of_the_round_trip() {
+    fn ntp_error_is_at_most_half_the_round_trip() {
         let mut stream = Stream::new(1, Domain::Faults, 1);
         for _ in 0..2_000 {
-            let (there_us, back_us) = (stream.range(0, 80_000), stream.range(0, 80_000));
+            let outbound_us = stream.range(0, 80_000);
+            let inbound_us = stream.range(0, 80_000);
             let ahead_us = stream.range(0, 400_000) as i64 - 200_000;
-            let measured = exchange(there_us, back_us, ahead_us);
-            assert_eq!(measured.delay_us, there_us + back_us);
+
+            let measured = exchange(outbound_us, inbound_us, ahead_us);
+
+            assert_eq!(measured.delay_us, outbound_us + inbound_us);
             let error_us = measured.offset_us.abs_diff(ahead_us);
             assert!(error_us <= measured.error_max_us());
-            assert_eq!(error_us, (there_us as i64 - back_us as i64).div_euclid(2).unsigned_abs());
+            assert_eq!(error_us, (outbound_us as i64 - inbound_us as i64).div_euclid(2).unsigned_abs());
         }
     }
 
     #[test]
-    fn cristian_takes_half_of_the_round_trip_and_knows_its_least_way() {
+    fn cristian_assumes_the_midpoint_and_a_minimum_delay_tightens_its_bound() {
         let measured = cristian(1_000, 51_000, 21_000, 0);
         assert_eq!(measured, Measured { offset_us: 40_000, delay_us: 20_000, way_min_us: 0 });
         assert_eq!(measured.error_max_us(), 10_000);
-        // A message takes 8 ms at least: of the 20 ms only 4 can lie on either side.
+
+        // Each message takes at least 8 ms, so only 4 ms of the 20 ms round trip are uncertain.
         assert_eq!(cristian(1_000, 51_000, 21_000, 8_000).error_max_us(), 2_000);
     }
 
     #[test]
-    fn what_the_server_needs_biases_cristian_by_half_and_ntp_not_at_all() {
-        // 10 ms each way, the clocks agree, and the server reads its clock when it answers, 6 ms after the question.
-        let (asked_us, arrives_us) = (1_000_000, 1_010_000);
-        let answers_us = arrives_us + 6_000;
-        let back_us = answers_us + 10_000;
-        assert_eq!(ntp(asked_us, arrives_us, answers_us, back_us), measured(0, 20_000));
-        let one_reading = cristian(asked_us, answers_us, back_us, 10_000);
-        assert_eq!((one_reading.offset_us, one_reading.delay_us, one_reading.error_max_us()), (3_000, 26_000, 3_000));
+    fn server_processing_time_biases_cristian_but_not_ntp() {
+        // The clocks agree and each direction takes 10 ms. The server reads its clock when it responds, 6 ms after the
+        // request arrived.
+        let sent_us = 1_000_000;
+        let arrives_us = 1_010_000;
+        let responds_us = arrives_us + 6_000;
+        let received_us = responds_us + 10_000;
+
+        assert_eq!(ntp(sent_us, arrives_us, responds_us, received_us), measured(0, 20_000));
+
+        let sample = cristian(sent_us, responds_us, received_us, 10_000);
+        assert_eq!((sample.offset_us, sample.delay_us, sample.error_max_us()), (3_000, 26_000, 3_000));
     }
 
     #[test]
-    fn cristians_error_is_never_more_than_half_of_the_round_trip_less_the_least_way() {
+    fn cristian_error_is_at_most_half_the_round_trip_minus_the_minimum_delay() {
         let mut stream = Stream::new(4, Domain::Faults, 1);
-        let mut largest_us = 0;
+        let mut worst_percent = 0;
         for _ in 0..2_000 {
-            let way_min_us = stream.range(0, 10_000);
-            let ways = [(); 2].map(|()| way_min_us + stream.range(0, 80_000));
-            let (needs_us, read_us) = (stream.range(0, 5_000), stream.range(0, 5_000));
+            let one_way_min_us = stream.range(0, 10_000);
+            let delays_us = [(); 2].map(|()| one_way_min_us + stream.range(0, 80_000));
+            let processing_us = stream.range(0, 5_000);
+            let read_after_us = stream.range(0, 5_000);
             let ahead_us = stream.range(0, 400_000) as i64 - 200_000;
-            // It reads its clock at some moment while it works on the answer.
-            let reads_us = 1_000_000 + ways[0] + read_us.min(needs_us);
-            let back_us = 1_000_000 + ways[0] + needs_us + ways[1];
-            let measured = cristian(1_000_000, reads_us.saturating_add_signed(ahead_us), back_us, way_min_us);
+
+            // The server reads its clock at some moment while it processes the request.
+            let read_at_us = 1_000_000 + delays_us[0] + read_after_us.min(processing_us);
+            let received_us = 1_000_000 + delays_us[0] + processing_us + delays_us[1];
+            let measured = cristian(1_000_000, read_at_us.saturating_add_signed(ahead_us), received_us, one_way_min_us);
+
             let error_us = measured.offset_us.abs_diff(ahead_us);
-            assert!(error_us <= measured.error_max_us(), "{error_us} of {measured:?}");
-            largest_us = largest_us.max(error_us * 100 / measured.error_max_us().max(1));
+            assert!(error_us <= measured.error_max_us(), "an error of {error_us} µs exceeds the bound of {measured:?}");
+            worst_percent = worst_percent.max(error_us * 100 / measured.error_max_us().max(1));
         }
-        assert!(largest_us > 95, "the bound is as close as it can be: {largest_us} %");
+
+        assert!(worst_percent > 95, "expected a tight bound, but errors reach only {worst_percent} % of it");
     }
 
     #[test]
-    fn of_eight_the_quickest_counts() {
-        let of = |delay_us: u64| measured(delay_us as i64, delay_us);
+    fn the_filter_selects_the_lowest_delay_of_the_last_eight_samples() {
+        let sample = |delay_us: u64| measured(delay_us as i64, delay_us);
         let mut filter = Filter::default();
-        assert_eq!([50, 20, 30].map(|delay_us| filter.add(of(delay_us)).delay_us), [50, 20, 20]);
-        let later: Vec<u64> = (0..8).map(|_| filter.add(of(40)).delay_us).collect();
-        assert_eq!(later, [20, 20, 20, 20, 20, 20, 30, 40], "each is forgotten after eight");
+        assert_eq!([50, 20, 30].map(|delay_us| filter.add(sample(delay_us)).delay_us), [50, 20, 20]);
+
+        let later: Vec<u64> = (0..8).map(|_| filter.add(sample(40)).delay_us).collect();
+        assert_eq!(later, [20, 20, 20, 20, 20, 20, 30, 40], "a sample is dropped after eight newer ones");
     }
 
     #[test]
     fn berkeley_averages_the_largest_set_that_agrees_and_corrects_all() {
-        // 3:00, 3:25 and 2:50 in minutes: all come to 3:05.
+        // The clocks read 3:00, 3:25 and 2:50, and the offsets are in minutes. All move to 3:05.
         assert_eq!(berkeley(&[25, -10], 60), [5, -20, 15]);
-        // One clock has gone mad; it is told, and nobody else is moved by it.
+
+        // An outlier is corrected, but does not affect the average.
         assert_eq!(berkeley(&[2, -2, 90_000], 10), [0, -2, 2, -90_000]);
-        // So it is where the coordinator's own clock is the one: it joins the others.
+
+        // The same holds if the outlier is the coordinator.
         assert_eq!(berkeley(&[500, 502, 498], 10), [500, 0, -2, 2]);
+
         // 0, 9 and 18 differ by 18: only two of them agree within 10, although all are near the median.
         assert_eq!(berkeley(&[9, 18], 10), [4, -5, -14]);
         assert_eq!(berkeley(&[9, 18], 18), [9, 0, -9]);
-        // Two against two: those that are closer together count, and where that is equal the coordinator's own.
+
+        // Among sets of equal size, the smaller spread wins, and then the set closest to the coordinator.
         assert_eq!(berkeley(&[6, 900, 904], 10), [902, 896, 2, -2]);
         assert_eq!(berkeley(&[900], 10), [0, -900]);
         assert_eq!(berkeley(&[], 0), [0]);
     }
 
     #[test]
-    fn berkeley_takes_the_set_that_a_search_of_all_sets_finds() {
+    fn berkeley_agrees_with_a_brute_force_search() {
         let mut stream = Stream::new(6, Domain::Faults, 1);
         for _ in 0..400 {
             let gamma_us = stream.range(0, 60);
             let offsets: Vec<i64> = (0..stream.range(0, 6)).map(|_| stream.range(0, 200) as i64 - 100).collect();
             let all: Vec<i64> = std::iter::once(0).chain(offsets.iter().copied()).collect();
-            let chosen = |bits: u32| (0..all.len()).filter(move |place| bits >> place & 1 == 1).map(|place| all[place]);
-            let agree = |bits: &u32| {
-                let (least, most) = (chosen(*bits).min(), chosen(*bits).max());
-                least.zip(most).is_some_and(|(least, most)| most.abs_diff(least) <= gamma_us)
+
+            // Each bit of a mask selects one clock.
+            let subset = |mask: u32| (0..all.len()).filter(move |index| mask >> index & 1 == 1).map(|index| all[index]);
+            let within_gamma = |mask: &u32| {
+                let (low, high) = (subset(*mask).min(), subset(*mask).max());
+                low.zip(high).is_some_and(|(low, high)| high.abs_diff(low) <= gamma_us)
             };
-            let largest = (1..1 << all.len()).filter(agree).map(u32::count_ones).max().unwrap();
-            let heading = berkeley(&offsets, gamma_us)[0];
-            let averages = |bits: u32| chosen(bits).sum::<i64>().div_euclid(i64::from(bits.count_ones())) == heading;
-            let found = (1..1 << all.len()).filter(agree).any(|bits| bits.count_ones() == largest && averages(bits));
-            assert!(found, "{all:?} within {gamma_us}: {heading}");
+            let largest = (1..1 << all.len()).filter(within_gamma).map(u32::count_ones).max().unwrap();
+
+            let target = berkeley(&offsets, gamma_us)[0];
+            let hits_target = |mask: u32| subset(mask).sum::<i64>().div_euclid(i64::from(mask.count_ones())) == target;
+            let found =
+                (1..1 << all.len()).filter(within_gamma).any(|mask| mask.count_ones() == largest && hits_target(mask));
+            assert!(found, "no largest subset of {all:?} within {gamma_us} averages {target}");
         }
     }
 
     #[test]
-    fn a_slewed_clock_never_goes_back_and_gets_there() {
+    fn a_slewed_clock_is_monotonic_and_reaches_its_target() {
         for offset_us in [-30_000, 30_000, 0] {
             let mut clock = Slewed::default();
             clock.correct(0, offset_us);
-            let (mut before_us, mut raw_us) = (0, 0);
+
+            let mut previous_us = 0;
+            let mut raw_us = 0;
             let mut stream = Stream::new(2, Domain::Faults, 1);
             while raw_us < 70_000_000 {
                 raw_us += stream.range(1, 5_000);
-                let shown_us = clock.read(raw_us);
-                assert!(shown_us >= before_us, "{shown_us} after {before_us}");
-                before_us = shown_us;
+                let reading_us = clock.read(raw_us);
+                assert!(reading_us >= previous_us, "{reading_us} after {previous_us}");
+                previous_us = reading_us;
             }
-            assert_eq!(before_us, raw_us.saturating_add_signed(offset_us), "30 ms at 500 ppm take a minute");
+
+            assert_eq!(previous_us, raw_us.saturating_add_signed(offset_us), "slewing 30 ms at 500 ppm takes a minute");
         }
     }
 
     #[test]
-    fn at_any_rate_and_however_often_it_is_read_it_never_goes_back() {
+    fn a_slewed_clock_is_monotonic_at_any_slew_rate_and_read_frequency() {
         let mut stream = Stream::new(3, Domain::Faults, 1);
         for rate_ppm in [1, 333, 30_000, 70_001, 333_333, 400_000, 999_999] {
             let mut clock = Slewed::default();
-            let (mut raw_us, mut before_us) = (1_000_000, 1_000_000);
+            let mut raw_us = 1_000_000;
+            let mut previous_us = 1_000_000;
             clock.correct_by(raw_us, -20_000, rate_ppm);
-            for turn in 0..2_000 {
-                // Long pauses, and then every microsecond.
-                raw_us += if turn % 97 == 0 { stream.range(1, 20_000) } else { 1 };
-                let peeked = clock.added_and_left(raw_us).0;
-                let shown_us = clock.read(raw_us);
-                assert_eq!(shown_us, raw_us.saturating_add_signed(peeked));
-                assert!(shown_us >= before_us, "{rate_ppm} ppm: {shown_us} after {before_us}");
-                before_us = shown_us;
+
+            for round in 0..2_000 {
+                // Read the clock every microsecond, with an occasional long pause.
+                raw_us += if round % 97 == 0 { stream.range(1, 20_000) } else { 1 };
+                let applied_us = clock.added_and_left(raw_us).0;
+                let reading_us = clock.read(raw_us);
+                assert_eq!(reading_us, raw_us.saturating_add_signed(applied_us));
+                assert!(reading_us >= previous_us, "{rate_ppm} ppm: {reading_us} after {previous_us}");
+                previous_us = reading_us;
             }
         }
+
         let mut clock = Slewed::default();
         clock.step(5_000, 7);
         assert_eq!((clock.read(5_000), clock.added_and_left(6_000)), (5_007, (7, 0)));
     }
 
     #[test]
-    fn ptp_reads_the_same_four_clocks() {
-        // The master is 4 ms ahead; 60 ms towards it and 10 ms back: NTP and PTP are both wrong by 25 ms.
-        let (there_us, back_us, ahead_us) = (60_000, 10_000, 4_000);
-        let (sync_us, asks_us) = (1_000_000, 2_000_000);
-        let uneven = ptp(sync_us + ahead_us, sync_us + back_us, asks_us, asks_us + there_us + ahead_us);
-        assert_eq!(uneven, measured(29_000, 70_000));
-        assert_eq!(exchange(there_us, back_us, 4_000).offset_us, 29_000);
-        // Where both ways are alike it is right.
-        let even = ptp(sync_us + ahead_us, sync_us + 10_000, asks_us, asks_us + 10_000 + ahead_us);
-        assert_eq!(even, measured(4_000, 20_000));
+    fn ptp_has_the_same_asymmetry_error_as_ntp() {
+        // The master is 4 ms ahead. Messages take 60 ms to the master and 10 ms back, so NTP and PTP are both off by 25
+        // ms.
+        let outbound_us = 60_000;
+        let inbound_us = 10_000;
+        let ahead_us = 4_000;
+        let sync_us = 1_000_000;
+        let delay_request_us = 2_000_000;
+
+        let asymmetric =
+            ptp(sync_us + ahead_us, sync_us + inbound_us, delay_request_us, delay_request_us + outbound_us + ahead_us);
+        assert_eq!(asymmetric, measured(29_000, 70_000));
+        assert_eq!(exchange(outbound_us, inbound_us, 4_000).offset_us, 29_000);
+
+        // With symmetric delays, the offset is exact.
+        let symmetric =
+            ptp(sync_us + ahead_us, sync_us + 10_000, delay_request_us, delay_request_us + 10_000 + ahead_us);
+        assert_eq!(symmetric, measured(4_000, 20_000));
     }
 
     #[test]
-    fn readings_at_the_ends_of_the_range_are_no_accident() {
-        for t in [0, 1, u64::MAX] {
-            let _ =
-                (ntp(t, u64::MAX, 0, t), ntp(0, t, u64::MAX, 0), cristian(u64::MAX, t, 0, t), ptp(t, 0, u64::MAX, t));
+    fn extreme_readings_do_not_overflow() {
+        for reading in [0, 1, u64::MAX] {
+            let _ = ntp(reading, u64::MAX, 0, reading);
+            let _ = ntp(0, reading, u64::MAX, 0);
+            let _ = cristian(u64::MAX, reading, 0, reading);
+            let _ = ptp(reading, 0, u64::MAX, reading);
         }
-        let _ = (berkeley(&[i64::MIN, i64::MAX], u64::MAX), berkeley(&[i64::MIN, i64::MAX], 0));
+
+        let _ = berkeley(&[i64::MIN, i64::MAX], u64::MAX);
+        let _ = berkeley(&[i64::MIN, i64::MAX], 0);
     }
 }
