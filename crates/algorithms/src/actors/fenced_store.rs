@@ -1,4 +1,6 @@
-//! A durable register that rejects writes with a stale fencing token (Burrows, "The Chubby lock service", 2006, section 2.4).
+//! A durable register that rejects writes with a stale fencing token.
+//!
+//! Burrows, "The Chubby lock service", 2006, section 2.4.
 
 use sim::{Actor, Disk, Fx, Named, NodeId, Protocol, RequestId};
 
@@ -23,9 +25,9 @@ pub enum FencedMsg {
 /// The outcome of a write at a [`FencedStore`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 pub enum FencedNote {
-    /// It applied the write of this node, with this token.
+    /// The store applied this node's write, which had this token.
     Applied(NodeId, u64),
-    /// It rejected the write of this node, with this token.
+    /// The store rejected this node's write, which had this token.
     Fenced(NodeId, u64),
 }
 
@@ -53,6 +55,7 @@ where
             fx.send(from, FencedMsg::StaleToken(token).into());
             return;
         }
+
         *self = Self { token, value };
         fx.save((*self).into());
         fx.note(FencedNote::Applied(from, token).into());

@@ -14,7 +14,7 @@ pub struct LoadConfig {
     pub arrivals: Arrivals,
     /// The mean time between this client's requests, in µs; 0 stops the load.
     pub interval_us: u64,
-    /// How long to wait for a response, in µs.
+    /// The timeout for each request, in µs.
     pub timeout_us: u64,
 }
 
@@ -42,8 +42,8 @@ pub enum LoadNote {
     },
 }
 
-/// An open-loop client. Every request ends exactly once, with its first response or a timeout, unless the client crashes.
-/// Any operation sent to this node makes one extra request.
+/// An open-loop client. Every request ends exactly once, with its first response or a timeout, unless the client
+/// crashes. Any operation sent to this node makes one extra request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LoadGenerator {
     sent: u64,
@@ -66,7 +66,7 @@ impl LoadGenerator {
         self.last_outcome
     }
 
-    /// The value for [`Protocol::load_timer`], which restarts the load when the interval is raised from 0.
+    /// Returns the value for [`Protocol::load_timer`], which restarts the load when the interval is raised from 0.
     #[must_use]
     pub fn load_timer<T: From<LoadTimer>>(config: LoadConfig) -> Option<(T, u64)> {
         (config.interval_us > 0).then(|| (LoadTimer::NextRequest.into(), config.interval_us))
@@ -128,6 +128,7 @@ impl LoadGenerator {
         self.sent += 1;
         let id = RpcId { client: fx.me(), incarnation: fx.incarnation(), number: self.sent };
         self.pending.insert(id);
+
         fx.send(config.target, Rpc::Request(id).into());
         fx.set_timer(LoadTimer::Timeout(id).into(), config.timeout_us);
         fx.note(LoadNote::Sent(id).into());

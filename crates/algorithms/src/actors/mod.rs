@@ -1,7 +1,7 @@
 //! Ready-made actors for the nodes around an algorithm: a [`LoadGenerator`], a [`WorkerServer`] and a [`FencedStore`].
 //!
-//! Each one brings its own messages, timers and notes. A protocol adds them as variants of its enums with [`embed!`](crate::embed),
-//! and passes the actor's settings by implementing [`Provides`] for its configuration.
+//! Each one brings its own messages, timers and notes. A protocol adds them as variants of its enums with
+//! [`embed!`](crate::embed), and passes the actor's settings by implementing [`Provides`] for its configuration.
 
 mod fenced_store;
 mod load_generator;
@@ -24,11 +24,11 @@ const DRAW_SERVICE: u32 = 1_001;
 /// Identifies a request across clients and restarts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RpcId {
-    /// The client that sent it.
+    /// The client that sent the request.
     pub client: NodeId,
-    /// How often the client had restarted.
+    /// The number of times that the client had restarted.
     pub incarnation: u32,
-    /// Counts the client's requests since it started, from 1.
+    /// The request's sequence number since the client's last boot, from 1.
     pub number: u64,
 }
 
@@ -47,7 +47,7 @@ pub trait Embeds<T>: From<T> {
     fn embedded(&self) -> Option<&T>;
 }
 
-/// A protocol with nothing of its own can use an actor's type directly.
+/// A protocol without variants of its own can use an actor's type directly.
 impl<T> Embeds<T> for T {
     fn embedded(&self) -> Option<&T> {
         Some(self)

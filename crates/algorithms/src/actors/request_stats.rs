@@ -9,7 +9,7 @@ use crate::traffic::{Histogram, Outcome};
 #[derive(Clone, Debug, Default)]
 pub struct RequestStats {
     sent: u64,
-    /// When each waiting request was sent, in µs of simulated time.
+    /// The send time of each waiting request, in µs of simulated time.
     waiting: Map<RpcId, u64>,
     outcomes: Map<Outcome, u64>,
     latencies_us: Histogram,
@@ -24,6 +24,7 @@ impl RequestStats {
                 self.end(id, Outcome::Cancelled, record.time_us);
             }
         }
+
         for note in record.notes().filter_map(Embeds::embedded) {
             match *note {
                 LoadNote::Sent(id) => {

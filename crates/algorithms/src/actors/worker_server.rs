@@ -8,9 +8,9 @@ use crate::traffic::{Call, Discipline, Outcome, Pool, Service, random};
 /// The settings of a [`WorkerServer`]. `workers` and `queue_limit` are read at boot, the others for each request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServerConfig {
-    /// How many requests it serves at once.
+    /// The number of requests that the server handles concurrently.
     pub workers: u32,
-    /// How many more may wait.
+    /// The maximum number of requests that wait for a worker.
     pub queue_limit: u32,
     /// The distribution of service times.
     pub service: Service,
@@ -28,7 +28,7 @@ pub enum ServerTimer {
 /// A request at a [`WorkerServer`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Job {
-    /// Counts arrivals, so that a duplicate of a request is a job of its own.
+    /// The arrival's sequence number. A duplicate of a request is a separate job.
     pub number: u64,
     /// The request.
     pub request: RpcId,
@@ -75,6 +75,7 @@ where
 
     fn on_message(&mut self, from: NodeId, msg: P::Msg, fx: &mut Fx<'_, P>) {
         let Some(&Rpc::Request(request)) = msg.embedded() else { return };
+
         self.arrivals += 1;
         let job = Job { number: self.arrivals, request, from, arrived_us: fx.monotonic_us() };
         if self.pool.submit(Call::new(job)) {
@@ -87,6 +88,7 @@ where
     fn on_timer(&mut self, timer: P::Timer, fx: &mut Fx<'_, P>) {
         let Some(&ServerTimer::Done(number)) = timer.embedded() else { return };
         let Some(job) = self.pool.running().iter().map(|call| call.id).find(|job| job.number == number) else { return };
+
         self.pool.end(&job);
         fx.send(job.from, Rpc::Response(job.request, Outcome::Succeeded).into());
         self.dispatch(fx);

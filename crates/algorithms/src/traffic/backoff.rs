@@ -1,35 +1,35 @@
-//! How long to wait before a call is tried again.
+//! Exponential backoff with jitter: the delay before a retry.
 //!
-//! Jitter as in Marc Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015.
+//! The jitter strategies come from Marc Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015.
 
 use super::between;
 
-/// How waits are spread, so that those who failed together do not come back together.
+/// A strategy for randomizing delays, so that clients that failed together do not retry together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, sim::Param)]
 pub enum Jitter {
-    /// Not at all.
+    /// No jitter: exactly the backoff delay.
     None,
-    /// Between nothing and all of the wait.
+    /// Uniform between 0 and the backoff delay.
     #[default]
     Full,
-    /// Between half and all of the wait.
+    /// Uniform between half and all of the backoff delay.
     Equal,
-    /// Between the base and three times the wait before, whatever the number of tries.
+    /// Uniform between the base delay and three times the previous delay, regardless of the number of attempts.
     Decorrelated,
 }
 
-/// When to try again, and how often.
+/// A retry policy: the number of attempts and the delays between them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Backoff {
-    /// How often a call is tried, the first time included.
+    /// The maximum number of attempts, including the first.
     pub tries: u32,
-    /// The first wait, in µs.
+    /// The delay before the first retry, in µs.
     pub base_us: u64,
-    /// The longest wait, in µs.
+    /// The maximum delay, in µs.
     pub cap_us: u64,
-    /// How much longer each wait is than the one before.
+    /// The factor by which the delay grows with each attempt.
     pub factor: u64,
-    /// How waits are spread.
+    /// The jitter strategy.
     pub jitter: Jitter,
 }
 
@@ -40,20 +40,21 @@ impl Default for Backoff {
 }
 
 impl Backoff {
-    /// How long to wait now that a call has been tried `tries` times, in µs; none when that was often enough. `last_us`
-    /// is the wait before, 0 if there was none.
+    /// Returns the delay before the next attempt, in µs, after `attempts` attempts. Returns `None` if no attempts are
+    /// left. `previous_us` is the previous delay, or 0 if there was none.
     #[must_use]
-    pub fn wait_us(&self, tries: u32, last_us: u64, random: u32) -> Option<u64> {
-        if tries >= self.tries {
+    pub fn wait_us(&self, attempts: u32, previous_us: u64, random: u32) -> Option<u64> {
+        if attempts >= self.tries {
             return None;
         }
-        let growth = self.factor.saturating_pow(tries.saturating_sub(1));
+
+        let growth = self.factor.saturating_pow(attempts.saturating_sub(1));
         let wait_us = self.base_us.saturating_mul(growth).min(self.cap_us);
         let (low_us, high_us) = match self.jitter {
             Jitter::None => (wait_us, wait_us),
             Jitter::Full => (0, wait_us),
             Jitter::Equal => (wait_us / 2, wait_us),
-            Jitter::Decorrelated => (self.base_us, last_us.max(self.base_us).saturating_mul(3)),
+            Jitter::Decorrelated => (self.base_us, previous_us.max(self.base_us).saturating_mul(3)),
         };
         Some(between(random, low_us, high_us).min(self.cap_us))
     }
@@ -63,35 +64,38 @@ impl Backoff {
 mod tests {
     use super::*;
 
-    /// The shortest and the longest wait after each try, in ms, if all waits before were the longest.
-    fn waits(jitter: Jitter) -> Vec<(u64, u64)> {
+    /// Returns the shortest and the longest delay after each attempt, in ms, if every earlier delay was the longest.
+    fn delay_ranges_ms(jitter: Jitter) -> Vec<(u64, u64)> {
         let backoff = Backoff { tries: 7, jitter, ..Backoff::default() };
-        let mut last_us = 0;
-        let mut next = |tries| {
-            let shortest_us = backoff.wait_us(tries, last_us, 0)?;
-            last_us = backoff.wait_us(tries, last_us, u32::MAX)?;
-            Some((shortest_us / 1_000, last_us / 1_000))
+        let mut longest_us = 0;
+        let mut next = |attempts| {
+            let shortest_us = backoff.wait_us(attempts, longest_us, 0)?;
+            longest_us = backoff.wait_us(attempts, longest_us, u32::MAX)?;
+            Some((shortest_us / 1_000, longest_us / 1_000))
         };
         (1..).map_while(&mut next).collect()
     }
 
     #[test]
-    fn waits_are_spread_by_the_published_formulas() {
-        let none = [100, 200, 400, 800, 1_000, 1_000];
-        assert_eq!(waits(Jitter::None), none.map(|wait| (wait, wait)));
-        assert_eq!(waits(Jitter::Full), none.map(|wait| (0, wait)));
-        assert_eq!(waits(Jitter::Equal), none.map(|wait| (wait / 2, wait)));
-        assert_eq!(waits(Jitter::Decorrelated), [300, 900, 1_000, 1_000, 1_000, 1_000].map(|wait| (100, wait)));
+    fn jitter_ranges_match_the_published_formulas() {
+        let plain_ms = [100, 200, 400, 800, 1_000, 1_000];
+        assert_eq!(delay_ranges_ms(Jitter::None), plain_ms.map(|delay| (delay, delay)));
+        assert_eq!(delay_ranges_ms(Jitter::Full), plain_ms.map(|delay| (0, delay)));
+        assert_eq!(delay_ranges_ms(Jitter::Equal), plain_ms.map(|delay| (delay / 2, delay)));
+        assert_eq!(
+            delay_ranges_ms(Jitter::Decorrelated),
+            [300, 900, 1_000, 1_000, 1_000, 1_000].map(|delay| (100, delay))
+        );
     }
 
     #[test]
-    fn a_call_is_tried_three_times() {
+    fn the_default_policy_allows_three_attempts() {
         let backoff = Backoff { jitter: Jitter::None, ..Backoff::default() };
         assert_eq!([1, 2, 3].map(|tries| backoff.wait_us(tries, 0, 7)), [Some(100_000), Some(200_000), None]);
     }
 
     #[test]
-    fn waits_do_not_overflow() {
+    fn delays_do_not_overflow() {
         for jitter in [Jitter::None, Jitter::Full, Jitter::Equal, Jitter::Decorrelated] {
             let backoff = Backoff { tries: u32::MAX, base_us: 5, cap_us: u64::MAX, factor: 10, jitter };
             assert!(backoff.wait_us(u32::MAX - 1, u64::MAX, u32::MAX) > Some(u64::MAX / 2));

@@ -1,183 +1,201 @@
-//! Which server gets a call.
+//! Load balancing: choosing a server for each call.
 
 use std::cmp::{Ordering, Reverse};
 
 use super::between;
 use crate::hashing::{HashKind, Node, Placement, Rendezvous};
 
-/// How a server is chosen. All ways mind weights, and pass over servers that are down.
+/// A load-balancing policy. All policies respect weights and skip servers that are down.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, sim::Param)]
 pub enum Policy {
-    /// Any, in proportion to weights.
+    /// Picks a random server, in proportion to the weights.
     Random,
-    /// Each in turn, as often in a row as its weight says.
+    /// Picks the servers in turn. Each gets as many consecutive calls as its weight.
     #[default]
     RoundRobin,
-    /// In turn, but those with large weights are spread over the round, as in nginx.
+    /// Picks the servers in turn, but spreads a heavy server's calls over the round, as nginx does.
     SmoothRoundRobin,
-    /// The one with the fewest calls under way for its weight; any one of equals.
+    /// Picks the server with the fewest calls in flight relative to its weight. Ties are broken at random.
     LeastConnections,
-    /// Two at random, which may be the same, and of these the one with fewer calls under way: Michael Mitzenmacher,
-    /// "The Power of Two Choices in Randomized Load Balancing", IEEE TPDS 12(10), 2001.
+    /// Samples two random servers, which may be the same, and picks the one with fewer calls in flight. See Michael
+    /// Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing", IEEE TPDS 12(10), 2001.
     TwoChoices,
-    /// The one that the call's key belongs to by rendezvous hashing, so that calls with one key go to one server. While
-    /// that is down its keys go to others, and no other keys move.
+    /// Picks the key's owner by rendezvous hashing, so that calls with the same key go to the same server. While a
+    /// server is down, only its own keys move.
     Consistent,
-    /// Two at random, and of these the one where calls under way times latency is less, as in Finagle's Peak EWMA, but
-    /// with a plain average. A server that fails quickly looks fast.
+    /// Samples two random servers, and picks the one with the lower product of calls in flight and latency. This is
+    /// like Finagle's Peak EWMA, but with a plain moving average. A server that fails quickly looks fast.
     LatencyAware,
 }
 
-/// What a balancer knows of a server.
+/// A balancer's view of one server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// How much it gets compared with others, at least 1.
+    /// The server's relative share of the calls, at least 1.
     pub weight: u32,
-    /// Whether it gets any.
+    /// Whether the server gets calls.
     pub up: bool,
-    /// How many calls it has got from this balancer that have not ended.
+    /// The number of this balancer's calls that are in flight at the server.
     pub under_way: u32,
-    /// How many there were when the balancer looked last; see [`Balancer::look`].
+    /// The number of calls in flight that the policies use. It can be stale: see [`Balancer::look`].
     pub seen: u32,
-    /// How long calls take there, in µs: a moving average to which each call adds an eighth. 0 until one has ended.
+    /// A moving average of the latency, in µs, in which the newest call has the weight 1/8. It is 0 until a call ends.
     pub latency_us: u64,
-    /// What it is owed by smooth round robin.
+    /// The server's credit in smooth round robin, which nginx calls its current weight.
     credit: i64,
 }
 
-/// Gives calls to servers, which are numbered from 0.
+/// A load balancer. Its servers are numbered from 0.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Balancer {
     policy: Policy,
     servers: Vec<Server>,
-    /// How many calls there have been. Round robin looks after it has counted, so that it begins with the second share.
-    turn: u64,
-    /// Whether it goes by counts as they are, and not as they were.
-    sees: bool,
+    /// The number of picks so far. It is incremented before round robin reads it, so the first call goes to the second
+    /// share.
+    picks: u64,
+    /// Whether [`Server::seen`] follows every change, instead of being a snapshot.
+    has_live_counts: bool,
     owners: Rendezvous,
 }
 
 impl Balancer {
-    /// A balancer for servers with these weights, which are all up. Draws are even as long as the sum of weights is
-    /// well below 2¹⁶.
+    /// Creates a balancer for servers with these weights, all of them up. Random picks are uniform as long as the total
+    /// weight is well below 2¹⁶.
     #[must_use]
     pub fn new(policy: Policy, weights: &[u32]) -> Self {
         let server =
             |&weight: &u32| Server { weight: weight.max(1), up: true, under_way: 0, seen: 0, latency_us: 0, credit: 0 };
-        // Tables go by the order of names. With these it is the order of servers.
+
+        // Rendezvous hashing numbers its nodes in name order. Zero-padding makes that the order of the servers.
         let node = |(number, &weight): (usize, &u32)| Node::new(format!("{number:010}"), weight);
         let nodes = weights.iter().enumerate().map(node).collect();
         let owners = Rendezvous::weighted(nodes, HashKind::default());
-        Self { policy, servers: weights.iter().map(server).collect(), turn: 0, sees: true, owners }
+
+        Self { policy, servers: weights.iter().map(server).collect(), picks: 0, has_live_counts: true, owners }
     }
 
-    /// What it knows of each server.
+    /// Returns the balancer's view of each server.
     #[must_use]
     pub fn servers(&self) -> &[Server] {
         &self.servers
     }
 
-    /// Chooses in another way from now on, or by other weights. What it knows of each server stays.
+    /// Changes the policy and the weights. Each server keeps its health, its call counts and its latency.
     pub fn change(&mut self, policy: Policy, weights: &[u32]) {
-        let known = std::mem::replace(self, Self::new(policy, weights));
-        self.sees = known.sees;
-        for (server, known) in self.servers.iter_mut().zip(known.servers) {
-            *server = Server { weight: server.weight, credit: 0, ..known };
+        let old = std::mem::replace(self, Self::new(policy, weights));
+        self.has_live_counts = old.has_live_counts;
+        for (server, old_server) in self.servers.iter_mut().zip(old.servers) {
+            *server = Server { weight: server.weight, credit: 0, ..old_server };
         }
     }
 
-    /// Says whether a server gets calls from now on.
+    /// Marks a server as up or down.
     pub fn set_up(&mut self, server: usize, up: bool) {
         self.servers[server].up = up;
     }
 
-    /// Looks at how many calls are under way, and goes by that until it looks again; one that never does always knows.
-    /// Old counts are what balancers have that hear of load by reports: Michael Mitzenmacher, "How Useful Is Old
-    /// Information?", IEEE TPDS 11(1), 2000.
+    /// Takes a snapshot of the calls in flight, which the policies use until the next snapshot. A balancer that never
+    /// calls this always uses live counts.
+    ///
+    /// Snapshots model a balancer that learns about load from periodic reports. See Michael Mitzenmacher, "How Useful
+    /// Is Old Information?", IEEE TPDS 11(1), 2000.
     pub fn look(&mut self) {
-        self.sees = false;
-        self.servers.iter_mut().for_each(|server| server.seen = server.under_way);
+        self.has_live_counts = false;
+        for server in &mut self.servers {
+            server.seen = server.under_way;
+        }
     }
 
-    /// Chooses the server of a call that begins now; none if all are down. Only [`Policy::Consistent`] minds the key.
+    /// Picks the server for a new call, and counts the call as in flight. Returns `None` if all servers are down. Only
+    /// [`Policy::Consistent`] uses the key.
     pub fn pick(&mut self, key: &[u8], random: u32) -> Option<usize> {
-        self.turn += 1;
-        let shares: u64 = self.up().map(|(_, server)| u64::from(server.weight)).sum();
-        let last = shares.checked_sub(1)?;
+        self.picks += 1;
+        let total_weight: u64 = self.up().map(|(_, server)| u64::from(server.weight)).sum();
+        let last_share = total_weight.checked_sub(1)?;
+
         let picked = match self.policy {
-            Policy::Random => self.with_share(between(random, 0, last)),
-            Policy::RoundRobin => self.with_share(self.turn % shares),
-            Policy::SmoothRoundRobin => self.most_owed(shares),
+            Policy::Random => self.server_at_share(between(random, 0, last_share)),
+            Policy::RoundRobin => self.server_at_share(self.picks % total_weight),
+            Policy::SmoothRoundRobin => self.pick_by_credit(total_weight),
             Policy::LeastConnections => {
-                // Of equals the first one that is looked at gets the call.
-                let (first, count) = (self.with_share(between(random, 0, last))?, self.servers.len());
-                let around = (first..first + count).map(|number| number % count);
-                around.filter(|&number| self.servers[number].up).min_by(|&one, &other| self.compare(one, other))
+                // The scan starts at a random server, and the first of equally loaded servers wins.
+                let start = self.server_at_share(between(random, 0, last_share))?;
+                let count = self.servers.len();
+                let rotated = (start..start + count).map(|number| number % count);
+                rotated
+                    .filter(|&number| self.servers[number].up)
+                    .min_by(|&first, &second| self.compare_load(first, second))
             }
             Policy::TwoChoices | Policy::LatencyAware => {
-                let pair = between(random, 0, shares.saturating_mul(shares) - 1);
-                let (one, other) = (self.with_share(pair / shares)?, self.with_share(pair % shares)?);
-                Some(if self.compare(one, other).is_le() { one } else { other })
+                let pair = between(random, 0, total_weight.saturating_mul(total_weight) - 1);
+                let first = self.server_at_share(pair / total_weight)?;
+                let second = self.server_at_share(pair % total_weight)?;
+                Some(if self.compare_load(first, second).is_le() { first } else { second })
             }
             Policy::Consistent => {
                 let owners = self.owners.owners(key, self.servers.len());
                 owners.into_iter().map(|owner| owner as usize).find(|&owner| self.servers[owner].up)
             }
         }?;
-        self.count(picked, |under_way| under_way + 1);
+
+        self.update_in_flight(picked, |under_way| under_way + 1);
         Some(picked)
     }
 
-    /// Notes that a call has ended after this time, in µs.
-    pub fn end(&mut self, server: usize, took_us: u64) {
-        self.count(server, |under_way| under_way.saturating_sub(1));
+    /// Records that a call to `server` has ended after `elapsed_us`.
+    pub fn end(&mut self, server: usize, elapsed_us: u64) {
+        self.update_in_flight(server, |under_way| under_way.saturating_sub(1));
         let latency_us = &mut self.servers[server].latency_us;
-        *latency_us = if *latency_us == 0 { took_us } else { (*latency_us * 7 + took_us) / 8 };
+        *latency_us = if *latency_us == 0 { elapsed_us } else { (*latency_us * 7 + elapsed_us) / 8 };
     }
 
-    fn count(&mut self, server: usize, change: impl Fn(u32) -> u32) {
+    fn update_in_flight(&mut self, server: usize, change: impl Fn(u32) -> u32) {
         let Server { under_way, seen, .. } = &mut self.servers[server];
         *under_way = change(*under_way);
-        if self.sees {
+        if self.has_live_counts {
             *seen = *under_way;
         }
     }
 
+    /// Iterates over the servers that are up, with their numbers.
     fn up(&self) -> impl Iterator<Item = (usize, &Server)> {
         self.servers.iter().enumerate().filter(|(_, server)| server.up)
     }
 
-    /// The server to which this share belongs, if each that is up has as many as its weight says.
-    fn with_share(&self, mut share: u64) -> Option<usize> {
+    /// Returns the owner of a share. Shares are numbered from 0, and each server that is up owns as many as its weight.
+    fn server_at_share(&self, mut share: u64) -> Option<usize> {
         for (number, server) in self.up() {
             match share.checked_sub(u64::from(server.weight)) {
-                Some(left) => share = left,
+                Some(remaining) => share = remaining,
                 None => return Some(number),
             }
         }
         None
     }
 
-    /// Smooth round robin: in each turn all get what their weight says, and who has most pays for all.
-    fn most_owed(&mut self, shares: u64) -> Option<usize> {
+    /// Smooth round robin: every server gains its weight in credit. The one with the most credit is picked, and pays
+    /// the total weight.
+    fn pick_by_credit(&mut self, total_weight: u64) -> Option<usize> {
         for server in self.servers.iter_mut().filter(|server| server.up) {
             server.credit += i64::from(server.weight);
         }
         let (picked, _) = self.up().min_by_key(|(_, server)| Reverse(server.credit))?;
-        self.servers[picked].credit -= shares as i64;
+        self.servers[picked].credit -= total_weight as i64;
         Some(picked)
     }
 
-    /// Which of two servers would have less to do for its weight if it got the call.
-    fn compare(&self, one: usize, other: usize) -> Ordering {
-        let (one, other) = (&self.servers[one], &self.servers[other]);
-        // As long as one of them has not answered yet, only calls are compared.
-        let known = self.policy == Policy::LatencyAware && one.latency_us.min(other.latency_us) > 0;
-        let work = |server: &Server| {
-            let latency_us = if known { server.latency_us } else { 1 };
+    /// Compares the loads, relative to their weights, that two servers would have if they got the call.
+    fn compare_load(&self, first: usize, second: usize) -> Ordering {
+        let first = &self.servers[first];
+        let second = &self.servers[second];
+
+        // Latency counts only once both servers have responded.
+        let use_latency = self.policy == Policy::LatencyAware && first.latency_us.min(second.latency_us) > 0;
+        let load = |server: &Server| {
+            let latency_us = if use_latency { server.latency_us } else { 1 };
             (u128::from(server.seen) + 1) * u128::from(latency_us)
         };
-        (work(one) * u128::from(other.weight)).cmp(&(work(other) * u128::from(one.weight)))
+        (load(first) * u128::from(second.weight)).cmp(&(load(second) * u128::from(first.weight)))
     }
 }
 
@@ -185,29 +203,30 @@ impl Balancer {
 mod tests {
     use super::*;
 
-    /// Which servers get the first calls, counted from 1.
-    fn turns(policy: Policy, weights: &[u32], calls: usize) -> Vec<usize> {
+    /// Returns the servers that get the first `calls` calls, numbered from 1.
+    fn first_picks(policy: Policy, weights: &[u32], calls: usize) -> Vec<usize> {
         let mut balancer = Balancer::new(policy, weights);
         (0..calls).map(|_| balancer.pick(b"", 0).unwrap() + 1).collect()
     }
 
     #[test]
-    fn everybody_gets_a_turn() {
-        assert_eq!(turns(Policy::RoundRobin, &[1, 1, 1], 5), [2, 3, 1, 2, 3]);
-        assert_eq!(turns(Policy::RoundRobin, &[1, 2, 1], 8), [2, 2, 3, 1, 2, 2, 3, 1]);
-        assert_eq!(turns(Policy::SmoothRoundRobin, &[5, 1, 1], 7), [1, 1, 2, 1, 3, 1, 1]);
-        assert_eq!(turns(Policy::SmoothRoundRobin, &[1, 2, 1], 8), [2, 1, 3, 2, 2, 1, 3, 2]);
+    fn round_robin_picks_servers_in_turn_by_weight() {
+        assert_eq!(first_picks(Policy::RoundRobin, &[1, 1, 1], 5), [2, 3, 1, 2, 3]);
+        assert_eq!(first_picks(Policy::RoundRobin, &[1, 2, 1], 8), [2, 2, 3, 1, 2, 2, 3, 1]);
+        assert_eq!(first_picks(Policy::SmoothRoundRobin, &[5, 1, 1], 7), [1, 1, 2, 1, 3, 1, 1]);
+        assert_eq!(first_picks(Policy::SmoothRoundRobin, &[1, 2, 1], 8), [2, 1, 3, 2, 2, 1, 3, 2]);
     }
 
     #[test]
-    fn what_is_known_of_servers_outlives_a_change() {
+    fn server_state_survives_a_policy_change() {
         let mut balancer = Balancer::new(Policy::RoundRobin, &[1, 1, 1]);
         balancer.set_up(2, false);
         assert_eq!([balancer.pick(b"", 0), balancer.pick(b"", 0)], [Some(1), Some(0)]);
         balancer.end(0, 70);
+
         balancer.change(Policy::LeastConnections, &[1, 1, 1]);
         assert_eq!(balancer.servers()[0].latency_us, 70);
-        // One call is under way at the second server, and the third one is down.
+        // The second server has a call in flight, and the third is down.
         assert_eq!(balancer.pick(b"", u32::MAX), Some(0));
     }
 }

@@ -10,11 +10,12 @@ use super::Outcome;
 /// A breaker's thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Rules {
-    /// The number of consecutive failures that opens it.
+    /// The number of consecutive failures that opens the breaker.
     pub failures: u32,
-    /// How long it stays open, in µs.
+    /// The time for which the breaker stays open, in µs.
     pub open_us: u64,
-    /// The number of calls, at least 1, that pass while half-open. If all succeed it closes; if one fails it opens again.
+    /// The number of calls, at least 1, that pass while half-open. The breaker closes if all succeed, and opens again
+    /// if one fails.
     pub probes: u32,
 }
 
@@ -34,7 +35,7 @@ pub enum State {
     },
     /// No call passes.
     Open {
-        /// The first call at or after this time, in µs, makes it half-open.
+        /// The first call at or after this time, in µs, makes the breaker half-open.
         until_us: u64,
     },
     /// A limited number of calls pass as probes.
@@ -46,7 +47,7 @@ pub enum State {
     },
 }
 
-/// Permission for one call. It goes back to the breaker with the call's outcome.
+/// Permission for one call. Pass it to [`Breaker::record`] with the call's outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[must_use]
 pub struct Permit {
@@ -69,7 +70,7 @@ impl Breaker {
         Self { rules, state: State::Closed { failures: 0 }, transitions: 0 }
     }
 
-    /// Changes the number of consecutive failures that opens it. It applies from the next result on.
+    /// Sets the number of consecutive failures that opens the breaker, from the next result on.
     pub const fn set_threshold(&mut self, failures: u32) {
         self.rules.failures = failures;
     }
@@ -86,11 +87,12 @@ impl Breaker {
         self.transitions
     }
 
-    /// Returns a permit for a call, or `None` to reject it. Every permit must be recorded, even for a cancelled call.
+    /// Returns a permit for a call, or `None` to reject it. Every permit must be recorded, even for a canceled call.
     pub fn admit(&mut self, now_us: u64) -> Option<Permit> {
         if matches!(self.state, State::Open { until_us } if until_us <= now_us) {
             self.enter(State::HalfOpen { begun: 0, succeeded: 0 });
         }
+
         match &mut self.state {
             State::Closed { .. } => {}
             State::HalfOpen { begun, .. } if *begun < self.rules.probes => *begun += 1,
@@ -104,6 +106,7 @@ impl Breaker {
         if permit.transitions != self.transitions {
             return;
         }
+
         let Rules { failures: failures_max, open_us, probes } = self.rules;
         let open = State::Open { until_us: now_us.saturating_add(open_us) };
         match (&mut self.state, outcome) {
@@ -138,49 +141,63 @@ mod tests {
     use super::*;
 
     #[test]
-    fn three_of_five_calls_fail() {
+    fn most_calls_are_rejected_when_three_of_every_five_would_fail() {
         let mut breaker = Breaker::new(Rules { open_us: 2_000_000, ..Rules::default() });
-        let (mut succeeded, mut failed, mut rejected) = (0, 0, 0);
+        let mut succeeded = 0;
+        let mut failed = 0;
+        let mut rejected = 0;
+
         for number in 0..20 {
             let now_us = number * 300_000;
             let Some(permit) = breaker.admit(now_us) else {
                 rejected += 1;
                 continue;
             };
-            let fails = number % 5 < 3;
-            *(if fails { &mut failed } else { &mut succeeded }) += 1;
-            breaker.record(permit, if fails { Outcome::Failed } else { Outcome::Succeeded }, now_us);
+            if number % 5 < 3 {
+                failed += 1;
+                breaker.record(permit, Outcome::Failed, now_us);
+            } else {
+                succeeded += 1;
+                breaker.record(permit, Outcome::Succeeded, now_us);
+            }
         }
+
         assert_eq!((succeeded, failed, rejected, breaker.transitions()), (1, 5, 14, 5));
     }
 
     #[test]
-    fn only_failures_in_a_row_open_it() {
+    fn only_consecutive_failures_open_the_breaker() {
         let mut breaker = Breaker::new(Rules::default());
         let mut call = |outcome| {
             let permit = breaker.admit(0).unwrap();
             breaker.record(permit, outcome, 0);
             breaker.transitions()
         };
+
         assert_eq!([Outcome::Failed, Outcome::Failed, Outcome::Succeeded, Outcome::Failed].map(&mut call), [0; 4]);
         assert_eq!([Outcome::Cancelled, Outcome::Failed, Outcome::TimedOut].map(&mut call), [0, 0, 1]);
     }
 
     #[test]
-    fn two_probes_close_it_and_late_results_do_not_count() {
+    fn two_probes_close_the_breaker_and_late_results_do_not_count() {
         let mut breaker = Breaker::new(Rules::default());
         let permits: Vec<Permit> = (0..5).filter_map(|_| breaker.admit(0)).collect();
-        // The first three open it, and the others began before that.
-        permits.into_iter().for_each(|permit| breaker.record(permit, Outcome::TimedOut, 10));
+
+        // The first three failures open the breaker. The other two calls began before that, so they do not count.
+        for permit in permits {
+            breaker.record(permit, Outcome::TimedOut, 10);
+        }
         assert_eq!((breaker.state(), breaker.transitions()), (State::Open { until_us: 5_000_010 }, 1));
         assert_eq!(breaker.admit(5_000_009), None);
+
         let probes = [(); 3].map(|()| breaker.admit(5_000_010));
-        let [Some(one), Some(other), None] = probes else { panic!("{probes:?}") };
-        breaker.record(one, Outcome::Succeeded, 5_000_020);
+        let [Some(first), Some(second), None] = probes else { panic!("{probes:?}") };
+        breaker.record(first, Outcome::Succeeded, 5_000_020);
         assert_eq!(breaker.state(), State::HalfOpen { begun: 2, succeeded: 1 });
-        breaker.record(other, Outcome::Cancelled, 5_000_020);
-        let again = breaker.admit(5_000_020).unwrap();
-        breaker.record(again, Outcome::Succeeded, 5_000_030);
+
+        breaker.record(second, Outcome::Cancelled, 5_000_020);
+        let replacement = breaker.admit(5_000_020).unwrap();
+        breaker.record(replacement, Outcome::Succeeded, 5_000_030);
         assert_eq!(breaker.state(), State::Closed { failures: 0 });
     }
 }

@@ -1,11 +1,11 @@
-//! Calls that come, wait, are served, fail and are tried again, as plain types without a cluster around them.
+//! Building blocks for request traffic: arrivals, service times, queues, worker pools, retries, circuit breakers and
+//! load balancers. They are plain types that need no cluster.
 //!
-//! Times are in µs and are given by the caller, who also sets the timers. So are random numbers: 32 uniformly
-//! distributed bits for each draw, such as those of [`random`]. Everything is an integer, so that results are the same
-//! on every machine.
+//! The caller passes in the time, in µs, and sets the timers. It also supplies the randomness: 32 uniformly distributed
+//! bits per draw, such as those from [`random`]. All arithmetic uses integers, so results are the same on every
+//! machine.
 //!
-//! Left out: rate limits, servers that are added while a balancer is at work, breakers that open by the share of
-//! failures.
+//! Left out: rate limiters, adding servers to a running balancer, and breakers that open on a failure rate.
 
 pub mod arrivals;
 pub mod backoff;
@@ -31,27 +31,27 @@ pub use usage::Usage;
 
 use sim::{Fx, Named, Protocol};
 
-/// How a call has ended for whoever made it.
+/// The outcome of a call, as its caller sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 pub enum Outcome {
-    /// It was answered.
+    /// The call got a successful response.
     Succeeded,
-    /// The answer was an error.
+    /// The call got an error response.
     Failed,
-    /// No answer came in time.
+    /// No response arrived in time.
     TimedOut,
-    /// Nobody waits for the answer any more.
+    /// The caller stopped waiting for the response.
     Cancelled,
-    /// It was not even begun, for want of room or because a breaker is open.
+    /// The call was never started, because a queue was full or a circuit breaker was open.
     Rejected,
 }
 
-/// Draws the random bits that one decision takes.
+/// Draws the 32 random bits for one decision.
 pub fn random<P: Protocol>(purpose: u32, fx: &mut Fx<'_, P>) -> u32 {
     fx.draw(purpose, 0, u64::from(u32::MAX)) as u32
 }
 
-/// Any number of the range `low..=high`, as likely as the others.
+/// Maps 32 random bits uniformly onto `low..=high`.
 fn between(random: u32, low: u64, high: u64) -> u64 {
     low + (((u128::from(high - low) + 1) * u128::from(random)) >> 32) as u64
 }

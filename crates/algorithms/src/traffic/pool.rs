@@ -1,72 +1,79 @@
-//! Workers with a bounded queue before them. One pool for each service that is called is a bulkhead: when one of them
-//! is overloaded, its calls are rejected, and those to the others find their workers as ever.
+//! A worker pool with a bounded queue.
 //!
-//! The name and the idea are Michael Nygard's, "Release It!", 2007.
+//! Giving each downstream service a pool of its own is the bulkhead pattern (Michael Nygard, "Release It!", 2007). When
+//! one service is overloaded, its calls are rejected, and calls to the other services still find free workers.
 
 use super::{Call, Discipline, Queue};
 
-/// Workers, the calls they are at, and the calls that wait.
+/// A fixed number of workers, with their running calls and a queue of waiting calls.
 ///
 /// ```
 /// # extern crate netsplit_algorithms as algorithms;
 /// use algorithms::traffic::{Call, Discipline, Pool};
 ///
 /// let mut pool = Pool::new(1, Discipline::Fifo, 1);
-/// assert!(pool.submit(Call::new("a")));                // a call has come
-/// assert_eq!(pool.start().unwrap().id, "a");           // whenever something has changed: set the timer of its end
+///
+/// // A call arrives and starts at once. The caller sets a timer for its end.
+/// assert!(pool.submit(Call::new("a")));
+/// assert_eq!(pool.start().unwrap().id, "a");
+///
+/// // The second call waits, and the third is rejected. The caller reports that at once.
 /// assert!(pool.submit(Call::new("b")) && pool.start().is_none());
-/// assert!(!pool.submit(Call::new("c")));               // rejected: say so at once
-/// assert!(pool.end(&"a").is_some());                   // its timer has run out, or its caller has given up
+/// assert!(!pool.submit(Call::new("c")));
+///
+/// // The first call finishes or is abandoned, so the second can start.
+/// assert!(pool.end(&"a").is_some());
 /// assert_eq!(pool.start().unwrap().id, "b");
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Pool<Id> {
     workers: usize,
-    /// For how many calls there is room, with those that are served.
-    room: usize,
+    /// The maximum number of calls, running and queued together.
+    capacity: usize,
     running: Vec<Call<Id>>,
     queue: Queue<Id>,
 }
 
 impl<Id: PartialEq> Pool<Id> {
-    /// Idle workers, and room for `waiting` calls when all are busy.
+    /// Creates an idle pool. Up to `queue_limit` calls can wait while all workers are busy.
     #[must_use]
-    pub const fn new(workers: usize, discipline: Discipline, waiting: usize) -> Self {
-        let room = workers.saturating_add(waiting);
-        Self { workers, room, running: Vec::new(), queue: Queue::new(discipline, room) }
+    pub const fn new(workers: usize, discipline: Discipline, queue_limit: usize) -> Self {
+        let capacity = workers.saturating_add(queue_limit);
+        Self { workers, capacity, running: Vec::new(), queue: Queue::new(discipline, capacity) }
     }
 
-    /// The calls that workers are at, the oldest first.
+    /// Returns the running calls, oldest first.
     #[must_use]
     pub fn running(&self) -> &[Call<Id>] {
         &self.running
     }
 
-    /// The calls that wait.
+    /// Returns the queue of waiting calls.
     #[must_use]
     pub const fn queue(&self) -> &Queue<Id> {
         &self.queue
     }
 
-    /// How many calls there are in all.
+    /// Returns the number of running and waiting calls.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.running.len() + self.queue.len()
     }
 
-    /// Whether there is nothing to do.
+    /// Returns whether no call is running or waiting.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Puts a call in line; false when there is no room, and it is rejected.
+    /// Queues a call. Returns false if the pool is full and rejects the call.
     #[must_use]
     pub fn submit(&mut self, call: Call<Id>) -> bool {
-        self.len() < self.room && self.queue.push(call)
+        self.len() < self.capacity && self.queue.push(call)
     }
 
-    /// Gives the next call to an idle worker. To be repeated until there is none, whenever a call has come or ended.
+    /// Starts the next queued call on an idle worker. After a call arrives or ends, repeat this until it returns
+    /// `None`.
     pub fn start(&mut self) -> Option<&Call<Id>> {
         if self.running.len() >= self.workers {
             return None;
@@ -75,8 +82,8 @@ impl<Id: PartialEq> Pool<Id> {
         self.running.last()
     }
 
-    /// Ends a call, because it is done or because nobody waits for it any more. None if it is not here, because it has
-    /// ended before.
+    /// Removes a running or waiting call that has finished or was abandoned. Returns `None` if the call has already
+    /// ended.
     pub fn end(&mut self, id: &Id) -> Option<Call<Id>> {
         match self.running.iter().position(|call| call.id == *id) {
             Some(worker) => Some(self.running.remove(worker)),
@@ -84,7 +91,7 @@ impl<Id: PartialEq> Pool<Id> {
         }
     }
 
-    /// Takes out the calls that wait and whose deadline has passed, so that no worker begins them.
+    /// Removes and returns the waiting calls whose deadline has passed, so that no worker starts them.
     pub fn expire(&mut self, now_us: u64) -> Vec<Call<Id>> {
         self.queue.expire(now_us)
     }
@@ -94,25 +101,33 @@ impl<Id: PartialEq> Pool<Id> {
 mod tests {
     use super::*;
 
-    /// Calls that come at once and take `each_ms`: how many are accepted, how many rejected, and when the last one is
-    /// done, in ms.
-    fn at_once(workers: usize, waiting: usize, calls: u32, each_ms: u64) -> (usize, usize, u64) {
-        let mut pool = Pool::new(workers, Discipline::Fifo, waiting);
+    #[derive(Debug, PartialEq)]
+    struct BurstResult {
+        accepted: usize,
+        rejected: usize,
+        finished_ms: u64,
+    }
+
+    /// Submits `calls` calls at once, each of which takes `service_ms`, and runs the pool until it is empty.
+    fn run_burst(workers: usize, queue_limit: usize, calls: u32, service_ms: u64) -> BurstResult {
+        let mut pool = Pool::new(workers, Discipline::Fifo, queue_limit);
         let accepted = (0..calls).filter(|&id| pool.submit(Call::new(id))).count();
+
         let mut now_ms = 0;
         while !pool.is_empty() {
             while pool.start().is_some() {}
-            now_ms += each_ms;
+            now_ms += service_ms;
             for call in pool.running().to_vec() {
                 pool.end(&call.id);
             }
         }
-        (accepted, calls as usize - accepted, now_ms)
+
+        BurstResult { accepted, rejected: calls as usize - accepted, finished_ms: now_ms }
     }
 
     #[test]
-    fn what_has_no_room_is_rejected() {
-        assert_eq!(at_once(3, 5, 10, 100), (8, 2, 300));
-        assert_eq!(at_once(2, 3, 15, 500), (5, 10, 1_500));
+    fn calls_beyond_the_workers_and_the_queue_are_rejected() {
+        assert_eq!(run_burst(3, 5, 10, 100), BurstResult { accepted: 8, rejected: 2, finished_ms: 300 });
+        assert_eq!(run_burst(2, 3, 15, 500), BurstResult { accepted: 5, rejected: 10, finished_ms: 1_500 });
     }
 }

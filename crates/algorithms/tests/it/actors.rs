@@ -1,4 +1,4 @@
-//! The ready-made actors, in a protocol that consists of nothing else.
+//! Tests of the ready-made actors, in a protocol that consists only of them.
 
 use algorithms::actors::{
     FencedMsg, FencedNote, FencedStore, LoadConfig, LoadGenerator, LoadNote, LoadTimer, Provides, RequestStats, Rpc,
@@ -112,6 +112,7 @@ fn run(interval_ms: u64, commands: &[(u64, Command<Request>)]) -> RequestStats {
     let mut cluster = ClusterConfig::of(2);
     assert!(cluster.set(ParamKey::of("latency-ms"), (1, 1)));
     let commands: Vec<_> = commands.iter().map(|(ms, command)| Stamped::at(ms * 1_000, command.clone())).collect();
+
     let mut driver = Driver::new(1, Config { interval_us: interval_ms * 1_000 }, cluster, Stats::default());
     driver.run_until(&commands, END_US);
     driver.observer.0
@@ -157,12 +158,15 @@ fn late_duplicate_and_pre_restart_responses_are_ignored() {
     let mut client = Bench::<Node>::boot(CLIENT, 2, Config::default()).0;
     let id = |incarnation, number| RpcId { client: CLIENT, incarnation, number };
     let response = |id| Msg::Rpc(Rpc::Response(id, Outcome::Succeeded));
+
     client.request(Request);
     assert_eq!(client.message(SERVER, response(id(0, 1))).notes().len(), 1);
     assert!(client.message(SERVER, response(id(0, 1))).notes().is_empty());
+
     client.request(Request);
     client.fire(Timer::Load(LoadTimer::Timeout(id(0, 2))));
     assert!(client.message(SERVER, response(id(0, 2))).notes().is_empty());
+
     client.reboot(Unsynced::Lost);
     client.request(Request);
     assert!(client.message(SERVER, response(id(0, 1))).notes().is_empty());
@@ -174,7 +178,9 @@ fn the_fence_rejects_stale_tokens_across_a_restart() {
     let mut store = Bench::<Node>::boot(STORE, 3, Config::default()).0;
     let write = |token| Msg::Store(FencedMsg::Write { token, value: token * 10 });
     let ok = |token| [Sent::durable(CLIENT, Msg::Store(FencedMsg::WriteOk(token)))];
+
     assert_eq!(store.message(CLIENT, write(2)).sent(), ok(2));
+
     store.reboot(Unsynced::Kept);
     assert_eq!(store.message(CLIENT, write(1)).sent(), [Sent::now(CLIENT, Msg::Store(FencedMsg::StaleToken(1)))]);
     assert!(matches!(store.node(), Node::Store(FencedStore { token: 2, value: 20 })));
